@@ -50,7 +50,7 @@ public sealed class MembershipStore
         get
         {
             var state = Volatile.Read(ref _current);
-            if (!state.TryMarkShared()) state = WaitForNext();
+            if (!state.TryMarkShared()) state = WaitForNext(static next => next.TryMarkShared());
             if (Volatile.Read(ref _readableEntries) != ReadableEntries) Volatile.Write(ref _readableEntries, ReadableEntries);
             return state;
         }
@@ -103,6 +103,9 @@ public sealed class MembershipStore
         RequireKnown("state", before.Version, before.Limits);
         var isReadable = EntryFormat.TryRead(entry, before.Limits, ref _mutations, out var frame);
         if (frame.StateVersion is { } version) RequireKnown("state version", version, before.Limits);
+
+        // A reader that still waits for the previous entry must not wait for this entry, too.
+        if (Volatile.Read(ref _waiting) > 0) before.TryMarkShared();
         _draft.Continue(before);
         try
         {
@@ -170,11 +173,7 @@ public sealed class MembershipStore
         // The full memory fence ensures that every waiting reader is woken. A reader that begins to wait either receives this state or is counted in _waiting.
         Interlocked.Exchange(ref _current, state);
         if (Volatile.Read(ref _waiting) == 0) return;
-        lock (_publication)
-        {
-            state.TryMarkShared();
-            Monitor.PulseAll(_publication);
-        }
+        lock (_publication) Monitor.PulseAll(_publication);
     }
 
     private MembershipState Borrow()
@@ -189,7 +188,7 @@ public sealed class MembershipStore
             if (state.TryBorrow()) return state;
         }
 
-        return WaitForNext();
+        return WaitForNext(static next => next.TryBorrow());
     }
 
     // No new state will follow, so the waiting readers must throw.
@@ -202,7 +201,7 @@ public sealed class MembershipStore
         }
     }
 
-    private MembershipState WaitForNext()
+    private MembershipState WaitForNext(Func<MembershipState, bool> tryTake)
     {
         Interlocked.Increment(ref _waiting);
         try
@@ -210,7 +209,7 @@ public sealed class MembershipStore
             lock (_publication)
             {
                 MembershipState state;
-                while (!(state = Volatile.Read(ref _current)).TryMarkShared())
+                while (!tryTake(state = Volatile.Read(ref _current)))
                 {
                     if (_failure is { } failure) throw new InvalidOperationException("Applying an entry failed halfway.", failure);
                     Monitor.Wait(_publication);

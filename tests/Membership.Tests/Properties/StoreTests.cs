@@ -71,6 +71,26 @@ public sealed class StoreTests(ITestOutputHelper output)
         }
     }
 
+    [Fact]
+    public void A_reader_that_waits_for_an_entry_does_not_make_the_next_entry_copy()
+    {
+        var store = new MembershipStore(MembershipState.Founded("laws"));
+        store.Apply(1, term: 1, default);
+
+        // A reader now finds the state as it does while an entry is being applied.
+        Assert.True(store.Read(0, static (state, _) => state).TryReclaim());
+        MembershipState? seen = null;
+        var reader = new Thread(() => seen = store.Read(0, static (state, _) => state)) { IsBackground = true };
+        reader.Start();
+        var asleep = 0;
+        Assert.True(SpinWait.SpinUntil(() => reader.ThreadState.HasFlag(ThreadState.WaitSleepJoin) && ++asleep > 100, TimeSpan.FromMinutes(1)));
+
+        store.Apply(2, term: 1, default);
+        Assert.True(reader.Join(TimeSpan.FromMinutes(1)));
+        Assert.Equal(2, seen!.AppliedIndex);
+        Assert.True(seen.TryReclaim());
+    }
+
     // Returns the number of states that were read.
     private static int Read(MembershipStore store, bool isKept, CancellationToken done)
     {
