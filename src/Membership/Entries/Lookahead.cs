@@ -12,7 +12,8 @@ internal sealed class Lookahead(Draft state)
     // With fewer keys there are too few waits to overlap.
     private const int KeysMin = 4;
 
-    // With fewer networks, their records are usually in the cache anyway.
+    // With fewer memberships or networks, their records are usually in the cache anyway.
+    private const int MembersMin = 20_000;
     private const int NetworksMin = 2_000;
 
     private readonly Node?[] _nodes = new Node?[Prefetch.KeysMax];
@@ -22,6 +23,7 @@ internal sealed class Lookahead(Draft state)
     /// <param name="proposals">Up to <see cref="Prefetch.KeysMax"/> proposals.</param>
     public void FetchRecords(ReadOnlySpan<DecodedProposal> proposals)
     {
+        if (state.Tables.Members.Count < MembersMin) return;
         Span<NodeNetworkKey> keys = stackalloc NodeNetworkKey[Prefetch.KeysMax];
         var count = 0;
         foreach (ref readonly var proposal in proposals)

@@ -38,10 +38,14 @@ public sealed record SetMemberTags(NetworkId Network, NodeId Target, ImmutableAr
     {
         if (RoleGate.OwnerOrAdmin(c, Network, Node, out _) is var gate and not Code.Ok) return gate;
         if (Tags.Length > c.Limits.TagsMax) return Code.TooManyTags;
-        if (!Tags.All(tag => NameRules.IsLabel(tag, c.Limits.TagBytesMax))) return Code.TagInvalid;
+        foreach (var tag in Tags)
+        {
+            if (!NameRules.IsLabel(tag, c.Limits.TagBytesMax)) return Code.TagInvalid;
+        }
+
         if (!c.State.TryGetMember(Network, Target, out var member)) return Code.NotAMember;
 
-        ImmutableArray<string> tags = [.. Tags.Distinct(StringComparer.Ordinal)];
+        var tags = Tags.Length < 2 ? Tags : [.. Tags.Distinct(StringComparer.Ordinal)];
         if (tags.AsSpan().SequenceEqual(member.Tags.AsSpan())) return Code.Ok;
         c.State.PutMember(Network, Target, member with { Tags = tags });
         c.Emit(new MemberTagsChanged(Network, Target, tags));
