@@ -43,7 +43,7 @@ public sealed partial class MembershipClient
         f => f.Write("node_id", node),
         options,
         a => new ListPage<ReceivedInvite>(
-            a.List("invites", (AnswerReader i) => new ReceivedInvite(i.Network(), i.Node("inviter_id"), i.Seconds("timestamp"))), a.Next),
+            a.List("invites", i => new ReceivedInvite(i.Network(), i.Node("inviter_id"), i.Seconds("timestamp"))), a.Next),
         cancel);
 
     /// <summary>Enumerates the pending invites of a node.</summary>
@@ -63,7 +63,7 @@ public sealed partial class MembershipClient
         f => f.Write("network_id", network),
         options,
         a => new ListPage<NetworkInvite>(
-            a.List("invites", (AnswerReader i) => new NetworkInvite(i.Node("target_node_id"), i.Node("inviter_id"), i.Seconds("timestamp"))),
+            a.List("invites", i => new NetworkInvite(i.Node("target_node_id"), i.Node("inviter_id"), i.Seconds("timestamp"))),
             a.Next),
         cancel);
 

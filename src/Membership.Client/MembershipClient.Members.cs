@@ -120,7 +120,7 @@ public sealed partial class MembershipClient
         f => f.Write("network_id", NetworkId.Backbone).Write("public_key", selection.PublicKey?.ToString())
             .Write("external_id", selection.ExternalId).Write("details", true),
         options,
-        a => new ListPage<MemberInfo>(a.List("nodes", (AnswerReader node) => ReadSelected(node, selection)), a.Next),
+        a => new ListPage<MemberInfo>(a.List("nodes", node => ReadSelected(node, selection)), a.Next),
         cancel);
 
     /// <summary>Reads the role of a member, in a network that the caller can see.</summary>

@@ -191,7 +191,7 @@ public sealed partial class MembershipClient
         f => f.Write("network_id", network),
         options,
         a => new ListPage<PreAssignment>(
-            a.List("roles", (AnswerReader role) => new PreAssignment(role.Text("external_id"), role.Role("role"))), a.Next),
+            a.List("roles", role => new PreAssignment(role.Text("external_id"), role.Role("role"))), a.Next),
         cancel);
 
     /// <summary>Enumerates the pre-assigned roles of a network. Registry admins only.</summary>

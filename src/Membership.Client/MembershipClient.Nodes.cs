@@ -79,6 +79,6 @@ public sealed partial class MembershipClient
         a.UInt32("key_version"),
         a.Flag("task_exec"),
         a.Seconds("registered_at"),
-        a.List("networks", value => new NetworkId(value.GetUInt16())),
+        [.. a.UInt16s("networks").Select(id => new NetworkId(id))],
         a.OptionalText("external_id"));
 }

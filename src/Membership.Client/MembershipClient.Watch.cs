@@ -37,7 +37,7 @@ public sealed partial class MembershipClient
             WatchPage page;
             if (following is not null && await following.NextAsync(limit, _options.TimeProvider, cancel) is { IsError: false } next)
             {
-                page = ReadWatch(new(next.Fields));
+                page = ReadWatch(new(next.Json));
             }
             else
             {

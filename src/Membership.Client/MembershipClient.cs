@@ -226,7 +226,7 @@ public sealed partial class MembershipClient : IAsyncDisposable
 
     private static ClientOutcome<T> ToOutcome<T>(SendResult result, Func<AnswerReader, T> read, SentMutation<T>? sent) => result switch
     {
-        { Success: { } success } => new Done<T>(read(new(success.Fields)), success.Revision, sent),
+        { Success: { } success } => new Done<T>(read(new(success.Json)), success.Revision, sent),
         { Rejection: { } reason } => new Rejected<T>(reason, sent),
         _ => new Unknown<T>(sent!),
     };

@@ -7,7 +7,7 @@ using Membership.Protocol.Json;
 namespace Membership.Client;
 
 /// <summary>Reads the fields of a successful answer. A field that is missing or has the wrong type causes an <see cref="InvalidDataException"/>.</summary>
-internal readonly struct AnswerReader(JsonElement fields)
+internal readonly struct AnswerReader(JsonObject fields)
 {
     public NodeId Node(string name) => new(Checked<uint>(name));
 
@@ -28,7 +28,7 @@ internal readonly struct AnswerReader(JsonElement fields)
     public ulong? OptionalNumber(string name)
     {
         if (!TryGet(name, out var value)) return null;
-        return value.ValueKind == JsonValueKind.Number && value.TryGetUInt64(out var number) ? number : throw Missing(name);
+        return value.TryGetNumber(ulong.MaxValue, out var number) ? number : throw Missing(name);
     }
 
     public string Text(string name) => OptionalText(name) ?? throw Missing(name);
@@ -36,11 +36,11 @@ internal readonly struct AnswerReader(JsonElement fields)
     public string? OptionalText(string name)
     {
         if (!TryGet(name, out var value)) return null;
-        return value.ValueKind == JsonValueKind.String ? value.GetString() : throw Missing(name);
+        return value.Token == JsonTokenType.String ? value.ToText() : throw Missing(name);
     }
 
     /// <summary>Reads a flag. A missing flag is false.</summary>
-    public bool Flag(string name) => TryGet(name, out var value) && value.ValueKind == JsonValueKind.True;
+    public bool Flag(string name) => fields[name].Token == JsonTokenType.True;
 
     public Role Role(string name) => Text(name) switch
     {
@@ -74,40 +74,30 @@ internal readonly struct AnswerReader(JsonElement fields)
     public NetworkPolicy? Policy()
     {
         if (OptionalUInt32("max_members") is not { } maxMembers) return null;
-        return new((int)Math.Min(maxMembers, int.MaxValue), List("allowed_ports", (JsonElement port) => port.GetUInt16()), Text("description"));
+        return new((int)Math.Min(maxMembers, int.MaxValue), UInt16s("allowed_ports"), Text("description"));
     }
 
     public RuleSet? Rules(string name)
     {
         if (!TryGet(name, out var value)) return null;
-        return RulesJson.TryParse(Encoding.UTF8.GetBytes(value.GetRawText()), out var rules) ? rules : throw Missing(name);
+        return RulesJson.TryParse(value.Raw, out var rules) ? rules : throw Missing(name);
     }
 
     /// <summary>Returns a JSON value unchanged; null when it is missing.</summary>
-    public string? Document(string name) => TryGet(name, out var value) ? value.GetRawText() : null;
+    public string? Document(string name) => TryGet(name, out var value) ? Encoding.UTF8.GetString(value.Raw.Span) : null;
 
     public PageCursor? Next => Document(AnswerNames.Next) is { } next ? new PageCursor(next) : null;
 
-    public ImmutableArray<string> Texts(string name) => List(name, value => value.GetString() ?? throw Missing(name));
+    public ImmutableArray<string> Texts(string name) => Items(name, item => item.Token == JsonTokenType.String ? item.ToText() : throw Missing(name));
+
+    public ImmutableArray<ushort> UInt16s(string name) =>
+        Items(name, item => item.TryGetNumber(ushort.MaxValue, out var number) ? (ushort)number : throw Missing(name));
 
     public ImmutableArray<T> List<T>(string name, Func<AnswerReader, T> read) =>
-        List(name, (JsonElement value) => read(value.ValueKind == JsonValueKind.Object ? new(value) : throw Missing(name)));
-
-    public ImmutableArray<T> List<T>(string name, Func<JsonElement, T> read)
-    {
-        if (!TryGet(name, out var list) || list.ValueKind != JsonValueKind.Array) throw Missing(name);
-        try
-        {
-            return [.. list.EnumerateArray().Select(read)];
-        }
-        catch (Exception e) when (e is InvalidOperationException or FormatException)
-        {
-            throw Missing(name);
-        }
-    }
+        Items(name, item => JsonObject.TryParse(item.Raw, out var parsed) ? read(new(parsed)) : throw Missing(name));
 
     public IEnumerable<JsonProperty> Properties(string name) =>
-        TryGet(name, out var value) && value.ValueKind == JsonValueKind.Object ? value.EnumerateObject() : throw Missing(name);
+        fields[name] is { Token: JsonTokenType.StartObject } value ? value.ToElement().EnumerateObject() : throw Missing(name);
 
     /// <summary>Reads the attributes of an event in their order. Values are numbers, flags, strings, and lists of these.</summary>
     public IReadOnlyDictionary<string, object> Attributes(string name) => new OrderedDictionary<string, object>(
@@ -135,8 +125,23 @@ internal readonly struct AnswerReader(JsonElement fields)
         }
     }
 
-    private bool TryGet(string name, out JsonElement value) =>
-        fields.TryGetProperty(name, out value) && value.ValueKind != JsonValueKind.Null;
+    private ImmutableArray<T> Items<T>(string name, Func<JsonValue, T> read)
+    {
+        if (fields[name] is not { Token: JsonTokenType.StartArray } list) throw Missing(name);
+        var items = new JsonArray(list);
+        ImmutableArray<T>.Builder? all = null;
+        try
+        {
+            while (items.TryRead(out var item)) (all ??= ImmutableArray.CreateBuilder<T>()).Add(read(item));
+            return all?.DrainToImmutable() ?? [];
+        }
+        catch (Exception e) when (e is InvalidOperationException or FormatException)
+        {
+            throw Missing(name);
+        }
+    }
+
+    private bool TryGet(string name, out JsonValue value) => !(value = fields[name]).IsAbsent;
 
     private T Checked<T>(string name)
         where T : System.Numerics.INumberBase<T>

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Membership.Protocol.Json;
 using Membership.Protocol.Requests;
@@ -10,20 +11,25 @@ namespace Membership.Protocol.Answers;
 /// <remarks>Immutable and thread-safe. The object holds a copy of the received bytes.</remarks>
 public sealed class Answer
 {
-    private Answer(JsonElement fields, string type)
+    private StrongBox<JsonElement>? _fields;
+
+    private Answer(JsonObject json, string type)
     {
-        Fields = fields;
+        Json = json;
         Type = type;
     }
 
     /// <summary>The JSON object with all fields.</summary>
-    public JsonElement Fields { get; }
+    public JsonElement Fields => (_fields ??= new(JsonElement.Parse(Json.Raw.Span))).Value;
+
+    /// <summary>The fields as they were found when the answer was checked. Reading them needs no second pass over the bytes.</summary>
+    internal JsonObject Json { get; }
 
     /// <summary>The name of the command with <c>_ok</c>, or <c>error</c>.</summary>
     public string Type { get; }
 
     /// <summary>True when the answer is an error. Only errors have the field <c>error</c>.</summary>
-    public bool IsError => Fields.TryGetProperty(AnswerNames.Error, out _);
+    public bool IsError => Json[AnswerNames.Error].Token != JsonTokenType.None;
 
     /// <summary>
     /// The code of the error; <see cref="Code.Ok"/> for a success. Null when this library does not know the code. <see cref="CodeName"/> returns the name even
@@ -54,8 +60,8 @@ public sealed class Answer
     internal bool LacksVote => Text(AnswerNames.Reason) == AnswerWriter.NoVote;
 
     /// <summary>The endpoints of all replicas; null when the answer does not contain them.</summary>
-    internal IEnumerable<string>? EndPoints => Fields.TryGetProperty(FieldNames.EndPoints, out var list) && list.ValueKind == JsonValueKind.Array
-        ? list.EnumerateArray().Where(item => item.ValueKind == JsonValueKind.String).Select(item => item.GetString()!)
+    internal IEnumerable<string>? EndPoints => Json[FieldNames.EndPoints] is { Token: JsonTokenType.StartArray } list
+        ? list.ToElement().EnumerateArray().Where(item => item.ValueKind == JsonValueKind.String).Select(item => item.GetString()!)
         : null;
 
     /// <summary>True when the replica sends another page of a watch without waiting for another request.</summary>
@@ -71,24 +77,22 @@ public sealed class Answer
     public static bool TryParse(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out Answer? answer)
     {
         answer = null;
-        if (!JsonObject.TryParse(json, out var strict) || strict[FieldNames.Type] is not { Token: JsonTokenType.String } type) return false;
-        answer = new(JsonElement.Parse(json.Span), type.ToText());
+        if (!JsonObject.TryParse(json.ToArray(), out var strict) || strict[FieldNames.Type] is not { Token: JsonTokenType.String } type) return false;
+        answer = new(strict, type.ToText());
         return true;
     }
 
     /// <summary>Returns the value of a text field; null when the answer has no text field with this name.</summary>
-    public string? Text(string name) =>
-        Fields.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
+    public string? Text(string name) => Find(name) is { Token: JsonTokenType.String } value ? value.ToText() : null;
 
     /// <summary>Returns the value of a number field; null when the answer has no number field with this name.</summary>
-    public ulong? Number(string name) =>
-        Fields.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.Number && value.TryGetUInt64(out var number)
-            ? number
-            : null;
+    public ulong? Number(string name) => Find(name).TryGetNumber(ulong.MaxValue, out var number) ? number : null;
 
     /// <summary>Returns true when the answer has a field of this name and its value is true.</summary>
-    public bool Flag(string name) => Fields.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.True;
+    public bool Flag(string name) => Find(name).Token == JsonTokenType.True;
 
     /// <summary>Returns the type of the answer. For an error, the code follows.</summary>
     public override string ToString() => IsError ? string.Create(CultureInfo.InvariantCulture, $"{Type} {CodeName}") : Type;
+
+    private JsonValue Find(string name) => Json[name ?? throw new ArgumentNullException(nameof(name))];
 }

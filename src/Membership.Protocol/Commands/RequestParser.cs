@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using System.Text.Json;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Json;
@@ -17,6 +18,8 @@ public sealed class RequestParser
 {
     // The end of the year 9999 in Unix seconds. A log entry cannot contain a later time.
     private const ulong IssuedAtMax = 253_402_300_799;
+
+    private const int SequenceDigits = 16;
 
     private static readonly FrozenDictionary<string, CommandDefinition> Commands = ByName([.. MutationDefinitions.Rows, .. QueryDefinitions.Rows]);
     private static readonly FrozenDictionary<string, CommandDefinition> StockCommands = ByName(
@@ -155,10 +158,10 @@ public sealed class RequestParser
         ulong? settled = null;
         if (f.OptionalText(FieldNames.Settled) is { } settledText)
         {
-            // The 16 digits of a sequence are the second half of a request id.
-            var isSequence = RequestId.TryParse(new string('0', 16) + settledText, out var parsed);
-            if (!isSequence || id is null || parsed.Sequence >= id.Value.Sequence) f.Refuse(FieldNames.Settled);
-            settled = parsed.Sequence;
+            // A sequence is the second half of a request id.
+            var isNumber = ulong.TryParse(settledText, NumberStyles.AllowHexSpecifier, NumberFormatInfo.InvariantInfo, out var sequence);
+            if (!isNumber || settledText.Length != SequenceDigits || id is null || sequence >= id.Value.Sequence) f.Refuse(FieldNames.Settled);
+            settled = sequence;
         }
 
         return (id, settled);

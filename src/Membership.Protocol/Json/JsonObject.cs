@@ -27,10 +27,13 @@ internal sealed class JsonObject
     private Field[] _fields = new Field[FieldsFirst];
     private int _count;
 
-    // Maps keys to indexes. Created only when the object has too many keys to compare each with the others.
+    // Maps keys to indexes. Created only when the object has too many keys to compare each with the others, or a key that is not plain ASCII.
     private Dictionary<string, int>? _places;
 
     private JsonObject(ReadOnlyMemory<byte> json) => _json = json;
+
+    /// <summary>The bytes of the object.</summary>
+    public ReadOnlyMemory<byte> Raw => _json;
 
     /// <summary>Reads an object.</summary>
     /// <param name="json">The object as UTF-8.</param>
@@ -86,7 +89,7 @@ internal sealed class JsonObject
     {
         if (!JsonText.HasPairedSurrogates(reader)) return false;
         var (keyStart, keyLength) = ((int)reader.TokenStartIndex, reader.ValueSpan.Length);
-        var key = reader.ValueIsEscaped ? reader.GetString() : null;
+        if (!IsNew(ref reader)) return false;
         reader.Read();
         var (token, start) = (reader.TokenType, (int)reader.TokenStartIndex);
         if (!nested.TryAccept(reader)) return false;
@@ -98,32 +101,23 @@ internal sealed class JsonObject
             }
         }
 
-        return TryAdd(new(token, keyStart, keyLength, key is null ? null : Encoding.UTF8.GetBytes(key), start, (int)reader.BytesConsumed));
-    }
-
-    private bool TryAdd(in Field field)
-    {
-        if (!IsNew(field)) return false;
         if (_count == _fields.Length) Array.Resize(ref _fields, 2 * _count);
-        _fields[_count++] = field;
+        _fields[_count++] = new(token, keyStart, keyLength, start, (int)reader.BytesConsumed);
         return true;
     }
 
-    private bool IsNew(in Field field)
+    private bool IsNew(ref Utf8JsonReader reader)
     {
-        var key = KeyOf(field);
-        if (_count < FieldsComparedMax)
-        {
-            for (var i = 0; i < _count; i++)
-            {
-                if (KeyOf(_fields[i]).SequenceEqual(key)) return false;
-            }
+        var key = reader.ValueSpan;
+        if (_places is not null || _count == FieldsComparedMax || reader.ValueIsEscaped || !Ascii.IsValid(key))
+            return (_places ??= PlaceAll()).TryAdd(reader.GetString()!, _count);
 
-            return true;
+        foreach (ref readonly var field in _fields.AsSpan(0, _count))
+        {
+            if (field.KeyLength == key.Length && KeyOf(field).SequenceEqual(key)) return false;
         }
 
-        _places ??= PlaceAll();
-        return _places.TryAdd(Encoding.UTF8.GetString(key), _count);
+        return true;
     }
 
     private Dictionary<string, int> PlaceAll()
@@ -138,25 +132,20 @@ internal sealed class JsonObject
         if (_places is not null) return _places.TryGetValue(key, out var place) ? place : -1;
         for (var i = 0; i < _count; i++)
         {
-            if (Matches(KeyOf(_fields[i]), key)) return i;
+            if (_fields[i].KeyLength == key.Length && Ascii.Equals(KeyOf(_fields[i]), key)) return i;
         }
 
         return -1;
     }
 
-    private static bool Matches(ReadOnlySpan<byte> key, string name) =>
-        Ascii.IsValid(name) ? Ascii.Equals(key, name) : key.SequenceEqual(Encoding.UTF8.GetBytes(name));
-
-    private ReadOnlySpan<byte> KeyOf(in Field field) =>
-        field.UnescapedKey is { } key ? key : _json.Span.Slice(field.KeyStart + 1, field.KeyLength);
+    private ReadOnlySpan<byte> KeyOf(in Field field) => _json.Span.Slice(field.KeyStart + 1, field.KeyLength);
 
     /// <param name="Token">The type of the value.</param>
     /// <param name="KeyStart">The position of the key's first quote.</param>
     /// <param name="KeyLength">The size of the key in bytes, without quotes.</param>
-    /// <param name="UnescapedKey">The key with its escapes replaced; null when the received key has no escapes.</param>
     /// <param name="ValueStart">The start of the value.</param>
     /// <param name="End">The end of the value.</param>
-    private readonly record struct Field(JsonTokenType Token, int KeyStart, int KeyLength, byte[]? UnescapedKey, int ValueStart, int End);
+    private readonly record struct Field(JsonTokenType Token, int KeyStart, int KeyLength, int ValueStart, int End);
 }
 
 /// <summary>Finds duplicate keys in the objects that are nested in one JSON object.</summary>

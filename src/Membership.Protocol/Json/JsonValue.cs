@@ -37,6 +37,9 @@ internal readonly record struct JsonValue(JsonTokenType Token, ReadOnlyMemory<by
         return unescaped.AsSpan(0, reader.CopyString(unescaped));
     }
 
+    /// <summary>Returns a copy of the value that can be searched.</summary>
+    public JsonElement ToElement() => JsonElement.Parse(Raw.Span);
+
     /// <summary>Reads a number. Returns false unless the value consists of digits only and is at most <paramref name="max"/>.</summary>
     public bool TryGetNumber(ulong max, out ulong number)
     {

@@ -61,6 +61,25 @@ public sealed class StrictJsonTests
     }
 
     [Theory]
+    [InlineData("")]
+    [InlineData(",\"\\u0061\":0")]
+    [InlineData(",\"ä\":0")]
+    public void Plain_keys_are_found_and_duplicates_refused_beside_any_other_key(string other)
+    {
+        for (var count = 1; count <= 20; count++)
+        {
+            var fields = string.Join(',', Enumerable.Range(0, count).Select(i => $"\"k{i}\":{i}")) + other;
+            Assert.True(JsonObject.TryParse(Encoding.UTF8.GetBytes($"{{{fields},\"k{count}\":{count}}}"), out var parsed));
+            for (var i = 0; i <= count; i++)
+            {
+                Assert.True(parsed[$"k{i}"].TryGetNumber(1000, out var number));
+                Assert.Equal((ulong)i, number);
+                Assert.Equal(i == count, IsRead($"{{{fields},\"k{i}\":0}}"));
+            }
+        }
+    }
+
+    [Theory]
     [InlineData("{}")]
     [InlineData(" { \"a\" : 1 } \n")]
     [InlineData("{\"a\":1,\"A\":2}")]
