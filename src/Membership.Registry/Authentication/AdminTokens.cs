@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Membership.Protocol.Requests;
@@ -17,7 +18,7 @@ namespace Membership.Registry.Authentication;
 internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret, ILogger logger) : IClientCredentials
 {
     // The size of a padded token: its length, its bytes, and zeros up to the maximum length.
-    private const int PaddedBytes = sizeof(ushort) + ClusterSecret.TokenBytesMax;
+    private const int PaddedBytes = sizeof(ulong) + ClusterSecret.TokenBytesMax;
 
     private readonly ImmutableArray<string> _configured = [.. options.AdminTokens];
     private readonly Role _level = options.NetworkAdminCountsAsOwner ? Role.Owner : Role.Admin;
@@ -87,10 +88,20 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
         uint? found = null;
         foreach (var (padded, id) in ValidTokens())
         {
-            if (CryptographicOperations.FixedTimeEquals(given, padded)) found = id;
+            if (padded.Length > 0 && Difference(given, padded) == 0) found = id;
         }
 
         return token.Length == 0 ? null : found;
+    }
+
+    // Returns 0 for equal tokens. No branch depends on their bytes. The method is not inlined, so the compiler must compute the whole result.
+    // FixedTimeEquals of .NET compares single bytes in unoptimized code, which costs more than answering a query.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static ulong Difference(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
+    {
+        var difference = 0UL;
+        for (var at = 0; at < PaddedBytes; at += sizeof(ulong)) difference |= BitConverter.ToUInt64(left[at..]) ^ BitConverter.ToUInt64(right[at..]);
+        return difference;
     }
 
     // Returns an empty array for a configured token that is too long. This array does not match any token in a request.
@@ -103,8 +114,8 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
     private static bool TryPad(string token, Span<byte> padded)
     {
         padded.Clear();
-        if (!Encoding.UTF8.TryGetBytes(token, padded[sizeof(ushort)..], out var length)) return false;
-        BinaryPrimitives.WriteUInt16BigEndian(padded, (ushort)length);
+        if (!Encoding.UTF8.TryGetBytes(token, padded[sizeof(ulong)..], out var length)) return false;
+        BinaryPrimitives.WriteUInt64BigEndian(padded, (ulong)length);
         return true;
     }
 

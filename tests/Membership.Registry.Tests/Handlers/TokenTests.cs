@@ -39,10 +39,21 @@ public sealed class TokenTests(SharedReplica shared)
     [Theory]
     [InlineData("the-admin-toke")]
     [InlineData("the-admin-tokenx")]
+    [InlineData("the-admin-token\0")]
     [InlineData("THE-ADMIN-TOKEN")]
     [InlineData(" ")]
     public async Task A_part_of_a_token_is_invalid(string token) =>
         Refused(Code.AdminTokenInvalid, await _client.SendAsync(Fields("get_audit", ("admin_token", token))));
+
+    [Fact]
+    public async Task Every_byte_of_the_longest_token_counts()
+    {
+        var token = new string('a', Protocol.Tokens.ClusterSecret.TokenBytesMax);
+        var client = _host.Client(null, token);
+        Ok(await client.SendAsync(Fields("get_audit", ("admin_token", token), ("limit", 1))));
+        for (var at = 0; at < token.Length; at++)
+            Refused(Code.AdminTokenInvalid, await client.SendAsync(Fields("get_audit", ("admin_token", $"{token[..at]}b{token[(at + 1)..]}"))));
+    }
 
     [Fact]
     public async Task An_empty_credential_is_invalid_and_null_is_absent()
