@@ -73,7 +73,7 @@ public sealed class BallotTests
         using var ballot = new Ballot("b", () => 3, () => TimeSpan.FromMilliseconds(50));
         var (requests, answers) = (new Pipe(), new Pipe());
         var connection = new DefaultConnectionContext { Transport = new Both(answers.Reader, requests.Writer) };
-        BallotTransport.Observe(connection, Others[0], ballot);
+        BallotTransport.Observe(connection, Others[0], ballot, _ => Task.CompletedTask);
 
         var before = ballot.Ask(Others[1], [9]);
 

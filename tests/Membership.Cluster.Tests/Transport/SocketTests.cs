@@ -13,19 +13,38 @@ public sealed class SocketTests
 {
     private const int TcpLevel = 6;
     private const int TcpUserTimeout = 18;
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
     [Fact]
     public async Task Both_ends_of_a_Raft_connection_notice_when_the_other_disappears()
     {
-        var accepting = new RaftHandshake(PeerPair.ServerIdentity, null, _ => null, null);
-        await using var listener = await new RaftListenerFactory(new(IPAddress.Loopback, 0), accepting, NullLoggerFactory.Instance).BindAsync(new IPEndPoint(0, 0));
-        var connecting = new RaftHandshake(PeerPair.ClientIdentity, null, _ => PeerPair.ServerIdentity.ReplicaId, null);
-        using var ballot = new Ballot("b", () => 3, () => TimeSpan.FromSeconds(10));
-        await using var factory = new RaftConnectionFactory(connecting, _ => false, TimeSpan.FromSeconds(10), ballot, NullLoggerFactory.Instance);
+        await using var listener = await ListenAsync();
+        using var ballot = new Ballot("b", () => 3, () => Limit);
+        await using var factory = NewFactory(ballot);
         await using var near = await factory.ConnectAsync(listener.EndPoint);
         await using var far = await listener.AcceptAsync();
         AssertEndsWhenSilent(near);
         AssertEndsWhenSilent(far!);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    public async Task A_vote_or_pre_vote_reaches_a_voter_that_has_restarted(byte type)
+    {
+        await using var listener = await ListenAsync();
+        using var ballot = new Ballot("b", () => 3, () => Limit);
+        await using var factory = NewFactory(ballot);
+        await using var near = await factory.ConnectAsync(listener.EndPoint);
+        var (requests, answers) = (near.Transport.Output, near.Transport.Input);
+        await (await listener.AcceptAsync())!.DisposeAsync();
+        Assert.True(((RaftConnection)near).Socket.Poll(Limit, SelectMode.SelectRead));
+
+        await requests.WriteAsync(new[] { type });
+        await using var far = await listener.AcceptAsync().AsTask().WaitAsync(Limit);
+        Assert.Equal(type, (await far!.Transport.Input.ReadAsync()).Buffer.FirstSpan[0]);
+        await far.Transport.Output.WriteAsync(new byte[9]);
+        Assert.Equal(9, (await answers.ReadAtLeastAsync(9)).Buffer.Length);
     }
 
     [IPv6Fact]
@@ -52,6 +71,13 @@ public sealed class SocketTests
             stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", TimeSpan.FromSeconds(10), CancellationToken.None);
         Assert.Equal(PeerPair.ServerIdentity, answered);
     }
+
+    private static ValueTask<IConnectionListener> ListenAsync() =>
+        new RaftListenerFactory(new(IPAddress.Loopback, 0), new(PeerPair.ServerIdentity, null, _ => null, null), NullLoggerFactory.Instance)
+            .BindAsync(new IPEndPoint(0, 0));
+
+    private static RaftConnectionFactory NewFactory(Ballot ballot) =>
+        new(new(PeerPair.ClientIdentity, null, _ => PeerPair.ServerIdentity.ReplicaId, null), _ => false, Limit, ballot, NullLoggerFactory.Instance);
 
     private static void AssertEndsWhenSilent(ConnectionContext connection)
     {

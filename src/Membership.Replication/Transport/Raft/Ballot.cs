@@ -151,6 +151,7 @@ internal sealed class BallotTransport : IDuplexPipe
     private const int AnswerBytes = 9;
     private readonly EndPoint _voter;
     private readonly Ballot _ballot;
+    private readonly Func<CancellationToken, Task> _prepare;
 
     // Cancelled when the answers of the other voters are sufficient; null while no vote is requested. Only one request at a time uses it.
     private CancellationToken? _decided;
@@ -160,12 +161,13 @@ internal sealed class BallotTransport : IDuplexPipe
     // A long request is written in parts. Only the first byte of the first part is the type.
     private bool _isWithinRequest;
 
-    private BallotTransport(IDuplexPipe inner, EndPoint voter, Ballot ballot)
+    private BallotTransport(IDuplexPipe inner, EndPoint voter, Ballot ballot, Func<CancellationToken, Task> prepare)
     {
         _voter = voter;
         _ballot = ballot;
-        Input = new Answers(this, inner.Input);
-        Output = new Requests(this, inner.Output);
+        _prepare = prepare;
+        Input = new Answers(this, inner);
+        Output = new Requests(this, inner);
     }
 
     public PipeReader Input { get; }
@@ -173,19 +175,24 @@ internal sealed class BallotTransport : IDuplexPipe
     public PipeWriter Output { get; }
 
     /// <summary>Reports all further traffic of a connection to the ballot.</summary>
-    public static void Observe(ConnectionContext connection, EndPoint voter, Ballot ballot) =>
-        connection.Transport = new BallotTransport(connection.Transport, voter, ballot);
+    /// <param name="connection">The connection.</param>
+    /// <param name="voter">The address of its other end.</param>
+    /// <param name="ballot">The ballot.</param>
+    /// <param name="prepare">Runs before each request for a vote.</param>
+    public static void Observe(ConnectionContext connection, EndPoint voter, Ballot ballot, Func<CancellationToken, Task> prepare) =>
+        connection.Transport = new BallotTransport(connection.Transport, voter, ballot, prepare);
 
     /// <summary>Returns whether a request of this type asks for a vote.</summary>
     public static bool IsForVote(byte type) => type is VoteType or PreVoteType;
 
-    private async ValueTask<FlushResult> AskAsync(PipeWriter to, ReadOnlyMemory<byte> request, CancellationToken token)
+    private async ValueTask<FlushResult> AskAsync(IDuplexPipe to, ReadOnlyMemory<byte> request, CancellationToken token)
     {
         _isPreVote = request.Span[0] == PreVoteType;
         var decided = _ballot.Ask(_voter, request.Span);
         _decided = decided;
         using var either = CancellationTokenSource.CreateLinkedTokenSource(decided, token);
-        return await to.WriteAsync(request, either.Token).ConfigureAwait(false);
+        await _prepare(either.Token).ConfigureAwait(false);
+        return await to.Output.WriteAsync(request, either.Token).ConfigureAwait(false);
     }
 
     private async ValueTask<ReadResult> ReadVoteAsync(PipeReader from, int minimumSize, CancellationToken decided, CancellationToken token)
@@ -198,52 +205,52 @@ internal sealed class BallotTransport : IDuplexPipe
         return result;
     }
 
-    private sealed class Requests(BallotTransport owner, PipeWriter inner) : PipeWriter
+    private sealed class Requests(BallotTransport owner, IDuplexPipe inner) : PipeWriter
     {
-        public override void Advance(int bytes) => inner.Advance(bytes);
+        public override void Advance(int bytes) => inner.Output.Advance(bytes);
 
-        public override void CancelPendingFlush() => inner.CancelPendingFlush();
+        public override void CancelPendingFlush() => inner.Output.CancelPendingFlush();
 
-        public override void Complete(Exception? exception = null) => inner.Complete(exception);
+        public override void Complete(Exception? exception = null) => inner.Output.Complete(exception);
 
-        public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) => inner.FlushAsync(cancellationToken);
+        public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) => inner.Output.FlushAsync(cancellationToken);
 
-        public override Memory<byte> GetMemory(int sizeHint = 0) => inner.GetMemory(sizeHint);
+        public override Memory<byte> GetMemory(int sizeHint = 0) => inner.Output.GetMemory(sizeHint);
 
-        public override Span<byte> GetSpan(int sizeHint = 0) => inner.GetSpan(sizeHint);
+        public override Span<byte> GetSpan(int sizeHint = 0) => inner.Output.GetSpan(sizeHint);
 
         public override ValueTask<FlushResult> WriteAsync(ReadOnlyMemory<byte> source, CancellationToken cancellationToken = default)
         {
             var isVote = !owner._isWithinRequest && source.Span is [var type, ..] && IsForVote(type);
             owner._isWithinRequest = true;
-            return isVote ? owner.AskAsync(inner, source, cancellationToken) : inner.WriteAsync(source, cancellationToken);
+            return isVote ? owner.AskAsync(inner, source, cancellationToken) : inner.Output.WriteAsync(source, cancellationToken);
         }
     }
 
-    private sealed class Answers(BallotTransport owner, PipeReader inner) : PipeReader
+    private sealed class Answers(BallotTransport owner, IDuplexPipe inner) : PipeReader
     {
-        public override void AdvanceTo(SequencePosition consumed) => inner.AdvanceTo(consumed);
+        public override void AdvanceTo(SequencePosition consumed) => inner.Input.AdvanceTo(consumed);
 
-        public override void AdvanceTo(SequencePosition consumed, SequencePosition examined) => inner.AdvanceTo(consumed, examined);
+        public override void AdvanceTo(SequencePosition consumed, SequencePosition examined) => inner.Input.AdvanceTo(consumed, examined);
 
-        public override void CancelPendingRead() => inner.CancelPendingRead();
+        public override void CancelPendingRead() => inner.Input.CancelPendingRead();
 
-        public override void Complete(Exception? exception = null) => inner.Complete(exception);
+        public override void Complete(Exception? exception = null) => inner.Input.Complete(exception);
 
-        public override bool TryRead(out ReadResult result) => inner.TryRead(out result);
+        public override bool TryRead(out ReadResult result) => inner.Input.TryRead(out result);
 
         public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
         {
             owner._isWithinRequest = false;
-            return inner.ReadAsync(cancellationToken);
+            return inner.Input.ReadAsync(cancellationToken);
         }
 
         protected override ValueTask<ReadResult> ReadAtLeastAsyncCore(int minimumSize, CancellationToken cancellationToken)
         {
             owner._isWithinRequest = false;
             return owner._decided is { } decided
-                ? owner.ReadVoteAsync(inner, minimumSize, decided, cancellationToken)
-                : inner.ReadAtLeastAsync(minimumSize, cancellationToken);
+                ? owner.ReadVoteAsync(inner.Input, minimumSize, decided, cancellationToken)
+                : inner.Input.ReadAtLeastAsync(minimumSize, cancellationToken);
         }
     }
 }

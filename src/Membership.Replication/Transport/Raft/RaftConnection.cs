@@ -12,7 +12,8 @@ internal sealed class RaftConnection : ConnectionContext
     // A request of usual size fits into one block, so a single write sends it.
     private const int BlockBytes = 64 * 1024;
 
-    private readonly Stream _stream;
+    private readonly Duplex _pipes;
+    private Stream _stream;
 
     /// <param name="socket">The connected socket.</param>
     /// <param name="stream">The stream over the socket, after its handshake.</param>
@@ -22,13 +23,13 @@ internal sealed class RaftConnection : ConnectionContext
         _stream = stream;
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
-        Transport = new Duplex(
+        Transport = _pipes = new(
             PipeReader.Create(stream, new(bufferSize: BlockBytes, leaveOpen: true)),
             PipeWriter.Create(stream, new(minimumBufferSize: BlockBytes, leaveOpen: true)));
     }
 
     /// <summary>The socket of the connection.</summary>
-    public Socket Socket { get; }
+    public Socket Socket { get; private set; }
 
     /// <summary>True when the other end has closed the connection. The value is reliable only while no request is in progress.</summary>
     public bool IsClosed => Socket.Poll(TimeSpan.Zero, SelectMode.SelectRead) && Socket.Available == 0;
@@ -45,6 +46,16 @@ internal sealed class RaftConnection : ConnectionContext
     /// <inheritdoc/>
     public override IDictionary<object, object?> Items { get; set; } = new Dictionary<object, object?>();
 
+    /// <summary>Continues on the socket of another connection to the same replica. No request may be in progress.</summary>
+    /// <param name="other">The other connection. It receives the former socket, and is disposed.</param>
+    public ValueTask ContinueOnAsync(RaftConnection other)
+    {
+        (Socket, other.Socket) = (other.Socket, Socket);
+        (_stream, other._stream) = (other._stream, _stream);
+        (_pipes.Input, _pipes.Output, LocalEndPoint) = (other._pipes.Input, other._pipes.Output, other.LocalEndPoint);
+        return other.DisposeAsync();
+    }
+
     /// <inheritdoc/>
     public override void Abort(ConnectionAbortedException abortReason) => Socket.Dispose();
 
@@ -57,5 +68,10 @@ internal sealed class RaftConnection : ConnectionContext
         await base.DisposeAsync();
     }
 
-    private sealed record Duplex(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+    private sealed class Duplex(PipeReader input, PipeWriter output) : IDuplexPipe
+    {
+        public PipeReader Input { get; set; } = input;
+
+        public PipeWriter Output { get; set; } = output;
+    }
 }

@@ -36,9 +36,18 @@ internal sealed class RaftConnectionFactory(
         var connector = _connectors.GetOrAdd(
             endpoint, to => new(token => ConnectAndVerifyAsync(to, token), limit: requestTimeout + RaftHandshake.Limit,
                 patience: requestTimeout / PatiencePart, isClosed: connection => ((RaftConnection)connection).IsClosed));
-        var connection = await ballot.ConnectAsync(token => connector.TakeAsync(isGone(endpoint), token), cancellationToken);
-        BallotTransport.Observe(connection, endpoint, ballot);
+        var connection = await ballot.ConnectAsync(TakeAsync, cancellationToken);
+        BallotTransport.Observe(connection, endpoint, ballot, ReopenIfClosedAsync);
         return connection;
+
+        async Task<RaftConnection> TakeAsync(CancellationToken token) => (RaftConnection)await connector.TakeAsync(isGone(endpoint), token);
+
+        // A follower does not use its connections between elections, so the package does not notice that a voter has restarted. A request on the closed
+        // connection would fail, and the next attempt would come one election timeout later.
+        async Task ReopenIfClosedAsync(CancellationToken token)
+        {
+            if (connection.IsClosed) await connection.ContinueOnAsync(await TakeAsync(token));
+        }
     }
 
     /// <inheritdoc/>
