@@ -48,12 +48,22 @@ dotnet build -c Release -v quiet --nologo "$project" || exit 1
 dotnet publish "$project/../../src/Membership.Cli" -c Release --use-current-runtime -p:Native=true -o "$folder/tool" -v quiet --nologo >/dev/null &&
   export MEMBERSHIP_TOOL="$folder/tool/membership"
 
+# A start and an election run code for the first time. So these benchmarks use a precompiled build, as the operator's guide does.
+run() {
+  if [ "$1" = restart ] || [ "$1" = failover ]; then
+    dotnet publish "$project" -c Release --use-current-runtime --no-self-contained -p:PublishReadyToRun=true -o "$folder/precompiled" -v quiet --nologo \
+      --disable-build-servers >&2 && sync && "$folder/precompiled/Membership.Benchmarks" "$@"
+  else
+    dotnet run --no-build -c Release --project "$project" -- "$@"
+  fi
+}
+
 sections="$(mktemp -d)"
 trap 'rm -rf "$sections"' EXIT
 failed=()
 for name in $benchmarks; do
   echo "== $name" >&2
-  dotnet run --no-build -c Release --project "$project" -- "$name" ${quick[@]+"${quick[@]}"} >"$sections/$name" 2>"$sections/$name.errors" || failed+=("$name")
+  run "$name" ${quick[@]+"${quick[@]}"} >"$sections/$name" 2>"$sections/$name.errors" || failed+=("$name")
   # Keeps only the tables of BenchmarkDotNet.
   if [ "$name" = micro ]; then grep -E '^(\||$)' "$sections/micro" | cat -s >"$sections/kept" && mv "$sections/kept" "$sections/micro"; fi
   grep -h '^figure ' "$sections/$name"

@@ -13,6 +13,7 @@ internal sealed class MembershipCaller(NodeId node, int networks)
     private readonly List<NetworkId> _joined = [];
     private readonly HashSet<NetworkId> _inDoubt = [];
     private int _turn;
+    private int _tags;
 
     /// <summary>Performs the next operation. Returns null for a success.</summary>
     public ValueTask<string?> NextAsync(IMembershipTarget target, Operation operation) => operation switch
@@ -27,7 +28,7 @@ internal sealed class MembershipCaller(NodeId node, int networks)
         if (_joined.Count == 0 || (_joined.Count < JoinedMax && _random.Next(3) == 0)) return JoinAsync(target);
         var place = _random.Next(_joined.Count);
         if (_random.Next(2) == 0) return LeaveAsync(target, place);
-        return target.SetTagsAsync(node, _joined[place], $"t{++_turn}");
+        return target.SetTagsAsync(node, _joined[place], $"t{++_tags}");
     }
 
     private async ValueTask<string?> JoinAsync(IMembershipTarget target)
