@@ -3,6 +3,8 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Membership.Queries;
 using Membership.Replication.Engine;
+using Membership.Replication.Requests;
+using Membership.Replication.Telemetry;
 using Membership.Replication.Transport;
 using Membership.Replication.Watch;
 
@@ -71,8 +73,19 @@ public sealed partial class MembershipReplica
     internal Task ChangeClusterAsync(ClusterChange change, CancellationToken token) => Engine.ChangeRouter.RunAsync(change, token);
 
     /// <summary>Opens a lane for a remote client, see <see cref="ProposalLane.IsOfClient"/>.</summary>
-    /// <param name="hasOrder">See <see cref="ProposalLane.HasOrder"/>.</param>
-    internal ProposalLane OpenClientLane(bool hasOrder = true) => new(Engine.Proposals, _sessions) { IsOfClient = true, HasOrder = hasOrder };
+    internal ProposalLane OpenClientLane() => new(Engine.Proposals, _sessions) { IsOfClient = true };
+
+    /// <summary>Proposes a change that needs no order.</summary>
+    /// <param name="proposal">The change, its author and its request id.</param>
+    /// <param name="canGoElsewhere">Whether the caller can ask another replica. If so, the call fails at once while this replica knows no leader.</param>
+    /// <param name="token">Ends the wait. The change may still happen.</param>
+    internal Task<Outcome> ProposeAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
+    {
+        if (proposal.CheckShape() is { } shape) return Task.FromResult(new Outcome(shape.Code, 0));
+        return MembershipTelemetry.IsTraced
+            ? ProposeTracedAsync(proposal, canGoElsewhere, token)
+            : CallerProposal.RunAsync(Engine.Proposals, proposal.Encode(), canGoElsewhere, token);
+    }
 
     /// <summary>
     /// Returns when the present state contains every change that any replica acknowledged before the call. A remote client can ask other replicas, so the call

@@ -161,7 +161,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(mutation);
         return MembershipTelemetry.IsTraced
-            ? _sessions.ProposeAsync(mutation, actor, proposal => ProposeTracedAsync(proposal, token))
+            ? _sessions.ProposeAsync(mutation, actor, proposal => ProposeAsync(proposal, token))
             : CallerProposal.RunAsync(Engine.Proposals, _sessions, mutation, actor, token);
     }
 
@@ -183,8 +183,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     public Task<Outcome> ProposeAsync(Proposal proposal, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(proposal);
-        if (proposal.CheckShape() is { } shape) return Task.FromResult(new Outcome(shape.Code, 0));
-        return MembershipTelemetry.IsTraced ? ProposeTracedAsync(proposal, token) : CallerProposal.RunAsync(Engine.Proposals, proposal.Encode(), token);
+        return ProposeAsync(proposal, canGoElsewhere: false, token);
     }
 
     /// <summary>Returns a state that contains every change that any replica acknowledged before the call.</summary>
@@ -388,11 +387,10 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public Task<ImmutableArray<ReplicaReport>> ClusterStatusAsync(CancellationToken token = default) => Engine.Report.AskAsync(token);
 
-    private async Task<Outcome> ProposeTracedAsync(Proposal proposal, CancellationToken token)
+    private async Task<Outcome> ProposeTracedAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
     {
-        if (proposal.CheckShape() is { } shape) return new(shape.Code, 0);
         using var trace = ProposalTrace.Propose(proposal.Mutation.Kind);
-        var outcome = await CallerProposal.RunAsync(Engine.Proposals, proposal.Encode(), token);
+        var outcome = await CallerProposal.RunAsync(Engine.Proposals, proposal.Encode(), canGoElsewhere, token);
         trace?.SetTag(MembershipTelemetry.CodeTag, outcome.Code.ToName());
         return outcome;
     }

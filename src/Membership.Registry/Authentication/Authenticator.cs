@@ -9,6 +9,8 @@ namespace Membership.Registry.Authentication;
 /// <remarks>Source: command specification, section 5. Thread-safe.</remarks>
 internal sealed class Authenticator(MembershipReplica replica, RegistryOptions options, AdminTokens tokens)
 {
+    private readonly SignatureQueue _signatures = new();
+
     /// <summary>Checks whether the request has the kind of credential that its command requires. The credential itself is not checked yet.</summary>
     public Code CheckRequiredCredential(Request request, RequestSource source)
     {
@@ -51,15 +53,15 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     {
         // A configured token does not depend on the state, so the state need not be confirmed.
         if (request is { Claims: null, LegacySignature: null, AdminToken: { } shown } && tokens.IdentifyConfigured(shown) is { } admin) return admin;
-        var identity = EndsNode(request) ? Identity.RefusedByState(Code.UnknownSigner) : Identify(request, replica.Credentials, isConfirmed: false);
+        var identity = EndsNode(request) ? Identity.RefusedByState(Code.UnknownSigner) : await CheckAsync(request, isConfirmed: false, token);
         if (!identity.DependsOnState) return identity;
         if (position is not null) await position.WaitForEarlierAsync();
         await replica.ConfirmForClientAsync(token);
-        return IdentifyConfirmed(request);
+        return await IdentifyConfirmedAsync(request, token);
     }
 
     /// <summary>Authenticates the caller against the present state, which was confirmed after the request arrived.</summary>
-    public Identity IdentifyConfirmed(Request request) => Identify(request, replica.Credentials, isConfirmed: true);
+    public ValueTask<Identity> IdentifyConfirmedAsync(Request request, CancellationToken token) => CheckAsync(request, isConfirmed: true, token);
 
     /// <summary>Authenticates the caller against the given records.</summary>
     /// <param name="request">The request.</param>
@@ -95,6 +97,13 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     // Returns true for a signed deregister_node. When a node repeats this request, the node may no longer exist. A state that is behind would still accept its
     // signature, so the replica must confirm its state first.
     private static bool EndsNode(Request request) => request is { Claims: not null, Command: MutationCommand { Mutation: DeregisterNode } };
+
+    private ValueTask<Identity> CheckAsync(Request request, bool isConfirmed, CancellationToken token) => request is { Claims: null, LegacySignature: null }
+        ? new(Identify(request, replica.Credentials, isConfirmed))
+        : new(CheckSignedAsync(request, isConfirmed, token));
+
+    private Task<Identity> CheckSignedAsync(Request request, bool isConfirmed, CancellationToken token) =>
+        _signatures.RunAsync(() => Identify(request, replica.Credentials, isConfirmed), token);
 
     private Identity IdentifyLegacy(Request request, string signature, CredentialRecords records, bool isConfirmed)
     {

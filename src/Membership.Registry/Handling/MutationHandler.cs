@@ -14,6 +14,7 @@ internal sealed class MutationHandler(
     MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, MutationLimits limits)
 {
     private readonly OutcomeAnswers _answers = new(replica, options);
+    private readonly Func<CredentialRecords> _credentials = () => replica.Credentials;
 
     /// <summary>Writes the answer and returns the caller's identity.</summary>
     /// <exception cref="ReplicaUnavailableException">The state could not be confirmed. Nothing was proposed.</exception>
@@ -45,7 +46,7 @@ internal sealed class MutationHandler(
             }
 
             var actor = identity.Actor!.Value;
-            var lane = position is null ? null : hasOrder ? source.History?.OrderedLane(replica) : source.History?.UnorderedLane(replica);
+            var lane = position is null ? null : source.History?.OrderedLane(replica);
             var proposing = ProposeAsync(request, command, actor, lane, token);
             position?.MarkProposed();
             var outcome = await proposing;
@@ -82,7 +83,7 @@ internal sealed class MutationHandler(
     {
         if (position is not null) await position.WaitForEarlierAsync();
         await replica.ConfirmForClientAsync(token);
-        identity = authenticator.IdentifyConfirmed(request);
+        identity = await authenticator.IdentifyConfirmedAsync(request, token);
         return identity.Actor is { } actor
             ? (identity, await ProposeAsync(request, Complete(command), actor, lane: null, token))
             : (identity, new(identity.Code, 0));
@@ -90,7 +91,7 @@ internal sealed class MutationHandler(
 
     private Task<Outcome> ProposeAsync(Request request, MutationCommand command, Actor actor, ProposalLane? lane, CancellationToken token)
     {
-        var inputs = new StateInputs(() => replica.Credentials, secret);
+        var inputs = new StateInputs(_credentials, secret);
         var mutation = command.Complete(inputs);
         return inputs.HasInvalidToken
             ? ProposeConfirmedAsync(request, command, actor, lane, token)
@@ -104,23 +105,21 @@ internal sealed class MutationHandler(
         return await ProposeAsync(request, Complete(command), actor, lane, token);
     }
 
-    private Mutation Complete(MutationCommand command) => command.Complete(new StateInputs(() => replica.Credentials, secret));
+    private Mutation Complete(MutationCommand command) => command.Complete(new StateInputs(_credentials, secret));
 
+    // A lane proposes mutations in order. A mutation without a lane needs no order.
     private Task<Outcome> ProposeAsync(Request request, Mutation mutation, Actor actor, ProposalLane? lane, CancellationToken token)
     {
-        // A lane proposes mutations in order. A mutation without a position needs no order, so it has a lane of its own.
-        lane ??= replica.OpenClientLane();
-
         // The id of a request with a legacy signature is ignored, because the signature does not cover it. An attacker could otherwise choose the id and
         // `settled` so that the state discards outcomes that the node still needs.
         if (request.RequestId is not { } id || IsLegacy(request, actor))
-            return lane.ProposeAsync(mutation, actor, token);
+            return lane?.ProposeAsync(mutation, actor, token) ?? replica.ProposeAsync(mutation, actor, token);
         var proposal = new Proposal(id, secret.FingerprintOf(request.Content), actor, mutation)
         {
             Settled = request.Settled,
             IssuedAt = request.Claims?.IssuedAt,
         };
-        return lane.ProposeAsync(proposal, token);
+        return lane?.ProposeAsync(proposal, token) ?? replica.ProposeAsync(proposal, canGoElsewhere: true, token);
     }
 }
 

@@ -21,7 +21,9 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     public async ValueTask<Identity> HandleAsync(
         Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
-        var (identity, isAnswered) = await BeginAsync(request, query, source, writer, token);
+        // Most queries are linearizable. They wait here, because each further method that waits allocates its own state.
+        if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token);
+        var (identity, isAnswered) = await IdentifyAsync(request, query, source, writer, token);
         if (isAnswered) return identity;
         var reader = (writer, request, identity.Actor, options.DirectoryAccess);
         if (query.AtRevision is not { } revision) return replica.Read(reader, TryWrite) ? identity : Identity.Refused(writer.Code);
@@ -37,19 +39,8 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     public async ValueTask<(Identity Identity, bool IsAnswered)> BeginAsync(
         Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
-        if (!await TryRefreshAsync(query, source, token))
-        {
-            writer.WriteError(new(Code.NotLeader) { Leader = replica.Status.Leader });
-            return (Identity.Nobody, true);
-        }
-
-        var identity = query is { Consistency: Consistency.Linearizable, AtRevision: null }
-            ? authenticator.IdentifyConfirmed(request)
-            : await authenticator.IdentifyAsync(request, position: null, token);
-        identity = CheckSignature(request, identity);
-        if (identity.Code == Code.Ok) return (identity, false);
-        writer.WriteError(new(identity.Code));
-        return (identity, true);
+        if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token);
+        return await IdentifyAsync(request, query, source, writer, token);
     }
 
     /// <summary>Tries for a short time to confirm the state. Returns false if this fails. Without a leader, the method returns false at once.</summary>
@@ -101,14 +92,26 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     private static void Write(MembershipState state, (AnswerWriter Writer, Request Request, Actor? Actor, DirectoryAccess Access) reader) =>
         QueryDefinitions.WriteAnswer(reader.Writer, reader.Request, new(state, reader.Actor, reader.Access));
 
-    /// <summary>Waits until the state is fresh enough. Returns false when only the leader may answer, and this replica is not the leader.</summary>
-    private async ValueTask<bool> TryRefreshAsync(Query query, RequestSource source, CancellationToken token)
+    private static bool IsLinearizable(Query query) => query is { Consistency: Consistency.Linearizable, AtRevision: null };
+
+    // The state of a linearizable query is already confirmed. Other queries first wait here until the state is fresh enough.
+    private async ValueTask<(Identity Identity, bool IsAnswered)> IdentifyAsync(
+        Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
-        if (query is { Consistency: Consistency.Linearizable, AtRevision: null }) await replica.ConfirmForClientAsync(token);
-        else if (query.Consistency == Consistency.Leader && replica.Status.Role != ReplicaRole.Leader) return false;
-        else if (query.AtRevision is null or 0)
+        if (query.Consistency == Consistency.Leader && replica.Status.Role != ReplicaRole.Leader)
+        {
+            writer.WriteError(new(Code.NotLeader) { Leader = replica.Status.Leader });
+            return (Identity.Nobody, true);
+        }
+
+        var isConfirmed = IsLinearizable(query);
+        if (!isConfirmed && query.AtRevision is null or 0)
             await WaitForAsync(query.Consistency == Consistency.Stale ? query.MaxLagMs : null, LeastRevision(query, source), token);
-        return true;
+        var identity = await (isConfirmed ? authenticator.IdentifyConfirmedAsync(request, token) : authenticator.IdentifyAsync(request, position: null, token));
+        identity = CheckSignature(request, identity);
+        if (identity.Code == Code.Ok) return (identity, false);
+        writer.WriteError(new(identity.Code));
+        return (identity, true);
     }
 
     // A client never reads a state that is older than its last change on the same connection.

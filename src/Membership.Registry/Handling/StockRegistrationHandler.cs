@@ -28,7 +28,7 @@ internal sealed class StockRegistrationHandler(MembershipReplica replica, Authen
             // The key may be new in the state, or part of an earlier request of the connection.
             if (position is not null) await position.WaitForEarlierAsync();
             await replica.ConfirmForClientAsync(token);
-            var identity = authenticator.IdentifyConfirmed(request);
+            var identity = await authenticator.IdentifyConfirmedAsync(request, token);
             if (identity.Code == Code.Ok && FindRegistration(command) is { } registration)
             {
                 writer.WriteOutcome(request, registration, network: null);

@@ -11,7 +11,6 @@ internal sealed class ConnectionHistory
     private volatile bool _isRejecting;
     private ulong _revision;
     private ProposalLane? _orderedLane;
-    private ProposalLane? _unorderedLane;
 
     /// <summary>True when the connection has shown a valid credential.</summary>
     public bool IsAuthenticated => _isAuthenticated;
@@ -63,8 +62,4 @@ internal sealed class ConnectionHistory
     /// <summary>Returns the lane that proposes the connection's mutations in order.</summary>
     public ProposalLane OrderedLane(MembershipReplica replica) =>
         _orderedLane ?? Interlocked.CompareExchange(ref _orderedLane, replica.OpenClientLane(), null) ?? _orderedLane;
-
-    /// <summary>Returns the lane for mutations of the connection that need no order.</summary>
-    public ProposalLane UnorderedLane(MembershipReplica replica) =>
-        _unorderedLane ?? Interlocked.CompareExchange(ref _unorderedLane, replica.OpenClientLane(hasOrder: false), null) ?? _unorderedLane;
 }

@@ -62,3 +62,11 @@ internal sealed class AnswerSender(PipeWriter output, TimeProvider time)
 /// <param name="Lease">Counts the request for its source; null when the request was not counted.</param>
 /// <param name="IsUnordered">True when the request has a call number, so that its answer may be sent at any time.</param>
 internal readonly record struct PendingAnswer(Task<RegistryAnswer> Answer, long FrameBytes, SourceLease? Lease, bool IsUnordered = false);
+
+/// <summary>The queues in which the answers of a connection wait. An answer waits only for earlier answers in the same queue.</summary>
+internal enum AnswerQueue
+{
+    Ordered = 0,
+    UnorderedQueries = 1,
+    UnorderedMutations = 2,
+}

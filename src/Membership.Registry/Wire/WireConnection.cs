@@ -140,11 +140,12 @@ internal sealed class WireConnection : IDisposable
 
     private async Task ReceiveAllAsync()
     {
+        var waitForAll = WaitForAllAsync;
         while (true)
         {
             await _slots.WaitAsync(_broken.Token);
             if (_ending.IsCancellationRequested) return;
-            var frame = await _frames.ReadAsync(WaitForAllAsync);
+            var frame = await _frames.ReadAsync(waitForAll);
             StopRejectingIfQuiet();
             if (frame.Refusal is { } refusal)
             {
@@ -247,12 +248,12 @@ internal sealed class WireConnection : IDisposable
         _broken.Token.ThrowIfCancellationRequested();
     }
 
-    // The request waits for no other request. A mutation still has a position, so that the replica sends it to the leader in a group with other mutations.
+    // The request waits for no other request.
     private void StartUnordered(ReadRequest request)
     {
         var isMutation = request.Request?.Command is MutationCommand;
         _pending.AddUnordered();
-        var answer = HandleAsync(request, isMutation ? new PipelinePosition(_pending, earlier: 0) : null, number: null, _broken.Token);
+        var answer = HandleAsync(request, position: null, number: null, _broken.Token);
         Enqueue(isMutation ? AnswerQueue.UnorderedMutations : AnswerQueue.UnorderedQueries, new(answer, _frames.TakeHeldBytes(), _lease, IsUnordered: true));
     }
 
@@ -319,6 +320,9 @@ internal sealed class WireConnection : IDisposable
             {
                 var answer = await pending.Answer;
                 heldBytes += answer.Content.Length;
+
+                // Requests of one entry or one confirmation continue in the thread pool. Let them finish, so that their answers share a write.
+                if (!hasLock && queue.TryPeek(out _)) await Task.Yield();
                 if (!hasLock) await _writeLock.WaitAsync();
                 hasLock = true;
                 var isWritten = !_closesAfterAnswer && !_broken.IsCancellationRequested && await WriteAsync(answer);
@@ -389,12 +393,5 @@ internal sealed class WireConnection : IDisposable
     {
         if ((_closesAfterAnswer || !isMoreReady) && !await _sender.FlushAsync()) Break();
         else if (_closesAfterAnswer) End();
-    }
-
-    private enum AnswerQueue
-    {
-        Ordered = 0,
-        UnorderedQueries = 1,
-        UnorderedMutations = 2,
     }
 }

@@ -15,15 +15,15 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
     private List<Caller> _served = [];
     private bool _isRunning;
 
+    /// <summary>Called after each call with the number of its callers.</summary>
+    public Action<int>? Answered { get; init; }
+
     /// <summary>Returns the answer of a call that starts after this method was called.</summary>
-    /// <param name="asksAgain">
-    /// Whether the caller is in this process and likely to ask again at once. If so, the next call waits a moment for this caller's new request.
-    /// </param>
     /// <param name="token">Ends the wait of this caller. The call itself continues.</param>
     /// <exception cref="OperationCanceledException">There was no answer in time, or the token was cancelled.</exception>
-    public Task<T> CallAsync(bool asksAgain, CancellationToken token)
+    public Task<T> CallAsync(CancellationToken token)
     {
-        var caller = new Caller(Deadline.After(limit), asksAgain);
+        var caller = new Caller(Deadline.After(limit));
         caller.GiveUpWith(token);
         lock (_sync)
         {
@@ -48,10 +48,12 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
             var continuations = new ContinuationTracker();
             foreach (var caller in _served) caller.End(answer, continuations);
             continuations.Close();
+            var count = _served.Count;
             _served.Clear();
 
             // Callers often ask again at once. Wait a moment for their new requests, so that the next call answers these, too.
             await continuations.WaitAsync(ContinuationTracker.WaitMax, stop);
+            Answered?.Invoke(count);
         }
     }
 
@@ -82,10 +84,8 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
         _served.RemoveRange(0, dueCount);
     }
 
-    // A caller that is likely to ask again is queued as a work item of its own. The continuations of other callers go to the local queue of the answering
-    // thread, which starts the newest item first. So the first caller continues last. A server that sends answers in order then finds all of them ready.
-    private sealed class Caller(Deadline deadline, bool asksAgain)
-        : TaskCompletionSource<T>(asksAgain ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously), IThreadPoolWorkItem
+    // Each caller continues in a work item of its own, so a caller that blocks does not delay the others.
+    private sealed class Caller(Deadline deadline) : TaskCompletionSource<T>, IThreadPoolWorkItem
     {
         private CancellationTokenRegistration _giveUp;
         private ContinuationTracker? _continuations;
@@ -109,12 +109,6 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
         {
             if (Interlocked.Exchange(ref _isOver, 1) != 0) return;
             _giveUp.Unregister();
-            if (!asksAgain)
-            {
-                SetFromTask(answer);
-                return;
-            }
-
             continuations?.Add();
             _answer = answer;
             _continuations = continuations;

@@ -54,7 +54,7 @@ internal class PendingProposal(ReadOnlyMemory<byte> encoded, TaskCreationOptions
 }
 
 /// <summary>
-/// Combines a call from this process and its first attempt in one object. The first attempt nearly always gives the final outcome, so the common case needs
+/// Combines a call that needs no order and its first attempt in one object. The first attempt nearly always gives the final outcome, so the common case needs
 /// no further allocation.
 /// </summary>
 internal sealed class CallerProposal : PendingProposal, IThreadPoolWorkItem
@@ -71,11 +71,11 @@ internal sealed class CallerProposal : PendingProposal, IThreadPoolWorkItem
     // The continuations run inside Execute, which the thread pool calls.
     private CallerProposal(ProposalRouter router, OwnSessions.Request? request, ReadOnlyMemory<byte> encoded, CancellationToken token)
         : base(encoded, TaskCreationOptions.None)
-        {
-            _router = router;
-            _request = request;
-            _token = token;
-        }
+    {
+        _router = router;
+        _request = request;
+        _token = token;
+    }
 
     /// <summary>The moment at which the proposal expires.</summary>
     public Deadline Deadline { get; set; }
@@ -83,14 +83,15 @@ internal sealed class CallerProposal : PendingProposal, IThreadPoolWorkItem
     /// <summary>Proposes under the caller's request id.</summary>
     /// <param name="router">Sends the proposal to the leader.</param>
     /// <param name="encoded">The bytes of <see cref="Proposal.Encode"/>.</param>
+    /// <param name="canGoElsewhere">See <see cref="PendingProposal.CanGoElsewhere"/>.</param>
     /// <param name="token">Ends the wait. The change may still happen.</param>
     /// <returns>
     /// The outcome. Its code is <see cref="Code.InvalidArgument"/>, with revision 0, when no entry can hold the proposal. The code is
     /// <see cref="Code.Overloaded"/> or <see cref="Code.Unavailable"/> when nothing happened, and <see cref="Code.OutcomeUnknown"/> when the change may have
     /// happened.
     /// </returns>
-    public static Task<Outcome> RunAsync(ProposalRouter router, ReadOnlyMemory<byte> encoded, CancellationToken token) =>
-        new CallerProposal(router, null, encoded, token).RunAsync();
+    public static Task<Outcome> RunAsync(ProposalRouter router, ReadOnlyMemory<byte> encoded, bool canGoElsewhere, CancellationToken token) =>
+        new CallerProposal(router, null, encoded, token) { CanGoElsewhere = canGoElsewhere }.RunAsync();
 
     /// <summary>
     /// Proposes under a request id that the replica itself provides. The id is settled after the last attempt, because no caller needs its outcome any

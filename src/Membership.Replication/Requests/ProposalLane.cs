@@ -43,12 +43,6 @@ public sealed class ProposalLane
     internal bool IsOfClient { get; init; }
 
     /// <summary>
-    /// True when proposals must be decided in their order. When false, the outcome of a proposal does not affect later proposals. Proposals are sent in
-    /// groups in both cases.
-    /// </summary>
-    internal bool HasOrder { get; init; } = true;
-
-    /// <summary>
     /// Proposes a change after all earlier proposals of this lane. Apart from the order, the method works as
     /// <see cref="MembershipReplica.ProposeAsync(Mutation, Actor, CancellationToken)"/>.
     /// </summary>
@@ -173,8 +167,8 @@ public sealed class ProposalLane
             if (last is null) Complete(group, ref completed, i);
             var outcome = last ?? await _router.TryAgainAsync(attempts[i], answer, deadline, CancellationToken.None);
             group[i].Outcome = outcome;
-            isSentAway |= HasOrder && last is null && IsOfClient && outcome.Code is Code.Unavailable or Code.OutcomeUnknown;
-            if (!HasOrder || refusal is not null || (outcome != Refused && !isSentAway)) continue;
+            isSentAway |= last is null && IsOfClient && outcome.Code is Code.Unavailable or Code.OutcomeUnknown;
+            if (refusal is not null || (outcome != Refused && !isSentAway)) continue;
             refusal = isSentAway ? SentAway : Refused;
             Refuse(refusal.Value);
         }

@@ -37,19 +37,21 @@ internal sealed class Proposer
     private readonly ArrayBufferWriter<byte> _entry = new();
     private readonly List<ReadOnlyMemory<byte>> _mutations = [];
     private readonly LeaderEntries _own;
+    private readonly EntryPacing _pacing;
     private readonly TimeProvider _time;
     private readonly ReplicaMeter _meter;
     private Task _arrival = Task.CompletedTask;
     private volatile bool _isClosed;
 
     public Proposer(
-        ReplicaCluster cluster, LeadershipEpoch epoch, EpochClock clock, LeaderEntries own, MembershipReplicaOptions options, TimeProvider time,
-        ReplicaMeter meter)
+        ReplicaCluster cluster, LeadershipEpoch epoch, EpochClock clock, LeaderEntries own, EntryPacing pacing, MembershipReplicaOptions options,
+        TimeProvider time, ReplicaMeter meter)
     {
         _cluster = cluster;
         _epoch = epoch;
         _clock = clock;
         _own = own;
+        _pacing = pacing;
         _time = time;
         _meter = meter;
         _limits = options.Limits;
@@ -95,6 +97,7 @@ internal sealed class Proposer
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_epoch.Token, stop);
         while (await WaitForWorkAsync(end.Token))
         {
+            await _pacing.WaitAsync(() => Waiting);
             await GatherAsync();
             var batch = await ReplicateAsync(_queue.Take(), end.Token);
 
@@ -177,7 +180,9 @@ internal sealed class Proposer
         using var entry = ProposalTrace.Entry(proposals, _epoch.Term);
         if (proposals.Count > 0) _meter.CommitBatch.Record(proposals.Count);
         var batch = new Batch(_epoch.Term, proposals) { Entry = entry };
+        var began = Stopwatch.GetTimestamp();
         await ReplicateAsync(Write(proposals), batch, end);
+        _pacing.OnEntry(proposals.Count, Stopwatch.GetElapsedTime(began));
         return batch;
     }
 

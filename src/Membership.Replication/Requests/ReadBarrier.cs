@@ -36,6 +36,7 @@ internal sealed class ReadBarrier
     public ReadBarrier(
         ReplicaCluster cluster,
         TermWitness witness,
+        EntryPacing pacing,
         DurableLog log,
         PeerSet peers,
         Func<string?> leader,
@@ -53,7 +54,7 @@ internal sealed class ReadBarrier
         _quarantine = quarantine;
         _limit = options.RequestLimit;
         _stopped = stopped;
-        _confirm = new(ConfirmIndexAsync, _limit, stopped);
+        _confirm = new(ConfirmIndexAsync, _limit, stopped) { Answered = pacing.OnReads };
         _ask = new(AskLeaderAsync, _limit, stopped);
     }
 
@@ -70,7 +71,7 @@ internal sealed class ReadBarrier
         {
             RequireServed();
             var deadline = Deadline.After(_limit);
-            var index = await AskAsync(asksAgain: !canGoElsewhere, token) ?? await AskAgainAsync(canGoElsewhere, deadline, token);
+            var index = await AskAsync(token) ?? await AskAgainAsync(canGoElsewhere, deadline, token);
             if (index > _log.LastAppliedIndex) await _log.WaitForApplyAsync(index, token).AsTask().WaitAsync(deadline.Left, token);
             RequireServed();
         }
@@ -92,7 +93,7 @@ internal sealed class ReadBarrier
     /// <summary>On the leader, returns the index that a read has to wait for; null when leadership could not be confirmed.</summary>
     /// <param name="token">Ends the wait.</param>
     /// <exception cref="OperationCanceledException">There was no answer in time, or the replica stops.</exception>
-    public Task<long?> TryConfirmIndexAsync(CancellationToken token) => _confirm.CallAsync(asksAgain: false, token);
+    public Task<long?> TryConfirmIndexAsync(CancellationToken token) => _confirm.CallAsync(token);
 
     /// <summary>Waits until a majority confirms that this replica leads. Only a replication round that begins after the call counts.</summary>
     /// <param name="round">Waits for a replication round of the Raft package.</param>
@@ -169,7 +170,7 @@ internal sealed class ReadBarrier
     }
 
     // Returns the index that a read has to wait for; null when there was no answer.
-    private Task<long?> AskAsync(bool asksAgain, CancellationToken token) => (_cluster.IsLeading ? _confirm : _ask).CallAsync(asksAgain, token);
+    private Task<long?> AskAsync(CancellationToken token) => (_cluster.IsLeading ? _confirm : _ask).CallAsync(token);
 
     private async Task<long> AskAgainAsync(bool canGoElsewhere, Deadline deadline, CancellationToken token)
     {
@@ -179,7 +180,7 @@ internal sealed class ReadBarrier
         {
             if (canGoElsewhere && _leaderTracker.HasNoLeader) throw new ReplicaUnavailableException("This replica knows no leader: ask another one.");
             await _retryDelay.WaitAsync(end.Token);
-            if (await AskAsync(asksAgain: false, end.Token) is { } index) return index;
+            if (await AskAsync(end.Token) is { } index) return index;
         }
     }
 

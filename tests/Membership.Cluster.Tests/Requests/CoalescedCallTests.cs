@@ -10,16 +10,14 @@ public sealed class CoalescedCallTests
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(1);
     private readonly Channel<TaskCompletionSource<int>> _calls = Channel.CreateUnbounded<TaskCompletionSource<int>>();
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_caller_during_a_call_gets_the_answer_of_the_next_call(bool asksAgain)
+    [Fact]
+    public async Task A_caller_during_a_call_gets_the_answer_of_the_next_call()
     {
         var shared = new CoalescedCall<int>(BeginAsync, Long, CancellationToken.None);
-        var first = shared.CallAsync(asksAgain, CancellationToken.None);
+        var first = shared.CallAsync(CancellationToken.None);
         var one = await NextCallAsync();
-        var second = shared.CallAsync(asksAgain, CancellationToken.None);
-        var third = shared.CallAsync(asksAgain, CancellationToken.None);
+        var second = shared.CallAsync(CancellationToken.None);
+        var third = shared.CallAsync(CancellationToken.None);
         one.SetResult(1);
         Assert.Equal(1, await first);
         var two = await NextCallAsync();
@@ -52,7 +50,7 @@ public sealed class CoalescedCallTests
         (await NextCallAsync()).SetResult(1);
         for (var i = 0; i < 10; i++)
         {
-            var next = shared.CallAsync(asksAgain: true, CancellationToken.None);
+            var next = shared.CallAsync(CancellationToken.None);
             (await NextCallAsync()).SetResult(2);
             Assert.Equal(2, await next);
         }
@@ -62,7 +60,7 @@ public sealed class CoalescedCallTests
 
         async Task BlockAsync()
         {
-            await shared.CallAsync(asksAgain: true, CancellationToken.None);
+            await shared.CallAsync(CancellationToken.None);
             release.Wait();
         }
     }
@@ -80,7 +78,7 @@ public sealed class CoalescedCallTests
 
         async Task WaitAsync()
         {
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => shared.CallAsync(asksAgain: true, givesUp.Token));
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => shared.CallAsync(givesUp.Token));
             Assert.True(isCancelled.Wait(Long));
         }
     }
@@ -90,10 +88,10 @@ public sealed class CoalescedCallTests
     {
         using var givesUp = new CancellationTokenSource();
         var shared = new CoalescedCall<int>(BeginAsync, Long, CancellationToken.None);
-        var first = shared.CallAsync(asksAgain: true, CancellationToken.None);
+        var first = shared.CallAsync(CancellationToken.None);
         var one = await NextCallAsync();
-        var impatient = shared.CallAsync(asksAgain: true, givesUp.Token);
-        var patient = shared.CallAsync(asksAgain: true, CancellationToken.None);
+        var impatient = shared.CallAsync(givesUp.Token);
+        var patient = shared.CallAsync(CancellationToken.None);
         await givesUp.CancelAsync();
         Assert.Equal(givesUp.Token, (await Assert.ThrowsAnyAsync<OperationCanceledException>(() => impatient)).CancellationToken);
         one.SetResult(1);
@@ -106,9 +104,9 @@ public sealed class CoalescedCallTests
     public async Task A_failure_affects_only_the_callers_of_that_call()
     {
         var shared = new CoalescedCall<int>(BeginAsync, Long, CancellationToken.None);
-        var first = shared.CallAsync(asksAgain: true, CancellationToken.None);
+        var first = shared.CallAsync(CancellationToken.None);
         var one = await NextCallAsync();
-        var second = shared.CallAsync(asksAgain: false, CancellationToken.None);
+        var second = shared.CallAsync(CancellationToken.None);
         one.SetException(new InvalidOperationException("broken"));
         await Assert.ThrowsAsync<InvalidOperationException>(() => first);
         (await NextCallAsync()).SetResult(2);
@@ -120,12 +118,12 @@ public sealed class CoalescedCallTests
     public async Task Each_caller_has_its_own_time_limit()
     {
         var shared = new CoalescedCall<int>(BeginAsync, TimeSpan.FromSeconds(6), CancellationToken.None);
-        var first = shared.CallAsync(asksAgain: true, CancellationToken.None);
+        var first = shared.CallAsync(CancellationToken.None);
         await NextCallAsync();
         await Task.Delay(2_000);
-        var early = shared.CallAsync(asksAgain: true, CancellationToken.None);
+        var early = shared.CallAsync(CancellationToken.None);
         await Task.Delay(2_000);
-        var late = shared.CallAsync(asksAgain: true, CancellationToken.None);
+        var late = shared.CallAsync(CancellationToken.None);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
 
         // The next call serves both callers. The early caller times out during it, which does not end the call.
@@ -142,13 +140,13 @@ public sealed class CoalescedCallTests
     {
         using var stop = new CancellationTokenSource();
         var shared = new CoalescedCall<int>(BeginAsync, Long, stop.Token);
-        var first = shared.CallAsync(asksAgain: true, CancellationToken.None);
+        var first = shared.CallAsync(CancellationToken.None);
         await NextCallAsync();
-        var second = shared.CallAsync(asksAgain: false, CancellationToken.None);
+        var second = shared.CallAsync(CancellationToken.None);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => shared.CallAsync(asksAgain: true, CancellationToken.None));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => shared.CallAsync(CancellationToken.None));
     }
 
     private static async Task<int> CountCallsAsync(int callers, int rounds)
@@ -166,7 +164,7 @@ public sealed class CoalescedCallTests
         var left = callers * rounds;
         await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Task.Run(async () =>
         {
-            while (Interlocked.Decrement(ref left) >= 0) await shared.CallAsync(asksAgain: true, CancellationToken.None);
+            while (Interlocked.Decrement(ref left) >= 0) await shared.CallAsync(CancellationToken.None);
         })));
         return calls;
     }

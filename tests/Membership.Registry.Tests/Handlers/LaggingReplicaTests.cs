@@ -22,13 +22,13 @@ public sealed class LaggingReplicaTests(SharedReplica shared)
         var behind = _host.Replica.State;
         var node = await _client.RegisterAsync();
         var request = Read(Sign(node, _client.Payload(node, "poll_invites", ("node_id", node.Id))));
-        Judge(request, behind, Code.UnknownSigner, Actor.ForNode(node.Id));
+        await JudgeAsync(request, behind, Code.UnknownSigner, Actor.ForNode(node.Id));
         var legacy = Fields("poll_invites", ("node_id", node.Id), ("signature", node.Key.SignText(SignedText.PollInvites(node.Id))));
-        Judge(Read(legacy.ToJsonString()), behind, Code.UnknownSigner, Actor.ForNode(node.Id));
+        await JudgeAsync(Read(legacy.ToJsonString()), behind, Code.UnknownSigner, Actor.ForNode(node.Id));
 
         // The request also has an admin token. The replica must not use it before it has checked the signature with the newest state.
         legacy["admin_token"] = AdminToken;
-        Judge(Read(legacy.ToJsonString()), behind, Code.UnknownSigner, Actor.ForNode(node.Id));
+        await JudgeAsync(Read(legacy.ToJsonString()), behind, Code.UnknownSigner, Actor.ForNode(node.Id));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class LaggingReplicaTests(SharedReplica shared)
         var proof = next.SignText(SignedText.RotateNodeKey(ReplicaHost.ClusterId, node.Id, next.PublicKey.ToString()));
         Ok(await _client.SignedAsync(node, "rotate_node_key", ("node_id", node.Id), ("public_key", next.PublicKey.ToString()), ("new_key_proof", proof)));
         var request = Read(Sign(node with { Key = next }, _client.Payload(node, "poll_invites", ("node_id", node.Id))));
-        Judge(request, behind, Code.SignatureInvalid, Actor.ForNode(node.Id, 2));
+        await JudgeAsync(request, behind, Code.SignatureInvalid, Actor.ForNode(node.Id, 2));
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class LaggingReplicaTests(SharedReplica shared)
         var behind = _host.Replica.State;
         var set = Ok(await _client.SignedAsync(owner, "set_network_admin_token", ("network_id", net), ("network_admin_token", "net")));
         var request = Read(Fields("delete_network", ("network_id", net), ("admin_token", "net")).ToJsonString());
-        Judge(request, behind, Code.AdminTokenInvalid, Actor.NetworkAdmin(new((ushort)net), set.Revision));
+        await JudgeAsync(request, behind, Code.AdminTokenInvalid, Actor.NetworkAdmin(new((ushort)net), set.Revision));
         Ok(await _client.SignedAsync(owner, "set_join_rule", ("network_id", net), ("join_rule", "token"), ("token", "second")));
         Assert.True(RefusesJoinToken(behind, net, "second"));
         Assert.False(RefusesJoinToken(behind, net, "first"));
@@ -86,13 +86,13 @@ public sealed class LaggingReplicaTests(SharedReplica shared)
         }
     }
 
-    private void Judge(Request request, MembershipState behind, Code refusal, Actor actor)
+    private async Task JudgeAsync(Request request, MembershipState behind, Code refusal, Actor actor)
     {
         var options = new RegistryOptions { LegacySignatures = true, AdminTokens = { AdminToken } };
         var authenticator = new Authenticator(_host.Replica, options, new(options, _host.Secret, NullLogger.Instance));
         var unsure = authenticator.Identify(request, new(behind), isConfirmed: false);
         Assert.Equal((refusal, true, false), (unsure.Code, unsure.DependsOnState, unsure.IsProven));
-        Assert.Equal(Identity.Proven(actor), authenticator.IdentifyConfirmed(request));
+        Assert.Equal(Identity.Proven(actor), await authenticator.IdentifyConfirmedAsync(request, CancellationToken.None));
     }
 
     private bool RefusesJoinToken(MembershipState state, int net, string token)

@@ -1,0 +1,21 @@
+namespace Membership.Registry.Authentication;
+
+/// <summary>
+/// Runs signature checks in the thread pool, a few at a time. A check takes about ten times as long as the rest of its request. If all waiting checks were in
+/// the queue of the pool, a leader's heartbeats would wait behind them, and the followers would elect another leader.
+/// </summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class SignatureQueue
+{
+    // After this number of checks, a thread first runs the other work of the pool.
+    private const int ChecksInARow = 32;
+
+    private readonly TaskScheduler _scheduler =
+        new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, Environment.ProcessorCount, ChecksInARow).ConcurrentScheduler;
+
+    /// <summary>Runs a check after all earlier checks have started.</summary>
+    /// <param name="check">The check.</param>
+    /// <param name="token">Skips the check, unless it has started.</param>
+    public Task<Identity> RunAsync(Func<Identity> check, CancellationToken token) =>
+        Task.Factory.StartNew(check, token, TaskCreationOptions.RunContinuationsAsynchronously, _scheduler);
+}
