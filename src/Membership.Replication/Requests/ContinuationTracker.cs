@@ -1,7 +1,7 @@
 namespace Membership.Replication.Requests;
 
 /// <summary>
-/// Counts the callers in this process that were answered together and have not continued yet. The next entry or read waits for them, because they usually
+/// Counts the callers that were answered together and have not continued yet. The next entry or read waits for them, because they usually
 /// ask again at once. Without that wait, the callers would split into two groups, and each group would take part only in every second entry.
 /// </summary>
 /// <remarks>

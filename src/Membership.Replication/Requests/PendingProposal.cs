@@ -163,7 +163,7 @@ internal sealed class Batch(long term, IReadOnlyList<PendingProposal> proposals)
     /// <summary>The activity of the entry; null while no listener collects activities.</summary>
     public Activity? Entry { get; init; }
 
-    /// <summary>Tracks the callers in this process that were answered; null until this batch's own entry is applied.</summary>
+    /// <summary>Tracks the callers that were answered; null until this batch's own entry is applied.</summary>
     public ContinuationTracker? Continuations { get; private set; }
 
     /// <summary>

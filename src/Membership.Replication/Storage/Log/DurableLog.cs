@@ -200,11 +200,10 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
                 if (received[^1].IsPlaceholder) received[^1].Complete(FindPayload(startIndex + received.Count - 1, received[^1].Entry));
             }
 
-            Merge(received, startIndex, isWrittenByCaller: LogWriter.MayWaitHere, token);
+            Merge(received, startIndex, token);
         }
         finally
         {
-            if (LogWriter.MayWaitHere) _writer.Write();
             received.ForEach(entry => entry.Dispose());
         }
 
@@ -279,7 +278,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     }
 
     // As Raft demands, only the first entry with a different term and the entries after it replace existing ones. So a repeated request removes nothing.
-    private void Merge(List<ReceivedEntry> received, long startIndex, bool isWrittenByCaller, CancellationToken token)
+    private void Merge(List<ReceivedEntry> received, long startIndex, CancellationToken token)
     {
         lock (_sync)
         {
@@ -292,20 +291,20 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
             if (known == received.Count) return;
             _appending.Clear();
             foreach (var entry in received[known..]) _appending.Add(entry.Entry);
-            AppendFrames(startIndex + known, isWrittenByCaller);
+            AppendFrames(startIndex + known);
         }
     }
 
     private bool IsKnown(long index, long term) => index <= _entries.LastIndex && _entries.TryGetTerm(index, out var known) && known == term;
 
     // Splits the entries into several frames, so that only a single large entry can need a larger segment.
-    private void AppendFrames(long index, bool isWrittenByCaller)
+    private void AppendFrames(long index)
     {
         var rest = CollectionsMarshal.AsSpan(_appending);
         while (rest.Length > 0)
         {
             var count = CountFitting(rest, RequestBytesMax);
-            (var frame, _end) = _writer.Append(index, rest[..count], _notedCommit = _apply.Committed, isWrittenByCaller);
+            (var frame, _end) = _writer.Append(index, rest[..count], _notedCommit = _apply.Committed);
             _entries.TryAddFrame(frame, _end);
             index += count;
             rest = rest[count..];

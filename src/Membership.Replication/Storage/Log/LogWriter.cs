@@ -1,20 +1,16 @@
 namespace Membership.Replication.Storage;
 
 /// <summary>
-/// Writes frames to the disk in the order of their creation. Frames that are appended during a write are written together afterwards. A write blocks its thread
-/// until the disk has responded. So a dedicated thread does the writing, unless the caller's thread may wait (<see cref="MayWaitHere"/>).
+/// Writes frames to the disk in the order of their creation. Frames that are appended during a write are written together afterwards. A dedicated thread does
+/// the writing, because a write blocks its thread until the disk has responded.
 /// </summary>
 /// <remarks>Thread-safe, but the caller must ensure that only one append runs at a time.</remarks>
 internal sealed class LogWriter : IDisposable
 {
     private const long NotWriting = long.MinValue;
 
-    [ThreadStatic]
-    private static bool _mayWaitHere;
-
     private readonly Lock _sync = new();
-    private readonly Lock _writes = new();
-    private readonly AutoResetEvent _work = new(initialState: false);
+    private readonly object _workSignal = new();
     private readonly string _folder;
     private readonly int _segmentBytes;
     private readonly NextSegment _nextSegment;
@@ -24,7 +20,6 @@ internal sealed class LogWriter : IDisposable
     private readonly Thread _thread;
     private readonly List<LogSegment> _segments;
     private readonly Queue<LogSegment> _unwritten = [];
-    private readonly List<(LogSegment Segment, int From, int To)> _group = [];
     private readonly TaskCompletionSource _failed = NewSource();
     private LogSegment _active;
     private TaskCompletionSource _current = NewSource();
@@ -33,7 +28,8 @@ internal sealed class LogWriter : IDisposable
     private LogPosition _durable;
     private long _writeStarted = NotWriting;
     private long _lastWriteTicks;
-    private volatile bool _isStopping;
+    private bool _hasWork;
+    private bool _isStopping;
 
     /// <param name="folder">The folder of the log.</param>
     /// <param name="segments">All segments. Writing continues at the end of the last one.</param>
@@ -60,13 +56,6 @@ internal sealed class LogWriter : IDisposable
         _thread.Start();
     }
 
-    /// <summary>True on a thread that may wait for the disk. The threads of the pool and of other files may not.</summary>
-    public static bool MayWaitHere
-    {
-        get => _mayWaitHere;
-        set => _mayWaitHere = value;
-    }
-
     /// <summary>
     /// Identifies the write in progress; null when there is none. While the value stays the same, the disk has not responded. The creation of a file consists
     /// of many writes, so the value changes while a file is being created.
@@ -80,23 +69,16 @@ internal sealed class LogWriter : IDisposable
     public Task Failed => _failed.Task;
 
     /// <summary>Creates a frame of entries and queues it for writing.</summary>
-    /// <param name="firstIndex">The index of the first entry.</param>
-    /// <param name="entries">The entries.</param>
-    /// <param name="commitIndex">The index of the last committed entry.</param>
-    /// <param name="isWrittenByCaller">Whether the caller will call <see cref="Write"/>, so that the dedicated thread need not wake.</param>
     /// <returns>The frame and the position after it.</returns>
     /// <exception cref="LogFailedException">An earlier write failed.</exception>
-    public (LogFrame Frame, LogPosition End) Append(
-        long firstIndex, ReadOnlySpan<NewEntry> entries, long commitIndex, bool isWrittenByCaller = false)
+    public (LogFrame Frame, LogPosition End) Append(long firstIndex, ReadOnlySpan<NewEntry> entries, long commitIndex)
     {
         lock (_sync)
         {
             var segment = Reserve(LogFrame.SizeOf(entries));
             var frame = LogFrame.Write(segment.Memory[segment.End..], segment.Position, firstIndex, entries, commitIndex, _durable);
             segment.LastIndex = long.Max(segment.LastIndex, firstIndex + entries.Length - 1);
-            segment.End += frame.PaddedBytes;
-            if (!isWrittenByCaller) _work.Set();
-            return (frame, segment.Position);
+            return (frame, Enqueue(segment, frame));
         }
     }
 
@@ -108,25 +90,7 @@ internal sealed class LogWriter : IDisposable
         {
             var segment = Reserve(LogFrame.BeginningBytes);
             var frame = LogFrame.WriteBeginning(segment.Memory[segment.End..], segment.Position, snapshot, _durable);
-            segment.End += frame.PaddedBytes;
-            _work.Set();
-            return (frame, segment.Position);
-        }
-    }
-
-    /// <summary>Writes all queued frames in this thread, and waits for the disk.</summary>
-    public void Write()
-    {
-        lock (_writes)
-        {
-            try
-            {
-                while (!_failed.Task.IsFaulted && TakeGroup()) WriteGroup();
-            }
-            catch (Exception e)
-            {
-                Fail(e);
-            }
+            return (frame, Enqueue(segment, frame));
         }
     }
 
@@ -173,10 +137,13 @@ internal sealed class LogWriter : IDisposable
     /// <summary>Writes the remaining frames and stops. Waits for the disk, even if it does not respond.</summary>
     public void Dispose()
     {
-        _isStopping = true;
-        _work.Set();
+        lock (_workSignal)
+        {
+            _isStopping = true;
+            Monitor.Pulse(_workSignal);
+        }
+
         _thread.Join();
-        _work.Dispose();
         _nextSegment.WaitUntilIdle();
         foreach (var segment in _segments) segment.Dispose();
     }
@@ -193,53 +160,82 @@ internal sealed class LogWriter : IDisposable
         return _active;
     }
 
+    private LogPosition Enqueue(LogSegment segment, in LogFrame frame)
+    {
+        segment.End += frame.PaddedBytes;
+        lock (_workSignal)
+        {
+            if (!_hasWork) Monitor.Pulse(_workSignal);
+            _hasWork = true;
+        }
+
+        return segment.Position;
+    }
+
     private void Run()
     {
-        var isLast = false;
-        while (!isLast)
+        try
         {
-            _work.WaitOne();
-            isLast = _isStopping;
-            Write();
+            while (WaitForWork()) WriteAll();
+            WriteAll();
+        }
+        catch (Exception e)
+        {
+            Fail(e);
         }
     }
 
-    private void WriteGroup()
+    // Wait without spinning, because the threads that create the frames need the processor.
+    private bool WaitForWork()
     {
-        var took = TimeSpan.Zero;
-        var started = BeginStep();
-        _beforeWrite?.Invoke();
-        foreach (var (segment, from, to) in _group)
+        lock (_workSignal)
         {
-            if (segment.Number > _durable.Segment)
+            while (!_hasWork && !_isStopping) Monitor.Wait(_workSignal);
+            _hasWork = false;
+            return !_isStopping;
+        }
+    }
+
+    private void WriteAll()
+    {
+        var group = new List<(LogSegment Segment, int From, int To)>();
+        while (TakeGroup(group))
+        {
+            var took = TimeSpan.Zero;
+            var started = BeginStep();
+            _beforeWrite?.Invoke();
+            foreach (var (segment, from, to) in group)
             {
-                // The measured time covers only writes. It excludes the wait for a new file, because a busy disk creates files slowly.
-                took += _time.GetElapsedTime(started);
-                SwitchTo(segment);
-                started = BeginStep();
+                if (segment.Number > _durable.Segment)
+                {
+                    // The measured time covers only writes. It excludes the wait for a new file, because a busy disk creates files slowly.
+                    took += _time.GetElapsedTime(started);
+                    SwitchTo(segment);
+                    started = BeginStep();
+                }
+
+                if (to > from) segment.Write(from, to);
             }
 
-            if (to > from) segment.Write(from, to);
+            Interlocked.Exchange(ref _writeStarted, NotWriting);
+            took += _time.GetElapsedTime(started);
+            Interlocked.Exchange(ref _lastWriteTicks, took.Ticks);
+            _onWrite?.Invoke(took);
+            Finish();
         }
-
-        Interlocked.Exchange(ref _writeStarted, NotWriting);
-        took += _time.GetElapsedTime(started);
-        Interlocked.Exchange(ref _lastWriteTicks, took.Ticks);
-        _onWrite?.Invoke(took);
-        Finish();
     }
 
     // Collects all frames that are not written yet. Returns false when there are none. The segments in the group are consecutive.
-    private bool TakeGroup()
+    private bool TakeGroup(List<(LogSegment Segment, int From, int To)> group)
     {
-        _group.Clear();
+        group.Clear();
         lock (_sync)
         {
             if (_durable == _active.Position) return false;
             foreach (var segment in _unwritten)
             {
                 var from = segment.Number == _durable.Segment ? _durable.Offset : LogSegment.HeaderBytes;
-                _group.Add((segment, from, segment.End));
+                group.Add((segment, from, segment.End));
             }
 
             _writing = _active.Position;
@@ -306,9 +302,8 @@ internal sealed class NextSegment(string folder, int segmentBytes, Action onProg
     private Task _creation = Task.CompletedTask;
     private volatile bool _isAwaited;
 
-    /// <summary>Starts to create the file of a segment. The work has its own thread, because it waits for the disk.</summary>
-    public void Start(int number) => _creation = Task.Factory.StartNew(
-        () => LogSegment.CreateFile(folder, number, segmentBytes, OnProgress), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    /// <summary>Starts to create the file of a segment.</summary>
+    public void Start(int number) => _creation = Task.Run(() => LogSegment.CreateFile(folder, number, segmentBytes, OnProgress));
 
     /// <summary>Returns when the file of a segment exists.</summary>
     /// <exception cref="IOException">The disk is full or has failed.</exception>

@@ -40,7 +40,7 @@ internal sealed record PeerOptions
     public int CallsMax { get; init; } = 1024;
 
     /// <summary>The maximum number of proposals that wait in a forwarder. Further ones are refused.</summary>
-    public int ForwardsWaitingMax { get; init; } = 8192;
+    public int ForwardsWaitingMax { get; init; } = 65_536;
 
     /// <summary>The maximum number of concurrent batches of a forwarder.</summary>
     public int ForwardBatchesInFlightMax { get; init; } = 4;
