@@ -47,6 +47,21 @@ public sealed class SocketTests
         Assert.Equal(9, (await answers.ReadAtLeastAsync(9)).Buffer.Length);
     }
 
+    [Fact]
+    public async Task The_end_of_a_connection_within_a_request_is_an_error()
+    {
+        await using var listener = await ListenAsync();
+        using var ballot = new Ballot("b", () => 3, () => Limit);
+        await using var factory = NewFactory(ballot);
+        await using var near = await factory.ConnectAsync(listener.EndPoint);
+        await using var far = await listener.AcceptAsync();
+        await near.Transport.Output.WriteAsync(new byte[] { 2 });
+        var requests = far!.Transport.Input;
+        requests.AdvanceTo((await requests.ReadAsync()).Buffer.End);
+        ((RaftConnection)near).Socket.Shutdown(SocketShutdown.Send);
+        await Assert.ThrowsAsync<ConnectionResetException>(async () => await requests.ReadAsync());
+    }
+
     [IPv6Fact]
     public async Task A_peer_port_on_all_IPv6_addresses_also_serves_IPv4()
     {

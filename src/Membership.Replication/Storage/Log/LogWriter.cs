@@ -302,8 +302,9 @@ internal sealed class NextSegment(string folder, int segmentBytes, Action onProg
     private Task _creation = Task.CompletedTask;
     private volatile bool _isAwaited;
 
-    /// <summary>Starts to create the file of a segment.</summary>
-    public void Start(int number) => _creation = Task.Run(() => LogSegment.CreateFile(folder, number, segmentBytes, OnProgress));
+    /// <summary>Starts to create the file of a segment. The work has its own thread, because it waits for the disk.</summary>
+    public void Start(int number) => _creation = Task.Factory.StartNew(
+        () => LogSegment.CreateFile(folder, number, segmentBytes, OnProgress), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>Returns when the file of a segment exists.</summary>
     /// <exception cref="IOException">The disk is full or has failed.</exception>

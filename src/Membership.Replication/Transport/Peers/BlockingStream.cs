@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Threading.Tasks.Sources;
-using Membership.Replication.Storage;
 using Microsoft.AspNetCore.Connections;
 
 namespace Membership.Replication.Transport;
@@ -74,7 +73,7 @@ internal sealed class BlockingStream : Stream, IValueTaskSource<int>
     {
         try
         {
-            while (buffer.Length > 0) buffer = buffer[(_isEnding ? await _socket.SendAsync(buffer, cancellationToken) : _socket.Send(buffer.Span))..];
+            while (buffer.Length > 0) buffer = buffer[(_isEnding ? await _socket.SendAsync(buffer, cancellationToken) : Send(buffer, cancellationToken))..];
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -124,9 +123,18 @@ internal sealed class BlockingStream : Stream, IValueTaskSource<int>
         }
     }
 
+    // Only closing the socket ends a blocking call.
+    private CancellationTokenRegistration CloseOn(CancellationToken token) => token.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), _socket);
+
+    private int Send(ReadOnlyMemory<byte> buffer, CancellationToken token)
+    {
+        using var cancelled = CloseOn(token);
+        return _socket.Send(buffer.Span);
+    }
+
     private int Receive(Memory<byte> buffer, CancellationToken token)
     {
-        using var cancelled = token.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), _socket);
+        using var cancelled = CloseOn(token);
         try
         {
             return _socket.Receive(buffer.Span);
@@ -140,7 +148,6 @@ internal sealed class BlockingStream : Stream, IValueTaskSource<int>
 
     private void Run()
     {
-        LogWriter.MayWaitHere = true;
         while (WaitForRead())
         {
             int count;
@@ -154,7 +161,7 @@ internal sealed class BlockingStream : Stream, IValueTaskSource<int>
                 continue;
             }
 
-            // The caller continues here. It usually handles the request, answers it, and waits for the next one on this thread.
+            // The caller continues here. It handles the request on this thread until it has to wait for the disk.
             _read.SetResult(count);
         }
     }

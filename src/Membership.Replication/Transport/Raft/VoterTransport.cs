@@ -51,10 +51,17 @@ internal sealed class VoterTransport : IDuplexPipe
         }
 
         public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
-            owner._isWithinRequest ? inner.ReadAsync(cancellationToken) : ReadRequestAsync(cancellationToken);
+            owner._isWithinRequest ? RequireAsync(inner.ReadAsync(cancellationToken), 1) : ReadRequestAsync(cancellationToken);
 
         protected override ValueTask<ReadResult> ReadAtLeastAsyncCore(int minimumSize, CancellationToken cancellationToken) =>
-            inner.ReadAtLeastAsync(minimumSize, cancellationToken);
+            RequireAsync(inner.ReadAtLeastAsync(minimumSize, cancellationToken), minimumSize);
+
+        // The package does not expect the end of the stream within a request. It would read again and again until the request times out.
+        private static async ValueTask<ReadResult> RequireAsync(ValueTask<ReadResult> reading, int bytes)
+        {
+            var result = await reading.ConfigureAwait(false);
+            return result.IsCompleted && result.Buffer.Length < bytes ? throw new ConnectionResetException("The connection ended within a request.") : result;
+        }
 
         private async ValueTask<ReadResult> ReadRequestAsync(CancellationToken token)
         {
