@@ -23,28 +23,42 @@ internal static class LoopbackPorts
 {
     // Systems use higher ports for outgoing connections.
     private const int Lowest = 12_000;
-    private const int Highest = 32_000;
+    private const int Ranges = 5;
+    private const int RangeLength = 4_000;
 
-    private static int _last = Random.Shared.Next(Lowest, Highest);
+    // A port is unused until its replica starts, so another process could take it, too. Each process therefore claims a range by listening at the first port
+    // of this range. When all ranges are claimed, the process shares the first one.
+    private static readonly TcpListener? Claim =
+        Enumerable.Range(0, Ranges).Select(i => TryListen(Lowest + i * RangeLength)).FirstOrDefault(c => c is not null);
+
+    private static int _last = Random.Shared.Next(RangeLength);
 
     /// <summary>Returns the given number of different ports.</summary>
     public static IPEndPoint[] Take(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
 
     private static IPEndPoint Next()
     {
+        var first = (Claim?.LocalEndpoint as IPEndPoint)?.Port ?? Lowest;
         while (true)
         {
-            var port = Lowest + Interlocked.Increment(ref _last) % (Highest - Lowest);
-            using var probe = new TcpListener(IPAddress.Loopback, port);
-            try
-            {
-                probe.Start();
-                return (IPEndPoint)probe.LocalEndpoint;
-            }
-            catch (SocketException)
-            {
-                // The port is in use.
-            }
+            using var probe = TryListen(first + Interlocked.Increment(ref _last) % RangeLength);
+            if (probe is not null) return (IPEndPoint)probe.LocalEndpoint;
+        }
+    }
+
+    // Returns null when the port is in use.
+    private static TcpListener? TryListen(int port)
+    {
+        var listener = new TcpListener(IPAddress.Loopback, port);
+        try
+        {
+            listener.Start();
+            return listener;
+        }
+        catch (SocketException)
+        {
+            listener.Dispose();
+            return null;
         }
     }
 }

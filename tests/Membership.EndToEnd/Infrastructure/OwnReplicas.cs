@@ -116,7 +116,8 @@ internal sealed class OwnReplicas : IAsyncDisposable
             ? run.Document().GetProperty("replicas").EnumerateArray().Where(replica => replica.GetProperty("leader").ValueKind == JsonValueKind.String).ToList()
             : [],
         replicas => replicas.Count == count && replicas.DistinctBy(replica => replica.GetProperty("revision").GetUInt64()).Count() == 1,
-        $"{count} replicas at one revision");
+        $"{count} replicas at one revision",
+        () => string.Join('\n', _processes.Keys.Select(id => $"Replica {id}:\n{LogOf(id)}")));
 
     public async ValueTask DisposeAsync()
     {
