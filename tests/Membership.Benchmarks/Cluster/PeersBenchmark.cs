@@ -13,6 +13,9 @@ internal sealed class PeersBenchmark
     private const int WarmUpRounds = 2;
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
 
+    private const int TurnsPerRound = 4;
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<string, List<LoadResult>> _runs = [];
     private readonly LoadedCluster _ours;
     private readonly EtcdGroup _etcd;
@@ -48,6 +51,8 @@ internal sealed class PeersBenchmark
         for (var round = 0; round < rounds; round++) await RunRoundAsync(_options.Run);
         PrintRuns(rounds);
         PrintFigures();
+        await CompareWithPartsAsync(new("mix_256_vs_parts", "x", "0.8", "0.95"), TurnsPerRound * rounds, isThroughWire: false);
+        await CompareWithPartsAsync(new("wire_mix_256_vs_parts", "x", "0.8", "0.95"), TurnsPerRound * rounds, isThroughWire: true);
     }
 
     // Compared runs follow each other, so that other work on the machine affects both.
@@ -111,8 +116,6 @@ internal sealed class PeersBenchmark
         Ratio(new("reads_64_vs_etcd", "x", "10", "25"), "reads 64", "etcd get 64", Rate);
         Ratio(new("wire_reads_64_vs_etcd", "x", "2", "4"), "wire reads 64", "etcd get 64", Rate);
         Ratio(new("wire_mix_256_vs_etcd_mix", "x", "5", "8"), "wire mix 256", "etcd mix 256", Rate);
-        Parts(new("mix_256_vs_parts", "x", "0.8", "0.95"), "mix 256", "reads 256", "mutations 256");
-        Parts(new("wire_mix_256_vs_parts", "x", "0.8", "0.95"), "wire mix 256", "wire reads 256", "wire mutations 256");
 
         static double Rate(LoadResult run) => run.PerSecond;
     }
@@ -120,12 +123,25 @@ internal sealed class PeersBenchmark
     private void Ratio(Figure figure, string ours, string theirs, Func<LoadResult, double> of) =>
         figure.Print(new Spread(_runs[ours].Zip(_runs[theirs], (mine, their) => of(mine) / of(their))));
 
-    // Compares the mix with the throughput that its operations reach separately.
-    private void Parts(Figure figure, string mix, string reads, string mutations)
+    // Compares the mix with the throughput that its operations reach separately. Each ratio contains the noise of three runs, so it needs many short turns.
+    private async Task CompareWithPartsAsync(Figure figure, int turns, bool isThroughWire)
     {
-        const double Mutations = 1.0 / (MembershipCaller.ReadsPerMutation + 1);
-        var parts = _runs[reads].Zip(_runs[mutations], (read, mutation) => 1 / ((1 - Mutations) / read.PerSecond + Mutations / mutation.PerSecond));
-        figure.Print(new Spread(_runs[mix].Zip(parts, (run, expected) => run.PerSecond / expected)));
+        const double Share = 1.0 / (MembershipCaller.ReadsPerMutation + 1);
+        var ratios = new List<double>();
+        for (var turn = 0; turn < turns; turn++)
+        {
+            var (reads, mix, mutations) = (await RateAsync(Operation.Reads), await RateAsync(Operation.Mix), await RateAsync(Operation.Mutations));
+            ratios.Add(mix * ((1 - Share) / reads + Share / mutations));
+        }
+
+        figure.Print(new Spread(ratios));
+
+        async Task<double> RateAsync(Operation operation)
+        {
+            var run = (await _ours.RunAsync(operation, 256, Turn, isThroughWire)).Load;
+            Keep($"turn of {operation}", run);
+            return run.PerSecond;
+        }
     }
 
     private static Spread Of(List<LoadResult> runs, Func<LoadResult, double> of) => new(runs.Select(of));
