@@ -114,6 +114,9 @@ public sealed class ThreeReplicasTests(ITestOutputHelper output)
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         for (var i = 0; i < 10; i++) Assert.True((await leader.RegisterAsync()).IsOk);
+
+        // The entry that raises the state version changes the digest, too.
+        await Wait.UntilAsync(() => leader.State.Version == Membership.State.MembershipState.NewestVersion, "the newest state version");
         var digest = leader.Status.Digest;
         foreach (var address in group.Addresses) await group.StopAsync(address.Id);
 
