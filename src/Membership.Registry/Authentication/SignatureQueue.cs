@@ -1,7 +1,7 @@
 namespace Membership.Registry.Authentication;
 
 /// <summary>
-/// Runs signature checks in the thread pool, a few at a time. A check takes about ten times as long as the rest of its request. If all waiting checks were in
+/// Runs signature checks in the thread pool, a few at a time. A check takes longer than the rest of its request. If all waiting checks were in
 /// the queue of the pool, a leader's heartbeats would wait behind them, and the followers would elect another leader.
 /// </summary>
 /// <remarks>Thread-safe.</remarks>
