@@ -26,7 +26,7 @@ public sealed class ChangeTurnTests
         var refused = await Assert.ThrowsAsync<ClusterChangeException>(() => _turn.RunAsync(remove, _ => Task.CompletedTask, default));
         Assert.Equal(Code.ChangeInProgress, refused.Code);
         end.SetResult();
-        await Retry.UntilAsync(() => _turn.RunAsync(remove, _ => Task.CompletedTask, default), e => e is ClusterChangeException, "the turn to be free");
+        await Wait.UntilAcceptedAsync(() => _turn.RunAsync(remove, _ => Task.CompletedTask, default), e => e is ClusterChangeException, "the turn to be free");
     }
 
     [Fact]

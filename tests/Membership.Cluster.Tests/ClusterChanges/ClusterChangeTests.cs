@@ -68,7 +68,7 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
 
         // No replica listens at the new replica's address.
         await leader.RemoveReplicaAsync(follower.Status.ReplicaId);
-        await Retry.UntilAsync(
+        await Wait.UntilAcceptedAsync(
             () => AssertRefusedAsync(Code.ReplicaNotReady, () => leader.AddReplicaAsync(r9)), e => e is Xunit.Sdk.EqualException, "the removal to be applied");
         Assert.True((await leader.RegisterAsync()).IsOk);
     }
@@ -95,7 +95,7 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         foreach (var address in outdated)
         {
-            await Retry.UntilAsync(
+            await Wait.UntilAcceptedAsync(
                 () => AssertRefusedAsync(Code.ReplicaNotReady, () => asked.AddReplicaAsync(address, limit.Token)), e => e is Xunit.Sdk.EqualException, "the removal to be applied");
             Assert.True((await leader.RegisterAsync()).IsOk);
         }

@@ -207,7 +207,7 @@ public sealed class FoundingTests(ITestOutputHelper output)
         foreach (var id in others)
         {
             await group.StartAsync(id, bootstrap: false);
-            await Retry.UntilAsync(
+            await Wait.UntilAcceptedAsync(
                 () => first.AddReplicaAsync(group.AddressOf(id)), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady } or ReplicaUnavailableException, "the add");
         }
 

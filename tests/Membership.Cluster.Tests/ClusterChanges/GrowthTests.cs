@@ -37,7 +37,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
                 await ChangeAsync(token => asked.AddReplicaAsync(other, token));
             }
 
-            await Retry.UntilAsync(async () => Assert.True((await first.RegisterAsync()).IsOk), e => e is Xunit.Sdk.TrueException, "a change to pass");
+            await Wait.UntilAcceptedAsync(async () => Assert.True((await first.RegisterAsync()).IsOk), e => e is Xunit.Sdk.TrueException, "a change to pass");
             if (round == 1) break;
             foreach (var other in others)
             {
@@ -107,7 +107,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
     private static async Task ChangeAsync(Func<CancellationToken, Task> change)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        await Retry.UntilAsync(
+        await Wait.UntilAcceptedAsync(
             () => change(limit.Token), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady } or ReplicaUnavailableException, "the change");
     }
 }

@@ -171,7 +171,7 @@ public sealed class ReplacementTests(ITestOutputHelper output)
     private static async Task ChangeAsync(Func<CancellationToken, Task> change)
     {
         using var limit = new CancellationTokenSource(Limit);
-        await Retry.UntilAsync(
+        await Wait.UntilAcceptedAsync(
             () => change(limit.Token), e => e is ClusterChangeException { Code: Code.NotCaughtUp } or ReplicaUnavailableException, "the change before to be applied");
     }
 }

@@ -10,7 +10,7 @@ namespace Membership.Cluster.Tests.ClusterChanges;
 public sealed class ReplicaAddressTests(ITestOutputHelper output)
 {
     [Trait("Category", "Slow")]
-    [IPv6Fact]
+    [FactNeeding(Needs.IPv6)]
     public async Task Replicas_with_IPv4_and_IPv6_addresses_form_one_cluster()
     {
         await using var group = new ReplicaGroup(output, 3);

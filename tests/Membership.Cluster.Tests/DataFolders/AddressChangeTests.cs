@@ -72,7 +72,7 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
         // The remedy is to remove the replica and add it again.
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await leader.RemoveReplicaAsync(moved, limit.Token);
-        await Retry.UntilAsync(
+        await Wait.UntilAcceptedAsync(
             () => leader.AddReplicaAsync(elsewhere.AddressOf(moved), limit.Token), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady }, "the removal to be applied");
         await Wait.UntilAsync(() => back.Status.Role == ReplicaRole.Follower, "its vote");
         Assert.True((await leader.RegisterAsync()).IsOk);
@@ -105,7 +105,7 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
         await group.StopAsync(moved);
         group.Wipe(moved);
         await group.StartAsync(moved, bootstrap: false);
-        await Retry.UntilAsync(
+        await Wait.UntilAcceptedAsync(
             () => leader.AddReplicaAsync(address, limit.Token), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady }, "the removal to be applied");
         Assert.True((await leader.RegisterAsync()).IsOk);
     }
@@ -140,7 +140,7 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
         }
 
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        await Retry.UntilAsync(
+        await Wait.UntilAcceptedAsync(
             () => leader.AddReplicaAsync(address, limit.Token), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady }, "the removal to be applied");
         await Wait.UntilAsync(() => group[moved].Status.Role == ReplicaRole.Follower, "its vote");
     }

@@ -197,7 +197,7 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await leader.RemoveReplicaAsync(id, limit.Token);
         await group.StartAsync(id, bootstrap: false);
-        await Retry.UntilAsync(
+        await Wait.UntilAcceptedAsync(
             () => leader.AddReplicaAsync(group.AddressOf(id), limit.Token), e => e is ClusterChangeException or ReplicaUnavailableException, "the replica to be added");
         await Wait.UntilAsync(() => group[id].Status.Role == ReplicaRole.Follower, "the replica to vote");
     }

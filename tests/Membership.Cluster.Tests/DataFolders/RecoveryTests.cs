@@ -51,7 +51,7 @@ public sealed class RecoveryTests(ITestOutputHelper output)
         foreach (var id in new[] { "r2", "r3" })
         {
             await group.StartAsync(id, bootstrap: false);
-            await Retry.UntilAsync(() => alone.AddReplicaAsync(group.AddressOf(id)), e => e is ClusterChangeException, $"{id} to be added");
+            await Wait.UntilAcceptedAsync(() => alone.AddReplicaAsync(group.AddressOf(id)), e => e is ClusterChangeException, $"{id} to be added");
         }
 
         Assert.True((await group["r3"].RegisterAsync()).IsOk);

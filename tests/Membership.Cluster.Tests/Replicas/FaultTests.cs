@@ -66,7 +66,7 @@ public sealed class FaultTests(ITestOutputHelper output)
         var leader = await group.LeaderAsync();
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         await leader.RemoveReplicaAsync(id, limit.Token);
-        await Retry.UntilAsync(() => leader.AddReplicaAsync(group.AddressOf(id), limit.Token), e => e is ClusterChangeException, "the change before to be applied");
+        await Wait.UntilAcceptedAsync(() => leader.AddReplicaAsync(group.AddressOf(id), limit.Token), e => e is ClusterChangeException, "the change before to be applied");
         await Wait.UntilAsync(() => back.Status.Role == ReplicaRole.Follower, "the replica to have a vote again");
         await group.AgreeAsync(3_000);
     }

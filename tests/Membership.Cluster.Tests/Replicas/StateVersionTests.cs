@@ -162,7 +162,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         var old = await group.StartAsync(id);
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         await leader.RemoveReplicaAsync(id, limit.Token);
-        await Retry.UntilAsync(() => TryAddAsync(leader, group.AddressOf(id), old), e => e is ClusterChangeException, "the change before to be applied");
+        await Wait.UntilAcceptedAsync(() => TryAddAsync(leader, group.AddressOf(id), old), e => e is ClusterChangeException, "the change before to be applied");
         return (leader, old);
     }
 

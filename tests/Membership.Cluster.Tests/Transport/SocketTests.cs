@@ -62,7 +62,7 @@ public sealed class SocketTests
         await Assert.ThrowsAsync<ConnectionResetException>(async () => await requests.ReadAsync());
     }
 
-    [IPv6Fact]
+    [FactNeeding(Needs.IPv6)]
     public async Task A_peer_port_on_all_IPv6_addresses_also_serves_IPv4()
     {
         await using var pair = new PeerPair(endPoint: new(IPAddress.IPv6Any, 0));

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Membership.Registry.Tests;
+namespace Membership.TestSupport;
 
 /// <summary>A loopback port that refuses connections. It stays bound until it is disposed, so no other program can listen there.</summary>
 internal sealed class ClosedPort : IDisposable

@@ -1,0 +1,64 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using Xunit;
+
+namespace Membership.TestSupport;
+
+/// <summary>Names what a test may need from the system. Any other name is a program on the <c>PATH</c>.</summary>
+internal static class Needs
+{
+    public const string Linux = "Linux";
+    public const string Unix = "a Unix system";
+    public const string FullDevice = "/dev/full";
+    public const string SecondLoopback = "the address 127.0.0.2";
+    public const string IPv6 = "the address ::1";
+
+    private static readonly ConcurrentDictionary<string, bool> Known = new();
+
+    /// <summary>Returns the reason to skip a test; null if the system has all that the test needs.</summary>
+    public static string? Missing(IEnumerable<string> needs) =>
+        needs.FirstOrDefault(need => !Known.GetOrAdd(need, IsMet)) is { } missing ? $"This test needs {missing}." : null;
+
+    private static bool IsMet(string need) => need switch
+    {
+        Linux => OperatingSystem.IsLinux(),
+        Unix => !OperatingSystem.IsWindows(),
+        FullDevice => File.Exists(FullDevice),
+        SecondLoopback => CanBind(IPAddress.Parse("127.0.0.2")),
+        IPv6 => CanBind(IPAddress.IPv6Loopback),
+        _ => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, need))),
+    };
+
+    private static bool CanBind(IPAddress address)
+    {
+        try
+        {
+            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(address, 0));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+}
+
+/// <summary>A test that is skipped unless the system meets its <see cref="TestSupport.Needs"/>.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class FactNeedingAttribute : FactAttribute
+{
+    public FactNeedingAttribute(params string[] needs) => (Needs, Skip) = (needs, TestSupport.Needs.Missing(needs));
+
+    public string[] Needs { get; }
+}
+
+/// <summary>A theory that is skipped unless the system meets its <see cref="TestSupport.Needs"/>.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+internal sealed class TheoryNeedingAttribute : TheoryAttribute
+{
+    public TheoryNeedingAttribute(params string[] needs) => (Needs, Skip) = (needs, TestSupport.Needs.Missing(needs));
+
+    public string[] Needs { get; }
+}
