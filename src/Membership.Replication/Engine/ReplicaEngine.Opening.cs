@@ -75,7 +75,8 @@ internal sealed partial class ReplicaEngine
         var host = new MeasuredStateMachine(stateMachine, _meter.Applied.Duration);
         var faults = _options.DiskFaults;
         _log = DurableLog.Open(
-            _folder.LogPath, host, _time, faults is null ? null : faults.BeforeWrite, took => _meter.FsyncDuration.Record(took.TotalSeconds));
+            _folder.LogPath, host, _time, faults is null ? null : faults.BeforeWrite, took => _meter.FsyncDuration.Record(took.TotalSeconds),
+            _options.SegmentBytes);
         _log.IsSoleVoter = () => _configuration.HasSoleFounder;
         _log.RequestTimeout = _options.RequestTimeout;
         _log.Transfer = new FollowerTransfer(to => _peers.Find(_directory.FindIdByRaftEndPoint(to)), () => ((IPersistentState)_log).Term);

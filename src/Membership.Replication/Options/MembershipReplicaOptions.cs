@@ -129,6 +129,9 @@ public sealed class MembershipReplicaOptions
     /// <summary>Simulates a faulty network in tests.</summary>
     internal ILinkFaults? LinkFaults { get; set; }
 
+    /// <summary>The usual size of a file of the log, in bytes. Tests use small files, because a new file is filled with zeros.</summary>
+    internal int SegmentBytes { get; set; } = LogSegment.UsualBytes;
+
     /// <summary>Simulates faults of the log's disk in tests.</summary>
     internal DiskFaults? DiskFaults { get; set; }
 

@@ -10,7 +10,7 @@ internal sealed record SnapshotOffer(ISnapshot Snapshot, long Bytes);
 
 /// <summary>Decides whether a lagging follower gets entries or a snapshot: the smaller of the two.</summary>
 /// <remarks>Not thread-safe: the caller must hold a lock.</remarks>
-internal sealed class CatchUpPolicy(ILogApplier applier, LogEntries entries)
+internal sealed class CatchUpPolicy(ILogApplier applier, LogEntries entries, int segmentBytes)
 {
     private readonly ConditionalWeakTable<object, OfferedSnapshot> _offered = [];
 
@@ -40,7 +40,7 @@ internal sealed class CatchUpPolicy(ILogApplier applier, LogEntries entries)
     private long BytesBetween(long first, long last)
     {
         if (entries[first] is not { End: var from } || entries[last] is not { End: var to }) return 0;
-        return (to.Segment - from.Segment) * (long)LogSegment.UsualBytes + to.Offset - from.Offset;
+        return (to.Segment - from.Segment) * (long)segmentBytes + to.Offset - from.Offset;
     }
 
     private sealed class OfferedSnapshot

@@ -38,12 +38,12 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private Task _deleting = Task.CompletedTask;
     private bool _isClosed;
 
-    private DurableLog(LogFolder folder, LogContent content, ILogApplier applier, LogWriter writer, TimeProvider time)
+    private DurableLog(LogFolder folder, LogContent content, ILogApplier applier, LogWriter writer, int segmentBytes, TimeProvider time)
         : base(PackageLog.Options(folder.Path), PackageLog.NoEntries)
     {
         _folder = folder;
         _entries = content.Entries;
-        _catchUp = new(applier, _entries);
+        _catchUp = new(applier, _entries, segmentBytes);
         _applier = applier;
         _writer = writer;
         _notedCommit = content.CommitIndex;
@@ -102,7 +102,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
             var content = folder.Prepare(entries => snapshot = SelectSnapshot(applier, entries));
             time ??= TimeProvider.System;
             writer = new(folder.Path, content.Segments, segmentBytes, time, beforeWrite, onFlush);
-            var log = new DurableLog(folder, content, applier, writer, time);
+            var log = new DurableLog(folder, content, applier, writer, segmentBytes, time);
             log.StartAfter(snapshot);
             return log;
         }
