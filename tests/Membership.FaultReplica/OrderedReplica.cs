@@ -1,6 +1,6 @@
 using System.Globalization;
-using Membership.Cluster.Tests.Support;
 using Membership.Replication;
+using Membership.TestSupport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RegistryReplica;
@@ -22,7 +22,7 @@ internal sealed class OrderedReplica(string[] args) : IDisposable
 {
     // Console.In would block the thread that waits for a line.
     private readonly StreamReader _orders = new(Console.OpenStandardInput());
-    private readonly SkewedTime _clock = new();
+    private readonly ShiftedTime _clock = new();
     private FaultyDisk _disk = new();
     private IHostApplicationLifetime? _lifetime;
 

@@ -7,6 +7,7 @@ using Membership.Protocol.Requests;
 using Membership.Protocol.Tokens;
 using Membership.Queries;
 using Membership.Registry.Telemetry;
+using Membership.Replication;
 using Membership.Replication.Engine;
 using Microsoft.Extensions.Logging;
 
@@ -15,7 +16,7 @@ namespace Membership.Registry.Authentication;
 /// <summary>
 /// Authenticates a request by its token. The token can be a configured admin token, or the admin token of the network that the request names.
 /// </summary>
-internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret, ILogger logger) : IClientCredentials
+internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret, TimeProvider time, ILogger logger) : IClientCredentials
 {
     // The size of a padded token: its length, its bytes, and zeros up to the maximum length.
     private const int PaddedBytes = sizeof(ulong) + ClusterSecret.TokenBytesMax;
@@ -26,7 +27,7 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
 
     // The time in ms for which the number of weak tokens is reused. Other replicas often request this number, and each count reads up to 65,535 networks.
     private const int WeakCountValidMs = 10_000;
-    private long _weakCountedUntil;
+    private Deadline _weakCountedUntil;
     private int _weakNetworkTokens;
 
     public Identity Identify(string token, Command command, CredentialRecords records)
@@ -50,10 +51,10 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
     {
         var present = ValidTokens();
         var ids = string.Join(',', present.Select(token => token.Id).Distinct().Order());
-        if (Environment.TickCount64 >= _weakCountedUntil)
+        if (_weakCountedUntil.IsOver)
         {
             _weakNetworkTokens = records.CountTokens(ClusterSecret.IsOfWeakToken);
-            _weakCountedUntil = Environment.TickCount64 + WeakCountValidMs;
+            _weakCountedUntil = Deadline.After(TimeSpan.FromMilliseconds(WeakCountValidMs), time);
         }
 
         var weak = _configured.Concat(options.AdminTokensFile?.Tokens ?? []).Count(TokenStrength.IsWeak);

@@ -7,7 +7,7 @@ namespace Membership.Registry.Handling;
 
 /// <summary>Reports the status of all replicas, and changes the cluster. Any replica can answer these commands of operators.</summary>
 /// <remarks>Thread-safe. The caller must have checked that the request comes from an admin.</remarks>
-internal sealed class ClusterHandler(MembershipReplica replica)
+internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider time)
 {
     // The maximum duration of a change. It is long, because a new replica must first receive the state. Clients wait a little longer than this time.
     private static readonly TimeSpan ChangeMax = TimeSpan.FromMinutes(2);
@@ -33,8 +33,7 @@ internal sealed class ClusterHandler(MembershipReplica replica)
 
     private async Task ChangeAsync(Request request, AnswerWriter writer, CancellationToken token)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(token);
-        end.CancelAfter(ChangeMax);
+        using var end = new TimeLimit(ChangeMax, time, token);
         try
         {
             var change = request.Command switch

@@ -13,7 +13,7 @@ namespace Membership.Registry.Handling;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class OperatorHandler(MembershipReplica replica, Authenticator authenticator, QueryHandler queries, TimeProvider time, ILogger logger)
 {
-    private readonly ClusterHandler _cluster = new(replica);
+    private readonly ClusterHandler _cluster = new(replica, time);
 
     /// <summary>Writes the answer and returns the caller's identity.</summary>
     /// <exception cref="ReplicaUnavailableException">The state is not as fresh as the request demands.</exception>

@@ -47,8 +47,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     public async ValueTask<bool> TryConfirmAsync(CancellationToken token)
     {
         if (replica.Status.Leader is null) return false;
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(token);
-        end.CancelAfter(WaitMax);
+        using var end = new TimeLimit(WaitMax, time, token);
         try
         {
             await replica.ConfirmForClientAsync(end.Token);
@@ -122,12 +121,11 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     {
         var isFresh = IsWithinLag(maxLagMs);
         if (isFresh && replica.Revision >= minRevision) return;
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(token);
-        end.CancelAfter(WaitMax);
+        using var end = new TimeLimit(WaitMax, time, token);
         try
         {
             if (!isFresh) await replica.ConfirmForClientAsync(end.Token);
-            while (replica.Revision < minRevision) await Task.Delay(WaitStep, end.Token);
+            while (replica.Revision < minRevision) await Task.Delay(WaitStep, time, end.Token);
         }
         catch (OperationCanceledException e) when (!token.IsCancellationRequested)
         {

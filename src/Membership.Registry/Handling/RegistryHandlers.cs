@@ -52,11 +52,11 @@ public sealed partial class RegistryHandlers
         ArgumentNullException.ThrowIfNull(secret);
         _replica = replica;
         _logger = (ILogger?)logger ?? NullLogger.Instance;
-        _instruments = new(replica);
-        _lacksVote = () => replica.WaitsForVote;
         time ??= TimeProvider.System;
+        _instruments = new(replica, time);
+        _lacksVote = () => replica.WaitsForVote;
         Parser = new(options.StockWords);
-        var tokens = new AdminTokens(options, secret, _logger);
+        var tokens = new AdminTokens(options, secret, time, _logger);
         replica.Accept(tokens);
         _authenticator = new(replica, options, tokens);
         _queries = new(replica, options, _authenticator, time);

@@ -89,7 +89,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
         if (watch.Consistency == Consistency.Linearizable) await replica.ConfirmForClientAsync(token);
         var revision = replica.Revision;
         while (replica.ReadEvents(revision, 1, _ => false) is { OldestRevision: null } page && page.NextRevision <= revision)
-            await Task.Delay(WaitStep, token);
+            await Task.Delay(WaitStep, time, token);
         return revision;
     }
 
@@ -130,8 +130,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
 /// <param name="gone">Cancelled when the client has disconnected.</param>
 internal sealed class PageTimeout(TimeProvider time, CancellationToken gone) : IDisposable
 {
-    private CancellationTokenSource? _end;
-    private CancellationTokenRegistration _whenGone;
+    private TimeLimit? _end;
 
     /// <summary>Starts the wait for the next page.</summary>
     /// <returns>A token that is cancelled at the end of the wait.</returns>
@@ -139,19 +138,14 @@ internal sealed class PageTimeout(TimeProvider time, CancellationToken gone) : I
     {
         if (_end?.TryReset() == true)
         {
-            _end.CancelAfter(limit);
+            _end.Restart(limit);
             return _end.Token;
         }
 
         Dispose();
-        _end = new(limit, time);
-        _whenGone = gone.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), _end);
+        _end = new(limit, time, gone);
         return _end.Token;
     }
 
-    public void Dispose()
-    {
-        _whenGone.Dispose();
-        _end?.Dispose();
-    }
+    public void Dispose() => _end?.Dispose();
 }

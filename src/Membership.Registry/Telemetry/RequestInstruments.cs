@@ -11,13 +11,15 @@ namespace Membership.Registry.Telemetry;
 /// <remarks>Source: command specification, section 4. Each replica counts only its own requests. The counts are not part of the state.</remarks>
 internal sealed class RequestInstruments
 {
+    private readonly TimeProvider _time;
     private readonly Histogram<double> _duration;
     private readonly Counter<long> _refused;
     private readonly ConcurrentDictionary<NetworkId, Counted> _ofNetworks = [];
 
     /// <summary>Adds the instruments to the replica's meter.</summary>
-    public RequestInstruments(MembershipReplica replica)
+    public RequestInstruments(MembershipReplica replica, TimeProvider time)
     {
+        _time = time;
         _duration = replica.Meter.Duration(
             "membership.wire.request.duration",
             "Time to answer a request, by `membership.command` and `membership.code`. For `watch` it includes the wait for events.");
@@ -31,7 +33,7 @@ internal sealed class RequestInstruments
     public RequestMeasure Begin(Request? request)
     {
         var trace = MembershipTelemetry.Source.StartActivity("membership.request", ActivityKind.Server);
-        return new(this, request, trace, trace is not null || _duration.Enabled ? Stopwatch.GetTimestamp() : 0);
+        return new(this, request, trace, trace is not null || _duration.Enabled ? _time.GetTimestamp() : 0);
     }
 
     /// <summary>Counts a request of a network. Call it only for existing networks, so that the number of counters stays bounded.</summary>
@@ -49,7 +51,7 @@ internal sealed class RequestInstruments
         if (_duration.Enabled)
         {
             _duration.Record(
-                Stopwatch.GetElapsedTime(began).TotalSeconds, new("membership.command", command), new(MembershipTelemetry.CodeTag, name));
+                _time.GetElapsedTime(began).TotalSeconds, new("membership.command", command), new(MembershipTelemetry.CodeTag, name));
         }
     }
 

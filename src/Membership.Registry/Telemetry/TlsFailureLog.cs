@@ -9,13 +9,13 @@ namespace Membership.Registry.Telemetry;
 
 /// <summary>Logs each failed TLS handshake, with the address of the client. The web server that performs TLS uses this class as its logger factory.</summary>
 /// <remarks>The web server itself logs such a failure only at debug level, and without the address.</remarks>
-internal sealed class TlsFailureLog(ILoggerFactory inner, ILogger logger) : ILoggerFactory
+internal sealed class TlsFailureLog(ILoggerFactory inner, TimeProvider time, ILogger logger) : ILoggerFactory
 {
     /// <summary>The logged reason when a client does not use TLS at an endpoint with a certificate.</summary>
     public const string NoTls = "it does not speak TLS, which this endpoint demands";
 
     private readonly AsyncLocal<IPAddress?> _client = new();
-    private readonly LogThrottle _logged = new(LogThrottle.ConnectionPause, TimeProvider.System);
+    private readonly LogThrottle _logged = new(LogThrottle.ConnectionPause, time);
 
     /// <summary>Sets the client of the current asynchronous flow.</summary>
     public void SetClient(IPAddress? client) => _client.Value = client;

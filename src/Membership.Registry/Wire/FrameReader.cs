@@ -1,10 +1,10 @@
 using System.Buffers;
-using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using Membership.Protocol.Frames;
 using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
+using Membership.Replication;
 
 namespace Membership.Registry.Wire;
 
@@ -61,8 +61,9 @@ internal sealed class FrameReader(PipeReader input, WireOptions options, Buffere
     /// </summary>
     public async ValueTask WaitUntilReadingAsync(PendingResponses pending)
     {
-        var began = Stopwatch.GetTimestamp();
-        while (!_isReading && pending.AreAllSent && Stopwatch.GetElapsedTime(began) < UntilReadingMax) await Task.Yield();
+        // This loop occupies a processor, so its limit is real time.
+        var end = Deadline.After(UntilReadingMax, TimeProvider.System);
+        while (!_isReading && pending.AreAllSent && !end.IsOver) await Task.Yield();
     }
 
     /// <summary>

@@ -6,6 +6,7 @@ using Membership.Protocol.Requests;
 using Membership.Registry.Telemetry;
 using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
+using Membership.Replication;
 using Membership.Replication.Certificates;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
@@ -64,9 +65,9 @@ public sealed class RegistryServer : IAsyncDisposable
         loggers ??= NullLoggerFactory.Instance;
         var rate = new NodeMutationRate(options.NodeMutationsPerSecond, options.NodeMutationsBurst);
         var logger = loggers.CreateLogger<RegistryServer>();
-        var tlsFailures = new TlsFailureLog(new EndpointLoggers(loggers), logger);
-        Services = new(
-            parser, handle, options, new(options.UnansweredBytesMax), rate, new(options), time ?? TimeProvider.System, logger, tlsFailures);
+        time ??= TimeProvider.System;
+        var tlsFailures = new TlsFailureLog(new EndpointLoggers(loggers), time, logger);
+        Services = new(parser, handle, options, new(options.UnansweredBytesMax), rate, new(options), time, logger, tlsFailures);
         _endpoint = new(Services);
     }
 
@@ -123,8 +124,7 @@ public sealed class RegistryServer : IAsyncDisposable
     public async Task StopAsync(CancellationToken token = default)
     {
         if (_host is not { } host) return;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(StopLimit);
+        using var limit = new TimeLimit(StopLimit, Services.Time, token);
         await using var abort = limit.Token.Register(_endpoint.AbortAll);
         await host.StopAsync(limit.Token);
     }

@@ -10,7 +10,7 @@ namespace Membership.Replication.Engine;
 /// Collects the addresses at which voters serve clients. A client that knows only one replica receives these addresses and can then use the other replicas.
 /// </summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class ClientEndPoints(ReplicaDirectory directory, PeerSet peers)
+internal sealed class ClientEndPoints(ReplicaDirectory directory, PeerSet peers, TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
@@ -24,7 +24,7 @@ internal sealed class ClientEndPoints(ReplicaDirectory directory, PeerSet peers)
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period);
+        using var timer = new PeriodicTimer(Period, time);
         do
         {
             foreach (var status in await peers.AskAllAsync(id => !directory.IsFormer(id), (peer, token) => peer.GetStatusAsync(token), stop)) Update(status);

@@ -35,7 +35,7 @@ internal sealed class PeerService(PeerIdentity self, TimeProvider time) : IPeerS
         try
         {
             if (_engine is { } engine && (engine.Accepted?.IsAdmin(adminToken ?? "") ?? self.Proof is null)) return true;
-            await Task.Delay(GuessPause, cancellationToken);
+            await Task.Delay(GuessPause, time, cancellationToken);
             return false;
         }
         finally
@@ -74,7 +74,7 @@ internal sealed class PeerService(PeerIdentity self, TimeProvider time) : IPeerS
         Enqueue(proposer, pending, groups);
         try
         {
-            var outcomes = await Task.WhenAll(pending.Select(proposal => proposal.Answer)).WaitAsync(deadline, cancellationToken);
+            var outcomes = await Task.WhenAll(pending.Select(proposal => proposal.Answer)).WaitAsync(deadline, time, cancellationToken);
             return ForwardResult.Decided([.. outcomes]);
         }
         catch (TimeoutException)
@@ -87,8 +87,7 @@ internal sealed class PeerService(PeerIdentity self, TimeProvider time) : IPeerS
     public async ValueTask<ReadIndexResult> ConfirmReadIndexAsync(CancellationToken cancellationToken)
     {
         if (_engine is not { } engine) return new(null);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        end.CancelAfter(AnswerLimit);
+        using var end = new TimeLimit(AnswerLimit, time, cancellationToken);
         try
         {
             return new(await engine.Reads.TryConfirmIndexAsync(end.Token));
@@ -121,8 +120,7 @@ internal sealed class PeerService(PeerIdentity self, TimeProvider time) : IPeerS
     public async ValueTask<ClusterChangeAnswer> ChangeClusterAsync(ClusterChange change, CancellationToken cancellationToken)
     {
         if (_engine is not { } engine) return new((int)Code.NotLeader, "not started");
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        end.CancelAfter(AnswerLimit);
+        using var end = new TimeLimit(AnswerLimit, time, cancellationToken);
         try
         {
             await engine.Changes.RunAsync(change, end.Token);

@@ -21,8 +21,8 @@ internal sealed partial class ReplicaEngine
     private async Task OpenAsync(CancellationToken token)
     {
         OpenPeerServer();
-        var handshake = new RaftHandshake(_self, _options.Tls, _directory.FindIdByRaftEndPoint, _options.LinkFaults);
-        var listeners = new RaftListenerFactory(_options.RaftListen, handshake, _loggers);
+        var handshake = new RaftHandshake(_self, _options.Tls, _directory.FindIdByRaftEndPoint, _time);
+        var listeners = new RaftListenerFactory(_options.Network, _options.RaftListen, handshake, _time, _loggers);
         await new ClusterBootstrap(_folder, _options, _directory, listeners, _logger).CompleteAsync(_self.Incarnation, token);
         OpenLog(OpenStateMachine(out var snapshotTransfer));
         handshake.Called = _log.RequireOwnCluster;
@@ -35,7 +35,7 @@ internal sealed partial class ReplicaEngine
 
     private void OpenPeerServer()
     {
-        var server = new PeerServer(_options.PeerListen, _self, _service, _options.Tls, null, _loggers.CreateLogger<PeerServer>());
+        var server = new PeerServer(_options.PeerListen, _self, _service, _options.Tls, _peerOptions, _loggers.CreateLogger<PeerServer>(), _time);
         Close(server.DisposeAsync);
         server.Start();
     }
@@ -54,9 +54,9 @@ internal sealed partial class ReplicaEngine
         Quarantine.Activated += Events.Wake;
         _stopped.Token.Register(Events.Close);
         Delivery = new(Events, _time, _stopped.Token);
-        snapshotTransfer = new(Snapshots, _loggers.CreateLogger<SnapshotTransfer>(), _meter);
+        snapshotTransfer = new(Snapshots, _time, _loggers.CreateLogger<SnapshotTransfer>(), _meter);
         Close(snapshotTransfer.Dispose);
-        _installer = new(snapshotTransfer, SourcesOf, _logger);
+        _installer = new(snapshotTransfer, SourcesOf, _time, _logger);
         Close(_installer.DisposeAsync);
         Scheduler = new(Store, Snapshots, _options.SnapshotBytes, _sender, Fault, _logger);
         Close(Scheduler.StopAsync);
@@ -72,14 +72,14 @@ internal sealed partial class ReplicaEngine
         _configuration = new(_folder.ConfigurationFile, _directory);
         Close(_configuration.Dispose);
         _voteGate = new(_configuration, _folder.AdmissionFile, isFounder: _folder.Meta!.Founders is not null);
-        var host = new MeasuredStateMachine(stateMachine, _meter.Applied.Duration);
+        var host = new MeasuredStateMachine(stateMachine, _meter.Applied.Duration, _time);
         var faults = _options.DiskFaults;
         _log = DurableLog.Open(
             _folder.LogPath, host, _time, faults is null ? null : faults.BeforeWrite, took => _meter.FsyncDuration.Record(took.TotalSeconds),
             _options.SegmentBytes);
         _log.IsSoleVoter = () => _configuration.HasSoleFounder;
         _log.RequestTimeout = _options.RequestTimeout;
-        _log.Transfer = new FollowerTransfer(to => _peers.Find(_directory.FindIdByRaftEndPoint(to)), () => ((IPersistentState)_log).Term);
+        _log.Transfer = new FollowerTransfer(to => _peers.Find(_directory.FindIdByRaftEndPoint(to)), () => ((IPersistentState)_log).Term, _time);
         CommitIndexAtStart = _log.LastCommittedEntryIndex;
         _meter.Applied.CountFrom(CommitIndexAtStart);
         Close(_log.DisposeAsync);
@@ -88,14 +88,14 @@ internal sealed partial class ReplicaEngine
 
     private async Task<FollowerAnswers> OpenClusterAsync(RaftHandshake handshake, RaftListenerFactory listeners, CancellationToken token)
     {
-        var ballot = new Ballot(_options.ReplicaId, () => _cluster.Members.Count, () => _cluster.RequestTimeout);
+        var ballot = new Ballot(_options.ReplicaId, () => _cluster.Members.Count, () => _cluster.RequestTimeout, _time);
         handshake.Asked = candidate =>
         {
             ballot.OnAsked(candidate);
             Elections?.OnAsked();
         };
         Close(ballot.Dispose);
-        var connections = new RaftConnectionFactory(handshake, to => _cluster.IsGone(to), _options.RequestTimeout, ballot, _loggers);
+        var connections = new RaftConnectionFactory(_options.Network, handshake, to => _cluster.IsGone(to), _options.RequestTimeout, ballot, _time, _loggers);
         Close(connections.DisposeAsync);
         var configuration = new RaftCluster.CustomTransportConfiguration(
             _options.Self.RaftEndPoint, listeners, connections)
@@ -150,16 +150,17 @@ internal sealed partial class ReplicaEngine
         Elections = new(_cluster, _log, _eligibility, _options, _logger);
         Run(new StretchWatch(_cluster, Elections, _peers, IsVoter, _options, _time, _logger).RunAsync);
         _clock = new(_cluster, _peers, IsVoter, _eligibility, _options, _time, _logger);
-        var upgrade = new VersionUpgrade(_cluster, _peers, Store, _options.Limits, IsVoter, _self.Proof?.KeyId, _logger);
+        var upgrade = new VersionUpgrade(_cluster, _peers, Store, _options.Limits, IsVoter, _self.Proof?.KeyId, _time, _logger);
         var own = new LeaderEntries(Store, upgrade, Checkpoints);
-        var pacing = new EntryPacing(TimeProvider.System);
+        var pacing = new EntryPacing(_time);
+        var retryDelay = new SharedRetryDelay(_time);
         Leadership = new(
             _cluster, _log, (epoch, clock) => new(_cluster, epoch, clock, own, pacing, _options, _time, _meter), MayLeadAsync,
-            _leaderTracker.Refresh, _time, _logger);
+            OnLeadershipChanged, _time, _logger);
         var witness = new TermWitness(() => Leadership.Current?.Term, () => Term, OtherVoters, AskTermAsync);
-        Reads = new(_cluster, witness, pacing, _log, _peers, () => LeaderId, _leaderTracker, Quarantine, _options, _stopped.Token);
+        Reads = new(_cluster, witness, pacing, _log, _peers, () => LeaderId, _leaderTracker, Quarantine, retryDelay, _options, _time, _stopped.Token);
         var forwarder = new LeaderForwarder(_peers, () => LeaderId, _leaderTracker, _options.ForwardLimit);
-        Proposals = new(Leadership, forwarder, _leaderTracker, Quarantine, _options.Limits, _options.RequestLimit, _stopped.Token);
+        Proposals = new(Leadership, forwarder, _leaderTracker, Quarantine, retryDelay, _options.Limits, _options.RequestLimit, _time, _stopped.Token);
         Close(Proposals.Dispose);
 
         // The clocks are compared once before the first leadership, so that a leader with a wrong clock proposes nothing.
@@ -171,20 +172,28 @@ internal sealed partial class ReplicaEngine
         Run(new SnapshotStallDetector(_cluster, _log, _peers, IsVoter, _time, _logger).RunAsync);
         OpenChanges();
         Run(Leadership.RunAsync);
-        Run(new ReplicaGossip(_cluster, _configuration, _directory, _peers).RunAsync);
+        Run(new ReplicaGossip(_cluster, _configuration, _directory, _peers, _time).RunAsync);
         Run(new LogWatch(_log, Fault).RunAsync);
         Run(_diskWatch.WatchAsync);
         Run(_diskWatch.KeepFromLeadingAsync);
-        Run(new ElectionWatch(_cluster).RunAsync);
+        Run(new ElectionWatch(_cluster, _time).RunAsync);
         Run(_certificates.RunAsync);
         Run(StopAtFaultAsync);
+
+        void OnLeadershipChanged()
+        {
+            _leaderTracker.Refresh();
+            if (Leadership.Current is null) return;
+            retryDelay.End();
+            upgrade.OnLeading();
+        }
     }
 
     private void OpenChanges()
     {
-        var transfer = new LeadershipTransfer(_cluster, _log, Leadership, Elections, _peers, _directory, _options, _logger);
-        Changes = new(_cluster, _configuration, _directory, _peers, _log, transfer, _options.SecretId, AppendBehindSnapshot, _logger, _stop.Token);
-        ChangeRouter = new(Changes, _cluster, _peers, () => LeaderId, _options.RequestLimit, _stopped.Token);
+        var transfer = new LeadershipTransfer(_cluster, _log, Leadership, Elections, _peers, _directory, _options, _time, _logger);
+        Changes = new(_cluster, _configuration, _directory, _peers, _log, transfer, _options.SecretId, AppendBehindSnapshot, _time, _logger, _stop.Token);
+        ChangeRouter = new(Changes, _cluster, _peers, () => LeaderId, _options.RequestLimit, _time, _stopped.Token);
         Report = new(_directory, _peers, GetPeerStatusAsync);
     }
 
@@ -219,7 +228,7 @@ internal sealed partial class ReplicaEngine
             var statuses = await AskPeersAsync(token);
             if (IsAnyAlive(statuses)) return true;
             if (!statuses.Any(status => status.IsClosed) || _time.GetElapsedTime(began) > StartingMax) return false;
-            await Task.Delay(StartingPause, token);
+            await Task.Delay(StartingPause, _time, token);
         }
     }
 
@@ -230,9 +239,9 @@ internal sealed partial class ReplicaEngine
     // Creates the parts that the peer service needs to report a missing vote. They must exist before the service starts to answer.
     private void OpenVotes()
     {
-        _catchUp = new(_cluster, _configuration, _voteGate, _directory, _peers, _options, _logger);
-        Clients = new(_directory, _peers);
-        _firstVote = new(_folder, _options, _cluster, _peers, _voteGate, _catchUp, () => _log.LastEntryIndex > 0 || Store.Revision > 0, _logger);
+        _catchUp = new(_cluster, _configuration, _voteGate, _directory, _peers, _options, _time, _logger);
+        Clients = new(_directory, _peers, _time);
+        _firstVote = new(_folder, _options, _cluster, _peers, _voteGate, _catchUp, () => _log.LastEntryIndex > 0 || Store.Revision > 0, _time, _logger);
     }
 
     private void Join()
@@ -267,6 +276,6 @@ internal sealed partial class ReplicaEngine
     {
         var rebuild = new StateRebuild(
             Store, _log, Snapshots, Scheduler, transfer, _peers, Quarantine, ReplaceState, _folder.EvidencePath, Fault, _logger);
-        return new(_cluster, _peers, Quarantine, Checkpoints, rebuild, _eligibility, IsVoter);
+        return new(_cluster, _peers, Quarantine, Checkpoints, rebuild, _eligibility, IsVoter, _time);
     }
 }

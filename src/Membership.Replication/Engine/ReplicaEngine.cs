@@ -32,6 +32,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
     private readonly DataFolder _folder;
     private readonly PeerIdentity _self;
     private readonly ReplicaDirectory _directory;
+    private readonly PeerOptions _peerOptions;
     private readonly PeerSet _peers;
     private readonly PeerService _service;
     private readonly string _sender;
@@ -67,15 +68,16 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
         _certificates = certificates;
         _sender = ReplicaAddress.ToText(options.Self.PeerEndPoint);
         Fault = new(_logger);
-        Disk = new(folder.ProbeFile);
+        Disk = new(folder.ProbeFile, time);
         Quarantine = new(new(folder.DivergedFile), _logger);
         Store = new(MembershipState.Founded(options.ClusterId, options.Limits));
         _self = new(options.ClusterId, options.ReplicaId, folder.Meta?.Incarnation ?? FolderMeta.NewIncarnation())
         {
             Proof = options.PeerKey.IsEmpty ? null : new(options.PeerKey, () => Store.Summary.Version >= PeerProof.SinceStateVersion),
         };
-        _directory = new(options.Self, options.Replicas, folder.ReplicasFile, _logger);
-        _peers = new(_directory, options.Tls, _self, time, loggers);
+        _peerOptions = new() { Network = options.Network };
+        _directory = new(options.Self, options.Replicas, folder.ReplicasFile, _logger, time);
+        _peers = new(_directory, options.Tls, _self, _peerOptions, time, loggers);
         _service = new(_self, time);
         Close(_stopped.Dispose);
         Close(Quarantine.Dispose);
@@ -85,6 +87,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
 
     // The public entry point and the other classes of this folder use these parts.
     public MembershipStore Store { get; }
+    public ReplicaCluster Cluster => _cluster;
     public SnapshotStore Snapshots { get; private set; } = null!;
     public SnapshotScheduler Scheduler { get; private set; } = null!;
     public EventRing Events { get; private set; } = null!;
@@ -202,8 +205,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
     public async Task GiveLeadershipAwayAsync(CancellationToken token)
     {
         if (Changes is null || !_cluster.IsLeading || _cluster.Members.Count == 1 || _options.HandOverLimit == TimeSpan.Zero) return;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(_options.HandOverLimit);
+        using var limit = new TimeLimit(_options.HandOverLimit, _time, token);
         try
         {
             await Changes.RunAsync(ClusterChange.Transfer(null), limit.Token);
@@ -224,7 +226,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
             while (!closing.IsCompleted)
             {
                 var write = WriteInProgress;
-                await ((Task)closing).WaitAsync(ClosingMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await ((Task)closing).WaitAsync(ClosingMax, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!closing.IsCompleted && write is not null && write == WriteInProgress) throw new TimeoutException("The disk does not answer.");
             }
 

@@ -121,7 +121,7 @@ internal sealed class StateMachineHost(
 }
 
 /// <summary>Measures how long the application of each entry takes. While no listener collects these times, the class only passes entries on.</summary>
-internal sealed class MeasuredStateMachine(ILogApplier inner, Histogram<double> duration) : ILogApplier
+internal sealed class MeasuredStateMachine(ILogApplier inner, Histogram<double> duration, TimeProvider time) : ILogApplier
 {
     /// <inheritdoc/>
     public ISnapshot? Snapshot => inner.Snapshot;
@@ -145,8 +145,8 @@ internal sealed class MeasuredStateMachine(ILogApplier inner, Histogram<double> 
     private async ValueTask MeasureAsync(LogEntry entry, Activity? within, CancellationToken token)
     {
         using var apply = within is null ? null : ProposalTrace.Apply(within, entry.Index);
-        var began = Stopwatch.GetTimestamp();
+        var began = time.GetTimestamp();
         await inner.ApplyAsync(entry, token);
-        duration.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
+        duration.Record(time.GetElapsedTime(began).TotalSeconds);
     }
 }

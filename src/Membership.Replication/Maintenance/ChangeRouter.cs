@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Membership.Replication.Maintenance;
 using Membership.Replication.Raft;
 using Membership.Replication.Transport;
@@ -22,7 +21,7 @@ public sealed class ClusterChangeException(Code code, string message) : Exceptio
 /// Sends a change of the cluster to the leader, which may be this replica. Repeats the request until the change is done, refused or cancelled.
 /// </summary>
 internal sealed class ChangeRouter(
-    ClusterChanges changes, ReplicaCluster cluster, PeerSet peers, Func<string?> leader, TimeSpan limit, CancellationToken stopped)
+    ClusterChanges changes, ReplicaCluster cluster, PeerSet peers, Func<string?> leader, TimeSpan limit, TimeProvider time, CancellationToken stopped)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -48,7 +47,7 @@ internal sealed class ChangeRouter(
     private async Task AskUntilDoneAsync(ClusterChange change, CancellationToken end)
     {
         end.ThrowIfCancellationRequested();
-        var since = Stopwatch.GetTimestamp();
+        var since = time.GetTimestamp();
         var former = leader();
         while (true)
         {
@@ -61,17 +60,17 @@ internal sealed class ChangeRouter(
                 case Code.Ok:
                     return;
                 case Code.OutcomeUnknown:
-                    since = Stopwatch.GetTimestamp();
+                    since = time.GetTimestamp();
                     break;
                 case Code.NotLeader:
-                    if (Stopwatch.GetElapsedTime(since) > (cluster.IsVoter ? limit : WithoutVoteMax)) throw new ReplicaUnavailableException(
+                    if (time.GetElapsedTime(since) > (cluster.IsVoter ? limit : WithoutVoteMax)) throw new ReplicaUnavailableException(
                         answer.Message ?? "No leader answers.");
                     break;
                 default:
                     throw new ClusterChangeException((Code)answer.Code, answer.Message ?? "");
             }
 
-            await Task.Delay(Pause, end);
+            await Task.Delay(Pause, time, end);
         }
     }
 

@@ -46,13 +46,12 @@ internal sealed class ClusterBootstrap(
     }
 
     // Returns whether another replica connects to the Raft port of this one. The options may list only this replica although its cluster has grown. In that
-    // case the other voters connect to this replica. A leader does so within an election timeout.
+    // case the other voters connect to this replica. A leader does so within an election timeout, which passes on the clock of the Raft package.
     private async Task<bool> IsCalledAsync(CancellationToken token)
     {
         if (options.FoundingPause == TimeSpan.Zero) return false;
         await using var listener = await raft.BindAsync(options.Self.RaftEndPoint, token);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(options.FoundingPause);
+        using var limit = new TimeLimit(options.FoundingPause, ReplicaCluster.Clock, token);
         try
         {
             await using var call = await listener.AcceptAsync(limit.Token);
@@ -75,7 +74,7 @@ internal sealed class ClusterBootstrap(
 /// </remarks>
 internal sealed class JointBootstrap(
     DataFolder folder, MembershipReplicaOptions options, ReplicaCluster cluster, PeerSet peers, VoteGate gate, ConfigurationCatchUp catchUp,
-    Func<bool> hasPast, ILogger logger)
+    Func<bool> hasPast, TimeProvider time, ILogger logger)
 {
     /// <summary>With this index, a founder accepts every configuration.</summary>
     private const long AllConfigurations = -1;
@@ -98,7 +97,7 @@ internal sealed class JointBootstrap(
     {
         if (cluster.Members.Count > 0 || _others.Count == 0) return;
         if (options.Bootstrap) _silent = Describe(_others);
-        using var quiet = new CancellationTokenSource(QuietAtStart);
+        using var quiet = new CancellationTokenSource(QuietAtStart, time);
         var logged = "";
         while (!cluster.IsVoter && !await TryAsync(stop))
         {
@@ -107,7 +106,7 @@ internal sealed class JointBootstrap(
                 logger.WaitsToFound(silent);
                 logged = silent;
             }
-            await Task.Delay(_silent is null ? PauseBesideCluster : Pause, stop);
+            await Task.Delay(_silent is null ? PauseBesideCluster : Pause, time, stop);
         }
 
         _silent = null;

@@ -23,6 +23,7 @@ internal sealed class ClusterChanges(
     LeadershipTransfer transfer,
     string? secretId,
     Action appendBehindSnapshot,
+    TimeProvider time,
     ILogger logger,
     CancellationToken stop)
 {
@@ -84,9 +85,9 @@ internal sealed class ClusterChanges(
         logger.RemovedReplica(replica.Id);
 
         // The package updates its list of voters a moment later. Until then leadership could go to the removed replica, so this method waits.
-        var since = Stopwatch.GetTimestamp();
-        while (cluster.IsLeading && cluster.Members.Any(member => member.EndPoint.Equals(replica.RaftEndPoint)) && Stopwatch.GetElapsedTime(since) < SilenceMax)
-            await Task.Delay(PauseUntilCounted, stop);
+        var since = time.GetTimestamp();
+        while (cluster.IsLeading && cluster.Members.Any(member => member.EndPoint.Equals(replica.RaftEndPoint)) && time.GetElapsedTime(since) < SilenceMax)
+            await Task.Delay(PauseUntilCounted, time, stop);
     }
 
     private async Task AddAsync(ReplicaAddress replica, CancellationToken abandoned)
@@ -125,7 +126,7 @@ internal sealed class ClusterChanges(
         {
             if ((await configuration.ReadVotersAsync(stop)).Contains(replica.RaftEndPoint)) break;
             appendBehindSnapshot();
-            await Task.Delay(PauseBetweenTries, abandoned);
+            await Task.Delay(PauseBetweenTries, time, abandoned);
         }
 
         logger.AddedReplica(replica.Id);
@@ -137,22 +138,22 @@ internal sealed class ClusterChanges(
     // restart.
     private async Task WaitUntilItKnowsAsync(string replicaId, CancellationToken abandoned)
     {
-        var lastAnswer = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(lastAnswer) < SilenceMax)
+        var lastAnswer = time.GetTimestamp();
+        while (time.GetElapsedTime(lastAnswer) < SilenceMax)
         {
             if (!cluster.IsLeading) throw new ReplicaUnavailableException(
                 $"'{replicaId}' has its vote, and leadership was lost before it knew: check which replica leads.");
             try
             {
                 if (peers.Find(replicaId) is not { } peer || (await peer.GetStatusAsync(abandoned)).IsVoter) return;
-                lastAnswer = Stopwatch.GetTimestamp();
+                lastAnswer = time.GetTimestamp();
             }
             catch (PeerUnavailableException)
             {
                 // The next call may succeed.
             }
 
-            await Task.Delay(PauseBetweenTries / 10, abandoned);
+            await Task.Delay(PauseBetweenTries / 10, time, abandoned);
         }
 
         logger.AddedIsSilent(replicaId);

@@ -12,7 +12,7 @@ namespace Membership.Replication.Maintenance;
 /// </summary>
 internal sealed class DivergenceWatch(
     ReplicaCluster cluster, PeerSet peers, StateQuarantine quarantine, Checkpoints checkpoints, StateRebuild rebuild, ElectionEligibility eligibility,
-    Func<string, bool> isVoter)
+    Func<string, bool> isVoter, TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
@@ -21,11 +21,11 @@ internal sealed class DivergenceWatch(
     private static readonly TimeSpan RequestPeriod = TimeSpan.FromSeconds(1);
 
     private long _agreedIndex;
-    private long _requested;
+    private Deadline _nextRequest;
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period);
+        using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stop))
         {
             if (quarantine.Current is { Stage: not DivergenceStage.Comparing })
@@ -90,8 +90,8 @@ internal sealed class DivergenceWatch(
 
     private async Task RequestAsync(CancellationToken stop)
     {
-        if (Environment.TickCount64 - _requested < RequestPeriod.TotalMilliseconds) return;
-        _requested = Environment.TickCount64;
+        if (!_nextRequest.IsOver) return;
+        _nextRequest = Deadline.After(RequestPeriod, time);
         if (cluster.IsLeading) checkpoints.Request();
         else await peers.AskAllAsync(isVoter, (peer, t) => peer.RequestCheckpointAsync(t), stop);
     }

@@ -14,7 +14,7 @@ namespace Membership.Replication.Maintenance;
 /// <remarks>Source: Raft dissertation, 3.10. The Raft package has no such request, so the peer channel carries it.</remarks>
 internal sealed class LeadershipTransfer(
     ReplicaCluster cluster, DurableLog log, LeadershipLoop leadership, Elections elections, PeerSet peers, ReplicaDirectory directory,
-    MembershipReplicaOptions options, ILogger logger)
+    MembershipReplicaOptions options, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
@@ -64,11 +64,10 @@ internal sealed class LeadershipTransfer(
 
     private async Task CatchUpAsync(PeerClient next, CancellationToken token)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(WaitMax);
+        using var limit = new TimeLimit(WaitMax, time, token);
         try
         {
-            while ((await next.GetStatusAsync(limit.Token)).LastIndex < log.LastEntryIndex) await Task.Delay(Pause, limit.Token);
+            while ((await next.GetStatusAsync(limit.Token)).LastIndex < log.LastEntryIndex) await Task.Delay(Pause, time, limit.Token);
         }
         catch (Exception e) when (e is PeerUnavailableException || (e is OperationCanceledException && !token.IsCancellationRequested))
         {
@@ -86,15 +85,15 @@ internal sealed class LeadershipTransfer(
 
         // The hand-over waits only a short time for the answer of the third voter. The third vote is not needed, because this replica and the successor are
         // a majority.
-        await Task.WhenAny(telling, Task.Delay(_tellMax));
+        await Task.WhenAny(telling, Task.Delay(_tellMax, time));
         if (!await cluster.StepDownAsync(CancellationToken.None)) throw new ReplicaUnavailableException("Leadership was lost before the hand-over.");
         elections.AllowImmediateVote();
-        using var limit = new CancellationTokenSource(WaitMax);
+        using var limit = new CancellationTokenSource(WaitMax, time);
         try
         {
             if (!await next.HandOverAsync(notice, limit.Token)) throw new ReplicaUnavailableException(
                 $"'{name}' cannot stand for election: check which replica leads.");
-            while (cluster.LeaderEndPoint is not { } leader || directory.FindIdByRaftEndPoint(leader) != name) await Task.Delay(Pause, limit.Token);
+            while (cluster.LeaderEndPoint is not { } leader || directory.FindIdByRaftEndPoint(leader) != name) await Task.Delay(Pause, time, limit.Token);
             logger.GaveLeadership(name);
         }
         catch (Exception e) when (e is PeerUnavailableException or OperationCanceledException)

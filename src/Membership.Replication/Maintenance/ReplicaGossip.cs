@@ -11,13 +11,13 @@ namespace Membership.Replication.Maintenance;
 /// Exchanges addresses with all replicas while this one leads, and tells removed replicas that they have no vote. The Raft package does not inform removed
 /// replicas, so they would continue to ask for votes.
 /// </summary>
-internal sealed class ReplicaGossip(ReplicaCluster cluster, ConfigurationStorage configuration, ReplicaDirectory directory, PeerSet peers)
+internal sealed class ReplicaGossip(ReplicaCluster cluster, ConfigurationStorage configuration, ReplicaDirectory directory, PeerSet peers, TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period);
+        using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stop))
         {
             if (cluster.IsLeading) await TellAsync(stop);
@@ -58,11 +58,11 @@ internal sealed class ReplicaGossip(ReplicaCluster cluster, ConfigurationStorage
 /// </remarks>
 internal sealed class ConfigurationCatchUp(
     ReplicaCluster cluster, ConfigurationStorage configuration, VoteGate gate, ReplicaDirectory directory, PeerSet peers, MembershipReplicaOptions options,
-    ILogger logger)
+    TimeProvider time, ILogger logger)
 {
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(options.ElectionTimeoutMaxMs));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(options.ElectionTimeoutMaxMs), time);
         while (await timer.WaitForNextTickAsync(stop))
         {
             if (cluster.PresentLeader is null) await AskAsync(stop);

@@ -9,7 +9,8 @@ namespace Membership.Replication.Maintenance;
 /// </summary>
 /// <remarks>Thread-safe. The class fetches one snapshot at a time. A request for another snapshot cancels the running fetch.</remarks>
 internal sealed class SnapshotInstaller(
-    SnapshotTransfer transfer, Func<SnapshotPointer, IReadOnlyList<ISnapshotSource>> sources, ILogger logger, TimeSpan? keptFor = null) : IAsyncDisposable
+    SnapshotTransfer transfer, Func<SnapshotPointer, IReadOnlyList<ISnapshotSource>> sources, TimeProvider time, ILogger logger, TimeSpan? keptFor = null)
+    : IAsyncDisposable
 {
     // The time for which a fetched snapshot stays in memory. It is long enough, because a leader that still wants the snapshot installed asks many times a
     // second.
@@ -97,7 +98,7 @@ internal sealed class SnapshotInstaller(
             _lock.Release();
         }
 
-        await ((Task)fetch.Result).WaitAsync(RetryDelay).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)fetch.Result).WaitAsync(RetryDelay, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return fetch;
     }
 
@@ -117,7 +118,7 @@ internal sealed class SnapshotInstaller(
         await ((Task)fetch.Result).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (fetch.Result.Exception?.InnerException is { } failure and not SnapshotTransferException)
             logger.SnapshotBrokeOff(fetch.Pointer.Hash.ToString(), "this replica", failure.Message);
-        await Task.Delay(keptFor ?? UsuallyKeptFor);
+        await Task.Delay(keptFor ?? UsuallyKeptFor, time);
         Release(fetch);
     }
 

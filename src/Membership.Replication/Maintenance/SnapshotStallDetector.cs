@@ -19,7 +19,7 @@ internal sealed class SnapshotStallDetector(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period);
+        using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stop))
         {
             if (!cluster.IsLeading)

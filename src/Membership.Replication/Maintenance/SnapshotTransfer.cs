@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
 using Membership.Replication.Transport;
@@ -12,7 +11,7 @@ namespace Membership.Replication.Maintenance;
 /// its hash matches, its state is valid, and it is on the disk under its name.
 /// </summary>
 /// <remarks>Thread-safe. Only one fetch runs at a time.</remarks>
-internal sealed class SnapshotTransfer(SnapshotStore store, ILogger? logger = null, ReplicaMeter? meter = null) : IDisposable
+internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, ILogger? logger = null, ReplicaMeter? meter = null) : IDisposable
 {
     private const int ChunkBytesMin = 16 << 10;
 
@@ -41,9 +40,9 @@ internal sealed class SnapshotTransfer(SnapshotStore store, ILogger? logger = nu
         try
         {
             if (await Task.Run(() => store.TryLoad(pointer.Hash), cancellationToken) is { } present) return present;
-            var began = Stopwatch.GetTimestamp();
+            var began = time.GetTimestamp();
             var fetched = await FetchMissingAsync(pointer, sources, cancellationToken);
-            meter?.SnapshotFetchDuration.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
+            meter?.SnapshotFetchDuration.Record(time.GetElapsedTime(began).TotalSeconds);
             return fetched;
         }
         finally
@@ -118,10 +117,10 @@ internal sealed class SnapshotTransfer(SnapshotStore store, ILogger? logger = nu
         while (offset < pointer.Length)
         {
             var length = (int)Math.Min(_chunkBytes, pointer.Length - offset);
-            var asked = Stopwatch.GetTimestamp();
+            var asked = time.GetTimestamp();
             if (await source.ReadSnapshotChunkAsync(pointer.Hash, offset, length, cancellationToken) is not { Length: > 0 } chunk)
                 return false;
-            AdaptChunkSize(Stopwatch.GetElapsedTime(asked));
+            AdaptChunkSize(time.GetElapsedTime(asked));
             await RandomAccess.WriteAsync(file, chunk, offset, cancellationToken);
             offset += chunk.Length;
         }

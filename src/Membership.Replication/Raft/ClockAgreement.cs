@@ -50,7 +50,7 @@ internal sealed class ClockAgreement(
     /// <summary>Compares until the token is cancelled, and keeps a replica with a wrong clock from leading.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period);
+        using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stop))
         {
             await CompareAsync(stop);

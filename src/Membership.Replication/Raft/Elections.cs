@@ -66,10 +66,11 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Election
         if (cluster.Silence.TotalMilliseconds >= cluster.Stretch * options.ElectionTimeoutMinMs) cluster.EndElectionTimeout();
     }
 
-    // The timeout is short only until the election begins. The usual timeout is back before this replica waits for votes.
-    private async Task<bool> StandAsync(HandOverNotice notice, CancellationToken token)
+    /// <summary>Stands for election now.</summary>
+    /// <returns>False when this replica must not lead, or when it already leads.</returns>
+    public async Task<bool> StandAsync(CancellationToken token)
     {
-        logger.StandsForElection(notice.Term);
+        // The timeout is short only until the election begins. The usual timeout is back before this replica waits for votes.
         var suspension = Suspend(1);
         try
         {
@@ -81,9 +82,16 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Election
         }
     }
 
+    private Task<bool> StandAsync(HandOverNotice notice, CancellationToken token)
+    {
+        logger.StandsForElection(notice.Term);
+        return StandAsync(token);
+    }
+
     private async Task EndLaterAsync(int suspension)
     {
-        await Task.Delay(Window, CancellationToken.None);
+        // The window must end before the package's own timer does, so it uses the same clock.
+        await Task.Delay(Window, ReplicaCluster.Clock, CancellationToken.None);
         End(suspension);
     }
 
@@ -114,7 +122,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Election
 /// Detects that the Raft package has stopped. The package stops for good when it cannot store a term or a vote. The only sign is an exception when the
 /// package's leadership token is read.
 /// </summary>
-internal sealed class ElectionWatch(ReplicaCluster cluster)
+internal sealed class ElectionWatch(ReplicaCluster cluster, TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
@@ -122,7 +130,7 @@ internal sealed class ElectionWatch(ReplicaCluster cluster)
     /// <exception cref="UnreachableException">This replica can no longer take part in elections.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period);
+        using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stop)) _ = cluster.LeadershipToken;
     }
 }

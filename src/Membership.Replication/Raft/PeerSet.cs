@@ -10,7 +10,7 @@ namespace Membership.Replication.Raft;
 /// </summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class PeerSet(
-    ReplicaDirectory directory, ReplicaTls? tls, PeerIdentity self, TimeProvider time, ILoggerFactory loggers) : IAsyncDisposable
+    ReplicaDirectory directory, ReplicaTls? tls, PeerIdentity self, PeerOptions options, TimeProvider time, ILoggerFactory loggers) : IAsyncDisposable
 {
     private readonly Lock _sync = new();
     private readonly Dictionary<string, Channel> _channels = [];
@@ -41,8 +41,7 @@ internal sealed class PeerSet(
         Func<string, bool> isChosen, Func<PeerClient, CancellationToken, Task<T>> ask, CancellationToken token,
         Func<IReadOnlyList<T>, bool>? isEnough = null, TimeSpan? answerMax = null)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(answerMax ?? TimeSpan.FromSeconds(1));
+        using var limit = new TimeLimit(answerMax ?? TimeSpan.FromSeconds(1), time, token);
         var answers = new List<T>();
         var questions = All.Where(peer => isChosen(peer.Address.ReplicaId)).Select(peer => TryAskAsync(peer, ask, limit.Token)).ToArray();
         await foreach (var question in Task.WhenEach(questions))
@@ -106,8 +105,8 @@ internal sealed class PeerSet(
     private Channel Open(ReplicaAddress address)
     {
         var peer = new PeerAddress(address.Id, address.PeerEndPoint);
-        var client = new PeerClient(peer, self, tls, null, time, loggers.CreateLogger<PeerClient>());
-        return new(client, new(client.ForwardAsync, null, time), new(peer, self, tls, new(), time));
+        var client = new PeerClient(peer, self, tls, options, time, loggers.CreateLogger<PeerClient>());
+        return new(client, new(client.ForwardAsync, options, time), new(peer, self, tls, options, time));
     }
 
     private static async Task<(bool IsAnswered, T? Answer)> TryAskAsync<T>(

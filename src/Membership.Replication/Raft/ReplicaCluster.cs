@@ -28,6 +28,9 @@ internal sealed class ReplicaCluster : RaftCluster
         if (leader is { IsRemote: false }) _ = ForceFirstRoundsAsync();
     };
 
+    /// <summary>The clock of the package, which cannot be replaced. A wait that must fit the package's timers uses it, too.</summary>
+    public static TimeProvider Clock => TimeProvider.System;
+
     /// <summary>Cancelled when this leadership ends, and while this replica does not lead.</summary>
     /// <remarks>The package's own property throws after the log has failed.</remarks>
     public CancellationToken Leadership
@@ -111,8 +114,8 @@ internal sealed class ReplicaCluster : RaftCluster
     {
         ref var lastMessage = ref Unsafe.As<Timestamp, long>(ref LastLeaderMessageOf(this));
         var seen = Volatile.Read(ref lastMessage);
-        var timeout = ElectionTimeoutMs * Stopwatch.Frequency / 1_000;
-        if (Stopwatch.GetTimestamp() - seen < timeout) Interlocked.CompareExchange(ref lastMessage, seen - timeout, seen);
+        var timeout = ElectionTimeoutMs * Clock.TimestampFrequency / 1_000;
+        if (Clock.GetTimestamp() - seen < timeout) Interlocked.CompareExchange(ref lastMessage, seen - timeout, seen);
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "electionTimeout")]

@@ -6,9 +6,10 @@ namespace Membership.Replication.Requests;
 /// </summary>
 /// <param name="call">Makes the call and returns the answer.</param>
 /// <param name="limit">The longest time for a call, and for a caller's wait.</param>
+/// <param name="time">The clock.</param>
 /// <param name="stop">Cancels the running call and all later ones.</param>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> call, TimeSpan limit, CancellationToken stop)
+internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> call, TimeSpan limit, TimeProvider time, CancellationToken stop)
 {
     private readonly Lock _sync = new();
     private List<Caller> _waiting = [];
@@ -23,7 +24,7 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
     /// <exception cref="OperationCanceledException">There was no answer in time, or the token was cancelled.</exception>
     public Task<T> CallAsync(CancellationToken token)
     {
-        var caller = new Caller(Deadline.After(limit));
+        var caller = new Caller(Deadline.After(limit, time));
         caller.GiveUpWith(token);
         lock (_sync)
         {
@@ -40,8 +41,7 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
     {
         while (TakeWaiting())
         {
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            end.CancelAfter(limit);
+            using var end = new TimeLimit(limit, time, stop);
             var answer = BeginAsync(end.Token);
             while (!answer.IsCompleted) await WaitOrEndDueAsync(answer);
 
@@ -52,7 +52,7 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
             _served.Clear();
 
             // Callers often ask again at once. Wait a moment for their new requests, so that the next call answers these, too.
-            await continuations.WaitAsync(ContinuationTracker.WaitMax, stop);
+            await continuations.WaitAsync(ContinuationTracker.WaitMax, time, stop);
             Answered?.Invoke(count);
         }
     }
@@ -75,7 +75,7 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
     private async Task WaitOrEndDueAsync(Task<T> answer)
     {
         var left = _served.Count > 0 ? _served[0].Deadline.Left : Timeout.InfiniteTimeSpan;
-        await ((Task)answer).WaitAsync(left, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)answer).WaitAsync(left, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (answer.IsCompleted || _served.Count == 0 || !_served[0].Deadline.IsOver) return;
         var dueCount = _served.FindIndex(static caller => !caller.Deadline.IsOver);
         if (dueCount < 0) dueCount = _served.Count;

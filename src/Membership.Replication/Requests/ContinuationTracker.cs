@@ -36,9 +36,10 @@ internal sealed class ContinuationTracker
 
     /// <summary>Waits until all continuations have started. The method does not throw when the limit or the token ends the wait.</summary>
     /// <param name="limit">The longest wait, usually <see cref="WaitMax"/>.</param>
+    /// <param name="time">The clock.</param>
     /// <param name="token">Ends the wait.</param>
-    public async Task WaitAsync(TimeSpan limit, CancellationToken token)
+    public async Task WaitAsync(TimeSpan limit, TimeProvider time, CancellationToken token)
     {
-        if (!_allStarted.Task.IsCompleted) await _allStarted.Task.WaitAsync(limit, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_allStarted.Task.IsCompleted) await _allStarted.Task.WaitAsync(limit, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

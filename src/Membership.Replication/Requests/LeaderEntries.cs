@@ -37,10 +37,12 @@ internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrad
 /// connections of that voter.
 /// </remarks>
 internal sealed class VersionUpgrade(
-    ReplicaCluster cluster, PeerSet peers, MembershipStore store, Limits limits, Func<string, bool> isVoter, string? peerKeyId, ILogger logger)
+    ReplicaCluster cluster, PeerSet peers, MembershipStore store, Limits limits, Func<string, bool> isVoter, string? peerKeyId, TimeProvider time,
+    ILogger logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private readonly HashSet<string> _withOtherKey = [];
+    private volatile TaskCompletionSource _leading = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile uint _target;
 
     /// <summary>The state version to which the cluster can upgrade, because every voter supports it; 0 when no such version is known.</summary>
@@ -49,11 +51,17 @@ internal sealed class VersionUpgrade(
     /// <summary>True when <see cref="Target"/> is newer than the version of the state.</summary>
     public bool IsDue(StateSummary state) => _target > state.Version;
 
+    /// <summary>Called when this replica begins to lead. It then asks the voters at once, so that a new cluster does not stay at the first version.</summary>
+    public void OnLeading() => _leading.TrySetResult();
+
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period);
-        while (await timer.WaitForNextTickAsync(stop))
+        while (true)
         {
+            await _leading.Task.WaitAsync(Period, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stop.ThrowIfCancellationRequested();
+            if (_leading.Task.IsCompleted) _leading = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
             // Usually this replica itself supports no newer version. In that case it has no reason to ask the others.
             if (!cluster.IsLeading || store.Summary.Version >= limits.NewestStateVersion) _target = 0;
             else await AskAsync(stop);

@@ -21,6 +21,9 @@ internal sealed class LeadershipLoop(
     /// <summary>The proposer of the present leadership; null while this replica does not lead.</summary>
     public Proposer? Current => _current;
 
+    /// <summary>True from a call of <see cref="HoldAsync"/> until its result is disposed.</summary>
+    public bool IsHeld => Volatile.Read(ref _held) is not null;
+
     /// <summary>
     /// Stops accepting proposals and waits until the accepted ones are decided. No proposer starts until the caller disposes the returned object. Only one
     /// caller at a time may use this method.
@@ -68,7 +71,7 @@ internal sealed class LeadershipLoop(
                 if (stop.IsCancellationRequested) return;
                 if (e is not (OperationCanceledException or NotLeaderException or QuorumUnreachableException))
                     logger.EntryFailed(e);
-                await Task.Delay(PauseAfterFailure, CancellationToken.None);
+                await Task.Delay(PauseAfterFailure, time, CancellationToken.None);
             }
         }
     }
@@ -144,7 +147,7 @@ internal sealed record LeadershipEpoch(long Term, CancellationToken Token)
             var leadership = cluster.Leadership;
             if (leadership.IsCancellationRequested)
             {
-                await Task.Delay(Pause, token);
+                await Task.Delay(Pause, ReplicaCluster.Clock, token);
                 continue;
             }
 

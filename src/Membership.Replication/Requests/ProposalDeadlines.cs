@@ -17,17 +17,20 @@ internal sealed class ProposalDeadlines : IDisposable
     private readonly List<(Deadline Deadline, PendingProposal Proposal)> _large = [];
     private readonly Lock _sync = new();
     private readonly TimeSpan _limit;
+    private readonly TimeProvider _time;
     private readonly CancellationToken _stopped;
     private readonly CancellationTokenRegistration _stopRegistration;
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
 
     /// <param name="limit">The time limit of a proposal of normal size.</param>
+    /// <param name="time">The clock.</param>
     /// <param name="stopped">Cancelled when the replica stops. All proposals then expire.</param>
-    public ProposalDeadlines(TimeSpan limit, CancellationToken stopped)
+    public ProposalDeadlines(TimeSpan limit, TimeProvider time, CancellationToken stopped)
     {
         _limit = limit;
+        _time = time;
         _stopped = stopped;
-        _timer = new(static self => ((ProposalDeadlines)self!).Sweep(), this, Period, Period);
+        _timer = time.CreateTimer(static self => ((ProposalDeadlines)self!).Sweep(), this, Period, Period);
         _stopRegistration = stopped.UnsafeRegister(static self => ((ProposalDeadlines)self!).Sweep(), this);
     }
 
@@ -40,7 +43,7 @@ internal sealed class ProposalDeadlines : IDisposable
     /// <param name="deadline">The moment at which the proposal expires.</param>
     public bool TryBegin(PendingProposal proposal, TimeSpan more, out Deadline deadline)
     {
-        deadline = Deadline.After(_limit + more);
+        deadline = Deadline.After(_limit + more, _time);
         if (_stopped.IsCancellationRequested)
         {
             proposal.TryAnswer(new(Code.Unavailable, 0));
@@ -80,36 +83,5 @@ internal sealed class ProposalDeadlines : IDisposable
         if (!due.Proposal.IsAnswered && !due.Deadline.IsOver && !_stopped.IsCancellationRequested) return false;
         due.Proposal.TryAnswer(new(Code.OutcomeUnknown, 0));
         return true;
-    }
-}
-
-/// <summary>A moment of the system's monotonic clock, in ms.</summary>
-internal readonly record struct Deadline(long AtMs)
-{
-    /// <summary>True when the moment has passed.</summary>
-    public bool IsOver => Environment.TickCount64 >= AtMs;
-
-    /// <summary>The time that is left; zero when the moment has passed.</summary>
-    public TimeSpan Left => TimeSpan.FromMilliseconds(Math.Max(0, AtMs - Environment.TickCount64));
-
-    /// <summary>Returns the moment that lies the given time after the present one.</summary>
-    public static Deadline After(TimeSpan limit) => new(Environment.TickCount64 + (long)limit.TotalMilliseconds);
-}
-
-/// <summary>Delays the next attempt of a request. All waiting callers share one timer, because thousands of callers can wait during an election.</summary>
-internal sealed class SharedRetryDelay
-{
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
-    private readonly Lock _sync = new();
-    private Task _next = Task.CompletedTask;
-
-    /// <summary>Waits until the present pause ends. Starts a pause if none is running.</summary>
-    public Task WaitAsync(CancellationToken token)
-    {
-        lock (_sync)
-        {
-            if (_next.IsCompleted) _next = Task.Delay(Pause, CancellationToken.None);
-            return _next.WaitAsync(token);
-        }
     }
 }

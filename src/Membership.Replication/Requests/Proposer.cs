@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Membership.Replication.Raft;
@@ -107,7 +106,7 @@ internal sealed class Proposer
 
             // Callers often propose again as soon as they have an answer. The loop waits a moment for them, so that the next entry contains these
             // proposals.
-            if (batch.Continuations is { } continuations) await continuations.WaitAsync(ContinuationTracker.WaitMax, end.Token);
+            if (batch.Continuations is { } continuations) await continuations.WaitAsync(ContinuationTracker.WaitMax, _time, end.Token);
         }
     }
 
@@ -133,8 +132,8 @@ internal sealed class Proposer
     private async Task GatherAsync()
     {
         var length = 0;
-        var began = Stopwatch.GetTimestamp();
-        for (var turn = 0; turn < TurnsMax && _queue.Length > length && Stopwatch.GetElapsedTime(began) < GatherMax; turn++)
+        var began = _time.GetTimestamp();
+        for (var turn = 0; turn < TurnsMax && _queue.Length > length && _time.GetElapsedTime(began) < GatherMax; turn++)
         {
             length = _queue.Length;
             await Task.Yield();
@@ -168,7 +167,7 @@ internal sealed class Proposer
         {
             end.ThrowIfCancellationRequested();
             if (_arrival.IsCompleted) _arrival = _queue.WaitAsync(CancellationToken.None).AsTask();
-            await _arrival.WaitAsync(EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _arrival.WaitAsync(EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod, _time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         end.ThrowIfCancellationRequested();
@@ -180,9 +179,9 @@ internal sealed class Proposer
         using var entry = ProposalTrace.Entry(proposals, _epoch.Term);
         if (proposals.Count > 0) _meter.CommitBatch.Record(proposals.Count);
         var batch = new Batch(_epoch.Term, proposals) { Entry = entry };
-        var began = Stopwatch.GetTimestamp();
+        var began = _time.GetTimestamp();
         await ReplicateAsync(Write(proposals), batch, end);
-        _pacing.OnEntry(proposals.Count, Stopwatch.GetElapsedTime(began));
+        _pacing.OnEntry(proposals.Count, _time.GetElapsedTime(began));
         return batch;
     }
 
@@ -194,9 +193,9 @@ internal sealed class Proposer
             // The call returns when this replica has applied the entry. The state machine answers the proposals, because only the state machine knows the
             // term of the applied entry.
             var entry = new BinaryLogEntry { Term = _epoch.Term, CommandId = LogEntry.MembershipCommand, Content = content, Context = batch };
-            var began = Stopwatch.GetTimestamp();
+            var began = _time.GetTimestamp();
             await _cluster.ReplicateAsync(entry, _epoch.Token).AsTask().WaitAsync(end);
-            _meter.CommitDuration.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
+            _meter.CommitDuration.Record(_time.GetElapsedTime(began).TotalSeconds);
         }
         finally
         {

@@ -29,7 +29,8 @@ internal sealed class ReadBarrier
     private readonly StateQuarantine _quarantine;
     private readonly TimeSpan _limit;
     private readonly CancellationToken _stopped;
-    private readonly SharedRetryDelay _retryDelay = new();
+    private readonly SharedRetryDelay _retryDelay;
+    private readonly TimeProvider _time;
     private readonly CoalescedCall<long?> _confirm;
     private readonly CoalescedCall<long?> _ask;
 
@@ -42,7 +43,9 @@ internal sealed class ReadBarrier
         Func<string?> leader,
         LeaderTracker leaderTracker,
         StateQuarantine quarantine,
+        SharedRetryDelay retryDelay,
         MembershipReplicaOptions options,
+        TimeProvider time,
         CancellationToken stopped)
     {
         _cluster = cluster;
@@ -53,9 +56,11 @@ internal sealed class ReadBarrier
         _leaderTracker = leaderTracker;
         _quarantine = quarantine;
         _limit = options.RequestLimit;
+        _retryDelay = retryDelay;
+        _time = time;
         _stopped = stopped;
-        _confirm = new(ConfirmIndexAsync, _limit, stopped) { Answered = pacing.OnReads };
-        _ask = new(AskLeaderAsync, _limit, stopped);
+        _confirm = new(ConfirmIndexAsync, _limit, time, stopped) { Answered = pacing.OnReads };
+        _ask = new(AskLeaderAsync, _limit, time, stopped);
     }
 
     private TimeSpan RoundMax => RequestsMax * _cluster.RequestTimeout is var max && max < _limit / 2 ? max : _limit / 2;
@@ -70,9 +75,9 @@ internal sealed class ReadBarrier
         try
         {
             RequireServed();
-            var deadline = Deadline.After(_limit);
+            var deadline = Deadline.After(_limit, _time);
             var index = await AskAsync(token) ?? await AskAgainAsync(canGoElsewhere, deadline, token);
-            if (index > _log.LastAppliedIndex) await _log.WaitForApplyAsync(index, token).AsTask().WaitAsync(deadline.Left, token);
+            if (index > _log.LastAppliedIndex) await _log.WaitForApplyAsync(index, token).AsTask().WaitAsync(deadline.Left, _time, token);
             RequireServed();
         }
         catch (LogFailedException e)
@@ -119,7 +124,7 @@ internal sealed class ReadBarrier
     {
         var leadership = _cluster.Leadership;
         if (leadership.IsCancellationRequested || _quarantine.IsActive) return null;
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(token, leadership);
+        using var end = new TimeLimit(Timeout.InfiniteTimeSpan, _time, token, leadership);
         try
         {
             // TermWitness confirms leadership only after the first entry of this leadership is committed. From that moment on, this replica knows that all
@@ -130,9 +135,9 @@ internal sealed class ReadBarrier
             var isConfirmed = await _witness.TryConfirmAsync(end.Token);
             if (!isConfirmed)
             {
-                end.CancelAfter(RoundMax);
+                end.Restart(RoundMax);
                 await ConfirmLeadershipAsync(_cluster.ForceReplicationAsync, end.Token);
-                end.CancelAfter(Timeout.InfiniteTimeSpan);
+                end.Restart(Timeout.InfiniteTimeSpan);
             }
 
             await _log.WaitForApplyAsync(isConfirmed ? committed : last, end.Token);
@@ -174,12 +179,14 @@ internal sealed class ReadBarrier
 
     private async Task<long> AskAgainAsync(bool canGoElsewhere, Deadline deadline, CancellationToken token)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(token, _stopped);
-        end.CancelAfter(deadline.Left);
-        while (true)
+        using var end = new TimeLimit(deadline.Left, _time, token, _stopped);
+        for (var isFirst = true; ; isFirst = false)
         {
             if (canGoElsewhere && _leaderTracker.HasNoLeader) throw new ReplicaUnavailableException("This replica knows no leader: ask another one.");
-            await _retryDelay.WaitAsync(end.Token);
+            var pause = _retryDelay.WaitAsync(end.Token);
+
+            // A leadership of this replica ends the pause. It may have begun between the first attempt and the pause.
+            if (!isFirst || !_cluster.IsLeading) await pause;
             if (await AskAsync(end.Token) is { } index) return index;
         }
     }

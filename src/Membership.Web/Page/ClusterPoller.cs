@@ -5,14 +5,13 @@ namespace Membership.Web.Page;
 
 /// <summary>Asks every replica for its status, once a second while any page is open. All pages share the result.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, ILogger logger)
+internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     // After a pause without open pages, the last result is discarded. Otherwise the next page would show old changes as new.
     private static readonly TimeSpan ForgottenAfter = TimeSpan.FromSeconds(30);
 
-    private readonly TimeProvider _time = TimeProvider.System;
     private readonly DigestComparison _digests = new();
     private volatile ClusterView? _latest;
     private long _lastPoll;
@@ -23,7 +22,7 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, ILo
     {
         get
         {
-            var age = _time.GetElapsedTime(Interlocked.Read(ref _lastPoll));
+            var age = time.GetElapsedTime(Interlocked.Read(ref _lastPoll));
             if (age >= Period && Interlocked.Exchange(ref _isPolling, 1) == 0)
             {
                 if (age >= ForgottenAfter) _latest = null;
@@ -38,9 +37,9 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, ILo
     {
         try
         {
-            Interlocked.Exchange(ref _lastPoll, _time.GetTimestamp());
+            Interlocked.Exchange(ref _lastPoll, time.GetTimestamp());
             var reports = await replica.Value.ClusterStatusAsync();
-            _latest = ClusterView.Of(replica.Value, reports, _digests.Compare(reports), _time.GetUtcNow().ToUnixTimeMilliseconds());
+            _latest = ClusterView.Of(replica.Value, reports, _digests.Compare(reports), time.GetUtcNow().ToUnixTimeMilliseconds());
         }
         catch (Exception e)
         {

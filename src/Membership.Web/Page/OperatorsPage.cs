@@ -27,8 +27,9 @@ internal sealed class OperatorsPage : IDisposable
         _lifetime = services.GetRequiredService<IHostApplicationLifetime>();
         _access = new(readers, services, loggers.CreateLogger<PageAccess>());
         _lifetime.ApplicationStopped.Register(Dispose);
-        _queries = new(replica);
-        _feed = new(replica, new(replica, loggers.CreateLogger<ClusterPoller>()));
+        var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        _queries = new(replica, time);
+        _feed = new(replica, new(replica, time, loggers.CreateLogger<ClusterPoller>()), time);
     }
 
     public void Dispose() => _access.Dispose();

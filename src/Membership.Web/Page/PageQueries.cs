@@ -15,7 +15,7 @@ namespace Membership.Web.Page;
 /// Answers the queries of the page. Lists are returned in parts. The answers come from this replica's state, which may be slightly older than the leader's.
 /// They contain only data that an admin may see, and never a token or its stored hash.
 /// </summary>
-internal sealed class PageQueries(Lazy<MembershipReplica> replica)
+internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider time)
 {
     private const int PageDefault = 50;
     private const int PageMax = 200;
@@ -122,7 +122,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica)
     // The page's scripts need this format. The application may set other options for its own JSON.
     private static IResult Json<T>(T answer) => HttpResults.Json(answer, JsonSerializerOptions.Web);
 
-    private static long Now => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+    private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     private (Viewer Viewer, MembershipState State) ReadState()
     {

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Membership.Benchmarks.Infrastructure;
@@ -8,7 +7,6 @@ using Membership.Queries;
 using Membership.Registry;
 using Membership.Registry.Wire;
 using Membership.Replication;
-using Membership.Replication.Transport;
 using Membership.State;
 using Microsoft.Extensions.Logging;
 
@@ -33,8 +31,8 @@ internal static class ReplicaProcess
         using var secret = new ClusterSecret(new byte[ClusterSecret.Bytes]);
         var options = plan.ToOptions();
         options.SecretId = secret.Id;
-        var links = new LinkCut();
-        if (plan.CanBeCut) options.LinkFaults = links;
+        var links = new CuttableNetwork(options.Replicas);
+        if (plan.CanBeCut) options.Network = links;
         await using var replica = new MembershipReplica(options, loggers);
         await replica.StartAsync();
         await using var server = Serve(replica, secret, plan, loggers);
@@ -109,26 +107,6 @@ internal sealed record SeedOrder(string[] Keys, int Nodes, int Networks);
 
 /// <summary>The status of a replica.</summary>
 internal sealed record ReplicaReport(bool IsLeader, bool HasLeader, ulong Revision, long AppliedIndex, string? Fault);
-
-/// <summary>Cuts the Raft links from this replica to others without an error at either end.</summary>
-internal sealed class LinkCut : ILinkFaults
-{
-    private readonly ConcurrentDictionary<string, TaskCompletionSource> _cut = new(StringComparer.Ordinal);
-
-    public void Cut(string to) => _cut.TryAdd(to, new(TaskCreationOptions.RunContinuationsAsynchronously));
-
-    /// <summary>Restores all links. Held data passes first.</summary>
-    public void Mend()
-    {
-        foreach (var to in _cut.Keys)
-        {
-            if (_cut.TryRemove(to, out var held)) held.SetResult();
-        }
-    }
-
-    public ValueTask PassAsync(string from, string to, CancellationToken token) =>
-        _cut.TryGetValue(to, out var held) ? new(held.Task.WaitAsync(token)) : default;
-}
 
 /// <summary>Performs operations by direct calls to a replica in this process.</summary>
 internal sealed class ReplicaTarget(MembershipReplica replica) : IMembershipTarget

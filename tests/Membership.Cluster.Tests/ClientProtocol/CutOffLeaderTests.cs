@@ -17,19 +17,13 @@ public sealed class CutOffLeaderTests(ITestOutputHelper output)
     [Fact]
     public async Task An_isolated_leader_confirms_nothing_and_repeated_requests_are_applied_once()
     {
-        await using var ways = new PeerLinks();
-        await using var group = await ServedGroup.StartAsync(output, replicas: options =>
-        {
-            options.RequestLimitMs = 3_000;
-            ways.Redirect(options);
-        });
+        await using var group = await ServedGroup.StartAsync(output, Real.Timeouts, replicas: options => options.RequestLimitMs = 3_000);
         var replicas = group.Replicas;
         var old = await replicas.LeaderAsync();
         var others = replicas.Running.Where(replica => replica != old).ToArray();
         Assert.True((await old.RegisterAsync()).IsOk);
 
-        replicas.Links.Isolate(old.Status.ReplicaId, replicas.Addresses.Select(address => address.Id));
-        ways.Isolate(old.Status.ReplicaId);
+        replicas.Links.Isolate(old.Status.ReplicaId);
 
         // The first requests arrive while the old leader still considers itself the leader, the second ones after another leader has made changes.
         var first = await AskAsync(group, old, wave: 1);
@@ -41,7 +35,6 @@ public sealed class CutOffLeaderTests(ITestOutputHelper output)
         Assert.Equal(2, (await others[0].ReadAsync()).NodeCount);
 
         replicas.Links.Mend();
-        ways.Mend();
         await Wait.UntilAsync(() => old.Status is { Role: ReplicaRole.Follower, Leader: not null }, "the old leader to follow");
         foreach (var wave in asked) await wave.AssertIsSettledOnceAsync(group, others);
         await replicas.AgreeAsync(others[0].Status.Revision);
@@ -52,12 +45,12 @@ public sealed class CutOffLeaderTests(ITestOutputHelper output)
     [Fact]
     public async Task An_isolated_leader_refuses_clients_early_and_their_changes_are_applied_once_elsewhere()
     {
-        await using var group = await ServedGroup.StartAsync(output, replicas: options => options.RequestLimitMs = 60_000);
+        await using var group = await ServedGroup.StartAsync(output, Real.Timeouts, replicas: options => options.RequestLimitMs = 60_000);
         var replicas = group.Replicas;
         var old = await replicas.LeaderAsync();
         var other = replicas.Running.First(replica => replica != old);
         Assert.True((await old.RegisterAsync()).IsOk);
-        replicas.Links.Isolate(old.Status.ReplicaId, replicas.Addresses.Select(address => address.Id));
+        replicas.Links.Isolate(old.Status.ReplicaId, Traffic.Raft);
 
         // This request is sent first, so it may be in progress when the leader gives up.
         var request = Admin("register_node", ("public_key", WireNode.NewKey().PublicKey.ToString()), ("request_id", $"{0xc0:x16}{1:x16}"));

@@ -13,7 +13,6 @@ namespace Membership.Cluster.Tests.ClientProtocol;
 /// Sends every mutation and every query of the command specification (sections 3 and 6) to the leader and to a follower, and compares each field of
 /// the answers.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class EveryCommandTests(ITestOutputHelper output)
 {
     private const string Rules = """{"links":3,"cycle":"24h","prune":1,"fill":2,"prune_by":"age","fill_how":"random"}""";

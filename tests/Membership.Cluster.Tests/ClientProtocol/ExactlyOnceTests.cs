@@ -9,7 +9,6 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>A repeated request gets its first outcome and revision, even after restarts and leader changes.</summary>
-[Trait("Category", "Slow")]
 public sealed class ExactlyOnceTests(ITestOutputHelper output)
 {
     private static readonly string Registration = Sent("register_node", 1, ("public_key", WireNode.NewKey().PublicKey.ToString()));

@@ -9,7 +9,6 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>Pipelined requests are decided in their order, and many of them share an entry.</summary>
-[Trait("Category", "Slow")]
 public sealed class PipelineTests(ITestOutputHelper output)
 {
     private const int Ahead = 64;
@@ -94,11 +93,12 @@ public sealed class PipelineTests(ITestOutputHelper output)
         Assert.Equal("by-new-key", await NameAsync(client, net, "linearizable"));
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task The_order_holds_over_changes_of_leader()
     {
         const int Rounds = 4;
-        await using var group = await ServedGroup.StartAsync(output, replicas: options => options.RequestLimitMs = 60_000);
+        await using var group = await ServedGroup.StartAsync(output, Real.Timeouts, replicas: options => options.RequestLimitMs = 60_000);
         var followers = group.Replicas.Running.Where(replica => replica.Status.Role != ReplicaRole.Leader).ToArray();
         var clients = await Task.WhenAll(followers.SelectMany(replica => new[] { group.ConnectAsync(replica), group.ConnectAsync(replica) }));
         using var stop = new CancellationTokenSource();
@@ -106,11 +106,11 @@ public sealed class PipelineTests(ITestOutputHelper output)
         for (var round = 0; round < Rounds; round++)
         {
             var leader = await group.Replicas.LeaderAsync();
-            group.Replicas.Links.Isolate(leader.Status.ReplicaId, group.Replicas.Addresses.Select(address => address.Id));
+            group.Replicas.Links.Isolate(leader.Status.ReplicaId, Traffic.Raft);
             await Wait.UntilAsync(() => leader.Status.Role != ReplicaRole.Leader, "the leader to step down");
             group.Replicas.Links.Mend();
             var before = leader.State.Revision;
-            await Wait.UntilAsync(() => group.Replicas.Running.All(r => r.State.Revision > before + Ahead), "load under another leader", TimeSpan.FromSeconds(60));
+            await Wait.UntilAsync(() => group.Replicas.Running.All(r => r.State.Revision > before + Ahead), "load under another leader");
         }
 
         await stop.CancelAsync();

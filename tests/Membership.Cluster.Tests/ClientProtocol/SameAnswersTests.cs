@@ -12,7 +12,6 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>The answers must not depend on the replica or on pipelining.</summary>
-[Trait("Category", "Slow")]
 public sealed class SameAnswersTests(ITestOutputHelper output)
 {
     // These commands describe the replicas.
@@ -21,11 +20,11 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
     [Fact]
     public async Task A_lagging_follower_gives_the_same_answers_as_the_leader()
     {
-        var links = new SlowLinks();
-        await using var group = await ServedGroup.StartAsync(output, replicas: options => options.LinkFaults = links);
+        await using var group = await ServedGroup.StartAsync(output);
         var (leader, follower) = (await group.Replicas.LeaderAsync(), await group.Replicas.FollowerAsync());
-        await Wait.UntilAsync(() => group.Replicas.Running.All(replica => replica.Status.StateVersion == replica.Status.NewestStateVersion), "the state version to rise");
-        links.To = follower.Status.ReplicaId;
+
+        // The follower always applies entries later than the leader.
+        group.Replicas.Links.Delay(TimeSpan.FromMilliseconds(20), Traffic.Raft, to: follower.Status.ReplicaId);
         var expected = await TellAsync(group, leader, isSentAhead: false);
         Assert.Equal(RequestParser.Types.Except(Elsewhere).Order(), expected.Select(step => step.Type).Distinct().Order());
         var differences = new StringBuilder();
@@ -43,6 +42,7 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
         Assert.True(differences.Length == 0, differences.ToString());
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_follower_that_cannot_complete_an_answer_returns_unknown_and_a_repetition_succeeds()
     {
@@ -56,7 +56,7 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
         await group.Replicas.AgreeAsync(leader.Status.Revision);
 
         // The follower still reaches the leader over the peer channel, but applies nothing.
-        group.Replicas.Links.Isolate(follower.Status.ReplicaId, group.Replicas.Addresses.Select(address => address.Id));
+        group.Replicas.Links.Isolate(follower.Status.ReplicaId, Traffic.Raft);
         var join = here.Signed(member, "join_network", ("node_id", member.Id), ("network_id", 1));
         var unknown = await here.AskAsync(join);
         Assert.Equal("outcome_unknown", unknown.GetProperty("code").GetString());
@@ -91,15 +91,4 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
         var type = envelope.GetProperty("type").GetString()!;
         return type == "signed" ? TypeOf(Encoding.UTF8.GetString(envelope.GetProperty("payload").GetBytesFromBase64())) : type;
     }
-}
-
-/// <summary>Delays everything that the others send to one replica, so that it always applies entries later.</summary>
-internal sealed class SlowLinks : ILinkFaults
-{
-    private static readonly TimeSpan Hold = TimeSpan.FromMilliseconds(20);
-
-    /// <summary>The id of the slow replica, or null.</summary>
-    public string? To { get; set; }
-
-    public ValueTask PassAsync(string from, string to, CancellationToken token) => to == To ? new(Task.Delay(Hold, token)) : default;
 }

@@ -26,18 +26,12 @@ internal sealed class ServedGroup : IAsyncDisposable
 
     /// <summary>Starts the replicas, and returns when there is a leader that the others follow.</summary>
     public static async Task<ServedGroup> StartAsync(
-        ITestOutputHelper output, Action<RegistryOptions>? configure = null, WireOptions? wire = null, Action<MembershipReplicaOptions>? replicas = null)
+        ITestOutputHelper output, Real real = Real.None, Action<RegistryOptions>? configure = null, WireOptions? wire = null,
+        Action<MembershipReplicaOptions>? replicas = null)
     {
-        var group = new ServedGroup(new(output, 3), configure, wire);
-        group.Replicas.Configure = options =>
-        {
-            options.LinkFaults = group.Replicas.Links;
-            replicas?.Invoke(options);
-        };
+        var group = new ServedGroup(new(output, 3, real) { Configure = replicas }, configure, wire);
         await group.Replicas.StartAllAsync();
-        await group.Replicas.LeaderAsync();
         foreach (var replica in group.Replicas.Running) await group.ServeAsync(replica);
-        await Wait.UntilAsync(() => group.Replicas.Running.All(replica => replica.Status.Leader is not null), "all to know the leader");
         return group;
     }
 

@@ -11,7 +11,6 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>Backups over the client protocol.</summary>
-[Trait("Category", "Slow")]
 public sealed class SnapshotReadTests(ITestOutputHelper output)
 {
     private const int PieceBytes = 700;

@@ -7,7 +7,6 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>A stock client registers a key that a node already has. The answer comes from the state of one replica.</summary>
-[Trait("Category", "Slow")]
 public sealed class StockRegistrationTests(ITestOutputHelper output)
 {
     private const int Rounds = 30;
@@ -15,7 +14,7 @@ public sealed class StockRegistrationTests(ITestOutputHelper output)
     [Fact]
     public async Task A_follower_knows_each_change_that_another_replica_has_acknowledged()
     {
-        await using var group = await ServedGroup.StartAsync(output, options => options.BePilotCompatible());
+        await using var group = await ServedGroup.StartAsync(output, configure: options => options.BePilotCompatible());
         using var admin = await group.ConnectAsync(await group.Replicas.LeaderAsync());
         using var client = await group.ConnectAsync(await group.Replicas.FollowerAsync());
         for (var round = 0; round < Rounds; round++)

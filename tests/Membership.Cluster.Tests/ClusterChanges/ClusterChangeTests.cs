@@ -7,20 +7,19 @@ using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.ClusterChanges;
 
-[Trait("Category", "Slow")]
 public sealed class ClusterChangeTests(ITestOutputHelper output)
 {
     [Fact]
     public async Task A_removed_replica_is_notified_and_stops_permanently()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets) { PeerKey = null };
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var removed = await group.FollowerAsync();
         await leader.RemoveReplicaAsync(removed.Status.ReplicaId);
         await leader.RemoveReplicaAsync(removed.Status.ReplicaId);
 
-        var fault = await removed.Fault.WaitAsync(TimeSpan.FromSeconds(10));
+        var fault = await removed.Fault.WaitAsync(Wait.Limit);
         Assert.Equal((ReplicaFaultKind.Removed, "removed"), (fault.Kind, fault.Code));
         Assert.Equal(ReplicaRole.Stopped, removed.Status.Role);
         Assert.Equal(Code.Unavailable, (await removed.RegisterAsync()).Code);
@@ -33,10 +32,11 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
         Assert.Equal("removed", (await client.GetStatusAsync()).Fault);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_removed_while_it_was_away_is_notified_when_it_returns()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var id = (await group.FollowerAsync()).Status.ReplicaId;
@@ -45,7 +45,7 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
         var term = leader.Status.Term;
 
         var back = await group.StartAsync(id, bootstrap: false);
-        Assert.Equal(ReplicaFaultKind.Removed, (await back.Fault.WaitAsync(TimeSpan.FromSeconds(10))).Kind);
+        Assert.Equal(ReplicaFaultKind.Removed, (await back.Fault.WaitAsync(Wait.Limit)).Kind);
         Assert.Equal((ReplicaRole.Leader, term), (leader.Status.Role, leader.Status.Term));
     }
 
@@ -92,7 +92,7 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
         await group.StartAsync("r4", bootstrap: false);
         var former = group.AddressOf(gone);
         ReplicaAddress[] outdated = [former, r4 with { RaftEndPoint = former.RaftEndPoint }, r4 with { PeerEndPoint = former.PeerEndPoint }, r4 with { Id = gone }];
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         foreach (var address in outdated)
         {
             await Wait.UntilAcceptedAsync(
@@ -106,11 +106,12 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
         Assert.Equal(outdated.Length, group["r4"].State.NodeCount);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_wiped_replica_has_no_vote_until_it_is_added_again()
     {
-        await using var group = new ReplicaGroup(output, 3);
-        group.Configure = options => (options.SnapshotBytes, options.LinkFaults) = (64 << 10, group.Links);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
+        group.Configure = options => options.SnapshotBytes = 64 << 10;
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var id = (await group.FollowerAsync()).Status.ReplicaId;
@@ -126,7 +127,7 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
             Assert.Contains("no_vote", (await asked.ClusterStatusAsync()).Single(report => report.Address.Id == id).Health);
 
         // Without the vote of the wiped replica, the remaining one has no majority when the leader disappears.
-        group.Links.Isolate(leader.Status.ReplicaId, group.Addresses.Select(address => address.Id));
+        group.Links.Isolate(leader.Status.ReplicaId, Traffic.Raft);
         await group.StopAsync(leader.Status.ReplicaId);
         var left = group.Running.Single(replica => replica != wiped);
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(4));

@@ -11,7 +11,6 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.ClusterChanges;
 
 /// <summary>First replicas can start in any order, and an empty folder never starts a second cluster beside an existing one.</summary>
-[Trait("Category", "Slow")]
 public sealed class FoundingTests(ITestOutputHelper output)
 {
     private const int WaitsToFound = 190;
@@ -65,10 +64,11 @@ public sealed class FoundingTests(ITestOutputHelper output)
         Assert.Contains("another cluster secret", refused.Message, StringComparison.Ordinal);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_with_a_replaced_disk_that_starts_first_does_not_start_a_new_cluster()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         var leader = (await group.LeaderAsync()).Status.ReplicaId;
         string[] followers = [.. group.Addresses.Select(address => address.Id).Where(id => id != leader)];
@@ -97,7 +97,7 @@ public sealed class FoundingTests(ITestOutputHelper output)
     [InlineData(false)]
     public async Task A_late_first_replica_gets_its_vote_and_a_replaced_one_does_not(bool isFounder)
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         var incarnation = 0UL;
         var questions = 0;
         var service = new ScriptedService
@@ -138,10 +138,11 @@ public sealed class FoundingTests(ITestOutputHelper output)
         }
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_first_replica_with_a_lost_disk_starts_no_second_cluster_beside_a_grown_one()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await GrowAsync(group, "r2", "r3");
         await group.StopAsync("r1");
         group.Wipe("r1");
@@ -161,28 +162,30 @@ public sealed class FoundingTests(ITestOutputHelper output)
         Assert.Equal(ReplicaRole.Standby, back.Status.Role);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_second_cluster_gives_way_when_the_first_one_returns()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await GrowAsync(group, "r2", "r3");
-        await Task.WhenAll(group.Addresses.Select(address => group.StopAsync(address.Id)));
+        await group.StopAllAsync();
         group.Wipe("r1");
         var second = await group.StartAsync("r1");
         for (var i = 0; i < 3; i++) Assert.True((await second.RegisterAsync()).IsOk);
 
         await Task.WhenAll(group.StartAsync("r2", bootstrap: false), group.StartAsync("r3", bootstrap: false));
-        Assert.Equal(ReplicaFaultKind.HistoryLost, (await second.Fault.WaitAsync(TimeSpan.FromSeconds(15))).Kind);
+        Assert.Equal(ReplicaFaultKind.HistoryLost, (await second.Fault.WaitAsync(Wait.Limit)).Kind);
         await group.StopAsync("r1");
         var leader = await group.LeaderAsync();
         Assert.Equal(1, (await leader.ReadAsync()).NodeCount);
         Assert.True((await leader.RegisterAsync()).IsOk);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_second_cluster_is_also_detected_by_a_replica_that_cannot_elect_a_leader()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await GrowAsync(group, "r2");
         await Task.WhenAll(group.StopAsync("r1"), group.StopAsync("r2"));
         group.Wipe("r1");
@@ -190,7 +193,7 @@ public sealed class FoundingTests(ITestOutputHelper output)
         Assert.True((await second.RegisterAsync()).IsOk);
 
         await group.StartAsync("r2", bootstrap: false);
-        Assert.Equal(ReplicaFaultKind.HistoryLost, (await second.Fault.WaitAsync(TimeSpan.FromSeconds(15))).Kind);
+        Assert.Equal(ReplicaFaultKind.HistoryLost, (await second.Fault.WaitAsync(Wait.Limit)).Kind);
     }
 
     // One replica starts the cluster alone, makes a change, and adds the others.

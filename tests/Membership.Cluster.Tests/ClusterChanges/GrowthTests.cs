@@ -16,7 +16,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
     [InlineData(3, 300, 600, 0.3)]
     public async Task Replicas_can_be_added_removed_and_added_again_under_their_ids(int count, int electionMinMs, int electionMaxMs, double heartbeatThreshold)
     {
-        await using var group = new ReplicaGroup(output, count) { PeerKey = null };
+        await using var group = new ReplicaGroup(output, count, Real.Timeouts) { PeerKey = null };
         group.Configure = options =>
         {
             (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs, options.HeartbeatThreshold) = (electionMinMs, electionMaxMs, heartbeatThreshold);
@@ -42,7 +42,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
             foreach (var other in others)
             {
                 await ChangeAsync(token => first.RemoveReplicaAsync(other.Id, token));
-                await group[other.Id].Fault.WaitAsync(TimeSpan.FromSeconds(10));
+                await group[other.Id].Fault.WaitAsync(Wait.Limit);
                 await group.StopAsync(other.Id);
                 group.Wipe(other.Id);
             }
@@ -61,7 +61,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
     public async Task A_replica_that_stops_before_it_knows_its_vote_learns_of_it_later()
     {
         const int Added = 121;
-        await using var group = new ReplicaGroup(output, 2);
+        await using var group = new ReplicaGroup(output, 2, Real.Timeouts);
         group.Configure = options =>
         {
             // The leader announces the vote with its next heartbeat.
@@ -88,7 +88,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
     [Fact]
     public async Task An_add_completes_although_the_new_replica_is_silent_after_its_vote()
     {
-        await using var group = new ReplicaGroup(output, 3) { Configure = options => options.HeartbeatThreshold = 0.9 };
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts) { Configure = options => options.HeartbeatThreshold = 0.9 };
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var id = (await group.FollowerAsync()).Status.ReplicaId;
@@ -106,7 +106,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
 
     private static async Task ChangeAsync(Func<CancellationToken, Task> change)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await Wait.UntilAcceptedAsync(
             () => change(limit.Token), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady } or ReplicaUnavailableException, "the change");
     }

@@ -9,7 +9,6 @@ using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.ClusterChanges;
 
-[Trait("Category", "Slow")]
 public sealed class LeadershipTransferTests(ITestOutputHelper output)
 {
     [Fact]
@@ -43,10 +42,11 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
         Assert.Equal(before + 1, leader.Status.Term);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_transfer_under_load_loses_nothing_and_needs_no_election_timeout()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         await group.LeaderAsync();
         await using var load = new ReplicaLoad(group);
@@ -113,10 +113,11 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
         Assert.Equal(ReplicaRole.Leader, leader.Status.Role);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_stopping_leader_does_not_wait_for_a_former_member()
     {
-        await using var group = new ReplicaGroup(output, 4);
+        await using var group = new ReplicaGroup(output, 4, Real.Sockets | Real.Timeouts);
         group.Configure = options => options.Replicas.RemoveAt(3);
         string[] ids = ["r1", "r2", "r3"];
         await Task.WhenAll(ids.Select(id => group.StartAsync(id)));
@@ -134,26 +135,19 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
         Assert.Contains(group.Log.Events, entry => entry.Replica == leader.Status.ReplicaId && entry.Message.StartsWith("Gave leadership", StringComparison.Ordinal));
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_stopping_leader_does_not_wait_for_a_silent_voter()
     {
-        await using var ways = new PeerLinks();
-        await using var group = new ReplicaGroup(output, 3);
-        group.Configure = options =>
-        {
-            options.LinkFaults = group.Links;
-            ways.Redirect(options);
-        };
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var id = leader.Status.ReplicaId;
         var silent = group.Running.First(replica => replica != leader).Status.ReplicaId;
-        group.Links.Isolate(silent, group.Addresses.Select(address => address.Id));
-        ways.Isolate(silent);
+        group.Links.Isolate(silent);
         Assert.True((await leader.RegisterAsync()).IsOk);
         await group.StopAsync(id);
         Assert.Contains(group.Log.Events, entry => entry.Replica == id && entry.Message.StartsWith("Gave leadership", StringComparison.Ordinal));
-        ways.Mend();
         group.Links.Mend();
     }
 }

@@ -7,11 +7,11 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.ClusterChanges;
 
 /// <summary>The cluster survives the replacement of each of its first members without changes to options.</summary>
-[Trait("Category", "Slow")]
 public sealed class ReplacementTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task All_first_members_can_be_replaced_under_load()
     {
@@ -50,10 +50,11 @@ public sealed class ReplacementTests(ITestOutputHelper output)
             Assert.Equal("folder_removed", (await Assert.ThrowsAsync<DataFolderException>(() => group.StartAsync(id))).Code);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_member_that_was_away_learns_new_addresses_and_a_removed_one_learns_of_its_removal()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         await group.LeaderAsync();
         await group.StopAsync("r3");

@@ -9,11 +9,10 @@ namespace Membership.Cluster.Tests.ClusterChanges;
 
 public sealed class ReplicaAddressTests(ITestOutputHelper output)
 {
-    [Trait("Category", "Slow")]
     [FactNeeding(Needs.IPv6)]
     public async Task Replicas_with_IPv4_and_IPv6_addresses_form_one_cluster()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         group.Configure = options =>
         {
             var last = options.Replicas.Single(replica => replica.Id == "r3");

@@ -8,7 +8,6 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.DataFolders;
 
 /// <summary>Replicas restart at other addresses, and their cluster keeps its id.</summary>
-[Trait("Category", "Slow")]
 public sealed class AddressChangeTests(ITestOutputHelper output)
 {
     private const int HasMoved = 192;
@@ -24,16 +23,16 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
         await group.StartAllAsync();
         for (var i = 0; i < 10; i++) Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
         await group.AgreeAsync(10);
-        await Task.WhenAll(ids.Select(group.StopAsync));
+        await group.StopAllAsync();
 
         // Without the command, the replicas report the problem.
         group.Configure = options => Move(options, elsewhere, ids);
-        await group.StartAllAsync();
+        await Task.WhenAll(ids.Select(id => group.StartAsync(id)));
         Assert.Equal(ids, group.Log.Events.Where(entry => entry.Id == HasMoved).Select(entry => entry.Replica).Order());
         Assert.All(group.Running, replica => Assert.Equal(ReplicaRole.Standby, replica.Status.Role));
         Assert.All(group.Running, replica => Assert.Contains("membership cluster move", replica.Status.MissingVote, StringComparison.Ordinal));
         Assert.Equal(OfflineProblem.FolderLocked, Assert.Throws<OfflineException>(() => AddressChange.Run(group.FolderOf("r1"), elsewhere.Addresses)).Problem);
-        await Task.WhenAll(ids.Select(group.StopAsync));
+        await group.StopAllAsync();
 
         foreach (var id in ids.Concat(ids)) AddressChange.Run(group.FolderOf(id), elsewhere.Addresses);
         for (var start = 0; start < 2; start++)
@@ -42,14 +41,15 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
             Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
             await group.AgreeAsync(11 + (ulong)start);
             Assert.All(group.Running, replica => Assert.Equal(11 + start, replica.State.NodeCount));
-            await Task.WhenAll(ids.Select(group.StopAsync));
+            await group.StopAllAsync();
         }
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task One_replica_can_move_and_a_wrongly_changed_folder_elects_no_leader()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await using var elsewhere = new ReplicaGroup(output, 3);
         await group.StartAllAsync();
         Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
@@ -70,7 +70,7 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
         Assert.NotEqual(ReplicaRole.Leader, back.Status.Role);
 
         // The remedy is to remove the replica and add it again.
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await leader.RemoveReplicaAsync(moved, limit.Token);
         await Wait.UntilAcceptedAsync(
             () => leader.AddReplicaAsync(elsewhere.AddressOf(moved), limit.Token), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady }, "the removal to be applied");
@@ -80,10 +80,11 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
         Assert.Null(back.Status.Fault);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_folder_moved_alone_does_not_change_addresses_for_the_others()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await using var elsewhere = new ReplicaGroup(output, 3);
         await group.StartAllAsync();
         var moved = (await group.FollowerAsync()).Status.ReplicaId;
@@ -99,7 +100,7 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
         Assert.Equal(group.AddressOf(moved), (await leader.ClusterStatusAsync()).Single(report => report.Address.Id == moved).Address);
 
         // Its folder records a vote at the new address, so the removal is permanent.
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await leader.RemoveReplicaAsync(moved, limit.Token);
         Assert.Equal(ReplicaFaultKind.Removed, (await group[moved].Fault.WaitAsync(limit.Token)).Kind);
         await group.StopAsync(moved);
@@ -110,10 +111,11 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
         Assert.True((await leader.RegisterAsync()).IsOk);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_moved_replica_may_restart_between_its_removal_and_its_return()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await using var elsewhere = new ReplicaGroup(output, 3);
         await group.StartAllAsync();
         Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
@@ -139,7 +141,7 @@ public sealed class AddressChangeTests(ITestOutputHelper output)
             await group.StartAsync(moved, bootstrap: false);
         }
 
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await Wait.UntilAcceptedAsync(
             () => leader.AddReplicaAsync(address, limit.Token), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady }, "the removal to be applied");
         await Wait.UntilAsync(() => group[moved].Status.Role == ReplicaRole.Follower, "its vote");

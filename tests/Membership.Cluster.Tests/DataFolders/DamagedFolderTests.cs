@@ -1,4 +1,3 @@
-using System.Globalization;
 using Membership.Replication.Offline;
 using Xunit;
 using Xunit.Abstractions;
@@ -12,14 +11,13 @@ namespace Membership.Cluster.Tests.DataFolders;
 [Trait("Category", "Slow")]
 public sealed class DamagedFolderTests(ITestOutputHelper output)
 {
-    private static int Rounds => Number("MEMBERSHIP_DAMAGES", 120);
+    private static int Rounds => Seed.Number("MEMBERSHIP_DAMAGES") ?? 120;
 
     [Fact]
     public async Task Damage_gives_a_one_line_error_and_no_file_changes()
     {
-        var seed = Number("MEMBERSHIP_SEED", Random.Shared.Next());
-        output.WriteLine($"seed {seed}; replay: MEMBERSHIP_SEED={seed} dotnet test tests/Membership.Cluster.Tests --filter {nameof(DamagedFolderTests)}");
-        var random = new Random(seed);
+        output.WriteLine(Seed.Repeat(GetType(), "MEMBERSHIP_DAMAGES"));
+        var random = new Random(Seed.Value);
         using var stopped = await StoppedReplica.MakeAsync(output, atOnce: 1_000, snapshots: 3);
         var files = Directory.EnumerateFiles(stopped.Folder, "*", SearchOption.AllDirectories)
             .Where(file => new FileInfo(file).Length > 0).Order(StringComparer.Ordinal).ToArray();
@@ -99,7 +97,4 @@ public sealed class DamagedFolderTests(ITestOutputHelper output)
                 break;
         }
     }
-
-    private static int Number(string variable, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
 }

@@ -16,7 +16,6 @@ namespace Membership.Cluster.Tests.DataFolders;
 /// Damages every file in the folder of a real replica in every way. The replica starts with everything that it acknowledged, or it refuses to start
 /// and names the file and the remedy.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly byte[] Document = Encoding.UTF8.GetBytes($"{{\"version\":1,\"rules\":[{{}}],\"x\":\"{new string('y', 50_000)}\"}}");
@@ -41,10 +40,12 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
             Assert.Equal((last.Revision, last.Digest), (state.Revision, state.Digest));
             Assert.True(started.Status.Term > last.Term, "it votes in a term of the past");
         });
-        Assert.Superset(new HashSet<string> { "meta", "configuration", "log/format", "log/vote.state", "log/0000000001.log" }, refused);
+        Assert.Superset(new HashSet<string> { "meta", "configuration", "log/format", "log/vote.state" }, refused);
+        Assert.Contains(refused, file => file.EndsWith(".log", StringComparison.Ordinal));
     }
 
     /// <summary>A replica that was added later, with a snapshot from a peer. The other replicas run during the test.</summary>
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task An_added_replica_recovers_the_state_of_the_others()
     {
@@ -61,7 +62,7 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
         await TakeSnapshotAsync(group[id]);
         await group.StopAsync(id);
         var kinds = Enum.GetValues<FileDamage>();
-        var random = new Random(FileDamages.Seed);
+        var random = new Random(Seed.Value);
         var refused = await DamageAllAsync(group, id, FileDamages.Rounds > 1 ? kinds : [kinds[random.Next(kinds.Length)]], async started =>
         {
             Assert.True((await leader.RegisterAsync()).IsOk);
@@ -78,14 +79,14 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
     public async Task A_restored_replica_loses_nothing_at_its_first_start()
     {
         Backup backup;
-        await using (var old = new ReplicaGroup(output, 1, "old"))
+        await using (var old = new ReplicaGroup(output, 1, clusterId: "old"))
         {
             var replica = await old.StartAsync("r1");
             for (var i = 0; i < 5; i++) Assert.True((await replica.RegisterAsync()).IsOk);
             backup = await Backups.SaveAsync(replica, _folder["backup"]);
         }
 
-        await using var group = new ReplicaGroup(output, 1, "new");
+        await using var group = new ReplicaGroup(output, 1, clusterId: "new");
         await Restore.IntoAsync(backup, group.FolderOf("r1"), new("new", "r1", [.. group.Addresses], null));
         var refused = await DamageAllAsync(group, "r1", [FileDamage.Deletion], async started =>
         {
@@ -102,7 +103,7 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
     public async Task A_replica_without_a_snapshot_asks_again_while_others_open_their_folders()
     {
         var isAlone = true;
-        await using var group = new ReplicaGroup(output, 3)
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets)
         {
             Configure = options =>
             {
@@ -132,9 +133,8 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
     private async Task<HashSet<string>> DamageAllAsync(
         ReplicaGroup group, string id, FileDamage[] damages, Func<MembershipReplica, Task> check)
     {
-        var seed = FileDamages.Seed;
-        output.WriteLine($"MEMBERSHIP_SEED={seed}");
-        var random = new Random(seed);
+        output.WriteLine(Seed.Repeat(GetType(), FileDamages.RoundsVariable));
+        var random = new Random(Seed.Value);
         var folder = group.FolderOf(id);
         var whole = _folder.Image(folder);
         var files = Directory.EnumerateFiles(whole, "*", SearchOption.AllDirectories).Select(file => Path.GetRelativePath(whole, file)).Order().ToArray();
@@ -178,8 +178,6 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
     // Takes three snapshots, so that the log is cut. Large documents fill the log fastest.
     private static async Task TakeSnapshotsAsync(MembershipReplica replica)
     {
-        // A newer state version changes the digest, so the test waits for it first.
-        await Wait.UntilAsync(() => replica.Status.StateVersion == replica.Status.NewestStateVersion, "the state version to rise");
         Assert.True((await replica.RegisterAsync()).IsOk);
         Assert.True((await replica.ProposeAsync(new CreateNetwork { Creator = new(1), Name = "large" }, Actor.Admin())).IsOk);
         for (var i = 0; i < 3; i++) await TakeSnapshotAsync(replica);
@@ -194,7 +192,7 @@ public sealed class DamagedReplicaTests(ITestOutputHelper output) : IDisposable
 
     private static async Task AddAnewAsync(ReplicaGroup group, MembershipReplica leader, string id)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await leader.RemoveReplicaAsync(id, limit.Token);
         await group.StartAsync(id, bootstrap: false);
         await Wait.UntilAcceptedAsync(

@@ -71,7 +71,7 @@ public sealed class DataFolderTests(ITestOutputHelper output)
     [Fact]
     public async Task A_replica_with_an_empty_folder_waits_for_a_peer_that_is_still_opening_its_folder()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         await using var peer = new PeerPair(endPoint: (IPEndPoint)group.Addresses[0].PeerEndPoint);
         var asked = 0;
         peer.Service.OnStatus = () => Interlocked.Increment(ref asked) < 3
@@ -110,7 +110,6 @@ public sealed class DataFolderTests(ITestOutputHelper output)
         Assert.Equal((DataFolderProblem.Locked, "folder_locked"), (refused.Problem, refused.Code));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_with_an_empty_folder_and_no_bootstrap_waits_without_a_vote()
     {
@@ -125,7 +124,6 @@ public sealed class DataFolderTests(ITestOutputHelper output)
         Assert.Equal(ReplicaRole.Standby, fourth.Status.Role);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_with_an_empty_folder_joins_no_existing_cluster_even_with_bootstrap()
     {
@@ -142,13 +140,12 @@ public sealed class DataFolderTests(ITestOutputHelper output)
         Assert.Equal(ReplicaRole.Standby, third.Status.Role);
     }
 
-    [Trait("Category", "Slow")]
     [Theory]
     [InlineData(0, ReplicaRole.Follower)]
     [InlineData(5, ReplicaRole.Standby)]
     public async Task A_peer_that_is_still_opening_its_folder_is_asked_again(ulong revision, ReplicaRole role)
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         var questions = 0;
         var opening = new ScriptedService
         {

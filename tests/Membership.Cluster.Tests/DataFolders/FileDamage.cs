@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Membership.Cluster.Tests.DataFolders;
 
 /// <summary>The ways to damage a file.</summary>
@@ -13,11 +11,10 @@ internal enum FileDamage
 /// <summary>Applies damage to files.</summary>
 internal static class FileDamages
 {
-    /// <summary>The number of times that each file is damaged in each way.</summary>
-    public static int Rounds => Number("MEMBERSHIP_FILE_DAMAGES", 1);
+    public const string RoundsVariable = "MEMBERSHIP_FILE_DAMAGES";
 
-    /// <summary>The seed of the random numbers.</summary>
-    public static int Seed => Number("MEMBERSHIP_SEED", Random.Shared.Next());
+    /// <summary>The number of times that each file is damaged in each way.</summary>
+    public static int Rounds => Seed.Number(RoundsVariable) ?? 1;
 
     /// <summary>Damages a file. Returns false when the file is empty and nothing changes.</summary>
     public static bool TryApply(this FileDamage damage, string file, Random random)
@@ -44,7 +41,4 @@ internal static class FileDamages
         stream.WriteByte((byte)(value ^ (1 << random.Next(8))));
         return true;
     }
-
-    private static int Number(string variable, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
 }

@@ -17,7 +17,6 @@ namespace Membership.Cluster.Tests.DataFolders;
 /// Opens folders and a backup that released versions wrote. Each archive holds the folders of three replicas, one of them added later, with nearly
 /// every kind of mutation, with snapshots, and with entries after them. A released archive never changes; each new format gets its own.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly string[] Ids = ["r1", "r2", "r4"];
@@ -36,31 +35,23 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
     public async Task Replicas_continue_as_a_cluster_with_the_same_state(int format)
     {
         await UnpackAsync(format);
-        var log = new TestLog(output);
-        var replicas = Ids.Select(id => new MembershipReplica(OptionsOf(id), log.For(id))).ToArray();
-        try
+        await using var group = new ReplicaGroup(output, 0, clusterId: "fixture") { PeerKey = null };
+        foreach (var id in Ids) group.Add(AddressOf(id));
+        group.Configure = options => (options.DataFolder, options.SecretId) = (_folder[options.ReplicaId], "first");
+        var replicas = await Task.WhenAll(Ids.Select(id => group.StartAsync(id, bootstrap: false)));
+
+        // The other test compares the digest. Here it changes when the cluster moves to a newer state version.
+        var nodes = Backup.Read(_folder["backup.snapshot"]).State.NodeCount;
+        foreach (var replica in replicas)
         {
-            await Task.WhenAll(replicas.Select(replica => replica.StartAsync()));
-
-            // The other test compares the digest. Here it changes when the cluster moves to a newer state version.
-            var nodes = Backup.Read(_folder["backup.snapshot"]).State.NodeCount;
-            foreach (var replica in replicas)
-            {
-                var state = await replica.ReadAsync();
-                Assert.Equal((_revision, nodes), (state.Revision, state.NodeCount));
-            }
-
-            await Wait.UntilAsync(() => replicas.Count(IsVoter) == 3, "three voters");
-            Assert.True((await replicas[0].RegisterAsync()).IsOk);
-            await Wait.UntilAsync(() => replicas.All(replica => replica.Status.Revision == _revision + 1), "all to apply it");
-
-            // Some replicas may still lack the entry with the newer state version.
-            await Wait.UntilAsync(() => replicas.Select(replica => replica.Status.Digest).Distinct().Count() == 1, "equal states");
+            var state = await replica.ReadAsync();
+            Assert.Equal((_revision, nodes), (state.Revision, state.NodeCount));
         }
-        finally
-        {
-            await Task.WhenAll(replicas.Select(replica => replica.StopAsync().AsTask()));
-        }
+
+        await Wait.UntilAsync(() => replicas.Count(IsVoter) == 3, "three voters");
+        Assert.True((await replicas[0].RegisterAsync()).IsOk);
+        await group.AgreeAsync(_revision + 1);
+        await group.StopAllAsync();
 
         // The released version refuses a folder with this format number, because it would misread the files.
         Assert.All(Ids, id => Assert.Equal(2, FolderMeta.Parse(File.ReadAllBytes(_folder[$"{id}/meta"])).Format));
@@ -102,19 +93,4 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
     }
 
     private void AssertSame(MembershipState state) => Assert.Equal((_revision, _digest), (state.Revision, state.Digest.ToString()));
-
-    private MembershipReplicaOptions OptionsOf(string id)
-    {
-        var options = new MembershipReplicaOptions
-        {
-            ClusterId = "fixture",
-            ReplicaId = id,
-            DataFolder = _folder[id],
-            SecretId = "first",
-            ElectionTimeoutMinMs = 500,
-            ElectionTimeoutMaxMs = 1000,
-        };
-        foreach (var other in Ids) options.Replicas.Add(AddressOf(other));
-        return options;
-    }
 }

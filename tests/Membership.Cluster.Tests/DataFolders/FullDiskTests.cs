@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.DataFolders;
 
 /// <summary>Full file systems, mounted for the test.</summary>
+[Trait("Category", "Slow")]
 public sealed class FullDiskTests(ITestOutputHelper output)
 {
     private const int LargeBytes = 2 << 20;

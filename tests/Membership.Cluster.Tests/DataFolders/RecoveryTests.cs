@@ -14,17 +14,16 @@ public sealed class RecoveryTests(ITestOutputHelper output)
 {
     private static readonly string[] Former = ["meta", "configuration", "log", "log-begun"];
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_survivor_continues_alone_with_its_data_and_grows_to_three()
     {
-        await using var group = new ReplicaGroup(output, 3, "old");
+        await using var group = new ReplicaGroup(output, 3, clusterId: "old");
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         for (var i = 0; i < 50; i++) Assert.True((await leader.RegisterAsync()).IsOk);
         await group.AgreeAsync(50);
         var digest = leader.Status.Digest;
-        await Task.WhenAll(group.Addresses.Select(replica => group.StopAsync(replica.Id)));
+        await group.StopAllAsync();
         group.Wipe("r2");
         group.Wipe("r3");
 
@@ -63,7 +62,7 @@ public sealed class RecoveryTests(ITestOutputHelper output)
     [Fact]
     public async Task A_sole_replica_with_a_damaged_vote_is_recovered_completely()
     {
-        await using var group = new ReplicaGroup(output, 1, "old");
+        await using var group = new ReplicaGroup(output, 1, clusterId: "old");
         var replica = await group.StartAsync("r1");
         for (var i = 0; i < 20; i++) Assert.True((await replica.RegisterAsync()).IsOk);
         var digest = replica.Status.Digest;
@@ -80,7 +79,6 @@ public sealed class RecoveryTests(ITestOutputHelper output)
         Assert.Equal((digest, 20), (survivor!.Replay.State.Digest, founded.State.NodeCount));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_kill_at_any_step_leaves_a_folder_that_only_the_same_call_can_complete()
     {

@@ -8,7 +8,6 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.DataFolders;
 
 /// <summary>A new cluster is made from a backup.</summary>
-[Trait("Category", "Slow")]
 public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
 {
     private readonly TestFolder folder = new();
@@ -21,18 +20,17 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
         var requests = Enumerable.Range(1, 30).Select(i => Registrations.New(client: 7, sequence: (ulong)i)).ToArray();
         var outcomes = new List<Outcome>();
         Backup backup;
-        await using (var old = new ReplicaGroup(output, 3, "old"))
+        await using (var old = new ReplicaGroup(output, 3, clusterId: "old"))
         {
             await old.StartAllAsync();
             var leader = await old.LeaderAsync();
             foreach (var request in requests) outcomes.Add(await leader.ProposeAsync(request));
-            await Wait.UntilAsync(() => old.Running.All(replica => replica.Status.StateVersion == replica.Status.NewestStateVersion), "the state version");
             await old.AgreeAsync(30);
             backup = await Backups.SaveAsync(await old.FollowerAsync(), folder["backup"]);
             Assert.Equal((leader.Status.Revision, leader.Status.Digest), (backup.Header.Revision, backup.Header.Digest));
         }
 
-        await using var group = new ReplicaGroup(output, 3, "new");
+        await using var group = new ReplicaGroup(output, 3, clusterId: "new");
         foreach (var replica in group.Addresses)
         {
             var founded = await Restore.IntoAsync(backup, group.FolderOf(replica.Id), new("new", replica.Id, [.. group.Addresses], null));
@@ -52,7 +50,7 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(50, next.State.NodeCount);
 
         // The log continues after the backup, also after restarts.
-        await Task.WhenAll(group.Addresses.Select(replica => group.StopAsync(replica.Id)));
+        await group.StopAllAsync();
         await group.StartAllAsync();
         next = await group.LeaderAsync();
         Assert.True((await next.RegisterAsync()).IsOk);

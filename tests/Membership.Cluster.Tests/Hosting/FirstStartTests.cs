@@ -22,7 +22,7 @@ public sealed class FirstStartTests(ITestOutputHelper output)
     [Fact]
     public async Task The_log_names_the_missing_replicas_once_without_warnings()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
         var logs = group.Addresses.ToDictionary(address => address.Id, _ => new HostLog());
         var hosts = new List<IHost>();
         try

@@ -17,11 +17,10 @@ public sealed class HealthTests(ITestOutputHelper output)
     private static readonly string[] looked =
         ["caught_up", "certificates_valid", "clock_agrees", "cluster_time", "disk_answers", "disk_writable", "has_leader", "has_vote", "lag", "not_fenced", "not_stopped", "snapshots_have_room"];
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_serving_replica_is_alive_and_ready()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         using var host = ReplicaHosts.Build(ReplicaHosts.SettingsOf(group, "r1"));
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync(host, "live")).Status);
         var before = await CheckAsync(host, "ready");
@@ -41,7 +40,7 @@ public sealed class HealthTests(ITestOutputHelper output)
     [Fact]
     public async Task A_replica_without_a_leader_is_alive_but_not_ready()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         using var host = ReplicaHosts.Build(ReplicaHosts.SettingsOf(group, "r1"));
         await host.StartAsync();
         var ready = await CheckAsync(host, "ready");
@@ -53,11 +52,10 @@ public sealed class HealthTests(ITestOutputHelper output)
         await host.StopAsync();
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_with_an_unwritable_folder_is_not_ready()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         using var host = ReplicaHosts.Build(ReplicaHosts.SettingsOf(group, "r1"));
         await host.StartAsync();
         var inTheWay = Directory.CreateDirectory(Path.Combine(group.FolderOf("r1"), "probe"));
@@ -75,7 +73,7 @@ public sealed class HealthTests(ITestOutputHelper output)
     [Fact]
     public async Task A_stopped_replica_is_not_alive_and_reports_the_remedy()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         await group.StartAsync("r1");
         await using var services = new ServiceCollection().AddLogging().AddSingleton(group["r1"]).AddHealthChecks().AddMembershipReplica().Services.BuildServiceProvider();
         group["r1"].Engine.Fault.Raise(new(ReplicaFaultKind.DiskFull, "There is no room."));

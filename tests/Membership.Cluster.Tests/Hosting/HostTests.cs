@@ -16,7 +16,7 @@ public sealed class HostTests(ITestOutputHelper output)
     [Fact]
     public async Task A_leader_hands_over_before_its_host_stops_serving_clients()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
         var witness = new Witness();
         IHost BuildOf(string id)
         {
@@ -58,7 +58,7 @@ public sealed class HostTests(ITestOutputHelper output)
     [Fact]
     public async Task All_wrong_options_are_reported_before_the_folder_is_opened()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
         var settings = ReplicaHosts.SettingsOf(group, "r1");
         settings["Membership:ClusterId"] = "Not An Id";
         settings["Membership:ElectionTimeoutMinMs"] = "10";
@@ -81,7 +81,7 @@ public sealed class HostTests(ITestOutputHelper output)
     [Fact]
     public async Task Unreadable_and_unknown_settings_are_reported_with_their_paths()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets | Real.Timeouts);
         var settings = ReplicaHosts.SettingsOf(group, "r1");
         settings["Membership:QueueLengthMax"] = "many";
         settings["Membership:Bootsrap"] = "true";
@@ -102,7 +102,7 @@ public sealed class HostTests(ITestOutputHelper output)
     [Fact]
     public async Task A_replica_started_without_a_host_reports_the_same_mistakes()
     {
-        await using var group = new ReplicaGroup(output, 1) { Configure = options => (options.QueueLengthMax, options.ReadyLagMax) = (0, 0) };
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets | Real.Timeouts) { Configure = options => (options.QueueLengthMax, options.ReadyLagMax) = (0, 0) };
         var refused = await Assert.ThrowsAsync<ArgumentException>(() => group.StartAsync("r1"));
         Assert.Equal("QueueLengthMax is 0: set it to 1 or more. ReadyLagMax is 0: set it to 1 or more.", refused.Message);
     }
@@ -110,7 +110,7 @@ public sealed class HostTests(ITestOutputHelper output)
     [Fact]
     public async Task Two_registrations_configure_the_same_replica()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets | Real.Timeouts);
         using var host = ReplicaHosts.Build(
             ReplicaHosts.SettingsOf(group, "r1"), more: services => services.AddMembershipReplica(options => options.ReadyLagMax = 7));
         Assert.Equal(7, host.Services.GetRequiredService<MembershipReplica>().ReadyLagMax);

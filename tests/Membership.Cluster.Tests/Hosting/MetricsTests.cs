@@ -27,13 +27,12 @@ public sealed class MetricsTests(ITestOutputHelper output)
         ["membership.events{node.registered}"] = 5,
     };
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Each_replica_counts_a_change_once_even_after_a_restart()
     {
         const string cluster = "counted";
         using var measured = new MeterRecorder(cluster);
-        await using var group = new ReplicaGroup(output, 3, cluster);
+        await using var group = new ReplicaGroup(output, 3, clusterId: cluster);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var revision = await LiveAsync(leader);
@@ -56,7 +55,7 @@ public sealed class MetricsTests(ITestOutputHelper output)
     {
         const string cluster = "gauged";
         using var measured = new MeterRecorder(cluster);
-        await using var group = new ReplicaGroup(output, 1, cluster);
+        await using var group = new ReplicaGroup(output, 1, clusterId: cluster);
         var replica = await group.StartAsync("r1");
         using var stop = new CancellationTokenSource();
         var watching = WatchAsync(replica, stop.Token);
@@ -95,7 +94,7 @@ public sealed class MetricsTests(ITestOutputHelper output)
     {
         const string cluster = "cut-off";
         using var measured = new MeterRecorder(cluster);
-        await using var group = new ReplicaGroup(output, 1, cluster) { Configure = options => options.WatchEventsMax = 2 };
+        await using var group = new ReplicaGroup(output, 1, clusterId: cluster) { Configure = options => options.WatchEventsMax = 2 };
         var replica = await group.StartAsync("r1");
         for (var i = 0; i < 5; i++) Assert.True((await replica.RegisterAsync()).IsOk);
         await using var items = replica.WatchAsync(1).GetAsyncEnumerator();
@@ -108,7 +107,7 @@ public sealed class MetricsTests(ITestOutputHelper output)
     [Fact]
     public async Task Without_a_listener_nothing_is_measured()
     {
-        await using var group = new ReplicaGroup(output, 1, "silent");
+        await using var group = new ReplicaGroup(output, 1, clusterId: "silent");
         var replica = await group.StartAsync("r1");
         Assert.True((await replica.RegisterAsync()).IsOk);
         Assert.False(replica.Meter.Applied.Duration.Enabled);

@@ -1,6 +1,7 @@
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Transport;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Hosting;
@@ -8,7 +9,7 @@ namespace Membership.Cluster.Tests.Hosting;
 /// <summary>Repeated messages of the Raft package about an unreachable member are limited.</summary>
 public sealed class PackageLoggersTests
 {
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly LineLogger _lines = new();
 
     [Fact]

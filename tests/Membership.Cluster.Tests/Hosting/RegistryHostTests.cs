@@ -14,11 +14,10 @@ namespace Membership.Cluster.Tests.Hosting;
 /// <summary>A replica and its endpoint for clients in one host, both configured by settings.</summary>
 public sealed class RegistryHostTests(ITestOutputHelper output)
 {
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task The_configured_endpoint_serves_clients()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         var secret = Path.GetTempFileName();
         await File.WriteAllBytesAsync(secret, RandomNumberGenerator.GetBytes(32));
         var settings = ReplicaHosts.SettingsOf(group, "r1");
@@ -42,7 +41,7 @@ public sealed class RegistryHostTests(ITestOutputHelper output)
     [Fact]
     public async Task Wrong_endpoint_settings_prevent_the_start()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         var settings = ReplicaHosts.SettingsOf(group, "r1");
         settings["Registry:EndPoint"] = "everywhere";
         settings["Registry:Registration"] = "anyone";
@@ -62,7 +61,7 @@ public sealed class RegistryHostTests(ITestOutputHelper output)
     [Fact]
     public async Task A_missing_secret_file_is_reported_with_the_other_mistakes()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         var settings = ReplicaHosts.SettingsOf(group, "r1");
         settings.Remove("Membership:ReplicaId");
         settings.Remove("Membership:DataFolder");

@@ -1,8 +1,9 @@
-using Membership.Cluster.Tests.Replicas;
+using Membership.Replication;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Xunit;
 
 namespace Membership.Cluster.Tests.Hosting;
 
@@ -12,6 +13,7 @@ internal static class ReplicaHosts
     /// <summary>Returns the section <c>Membership</c> for one replica of a group.</summary>
     public static Dictionary<string, string?> SettingsOf(ReplicaGroup group, string id)
     {
+        Assert.True(group.Real.HasFlag(Real.Sockets), "Settings cannot name a network in memory.");
         var options = group.OptionsOf(id);
         var settings = new Dictionary<string, string?>
         {
@@ -39,6 +41,7 @@ internal static class ReplicaHosts
         builder.Configuration.AddInMemoryCollection(settings);
         if (loggers is not null) builder.Services.AddSingleton(loggers);
         builder.Services.AddMembershipReplica(builder.Configuration.GetSection("Membership"));
+        builder.Services.PostConfigure<MembershipReplicaOptions>(options => (options.SegmentBytes, options.FoundingPauseMs) = (ReplicaGroup.SegmentBytes, 0));
         more?.Invoke(builder.Services);
         return builder.Build();
     }

@@ -9,7 +9,6 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Hosting;
 
 /// <summary>A host that runs as a program ends with an exit code, never with an exception.</summary>
-[Trait("Category", "Slow")]
 public sealed class RunReplicaTests(ITestOutputHelper output) : IDisposable
 {
     // A fault also sets the exit code of the process, here the test host's.
@@ -20,7 +19,7 @@ public sealed class RunReplicaTests(ITestOutputHelper output) : IDisposable
     [InlineData(ReplicaFaultKind.DiskFull, ReplicaExitCode.TryAgain)]
     public async Task A_replica_fault_sets_the_exit_code(ReplicaFaultKind kind, int exitCode)
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         using var host = ReplicaHosts.Build(ReplicaHosts.SettingsOf(group, "r1"), group.Log.For("r1"));
         var running = host.RunReplicaAsync();
         var replica = host.Services.GetRequiredService<MembershipReplica>();
@@ -33,7 +32,7 @@ public sealed class RunReplicaTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task A_failed_service_of_the_host_gives_a_nonzero_exit_code()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         using var host = ReplicaHosts.Build(
             ReplicaHosts.SettingsOf(group, "r1"), group.Log.For("r1"), services => services.AddHostedService<FailingService>());
         Assert.Equal(ReplicaExitCode.TryAgain, await host.RunReplicaAsync().WaitAsync(TimeSpan.FromMinutes(1)));
@@ -43,7 +42,7 @@ public sealed class RunReplicaTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task All_wrong_options_are_logged()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         var settings = ReplicaHosts.SettingsOf(group, "r1");
         (settings["Membership:ClusterId"], settings["Membership:SnapshotBytes"]) = ("Not An Id", "7");
         using var host = ReplicaHosts.Build(settings, group.Log.For("r1"));

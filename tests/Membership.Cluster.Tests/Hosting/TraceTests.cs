@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Hosting;
 
 /// <summary>Traces that reach from a client's request to the application of its entry.</summary>
-[Trait("Category", "Slow")]
+[Collection(Alone.Name)]
 public sealed class TraceTests(ITestOutputHelper output)
 {
     [Fact]

@@ -140,9 +140,8 @@ public sealed class DamagedLogTests(ITestOutputHelper output) : IAsyncLifetime, 
     [Fact]
     public async Task A_flipped_bit_never_loses_an_entry()
     {
-        var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : Environment.TickCount;
-        output.WriteLine($"SEED={seed}");
-        var random = new Random(seed);
+        output.WriteLine(Seed.Repeat(GetType()));
+        var random = new Random(Seed.Value);
         var segments = LogSegment.NumbersIn(folder["log"]);
         var found = 0;
         for (var round = 0; round < 1_000; round++)

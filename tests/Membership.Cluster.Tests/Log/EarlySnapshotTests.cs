@@ -21,7 +21,7 @@ public sealed class EarlySnapshotTests
             entries.Add(new(i, new(1, null, false, default)) { End = new((int)(bytes / LogSegment.UsualBytes) + 1, (int)(bytes % LogSegment.UsualBytes)) });
         }
 
-        _early = new(_applier, entries);
+        _early = new(_applier, entries, LogSegment.UsualBytes);
     }
 
     [Fact]

@@ -7,6 +7,7 @@ using Xunit;
 namespace Membership.Cluster.Tests.Log;
 
 /// <summary>The memory use of a long log.</summary>
+[Collection(Alone.Name)]
 public sealed class LogMemoryTests : IDisposable
 {
     private const int SegmentBytes = 1 << 20;

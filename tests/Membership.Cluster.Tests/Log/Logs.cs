@@ -12,7 +12,7 @@ namespace Membership.Cluster.Tests.Log;
 internal static class Logs
 {
     /// <summary>The limit for each wait.</summary>
-    public static readonly TimeSpan Soon = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan Soon = Wait.Limit;
 
     /// <summary>The package's own log. Its chunks are larger than by default, to save time.</summary>
     public static WriteAheadLog Stock(
@@ -21,7 +21,7 @@ internal static class Logs
             new Options { Location = location, MemoryManagement = memory, ChunkSize = 16 << 20 }, machine));
 
     public static DurableLog Durable(string location, ListStateMachine machine) =>
-        DurableLog.Open(location, machine, beforeWrite: machine.Stall.HoldWriter);
+        DurableLog.Open(location, machine, beforeWrite: machine.Stall.HoldWriter, segmentBytes: ReplicaGroup.SegmentBytes);
 
     public static BinaryLogEntry Entry(long term, string payload) => new() { Term = term, Content = Encoding.UTF8.GetBytes(payload) };
 

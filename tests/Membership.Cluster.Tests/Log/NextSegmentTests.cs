@@ -15,7 +15,7 @@ public sealed class NextSegmentTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [FactNeeding(Needs.FullDevice)]
     public void A_failed_creation_leaves_no_file_and_succeeds_once_there_is_room()
     {
         var unfinished = Path.ChangeExtension(LogSegment.FileOf(Location, 2), ".new");

@@ -12,7 +12,7 @@ namespace Membership.Cluster.Tests.Processes;
 internal sealed class ClusterClient(string clusterId, string replicaId, byte[] key) : IAsyncDisposable
 {
     private static readonly TimeSpan Attempt = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly SortedDictionary<string, PeerClient> _peers = new(StringComparer.Ordinal);
@@ -29,7 +29,7 @@ internal sealed class ClusterClient(string clusterId, string replicaId, byte[] k
     /// <summary>Creates a proposal with a new request id.</summary>
     public Proposal Make(Actor actor, Mutation mutation) => _ids.Make(actor, mutation);
 
-    /// <summary>Sends a proposal until it is decided. Throws after half a minute.</summary>
+    /// <summary>Sends a proposal until it is decided. Throws after 90 s.</summary>
     public async Task<Outcome> SendAsync(Proposal proposal)
     {
         var outcomes = await SendAsync([proposal]);

@@ -7,11 +7,12 @@ using Xunit;
 namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>Failing flushes: the written bytes are in the page cache but not on the disk.</summary>
+[Trait("Category", "Slow")]
+[Collection(Alone.Name)]
 public sealed class FailedFlushTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    [Trait("Category", "Slow")]
     [StraceFact]
     public async Task A_replica_stops_when_its_log_cannot_be_flushed_and_repairs_it_at_the_next_start()
     {

@@ -35,7 +35,7 @@ internal sealed class ForeignClient : IDisposable
 
     public async Task<JsonElement> AskAsync(string request)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         var content = Encoding.UTF8.GetBytes(request);
         var header = new byte[4];
         BinaryPrimitives.WriteInt32BigEndian(header, content.Length);

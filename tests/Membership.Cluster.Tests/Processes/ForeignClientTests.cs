@@ -72,7 +72,7 @@ public sealed class ForeignClientTests : IDisposable
     private static async Task<string> WaitForLeaderAsync(ProcessCluster cluster)
     {
         string? leader = null;
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         while ((leader = await cluster.Client.FindLeaderAsync()) is null) await Task.Delay(50, limit.Token);
 
         // A replica serves clients shortly after it joins the cluster.

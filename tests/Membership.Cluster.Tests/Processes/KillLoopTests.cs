@@ -1,4 +1,3 @@
-using System.Globalization;
 using ThreeNodeCluster;
 using Xunit;
 using Xunit.Abstractions;
@@ -17,20 +16,17 @@ public sealed class KillLoopTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    private static int Kills => Number("MEMBERSHIP_KILLS", 15);
+    private static int Kills => Seed.Number("MEMBERSHIP_KILLS") ?? 15;
 
-    private static int AcknowledgementsBetweenKills => Number("MEMBERSHIP_BETWEEN_KILLS", 300);
+    private static int AcknowledgementsBetweenKills => Seed.Number("MEMBERSHIP_BETWEEN_KILLS") ?? 300;
 
-    private static int Workers => Number("MEMBERSHIP_WORKERS", 16);
-
-    private static int Seed => Number("MEMBERSHIP_SEED", Random.Shared.Next());
+    private static int Workers => Seed.Number("MEMBERSHIP_WORKERS") ?? 16;
 
     [Fact]
     public async Task Acknowledged_changes_are_neither_lost_nor_applied_twice()
     {
-        var seed = Seed;
-        output.WriteLine($"seed {seed}; replay: MEMBERSHIP_SEED={seed} dotnet test tests/Membership.Cluster.Tests --filter {nameof(KillLoopTests)}");
-        var random = new Random(seed);
+        output.WriteLine(Seed.Repeat(GetType(), "MEMBERSHIP_KILLS"));
+        var random = new Random(Seed.Value);
         await using var cluster = await ProcessCluster.StartAsync("kill-loop");
         await using var load = await Load.StartAsync(cluster, Workers);
         for (var kill = 1; kill <= Kills; kill++)
@@ -55,7 +51,4 @@ public sealed class KillLoopTests(ITestOutputHelper output)
         Assert.Single(digests.Distinct());
         Assert.Equal(3, digests.Count);
     }
-
-    private static int Number(string variable, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
 }

@@ -15,7 +15,7 @@ public sealed class PauseTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [FactNeeding("kill")]
     public async Task Paused_replicas_continue_without_losing_acknowledged_changes()
     {
         var pause = TimeSpan.FromSeconds(Number("MEMBERSHIP_PAUSE_SECONDS", 2));

@@ -62,6 +62,13 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <summary>A replica's data folder.</summary>
     public string FolderOf(string id) => Path.Combine(_folder, id);
 
+    /// <summary>Returns what a replica has logged so far.</summary>
+    public string LogOf(string id)
+    {
+        using var log = new StreamReader(new FileStream(_processes[id].LogFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        return log.ReadToEnd();
+    }
+
     public int ProcessIdOf(string id) => _processes[id].ProcessId;
 
     /// <summary>The exit code of a replica's process.</summary>
@@ -117,9 +124,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
         List<string> arguments =
         [
             "--id", id, "--cluster", _clusterId, "--replicas", ReplicaPorts.List(_ports), "--data", FolderOf(id),
-            "--secret-file", SecretFile, "--snapshot-bytes", "1048576", "--election-ms", "500-1000",
+            "--secret-file", SecretFile, "--election-ms", "500-1000",
             "--listen-wire", $"{WireOf(id)}", .. _more,
         ];
+        if (!_more.Contains("--snapshot-bytes")) arguments.AddRange("--snapshot-bytes", "1048576");
         if (bootstrap) arguments.Add("--bootstrap");
         _processes[id] = ReplicaProcess.Start(id, FolderOf(id), arguments, _program);
     }

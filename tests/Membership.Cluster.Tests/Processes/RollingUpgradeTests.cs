@@ -11,12 +11,14 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
     private const int AcknowledgementsBetween = 200;
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
+    [Trait("Category", "Slow")]
     [FormerReleaseFact]
     public async Task A_rolling_upgrade_loses_no_acknowledged_change_and_raises_the_state_version()
     {
         await using var cluster = await ProcessCluster.StartFormerAsync("upgrade", FormerReleaseFactAttribute.Program!);
         await using var load = await Load.StartAsync(cluster, Workers);
-        foreach (var id in cluster.Ids.OrderBy(_ => Random.Shared.Next()).ToArray())
+        var random = new Random(Seed.Value);
+        foreach (var id in cluster.Ids.OrderBy(_ => random.Next()).ToArray())
         {
             await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween, Limit);
             output.WriteLine($"{id} is upgraded, {await cluster.Client.FindLeaderAsync()} leads");

@@ -43,10 +43,9 @@ public sealed class ClockCorrectionTests(ITestOutputHelper output)
         SetAll(group, 120);
         var replica = await group.StartAsync("r1");
         Assert.True((await replica.RegisterAsync()).IsOk);
-        await Wait.UntilAsync(() => replica.Status.StateVersion == replica.Status.NewestStateVersion, "the state version");
         SetAll(group, 0);
         await Wait.UntilAsync(
-            () => replica.Status.ClusterTime < DateTimeOffset.UtcNow.AddSeconds(1).ToUnixTimeMilliseconds(), "the right cluster time", TimeSpan.FromSeconds(30));
+            () => replica.Status.ClusterTime < DateTimeOffset.UtcNow.AddSeconds(1).ToUnixTimeMilliseconds(), "the right cluster time");
     }
 
     [Theory]
@@ -54,18 +53,16 @@ public sealed class ClockCorrectionTests(ITestOutputHelper output)
     [InlineData(365 * 24 * 60)]
     public async Task A_change_with_a_lost_answer_is_applied_once_although_cluster_time_jumps_before_the_retry(double minutes)
     {
-        await using var group = new ReplicaGroup(output, 3);
-        group.Configure = options => options.LinkFaults = group.Links;
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == replica.Status.NewestStateVersion), "the state version", Limit);
         var node = (await leader.RegisterAsync()).Results.Node;
         var byClient = new Proposal(new(7, 1), default, Actor.Admin(), Rotation(node));
         Assert.Equal(2u, (await leader.ProposeAsync(byClient)).Results.Number);
 
         // The leader's entries arrive, but the answers do not. The next leader has the change, and its clock was changed in the meantime.
         var others = group.Running.Where(replica => replica != leader).ToArray();
-        foreach (var other in others) group.Links.Cut(other.Status.ReplicaId, leader.Status.ReplicaId);
+        foreach (var other in others) group.Links.Cut(other.Status.ReplicaId, leader.Status.ReplicaId, Traffic.Raft);
         var change = leader.ProposeAsync(Rotation(node), Actor.Admin());
         SetAll(group, minutes);
         await Wait.UntilAsync(() => others.Any(replica => replica.Status.Role == ReplicaRole.Leader), "another leader", Limit);
@@ -86,7 +83,6 @@ public sealed class ClockCorrectionTests(ITestOutputHelper output)
         await using var group = new ReplicaGroup(output, 1);
         SetAll(group, 120);
         var replica = await group.StartAsync("r1");
-        await Wait.UntilAsync(() => replica.Status.StateVersion == replica.Status.NewestStateVersion, "the state version");
         Assert.True((await RegisterSignedAsync(replica, minutes: 120)).IsOk);
         SetAll(group, 0);
         var health = await replica.CheckReadyAsync();

@@ -8,7 +8,6 @@ using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Replicas;
 
-[Trait("Category", "Slow")]
 public sealed class ClockTests(ITestOutputHelper output)
 {
     private const double YearMinutes = 365 * 24 * 60;
@@ -42,11 +41,12 @@ public sealed class ClockTests(ITestOutputHelper output)
         await Wait.UntilAsync(() => wrong.Status is { HasClockSkew: false, Role: ReplicaRole.Follower }, "the right clock to be noticed");
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_clock_that_changes_just_before_the_election_does_not_move_cluster_time()
     {
         // The election ends before the clocks are compared again, and the new leader writes the time at once.
-        await using var group = new ReplicaGroup(output, 3)
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts)
         {
             Configure = options => (options.ClockEntryPeriodMs, options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (10, 200, 400),
         };
@@ -66,10 +66,11 @@ public sealed class ClockTests(ITestOutputHelper output)
         times.AssertRight();
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task The_clock_of_a_replica_without_a_vote_does_not_count()
     {
-        await using var group = new ReplicaGroup(output, 4);
+        await using var group = new ReplicaGroup(output, 4, Real.Timeouts);
         group.Configure = options => options.Replicas.RemoveAt(3);
         foreach (var id in new[] { "r1", "r2", "r3" }) await group.StartAsync(id);
         Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
@@ -85,10 +86,11 @@ public sealed class ClockTests(ITestOutputHelper output)
         Assert.NotEqual(ReplicaRole.Leader, group["r1"].Status.Role);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_that_starts_with_a_wrong_clock_never_leads()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         await group.LeaderAsync();
         await group.StopAsync("r1");
@@ -102,13 +104,14 @@ public sealed class ClockTests(ITestOutputHelper output)
         Assert.NotEqual(ReplicaRole.Leader, wrong.Status.Role);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_wrong_clock_does_not_move_cluster_time_while_no_peer_reports_the_time()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         await group.LeaderAsync();
-        await Task.WhenAll(group.Addresses.Select(address => group.StopAsync(address.Id)));
+        await group.StopAllAsync();
         group.Clocks["r1"].Offset = TimeSpan.FromHours(1);
 
         // Raft reaches the other replicas, but the peer channel does not.

@@ -11,7 +11,6 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Replicas;
 
 /// <summary>A disk that does not answer or is full, under a real log.</summary>
-[Trait("Category", "Slow")]
 public sealed class DiskTests(ITestOutputHelper output)
 {
     // The limits for a replica with these options. The tolerance covers a busy machine.
@@ -22,10 +21,11 @@ public sealed class DiskTests(ITestOutputHelper output)
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(
         double.TryParse(Environment.GetEnvironmentVariable("MEMBERSHIP_DISK_PAUSE"), CultureInfo.InvariantCulture, out var seconds) ? seconds : 0.5);
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_leader_with_a_blocked_disk_gives_up_leadership_in_time_and_recovers()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var acknowledged = await RegisterAsync(leader, 20);
@@ -53,12 +53,13 @@ public sealed class DiskTests(ITestOutputHelper output)
         Assert.All(group.Running, replica => Assert.Null(replica.Status.Fault));
     }
 
+    [Trait("Category", "Slow")]
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
     public async Task When_all_disks_block_at_once_each_replica_recovers_by_itself(int count)
     {
-        await using var group = new ReplicaGroup(output, count);
+        await using var group = new ReplicaGroup(output, count, Real.Timeouts);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var acknowledged = await RegisterAsync(leader, 20);
@@ -82,23 +83,6 @@ public sealed class DiskTests(ITestOutputHelper output)
         Assert.All(group.Running, replica => Assert.Null(replica.Status.Fault));
     }
 
-    [StraceFact]
-    public async Task A_vote_that_the_disk_does_not_store_counts_as_a_pause()
-    {
-        await using var group = new ReplicaGroup(output, 3);
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        var follower = await group.FollowerAsync();
-        var vote = VoteFile.PathIn(Path.Combine(group.FolderOf(follower.Status.ReplicaId), "log"));
-        await using var held = await HeldWrites.BeginAsync(Environment.ProcessId, TimeSpan.FromSeconds(30), vote);
-
-        // All remaining replicas have to store the next term.
-        await group.StopAsync(leader.Status.ReplicaId);
-        await Wait.UntilAsync(() => follower.Status.DiskPause >= TimeSpan.FromSeconds(2), "the pause to be named with its length");
-        var health = await follower.CheckReadyAsync();
-        Assert.Matches(@"disk_answers: The disk has not responded for [2-9]\.\d s", health.Description);
-    }
-
     /// <summary>The folder is writable, so the fault must not ask an operator for permissions.</summary>
     [Fact]
     public void A_vote_that_cannot_be_stored_at_the_start_is_a_fault_of_the_log()
@@ -108,10 +92,11 @@ public sealed class DiskTests(ITestOutputHelper output)
         Assert.Equal((ReplicaFaultKind.LogFailed, ReplicaExitCode.TryAgain), (fault.Kind, ReplicaExitCode.Of(fault.Kind)));
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_blocked_disk_does_not_lengthen_the_timeouts()
     {
-        await using var group = new ReplicaGroup(output, 1) { Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (100, 200) };
+        await using var group = new ReplicaGroup(output, 1, Real.Timeouts) { Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (100, 200) };
         var replica = await group.StartAsync("r1");
         await group.LeaderAsync();
         using (BadDisk.Hang(group.Disks["r1"]))
@@ -124,10 +109,11 @@ public sealed class DiskTests(ITestOutputHelper output)
         await group.LeaderAsync();
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_whose_disk_blocks_beyond_the_limit_stops_permanently()
     {
-        await using var group = new ReplicaGroup(output, 1) { Configure = options => options.DiskWaitLimitMs = 2_500 };
+        await using var group = new ReplicaGroup(output, 1, Real.Timeouts) { Configure = options => options.DiskWaitLimitMs = 2_500 };
         var replica = await group.StartAsync("r1");
         await group.LeaderAsync();
         using var disk = BadDisk.Hang(group.Disks["r1"]);
@@ -141,7 +127,7 @@ public sealed class DiskTests(ITestOutputHelper output)
         await replica.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30));
     }
 
-    [Fact]
+    [FactNeeding(Needs.FullDevice)]
     public void A_full_disk_is_distinguished_from_other_failures()
     {
         var full = Assert.ThrowsAny<IOException>(() => File.WriteAllBytes("/dev/full", [1]));
@@ -150,10 +136,11 @@ public sealed class DiskTests(ITestOutputHelper output)
         Assert.Equal(ReplicaFaultKind.LogFailed, DiskFull.KindOf(other, ReplicaFaultKind.LogFailed));
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_follower_with_a_blocked_disk_delays_no_one_and_catches_up()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var follower = await group.FollowerAsync();

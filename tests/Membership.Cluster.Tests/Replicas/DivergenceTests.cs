@@ -43,7 +43,6 @@ public sealed class DivergenceTests(ITestOutputHelper output)
         AssertEvidence(group, follower, divergence);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Rebuilding_a_diverged_replica_does_not_cut_the_log()
     {
@@ -61,7 +60,6 @@ public sealed class DivergenceTests(ITestOutputHelper output)
         Assert.All(group.Running.Where(replica => replica != follower), replica => Assert.Null(replica.Engine.Snapshots.Newest));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_diverged_leader_gives_up_leadership_and_the_followers_stay_in_service()
     {
@@ -87,7 +85,6 @@ public sealed class DivergenceTests(ITestOutputHelper output)
             Assert.False(Directory.Exists(Path.Combine(group.FolderOf(follower.Status.ReplicaId), "evidence")), "a right replica was fenced");
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task When_all_three_states_differ_no_replica_serves()
     {
@@ -112,7 +109,6 @@ public sealed class DivergenceTests(ITestOutputHelper output)
         await AssertServesNothingAsync(again);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Without_a_peer_a_diverged_replica_stays_quarantined_after_a_restart()
     {
@@ -138,7 +134,7 @@ public sealed class DivergenceTests(ITestOutputHelper output)
         await AssertServesNothingAsync(wrong);
 
         await Task.WhenAll(others.Select(other => group.StartAsync(other)));
-        await Wait.UntilAsync(() => wrong.Status.Divergence is null, "the rebuilt state to be served", TimeSpan.FromSeconds(30));
+        await Wait.UntilAsync(() => wrong.Status.Divergence is null, "the rebuilt state to be served");
         var after = await RegisterAsync(wrong, 1);
         await group.AgreeAsync(wrong.Status.Revision);
         await AssertHoldsAsync(group.Running, [.. before, .. after]);
@@ -149,7 +145,6 @@ public sealed class DivergenceTests(ITestOutputHelper output)
         Assert.Null(wrong.Status.Divergence);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Two_replicas_that_differ_serve_nothing_until_a_third_decides()
     {
@@ -172,13 +167,12 @@ public sealed class DivergenceTests(ITestOutputHelper output)
         Assert.Equal(Code.ReplicaNotReady, refusal.Code);
 
         await group.StartAsync(away);
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.Divergence is null), "all states to be served", TimeSpan.FromSeconds(30));
+        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.Divergence is null), "all states to be served");
         await AssertHoldsAsync(group.Running, before);
         Assert.True(Directory.Exists(Path.Combine(group.FolderOf(other.Status.ReplicaId), "evidence")));
         Assert.False(Directory.Exists(Path.Combine(group.FolderOf(leader.Status.ReplicaId), "evidence")));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task An_idle_cluster_also_compares_its_states()
     {
@@ -240,7 +234,7 @@ public sealed class DivergenceTests(ITestOutputHelper output)
     /// <summary>Returns when the watch has ended, as it must when the state is in doubt.</summary>
     private static async Task WatchToItsEndAsync(MembershipReplica replica, ulong from)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await Assert.ThrowsAsync<ReplicaUnavailableException>(async () =>
         {
             await foreach (var item in replica.WatchAsync(from, token: limit.Token)) Assert.IsType<Membership.Replication.Watch.EventItem>(item);

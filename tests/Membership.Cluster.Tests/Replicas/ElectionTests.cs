@@ -15,10 +15,9 @@ public sealed class ElectionTests(ITestOutputHelper output)
     [Fact]
     public async Task A_voter_grants_its_vote_long_before_its_own_election_timeout()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         group.Configure = options =>
         {
-            options.LinkFaults = group.Links;
             if (options.ReplicaId == "r3") options.ElectionTimeoutMaxMs = LongMs;
         };
         await group.StartAllAsync();
@@ -26,7 +25,7 @@ public sealed class ElectionTests(ITestOutputHelper output)
         if (leader.Status.ReplicaId == "r3") await leader.TransferLeadershipAsync("r1");
         await Wait.UntilAsync(() => Leader() is "r1" or "r2", "another leader than r3");
         var (lost, next) = Leader() == "r1" ? ("r1", "r2") : ("r2", "r1");
-        group.Links.Isolate(lost, [next, "r3"]);
+        group.Links.Isolate(lost, Traffic.Raft);
         await Wait.UntilAsync(() => group[next].Status.Role == ReplicaRole.Leader, "the next leader", TimeSpan.FromMilliseconds(LimitMs));
 
         string? Leader() => group.Running.FirstOrDefault(replica => replica.Status.Role == ReplicaRole.Leader)?.Status.ReplicaId;

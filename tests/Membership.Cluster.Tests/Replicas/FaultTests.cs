@@ -47,7 +47,6 @@ public sealed class FaultTests(ITestOutputHelper output)
         Assert.True((await replica.RegisterAsync()).IsOk);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_with_only_damaged_snapshots_returns_without_a_vote_and_can_be_added_again()
     {
@@ -64,14 +63,13 @@ public sealed class FaultTests(ITestOutputHelper output)
         Assert.Single(Directory.GetDirectories(group.FolderOf(id), "lost-*"));
 
         var leader = await group.LeaderAsync();
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await leader.RemoveReplicaAsync(id, limit.Token);
         await Wait.UntilAcceptedAsync(() => leader.AddReplicaAsync(group.AddressOf(id), limit.Token), e => e is ClusterChangeException, "the change before to be applied");
         await Wait.UntilAsync(() => back.Status.Role == ReplicaRole.Follower, "the replica to have a vote again");
         await group.AgreeAsync(3_000);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_killed_while_it_moves_lost_files_returns_without_a_vote()
     {
@@ -109,7 +107,6 @@ public sealed class FaultTests(ITestOutputHelper output)
         Assert.All(files, file => Assert.Contains(file, refused.Message, StringComparison.Ordinal));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_leader_that_cannot_write_stops_and_another_one_leads()
     {
@@ -121,7 +118,7 @@ public sealed class FaultTests(ITestOutputHelper output)
 
         // Its last change may be lost, but the stop must be reported.
         _ = leader.RegisterAsync();
-        var fault = await leader.Fault.WaitAsync(TimeSpan.FromSeconds(10));
+        var fault = await leader.Fault.WaitAsync(Wait.Limit);
         Assert.Equal((ReplicaFaultKind.LogFailed, "log_failed"), (fault.Kind, fault.Code));
         Assert.Equal(ReplicaRole.Stopped, leader.Status.Role);
         var other = group.Running.First(replica => replica != leader);
@@ -138,14 +135,14 @@ public sealed class FaultTests(ITestOutputHelper output)
         await group.LeaderAsync();
         replica.Applied += _ => throw (isMemory ? new InsufficientMemoryException("none is left") : new InvalidOperationException("a defect"));
         _ = replica.RegisterAsync();
-        var fault = await replica.Fault.WaitAsync(TimeSpan.FromSeconds(10));
+        var fault = await replica.Fault.WaitAsync(Wait.Limit);
         Assert.Equal(exitCode, ReplicaExitCode.Of(fault.Kind));
     }
 
     [Fact]
     public async Task A_replica_in_a_host_starts_reports_its_health_and_stops()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         var builder = Host.CreateApplicationBuilder();
         var template = group.OptionsOf("r1");
         builder.Services.AddMembershipReplica(options =>

@@ -11,7 +11,6 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Replicas;
 
 /// <summary>A connection that does not come from a replica of this cluster is refused at the Raft port and disturbs nothing.</summary>
-[Trait("Category", "Slow")]
 public sealed class ForeignConnectionTests(ITestOutputHelper output)
 {
     private const int FolderEmpty = 123;
@@ -20,16 +19,17 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
     private const int PeerConnectionEnded = 166;
     private const int PeerUnreachable = 167;
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_of_another_cluster_is_refused_without_changing_term_or_leader()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var before = leader.Status;
 
         // The stranger is told that the others of its cluster moved to the addresses of this group, so it asks them for votes.
-        await using var stranger = new ReplicaGroup(output, 3, "beta");
+        await using var stranger = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts, clusterId: "beta");
         await stranger.StartAllAsync();
         await stranger.LeaderAsync();
         foreach (var address in stranger.Addresses) await stranger.StopAsync(address.Id);
@@ -62,16 +62,17 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
         Assert.Null(replica.Status.Leader);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_that_was_never_added_gets_no_vote_and_changes_neither_term_nor_leader()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var before = leader.Status;
 
         // Its options name two members of the cluster, which do not know it.
-        await using var stranger = new ReplicaGroup(output, 1);
+        await using var stranger = new ReplicaGroup(output, 1, Real.Sockets | Real.Timeouts);
         var r9 = stranger.NewReplica("r9", group.Addresses[1]);
         var options = stranger.OptionsOf("r9");
         options.Replicas.Add(group.Addresses[2]);
@@ -85,13 +86,14 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
         Assert.DoesNotContain(await leader.ClusterStatusAsync(), report => report.Address == r9);
     }
 
+    [Trait("Category", "Slow")]
     [Theory]
     [InlineData("")]
     [InlineData("M")]
     [InlineData("GET / HTTP/1.1\r\n\r\n")]
     public async Task A_connection_without_an_identity_is_closed_within_two_seconds(string bytes)
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         var replica = await group.StartAsync("r1");
         using var socket = await ConnectAsync(group);
         if (bytes.Length > 0) await socket.SendAsync(Encoding.ASCII.GetBytes(bytes));
@@ -99,10 +101,11 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
         Assert.True((await replica.RegisterAsync()).IsOk);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_hundred_silent_connections_do_not_block_a_replica()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         await group.StartAllAsync();
         await group.LeaderAsync();
         var silent = new List<Socket>();
@@ -118,13 +121,13 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
     [Fact]
     public async Task A_connection_that_claims_the_replicas_own_id_is_refused()
     {
-        await using var group = new ReplicaGroup(output, 1);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets) { PeerKey = null };
         await group.StartAsync("r1");
         using var socket = await ConnectAsync(group);
         await using var stream = new NetworkStream(socket);
         var twin = new PeerIdentity("alpha", "r1", 1);
-        await Preamble.ConnectAsync(stream, PreambleProtocol.Raft, twin, "r1", TimeSpan.FromSeconds(2), default);
-        Assert.True(await IsClosedAsync(socket, TimeSpan.FromSeconds(4)));
+        await Preamble.ConnectAsync(stream, PreambleProtocol.Raft, twin, "r1", Wait.Limit, TimeProvider.System, default);
+        Assert.True(await IsClosedAsync(socket, Wait.Limit));
     }
 
     private static async Task<Socket> ConnectAsync(ReplicaGroup group)

@@ -27,7 +27,7 @@ public sealed class ForwardedGroupsTests(ITestOutputHelper output)
     public async Task A_batch_from_an_older_follower_counts_as_one_group()
     {
         await using var pair = new PeerPair();
-        using var older = await PeerConnection.OpenAsync(pair.Address, PeerPair.ClientIdentity, null, new(), CancellationToken.None);
+        using var older = await PeerConnection.OpenAsync(pair.Address, PeerPair.ClientIdentity, null, new(), TimeProvider.System, CancellationToken.None);
         var answer = await older.Calls.ForwardAsync(ProposalBatch.Write(PeerPair.Batch(1, 2, 3)), 1_000);
         Assert.Equal([1ul, 2, 3], ForwardResultFormat.Read(answer, 3).Outcomes.Select(outcome => outcome.Revision));
         Assert.Equal([[3]], pair.Service.Groups);
@@ -52,7 +52,7 @@ public sealed class ForwardedGroupsTests(ITestOutputHelper output)
     public async Task Groups_that_do_not_match_the_batch_are_refused()
     {
         await using var pair = new PeerPair();
-        using var link = await PeerConnection.OpenAsync(pair.Address, PeerPair.ClientIdentity, null, new(), CancellationToken.None);
+        using var link = await PeerConnection.OpenAsync(pair.Address, PeerPair.ClientIdentity, null, new(), TimeProvider.System, CancellationToken.None);
         foreach (var groups in new int[][] { [], null!, [1], [1, 1, 1], [2, 0], [3, -1], [int.MaxValue, int.MaxValue, 4], [0, 2] })
         {
             var answer = await link.Calls.ForwardGroupsAsync(ProposalBatch.Write(PeerPair.Batch(1, 2)), groups, 1_000);

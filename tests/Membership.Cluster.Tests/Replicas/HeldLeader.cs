@@ -22,19 +22,19 @@ internal sealed class HeldLeader : IAsyncDisposable
     {
         _group = group;
         // The leader accepts calls only from voters, and r1 is the only voter.
-        _follower = new(new("r1", group.AddressOf("r1").PeerEndPoint), new(Cluster, "r1", 2));
+        _follower = new(new("r1", group.AddressOf("r1").PeerEndPoint), new(Cluster, "r1", 2), options: new() { Network = group.Network.For("caller") });
     }
 
     public static async Task<HeldLeader> StartAsync(ITestOutputHelper output, int roomMax)
     {
-        var group = new ReplicaGroup(output, 1, Cluster)
+        var group = new ReplicaGroup(output, 1, clusterId: Cluster)
         {
             PeerKey = null,
             Configure = options => (options.QueueLengthMax, options.Limits) = (roomMax, new() { EntryMutationsMax = EntryMax }),
         };
         var leader = new HeldLeader(group);
-        var replica = await group.StartAsync("r1");
-        await group.LeaderAsync();
+        await group.StartAllAsync();
+        var replica = group["r1"];
         var isHeld = new TaskCompletionSource();
         replica.Applied += _ =>
         {

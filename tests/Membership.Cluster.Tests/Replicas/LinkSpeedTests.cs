@@ -5,7 +5,6 @@ using Membership.Cluster.Tests.Transport;
 using Membership.Replication;
 using Membership.Replication.Peers;
 using Membership.Replication.Transport;
-using ThreeNodeCluster;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -20,8 +19,7 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
     [Fact]
     public async Task A_follower_far_behind_catches_up_over_a_slow_link_without_an_election()
     {
-        await using var lines = new Lines();
-        await using var group = Group(lines);
+        await using var group = Group();
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var behind = group.Running.First(replica => replica != leader).Status.ReplicaId;
@@ -29,7 +27,7 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
         for (var i = 0; i < 12; i++) await Task.WhenAll(Enumerable.Range(0, 25).Select(_ => leader.ProposeAsync(Document(40_000), Actor.Admin())));
         var (last, term) = (leader.Status.LastIndex, leader.Status.Term);
 
-        lines[behind].BytesPerSecond = 4 * Megabyte;
+        group.Links.Throttle(behind, 4 * Megabyte);
         await group.StartAsync(behind, bootstrap: false);
         await Wait.UntilAsync(() => group[behind].Status.LastIndex >= last, "the follower to catch up", TimeSpan.FromSeconds(20));
         Assert.Equal((ReplicaRole.Leader, term), (leader.Status.Role, leader.Status.Term));
@@ -39,15 +37,14 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
     [Fact]
     public async Task A_leader_stays_while_the_only_other_replica_fetches_a_snapshot_over_a_slow_link()
     {
-        await using var lines = new Lines();
-        await using var group = Group(lines, options => options.SnapshotBytes = 64 << 10);
+        await using var group = Group(options => options.SnapshotBytes = 64 << 10);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var (behind, away) = group.Running.Where(replica => replica != leader).Select(replica => replica.Status.ReplicaId).ToArray() is [var a, var b] ? (a, b) : default;
         await group.StopAsync(behind);
         await AddDocumentsAsync(leader, count: 60);
 
-        lines[leader.Status.ReplicaId].BytesPerSecond = Megabyte;
+        group.Links.Throttle(leader.Status.ReplicaId, Megabyte);
         var follower = await group.StartAsync(behind, bootstrap: false);
         await Wait.UntilAsync(() => group.Log.Events.Any(one => one.Replica == behind && one.Message.StartsWith("Fetches the snapshot", StringComparison.Ordinal)), "the fetch to begin");
         var (last, term) = (leader.Status.LastIndex, leader.Status.Term);
@@ -62,13 +59,12 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
     [Fact]
     public async Task The_largest_mutation_commits_over_slow_links_despite_a_short_limit()
     {
-        await using var lines = new Lines();
-        await using var group = Group(lines, options => options.RequestLimitMs = 2_000);
+        await using var group = Group(options => options.RequestLimitMs = 2_000);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         Assert.True((await leader.RegisterAsync()).IsOk);
         var term = leader.Status.Term;
-        foreach (var address in group.Addresses) lines[address.Id].BytesPerSecond = Megabyte;
+        foreach (var address in group.Addresses) group.Links.Throttle(address.Id, Megabyte);
 
         // The network does not exist, so the change is refused, but only after a majority has stored it.
         var largest = Document(Limits.Production.MutationBytesMax - 100);
@@ -89,14 +85,11 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
     [Fact]
     public async Task A_call_to_a_peer_waits_for_the_large_change_before_it()
     {
-        var ports = LoopbackPorts.Take(2);
-        var address = new ReplicaAddress("r1", ports[0], ports[1]);
-        var options = new MembershipReplicaOptions { ReplicaId = address.Id, Replicas = { address } };
-        await using var line = new ReplicaLink { BytesPerSecond = Megabyte };
-        line.Redirect(options);
-        await using var pair = new PeerPair(endPoint: options.PeerListenEndPoint);
+        var network = new MemoryNetwork();
+        network.Links.Throttle("r1", Megabyte);
+        await using var pair = new PeerPair(new() { Network = network.For("r1") });
         await using var client = new PeerClient(
-            new(address.Id, address.PeerEndPoint), PeerPair.ClientIdentity, options: new() { CallTimeout = TimeSpan.FromMilliseconds(300) });
+            pair.Address, PeerPair.ClientIdentity, options: new() { Network = network.For("r2"), CallTimeout = TimeSpan.FromMilliseconds(300) });
         await client.GetClockAsync();
         var change = client.ForwardAsync([new byte[Megabyte]], PeerPair.Deadline);
         await client.GetClockAsync();
@@ -111,8 +104,7 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
     {
         using var folder = new TestFolder();
         DevelopmentCertificates.Write(folder["tls"], ["r1", "r2", "r3"], DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
-        await using var lines = new Lines { Delay = TimeSpan.FromMilliseconds(roundTripMs / 2.0) };
-        await using var group = Group(lines, options =>
+        await using var group = Group(options =>
         {
             (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (electionMinMs, electionMaxMs);
             options.Tls = ReplicaTls.FromPemFiles(
@@ -120,6 +112,7 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
                 Path.Combine(folder["tls"], DevelopmentCertificates.KeyFile(options.ReplicaId)),
                 Path.Combine(folder["tls"], DevelopmentCertificates.AuthorityFile));
         });
+        group.Links.Delay(TimeSpan.FromMilliseconds(roundTripMs / 2.0));
         await group.StartAllAsync();
         for (var i = 0; i < 5; i++) Assert.True((await (await group.FollowerAsync()).RegisterAsync()).IsOk);
         await group.AgreeAsync(5);
@@ -130,16 +123,15 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
     [InlineData(false)]
     public async Task A_link_that_fails_in_one_direction_leads_to_a_new_leader(bool canSend)
     {
-        await using var group = new ReplicaGroup(output, 3);
-        group.Configure = options => options.LinkFaults = group.Links;
+        await using var group = Group();
         await group.StartAllAsync();
         var old = await group.LeaderAsync();
         var id = old.Status.ReplicaId;
         var others = group.Running.Where(replica => replica != old).ToArray();
         foreach (var other in others.Select(replica => replica.Status.ReplicaId))
         {
-            if (canSend) group.Links.Cut(other, id);
-            else group.Links.Cut(id, other);
+            if (canSend) group.Links.Cut(other, id, Traffic.Raft);
+            else group.Links.Cut(id, other, Traffic.Raft);
         }
 
         await Wait.UntilAsync(() => others.Any(replica => replica.Status.Role == ReplicaRole.Leader), "another leader");
@@ -163,32 +155,5 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
 
     private static SetExprPolicy Document(int bytes) => new(new(1), new byte[bytes]);
 
-    private ReplicaGroup Group(Lines lines, Action<MembershipReplicaOptions>? configure = null) => new(output, 3)
-    {
-        Configure = options =>
-        {
-            lines[options.ReplicaId].Redirect(options);
-            configure?.Invoke(options);
-        },
-    };
-
-    private sealed class Lines : IAsyncDisposable
-    {
-        private readonly Dictionary<string, ReplicaLink> _lines = [];
-
-        public TimeSpan Delay { get; init; }
-
-        public ReplicaLink this[string replica]
-        {
-            get
-            {
-                lock (_lines) return _lines.TryGetValue(replica, out var line) ? line : _lines[replica] = new() { Delay = Delay };
-            }
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            foreach (var line in _lines.Values) await line.DisposeAsync();
-        }
-    }
+    private ReplicaGroup Group(Action<MembershipReplicaOptions>? configure = null) => new(output, 3, Real.Timeouts) { Configure = configure };
 }

@@ -16,7 +16,7 @@ public sealed class LinkTests(ITestOutputHelper output)
         var old = await group.LeaderAsync();
         var others = group.Running.Where(replica => replica != old).ToArray();
         Assert.True((await old.RegisterAsync()).IsOk);
-        group.Links.Isolate(old.Status.ReplicaId, group.Addresses.Select(address => address.Id));
+        group.Links.Isolate(old.Status.ReplicaId, Traffic.Raft);
         var read = old.ReadAsync();
         await Wait.UntilAsync(() => others.Any(replica => replica.Status.Role == ReplicaRole.Leader), "a new leader");
         var leader = others.First(replica => replica.Status.Role == ReplicaRole.Leader);
@@ -39,12 +39,7 @@ public sealed class LinkTests(ITestOutputHelper output)
     [Fact]
     public async Task A_cancelled_read_on_an_isolated_leader_confirms_no_other_read()
     {
-        await using var ways = new PeerLinks();
-        await using var group = Group(options =>
-        {
-            options.RequestLimitMs = 1_500;
-            ways.Redirect(options);
-        });
+        await using var group = Group(options => options.RequestLimitMs = 1_500);
         await group.StartAllAsync();
 
         // Several attempts: the fault only affects reads that arrive before their common round begins.
@@ -53,8 +48,7 @@ public sealed class LinkTests(ITestOutputHelper output)
             var old = await group.LeaderAsync();
             Assert.True((await old.RegisterAsync()).IsOk);
             for (var i = 0; i < 50; i++) await Task.WhenAll(Enumerable.Range(0, 9).Select(_ => old.ReadAsync()).ToArray());
-            group.Links.Isolate(old.Status.ReplicaId, group.Addresses.Select(address => address.Id));
-            ways.Isolate(old.Status.ReplicaId);
+            group.Links.Isolate(old.Status.ReplicaId);
             using var givesUp = new CancellationTokenSource();
             var first = old.ReadAsync(givesUp.Token);
             var others = Enumerable.Range(0, 8).Select(_ => old.ReadAsync()).ToArray();
@@ -63,7 +57,6 @@ public sealed class LinkTests(ITestOutputHelper output)
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
             foreach (var read in others) await Assert.ThrowsAsync<ReplicaUnavailableException>(() => read);
             group.Links.Mend();
-            ways.Mend();
             await Wait.UntilAsync(() => old.Status is { Role: ReplicaRole.Follower, Leader: not null }, "the old leader to follow");
         }
     }
@@ -91,7 +84,7 @@ public sealed class LinkTests(ITestOutputHelper output)
         {
             var old = await group.LeaderAsync();
             var others = group.Running.Where(replica => replica != old).ToArray();
-            group.Links.Isolate(old.Status.ReplicaId, group.Addresses.Select(address => address.Id));
+            group.Links.Isolate(old.Status.ReplicaId, Traffic.Raft);
             await Wait.UntilAsync(() => others.Any(replica => replica.Status.Role == ReplicaRole.Leader), "a new leader");
             var count = others[0].State.NodeCount;
             await Wait.UntilAsync(() => others[0].State.NodeCount > count + 50, "load under the new leader");
@@ -109,10 +102,9 @@ public sealed class LinkTests(ITestOutputHelper output)
 
     private ReplicaGroup Group(Action<MembershipReplicaOptions>? configure = null)
     {
-        var group = new ReplicaGroup(output, 3);
+        var group = new ReplicaGroup(output, 3, Real.Timeouts);
         group.Configure = options =>
         {
-            options.LinkFaults = group.Links;
             options.RequestLimitMs = 5_000;
             configure?.Invoke(options);
         };

@@ -75,6 +75,7 @@ public sealed class OneReplicaTests(ITestOutputHelper output)
         Assert.True(replica.Status.LastIndex < 2_500, $"{replica.Status.LastIndex} entries");
     }
 
+    [Trait("Category", "Slow")]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

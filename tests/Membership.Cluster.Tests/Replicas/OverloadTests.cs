@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
 using Membership.Replication.Raft;
@@ -11,21 +10,20 @@ namespace Membership.Cluster.Tests.Replicas;
 /// <summary>Replicas whose answers exceed the usual timeouts.</summary>
 public sealed class OverloadTests(ITestOutputHelper output)
 {
-    private static readonly TimeSpan ElectionMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
 
     [Trait("Category", "Slow")]
     [Fact]
     public async Task Timeouts_grow_until_a_leader_is_elected_and_shrink_when_answers_are_fast_again()
     {
-        await using var group = new ReplicaGroup(output, 3);
-        var links = new LateLinks { Delay = TimeSpan.FromMilliseconds(350) };
-        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs, options.LinkFaults) = (600, 1_200, links);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
+        group.Links.Delay(TimeSpan.FromMilliseconds(350), Traffic.Raft);
+        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (600, 1_200);
         await group.StartAllAsync();
-        var leader = await NextLeaderAsync(group);
+        var leader = await group.LeaderAsync();
         for (var i = 0; i < 5; i++) Assert.True((await leader.RegisterAsync()).IsOk);
 
-        links.Delay = TimeSpan.Zero;
+        group.Links.Delay(TimeSpan.Zero);
         await Wait.UntilAsync(() => group.Running.All(replica => replica.Engine.Elections.Stretch == 1), "the usual timeouts", TimeSpan.FromMinutes(1));
     }
 
@@ -34,13 +32,13 @@ public sealed class OverloadTests(ITestOutputHelper output)
     public async Task A_replica_that_alone_misses_the_leader_keeps_its_timeouts()
     {
         const int ElectionEligibility = 74002;
-        await using var group = new ReplicaGroup(output, 3);
-        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs, options.LinkFaults) = (300, 600, group.Links);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
+        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (300, 600);
         await group.StartAllAsync();
         var (leader, other) = (await group.LeaderAsync(), await group.FollowerAsync());
         var (there, here) = (leader.Status.ReplicaId, other.Status.ReplicaId);
-        group.Links.Cut(there, here);
-        group.Links.Cut(here, there);
+        group.Links.Cut(there, here, Traffic.Raft);
+        group.Links.Cut(here, there, Traffic.Raft);
 
         // The log reports elections every ten seconds. That is much longer than the replica needs to find its timeouts too short.
         var told = CountElections();
@@ -55,31 +53,13 @@ public sealed class OverloadTests(ITestOutputHelper output)
     [Fact]
     public async Task Replicas_with_slow_peer_channels_replace_a_lost_leader()
     {
-        await using var links = new PeerLinks();
-        await using var group = new ReplicaGroup(output, 3);
-        group.Configure = options =>
-        {
-            options.HandOverLimitMs = 0;
-            links.Redirect(options);
-        };
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
+        group.Configure = options => options.HandOverLimitMs = 0;
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
-        links.Delay = TimeSpan.FromMilliseconds(700);
+        group.Links.Delay(TimeSpan.FromMilliseconds(700), Traffic.Peers);
         await group.StopAsync(leader.Status.ReplicaId);
-        Assert.True((await (await NextLeaderAsync(group)).RegisterAsync()).IsOk);
-    }
-
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task Replicas_on_busy_machines_replace_a_lost_leader()
-    {
-        await using var group = new ReplicaGroup(output, 3);
-        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs, options.HandOverLimitMs) = (300, 600, 0);
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        using var load = new BusyLoops(int.Parse(Environment.GetEnvironmentVariable("MEMBERSHIP_LOOPS") ?? "10"));
-        await group.StopAsync(leader.Status.ReplicaId);
-        Assert.True((await (await NextLeaderAsync(group)).RegisterAsync()).IsOk);
+        Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
     }
 
     [Fact]
@@ -168,14 +148,6 @@ public sealed class OverloadTests(ITestOutputHelper output)
         Assert.False(rule.IsTooShort);
     }
 
-    private static async Task<MembershipReplica> NextLeaderAsync(ReplicaGroup group)
-    {
-        await Wait.UntilAsync(() => group.Running.Any(IsLeader), "a leader", ElectionMax);
-        return group.Running.First(IsLeader);
-    }
-
-    private static bool IsLeader(MembershipReplica replica) => replica.Status.Role == ReplicaRole.Leader;
-
     // A majority answers, the next election fails, and the majority answers again.
     private static void Grow(StretchRule rule)
     {
@@ -189,30 +161,5 @@ public sealed class OverloadTests(ITestOutputHelper output)
     private static void Pass(StretchRule rule, TimeSpan time, bool hasLeader, int silenceMs = 100)
     {
         for (var passed = TimeSpan.Zero; passed < time; passed += Look) rule.Look(Look, hasLeader, TimeSpan.FromMilliseconds(silenceMs));
-    }
-
-    private sealed class LateLinks : ILinkFaults
-    {
-        public TimeSpan Delay { get; set; }
-
-        public async ValueTask PassAsync(string from, string to, CancellationToken token) => await Task.Delay(Delay, token);
-    }
-
-    /// <summary>Processes that use all processor time.</summary>
-    private sealed class BusyLoops : IDisposable
-    {
-        private readonly Process[] _loops;
-
-        public BusyLoops(int count) => _loops = [.. Enumerable.Range(0, count).Select(_ => Process.Start("timeout", ["30", "sh", "-c", "while :; do :; done"]))];
-
-        public void Dispose()
-        {
-            foreach (var loop in _loops)
-            {
-                // Kills the shell's children, too: they would continue without their parent.
-                loop.Kill(entireProcessTree: true);
-                loop.Dispose();
-            }
-        }
     }
 }

@@ -27,7 +27,7 @@ internal sealed class ReplicaLoad : IAsyncDisposable
     public Task AdvanceAsync(int count)
     {
         var goal = Volatile.Read(ref _done) + count;
-        return Wait.UntilAsync(() => Volatile.Read(ref _done) >= goal, $"{count} further changes", TimeSpan.FromSeconds(60));
+        return Wait.UntilAsync(() => Volatile.Read(ref _done) >= goal, $"{count} further changes");
     }
 
     /// <summary>

@@ -4,6 +4,7 @@ using Membership.Replication;
 using Membership.Replication.Raft;
 using Membership.Replication.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -20,17 +21,17 @@ public sealed class SilentReplicaTests(ITestOutputHelper output)
     public async Task A_leader_whose_followers_become_silent_one_by_one_gives_up_in_time()
     {
         // A request to a silent follower waits for the shorter of these timeouts. Twelve such requests in sequence would take half a minute.
-        await using var group = new ReplicaGroup(output, 3);
-        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs, options.LinkFaults) = (3_000, 3_500, group.Links);
+        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
+        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (3_000, 3_500);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var id = leader.Status.ReplicaId;
         var (slow, last) = id == "r1" ? ("r2", "r3") : ("r1", id == "r2" ? "r3" : "r2");
         Assert.True((await leader.RegisterAsync()).IsOk);
 
-        group.Links.Isolate(slow, [id, last]);
+        group.Links.Isolate(slow, Traffic.Raft);
         for (var i = 0; i < 12; i++) Assert.True((await leader.RegisterAsync()).IsOk);
-        group.Links.Isolate(id, [last]);
+        group.Links.Isolate(id, Traffic.Raft);
         await Wait.UntilAsync(() => leader.Status.Role != ReplicaRole.Leader, "a leader without a majority to give up", TimeSpan.FromSeconds(10));
         group.Links.Mend();
         await group.LeaderAsync();
@@ -41,7 +42,7 @@ public sealed class SilentReplicaTests(ITestOutputHelper output)
     [Fact]
     public void A_follower_is_silent_when_its_answer_is_overdue()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var answers = new FollowerAnswers(time);
 
         // A newly added follower is called in the next round.
@@ -103,7 +104,7 @@ public sealed class SilentReplicaTests(ITestOutputHelper output)
     [Fact]
     public void The_leader_counts_as_lost_after_the_time_of_an_election()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         EndPoint? leader = null;
         using var leaderTracker = new LeaderTracker(() => leader, () => TimeSpan.FromHours(1), time, CancellationToken.None);
         Assert.False(leaderTracker.HasNoLeader);
@@ -131,7 +132,7 @@ public sealed class SilentReplicaTests(ITestOutputHelper output)
         await using var group = new ReplicaGroup(output, 3);
         var options = group.OptionsOf("r1");
         var directory = new ReplicaDirectory(options.Self, options.Replicas, Path.Combine(group.FolderOf("r1"), "replicas"), NullLogger.Instance);
-        await using var peers = new PeerSet(directory, null, new(options.ClusterId, "r1", 1), TimeProvider.System, NullLoggerFactory.Instance);
+        await using var peers = new PeerSet(directory, null, new(options.ClusterId, "r1", 1), new(), TimeProvider.System, NullLoggerFactory.Instance);
         var (isEnough, wasEnough) = (false, false);
         var answers = await peers.AskAllAsync(
             static _ => true,

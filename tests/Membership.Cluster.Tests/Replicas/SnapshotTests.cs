@@ -66,7 +66,6 @@ public sealed class SnapshotTests(ITestOutputHelper output)
         await group.AgreeAsync(leader.Status.Revision);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_wiped_replica_is_removed_added_again_and_gets_a_snapshot()
     {
@@ -80,7 +79,7 @@ public sealed class SnapshotTests(ITestOutputHelper output)
         var replica = await group.StartAsync(wiped);
         Assert.Equal(ReplicaRole.Standby, replica.Status.Role);
 
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await leader.RemoveReplicaAsync(wiped, limit.Token);
         await Wait.UntilAcceptedAsync(() => leader.AddReplicaAsync(group.AddressOf(wiped), limit.Token), e => e is ClusterChangeException, "the change before to be applied");
         await Wait.UntilAsync(() => replica.Status.Role == ReplicaRole.Follower, "the added replica to follow");

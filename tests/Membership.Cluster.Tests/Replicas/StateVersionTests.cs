@@ -7,11 +7,11 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Replicas;
 
 /// <summary>Replicas of two library versions in one cluster. One version knows only state version 1, the other also knows version 2.</summary>
-[Trait("Category", "Slow")]
 public sealed class StateVersionTests(ITestOutputHelper output)
 {
     private readonly HashSet<string> _upgraded = [];
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task The_state_version_rises_when_all_voters_know_it_and_never_falls()
     {
@@ -23,7 +23,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
 
         // After the last upgrade the version rises without a request. Any replica may lead.
         await RestartAsync(group, "r3", isUpgraded: true);
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == 2), "the version to rise", TimeSpan.FromSeconds(30));
+        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == 2), "the version to rise");
         Assert.True((await group["r3"].RegisterAsync()).IsOk);
         await group.AgreeAsync(2);
         Assert.All(group.Running, replica => Assert.Equal((2u, 2UL), (replica.Status.NewestStateVersion, replica.Status.Revision)));
@@ -44,6 +44,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         Assert.All(group.Running, replica => Assert.Equal(2u, replica.State.Version));
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_voter_that_does_not_answer_keeps_the_state_version()
     {
@@ -55,7 +56,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         await StayAsync(group, version: 1);
 
         await RestartAsync(group, "r3", isUpgraded: true);
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == 2), "the version to rise", TimeSpan.FromSeconds(30));
+        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == 2), "the version to rise");
     }
 
     [Fact]
@@ -63,7 +64,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
     {
         await using var group = NewGroup("r1", "r2", "r3");
         var (leader, old) = await AddOldAsync(group, snapshots: 0);
-        var fault = await old.Fault.WaitAsync(TimeSpan.FromSeconds(15));
+        var fault = await old.Fault.WaitAsync(Wait.Limit);
         Assert.Equal(ReplicaFaultKind.UnsupportedFormat, fault.Kind);
         Assert.StartsWith("The state version has format 2", fault.Message, StringComparison.Ordinal);
         Assert.Equal((1u, ReplicaRole.Stopped), (old.Status.StateVersion, old.Status.Role));
@@ -102,7 +103,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
     {
         await using var group = NewGroup("r1", "r2", "r3");
         var (leader, old) = await AddOldAsync(group, snapshots: 3);
-        var fault = await old.Fault.WaitAsync(TimeSpan.FromSeconds(15));
+        var fault = await old.Fault.WaitAsync(Wait.Limit);
         Assert.Equal(ReplicaFaultKind.UnsupportedFormat, fault.Kind);
         Assert.Contains("state in the snapshot", fault.Message, StringComparison.Ordinal);
         Assert.Equal(0UL, old.Status.Revision);
@@ -152,7 +153,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
     {
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == 2), "the version to rise", TimeSpan.FromSeconds(30));
+        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == 2), "the version to rise");
         Assert.True((await leader.RegisterAsync()).IsOk);
         var id = (await group.FollowerAsync()).Status.ReplicaId;
         await group.StopAsync(id);
@@ -160,7 +161,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         await leader.FillAsync(snapshots);
         _upgraded.Remove(id);
         var old = await group.StartAsync(id);
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         await leader.RemoveReplicaAsync(id, limit.Token);
         await Wait.UntilAcceptedAsync(() => TryAddAsync(leader, group.AddressOf(id), old), e => e is ClusterChangeException, "the change before to be applied");
         return (leader, old);
@@ -168,7 +169,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
 
     private static async Task TryAddAsync(MembershipReplica leader, ReplicaAddress address, MembershipReplica added)
     {
-        using var end = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var end = new CancellationTokenSource(Wait.Limit);
         var adding = leader.AddReplicaAsync(address, end.Token);
         await Task.WhenAny(adding, added.Fault);
         await end.CancelAsync();

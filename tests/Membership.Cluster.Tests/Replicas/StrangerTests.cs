@@ -11,7 +11,6 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Replicas;
 
 /// <summary>A program that is not a replica of the cluster gets no data from the replicas, with any certificate or key.</summary>
-[Trait("Category", "Slow")]
 public sealed class StrangerTests(ITestOutputHelper output)
 {
     private const string AdminToken = "the-admin-token";
@@ -19,7 +18,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
     [Fact]
     public async Task A_program_outside_the_cluster_changes_and_reads_nothing()
     {
-        await using var group = new ReplicaGroup(output, 1) { PeerKey = null };
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets) { PeerKey = null };
         var replica = await group.StartAsync("r1");
         replica.Accept(new Credentials());
         Assert.True((await replica.RegisterAsync()).IsOk);
@@ -43,7 +42,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
     [Fact]
     public async Task A_removed_replica_gets_no_data_on_its_open_connections()
     {
-        await using var group = new ReplicaGroup(output, 3) { PeerKey = null };
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets) { PeerKey = null };
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var removed = (await group.FollowerAsync()).Status.ReplicaId;
@@ -58,12 +57,12 @@ public sealed class StrangerTests(ITestOutputHelper output)
     [Fact]
     public async Task A_program_outside_the_cluster_is_refused_at_the_Raft_port()
     {
-        await using var group = new ReplicaGroup(output, 3) { PeerKey = null };
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets) { PeerKey = null };
         await group.StartAllAsync();
         await group.LeaderAsync();
         using var socket = new TcpClient();
         await socket.ConnectAsync((IPEndPoint)group.AddressOf("r1").RaftEndPoint);
-        await Preamble.ConnectAsync(socket.GetStream(), PreambleProtocol.Raft, new("alpha", "web", 1), "r1", TimeSpan.FromSeconds(10), default);
+        await Preamble.ConnectAsync(socket.GetStream(), PreambleProtocol.Raft, new("alpha", "web", 1), "r1", TimeSpan.FromSeconds(10), TimeProvider.System, default);
         Assert.Equal(0, await socket.GetStream().ReadAsync(new byte[1]));
         Assert.Contains(group.Log.Lines, line => line.Contains("alpha/web#1 takes no part", StringComparison.Ordinal));
     }

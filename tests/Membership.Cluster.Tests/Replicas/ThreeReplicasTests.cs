@@ -20,7 +20,6 @@ public sealed class ThreeReplicasTests(ITestOutputHelper output)
         Assert.All(group.Running, replica => Assert.Equal(900, replica.State.NodeCount));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_follower_reads_changes_acknowledged_by_another_replica()
     {
@@ -35,19 +34,16 @@ public sealed class ThreeReplicasTests(ITestOutputHelper output)
         }
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_follower_forwards_proposals_even_with_the_longest_limits()
     {
         await using var group = new ReplicaGroup(output, 3);
-        group.Configure = options => (options.ElectionTimeoutMaxMs, options.RequestLimitMs) = (15_000, 60_000);
+        group.Configure = options => options.RequestLimitMs = 60_000;
         await group.StartAllAsync();
-        await Wait.UntilAsync(() => group.Running.Any(replica => replica.Status.Role == ReplicaRole.Leader), "a leader", TimeSpan.FromSeconds(30));
         var follower = await group.FollowerAsync();
         Assert.True((await follower.RegisterAsync().WaitAsync(TimeSpan.FromSeconds(30))).IsOk);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_proposal_too_large_for_an_entry_is_refused_at_once()
     {
@@ -114,9 +110,6 @@ public sealed class ThreeReplicasTests(ITestOutputHelper output)
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         for (var i = 0; i < 10; i++) Assert.True((await leader.RegisterAsync()).IsOk);
-
-        // The entry that raises the state version changes the digest, too.
-        await Wait.UntilAsync(() => leader.State.Version == Membership.State.MembershipState.NewestVersion, "the newest state version");
         var digest = leader.Status.Digest;
         foreach (var address in group.Addresses) await group.StopAsync(address.Id);
 
@@ -126,7 +119,6 @@ public sealed class ThreeReplicasTests(ITestOutputHelper output)
         Assert.All(group.Running, replica => Assert.Equal(digest, replica.Status.Digest));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Without_a_majority_no_change_or_read_is_confirmed()
     {

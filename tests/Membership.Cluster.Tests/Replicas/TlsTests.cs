@@ -11,7 +11,7 @@ public sealed class TlsTests(ITestOutputHelper output)
     [Fact]
     public async Task Three_replicas_agree_over_mutual_tls()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         UseTls(group);
         await group.StartAllAsync();
         await group.LeaderAsync();
@@ -20,11 +20,10 @@ public sealed class TlsTests(ITestOutputHelper output)
         await group.AgreeAsync(300);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_replica_with_a_certificate_of_another_authority_cannot_join()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         UseTls(group);
         await group.StartAllAsync();
         await group.LeaderAsync();

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Membership.Replication.Requests;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Requests;
@@ -13,7 +14,7 @@ public sealed class CoalescedCallTests
     [Fact]
     public async Task A_caller_during_a_call_gets_the_answer_of_the_next_call()
     {
-        var shared = new CoalescedCall<int>(BeginAsync, Long, CancellationToken.None);
+        var shared = new CoalescedCall<int>(BeginAsync, Long, TimeProvider.System, CancellationToken.None);
         var first = shared.CallAsync(CancellationToken.None);
         var one = await NextCallAsync();
         var second = shared.CallAsync(CancellationToken.None);
@@ -45,7 +46,7 @@ public sealed class CoalescedCallTests
     public async Task A_caller_that_blocks_does_not_delay_the_others()
     {
         using var release = new ManualResetEventSlim();
-        var shared = new CoalescedCall<int>(BeginAsync, Long, CancellationToken.None);
+        var shared = new CoalescedCall<int>(BeginAsync, Long, TimeProvider.System, CancellationToken.None);
         var blocking = Task.Run(BlockAsync);
         (await NextCallAsync()).SetResult(1);
         for (var i = 0; i < 10; i++)
@@ -70,7 +71,7 @@ public sealed class CoalescedCallTests
     {
         using var givesUp = new CancellationTokenSource();
         using var isCancelled = new ManualResetEventSlim();
-        var shared = new CoalescedCall<int>(BeginAsync, Long, CancellationToken.None);
+        var shared = new CoalescedCall<int>(BeginAsync, Long, TimeProvider.System, CancellationToken.None);
         var waiting = WaitAsync();
         givesUp.Cancel();
         isCancelled.Set();
@@ -87,7 +88,7 @@ public sealed class CoalescedCallTests
     public async Task A_cancelled_caller_does_not_affect_the_others()
     {
         using var givesUp = new CancellationTokenSource();
-        var shared = new CoalescedCall<int>(BeginAsync, Long, CancellationToken.None);
+        var shared = new CoalescedCall<int>(BeginAsync, Long, TimeProvider.System, CancellationToken.None);
         var first = shared.CallAsync(CancellationToken.None);
         var one = await NextCallAsync();
         var impatient = shared.CallAsync(givesUp.Token);
@@ -103,7 +104,7 @@ public sealed class CoalescedCallTests
     [Fact]
     public async Task A_failure_affects_only_the_callers_of_that_call()
     {
-        var shared = new CoalescedCall<int>(BeginAsync, Long, CancellationToken.None);
+        var shared = new CoalescedCall<int>(BeginAsync, Long, TimeProvider.System, CancellationToken.None);
         var first = shared.CallAsync(CancellationToken.None);
         var one = await NextCallAsync();
         var second = shared.CallAsync(CancellationToken.None);
@@ -113,22 +114,24 @@ public sealed class CoalescedCallTests
         Assert.Equal(2, await second);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Each_caller_has_its_own_time_limit()
     {
-        var shared = new CoalescedCall<int>(BeginAsync, TimeSpan.FromSeconds(6), CancellationToken.None);
+        var time = new FakeTimeProvider();
+        var shared = new CoalescedCall<int>(BeginAsync, TimeSpan.FromSeconds(6), time, CancellationToken.None);
         var first = shared.CallAsync(CancellationToken.None);
         await NextCallAsync();
-        await Task.Delay(2_000);
+        time.Advance(TimeSpan.FromSeconds(2));
         var early = shared.CallAsync(CancellationToken.None);
-        await Task.Delay(2_000);
+        time.Advance(TimeSpan.FromSeconds(2));
         var late = shared.CallAsync(CancellationToken.None);
+        time.Advance(TimeSpan.FromSeconds(2));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
 
         // The next call serves both callers. The early caller times out during it, which does not end the call.
         var two = await NextCallAsync();
         Assert.False(early.IsCompleted);
+        time.Advance(TimeSpan.FromSeconds(2));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => early);
         Assert.False(late.IsCompleted);
         two.SetResult(2);
@@ -139,7 +142,7 @@ public sealed class CoalescedCallTests
     public async Task Stopping_ends_all_calls()
     {
         using var stop = new CancellationTokenSource();
-        var shared = new CoalescedCall<int>(BeginAsync, Long, stop.Token);
+        var shared = new CoalescedCall<int>(BeginAsync, Long, TimeProvider.System, stop.Token);
         var first = shared.CallAsync(CancellationToken.None);
         await NextCallAsync();
         var second = shared.CallAsync(CancellationToken.None);
@@ -160,6 +163,7 @@ public sealed class CoalescedCallTests
                 return 0;
             },
             Long,
+            TimeProvider.System,
             CancellationToken.None);
         var left = callers * rounds;
         await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Task.Run(async () =>

@@ -12,7 +12,7 @@ public sealed class DeliveryTests
     public async Task A_waiting_round_continues_when_the_last_caller_has_continued()
     {
         var continuations = new ContinuationTracker();
-        var waiting = continuations.WaitAsync(Long, CancellationToken.None);
+        var waiting = continuations.WaitAsync(Long, TimeProvider.System, CancellationToken.None);
         continuations.Add();
         continuations.Add();
         continuations.ContinuationStarted();
@@ -23,7 +23,7 @@ public sealed class DeliveryTests
         Assert.False(waiting.IsCompleted);
         continuations.ContinuationStarted();
         await waiting.WaitAsync(Long);
-        Assert.True(continuations.WaitAsync(Long, CancellationToken.None).IsCompletedSuccessfully);
+        Assert.True(continuations.WaitAsync(Long, TimeProvider.System, CancellationToken.None).IsCompletedSuccessfully);
     }
 
     [Fact]
@@ -32,8 +32,8 @@ public sealed class DeliveryTests
         var continuations = new ContinuationTracker();
         continuations.Add();
         continuations.Close();
-        await continuations.WaitAsync(ContinuationTracker.WaitMax, CancellationToken.None);
-        var waiting = continuations.WaitAsync(Long, CancellationToken.None);
+        await continuations.WaitAsync(ContinuationTracker.WaitMax, TimeProvider.System, CancellationToken.None);
+        var waiting = continuations.WaitAsync(Long, TimeProvider.System, CancellationToken.None);
         Assert.False(waiting.IsCompleted);
         continuations.ContinuationStarted();
         await waiting;
@@ -43,7 +43,7 @@ public sealed class DeliveryTests
     public async Task Cancelled_waiting_ends_without_an_exception()
     {
         using var givesUp = new CancellationTokenSource();
-        var waiting = new ContinuationTracker().WaitAsync(Long, givesUp.Token);
+        var waiting = new ContinuationTracker().WaitAsync(Long, TimeProvider.System, givesUp.Token);
         Assert.False(waiting.IsCompleted);
         await givesUp.CancelAsync();
         await waiting.WaitAsync(Long / 2);

@@ -1,5 +1,5 @@
-using Membership.Registry.Tests.Client;
 using Membership.Replication.Requests;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Requests;
@@ -8,7 +8,7 @@ namespace Membership.Cluster.Tests.Requests;
 public sealed class EntryPacingTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly EntryPacing _pacing;
     private int _waiting = 1;
 

@@ -15,7 +15,7 @@ public sealed class FetchedSnapshotTests
         using var sender = new SnapshotStore(folder["sender"], SampleStates.ClusterId);
         using var receiver = new SnapshotStore(folder["receiver"], SampleStates.ClusterId);
         var pointer = SnapshotPointer.To(await sender.WriteAsync(SampleStates.After(20)), "127.0.0.1:1");
-        using var transfer = new SnapshotTransfer(receiver);
+        using var transfer = new SnapshotTransfer(receiver, TimeProvider.System);
         var arrive = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var installer = new SnapshotInstaller(
             transfer,
@@ -24,7 +24,7 @@ public sealed class FetchedSnapshotTests
                 arrive.Task.Wait();
                 return [new StoreSource(sender)];
             },
-            NullLogger.Instance,
+            TimeProvider.System, NullLogger.Instance,
             keptFor: TimeSpan.FromMilliseconds(100));
         await Assert.ThrowsAsync<SnapshotNotReadyException>(() => installer.GetFetchedAsync(pointer).AsTask());
         Assert.True(installer.IsBusy);
@@ -43,9 +43,9 @@ public sealed class FetchedSnapshotTests
         using var sender = new SnapshotStore(folder["sender"], SampleStates.ClusterId);
         using var receiver = new SnapshotStore(folder["receiver"], SampleStates.ClusterId);
         var pointer = SnapshotPointer.To(await sender.WriteAsync(SampleStates.After(20)), "127.0.0.1:1");
-        using var transfer = new SnapshotTransfer(receiver);
+        using var transfer = new SnapshotTransfer(receiver, TimeProvider.System);
         StoreSource[] sources = [];
-        await using var installer = new SnapshotInstaller(transfer, _ => sources, NullLogger.Instance);
+        await using var installer = new SnapshotInstaller(transfer, _ => sources, TimeProvider.System, NullLogger.Instance);
         Assert.False(await installer.PrepareAsync(pointer));
 
         sources = [new(sender)];

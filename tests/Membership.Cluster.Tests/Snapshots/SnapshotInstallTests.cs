@@ -29,8 +29,8 @@ public sealed class SnapshotInstallTests
         await receiver.WriteAsync(SampleStates.After(10));
         await receiver.WriteAsync(newer);
 
-        using var transfer = new SnapshotTransfer(receiver);
-        await using var installer = new SnapshotInstaller(transfer, _ => [new StoreSource(sender)], NullLogger.Instance);
+        using var transfer = new SnapshotTransfer(receiver, TimeProvider.System);
+        await using var installer = new SnapshotInstaller(transfer, _ => [new StoreSource(sender)], TimeProvider.System, NullLogger.Instance);
         var fault = new FaultSignal(NullLogger.Instance);
         var store = new MembershipStore(newer);
         using var quarantine = new StateQuarantine(new(Path.Combine(folder["receiver"], "diverged")), NullLogger.Instance);
@@ -51,7 +51,7 @@ public sealed class SnapshotInstallTests
     {
         using var folder = new TestFolder();
         using var receiver = new SnapshotStore(folder["receiver"], SampleStates.ClusterId);
-        using var transfer = new SnapshotTransfer(receiver);
+        using var transfer = new SnapshotTransfer(receiver, TimeProvider.System);
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var installer = new SnapshotInstaller(
             transfer,
@@ -60,7 +60,7 @@ public sealed class SnapshotInstallTests
                 release.Task.Wait();
                 return [];
             },
-            NullLogger.Instance);
+            TimeProvider.System, NullLogger.Instance);
         var asked = Stopwatch.GetTimestamp();
         await Assert.ThrowsAsync<SnapshotNotReadyException>(() => installer.GetFetchedAsync(new(20, 3, 1000, default, "127.0.0.1:1")).AsTask());
         Assert.True(Stopwatch.GetElapsedTime(asked) >= SnapshotInstaller.RetryDelay - TimeSpan.FromMilliseconds(5));

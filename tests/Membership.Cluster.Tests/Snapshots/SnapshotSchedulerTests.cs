@@ -2,6 +2,7 @@ using Membership.Cluster.Tests.Support;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Snapshots;
@@ -10,7 +11,7 @@ namespace Membership.Cluster.Tests.Snapshots;
 public sealed class SnapshotSchedulerTests : IDisposable
 {
     private readonly TestFolder _folder = new();
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
 
     public void Dispose() => _folder.Dispose();
 

@@ -1,6 +1,7 @@
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Storage;
 using Membership.State;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Snapshots;
@@ -8,7 +9,7 @@ namespace Membership.Cluster.Tests.Snapshots;
 public sealed class SnapshotStoreTests : IDisposable
 {
     private readonly TestFolder _folder = new();
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
 
     public void Dispose() => _folder.Dispose();
 

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Membership.Cluster.Tests.Snapshots;
 
-[Trait("Category", "Slow")]
+[Collection(Alone.Name)]
 public sealed class SnapshotTransferTests : IDisposable
 {
     // 60 000 nodes with random keys give more than three chunks.
@@ -22,7 +22,7 @@ public sealed class SnapshotTransferTests : IDisposable
     {
         _sender = new(_folder["sender"], SampleStates.ClusterId);
         _receiver = new(_folder["receiver"], SampleStates.ClusterId);
-        _transfer = new(_receiver);
+        _transfer = new(_receiver, TimeProvider.System);
     }
 
     public void Dispose()
@@ -92,7 +92,7 @@ public sealed class SnapshotTransferTests : IDisposable
             () => _transfer.FetchAsync(pointer, [new StoreSource(_sender) { BreaksAfter = 2 }]));
         using var store = new SnapshotStore(_folder["receiver"], SampleStates.ClusterId);
         Assert.Null(store.LoadNewest().Snapshot);
-        using var transfer = new SnapshotTransfer(store);
+        using var transfer = new SnapshotTransfer(store, TimeProvider.System);
         var rest = new StoreSource(_sender);
         await transfer.FetchAsync(pointer, [rest]);
         Assert.Equal(2L * PeerCallHandler.ChunkBytesMax, rest.Chunks[0].Offset);
@@ -121,6 +121,7 @@ public sealed class SnapshotTransferTests : IDisposable
         Assert.Equal(await File.ReadAllBytesAsync(_sender.Newest!.Path), await File.ReadAllBytesAsync(received.File.Path));
     }
 
+    [Trait("Category", "Slow")]
     [StraceFact]
     public async Task After_a_failed_flush_the_next_fetch_starts_again()
     {
@@ -175,7 +176,7 @@ public sealed class SnapshotTransferTests : IDisposable
     {
         var pointer = await PublishAsync();
         using var store = new SnapshotStore(_folder["beta"], "beta");
-        using var transfer = new SnapshotTransfer(store);
+        using var transfer = new SnapshotTransfer(store, TimeProvider.System);
         await Assert.ThrowsAsync<SnapshotTransferException>(() => transfer.FetchAsync(pointer, [new StoreSource(_sender)]));
     }
 

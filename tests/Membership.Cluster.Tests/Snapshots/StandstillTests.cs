@@ -1,6 +1,7 @@
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Maintenance;
 using Membership.Replication.Transport;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Snapshots;
@@ -28,7 +29,7 @@ public sealed class StandstillTests
     [Fact]
     public void A_new_leadership_restarts_the_time()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var standstill = new SnapshotStall(time);
         standstill.Shows(behind, commitIndex: 20);
         time.Advance(SnapshotStall.Max);
@@ -38,7 +39,7 @@ public sealed class StandstillTests
 
     private static bool ShowsAfter(PeerStatus first, PeerStatus second)
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var standstill = new SnapshotStall(time);
         Assert.False(standstill.Shows(first, commitIndex: 20));
         time.Advance(SnapshotStall.Max);

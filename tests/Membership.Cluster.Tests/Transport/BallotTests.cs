@@ -3,6 +3,7 @@ using System.Net;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Transport;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -13,11 +14,12 @@ public sealed class BallotTests
     private const byte PreVote = 7;
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(10);
     private static readonly EndPoint[] Others = [.. Enumerable.Range(1, 4).Select(port => new IPEndPoint(IPAddress.Loopback, port))];
+    private readonly FakeTimeProvider _time = new();
 
     [Fact]
     public async Task Silent_voters_are_skipped_after_a_majority_of_votes()
     {
-        using var ballot = new Ballot("b", () => 5, () => TimeSpan.FromMilliseconds(50));
+        using var ballot = new Ballot("b", () => 5, () => TimeSpan.FromMilliseconds(50), TimeProvider.System);
         var waits = AskAll(ballot, 1);
         ballot.Answer(isYes: true);
         ballot.Answer(isYes: true);
@@ -28,10 +30,11 @@ public sealed class BallotTests
     [Fact]
     public async Task A_voter_contacted_after_the_deciding_vote_is_skipped()
     {
-        using var ballot = new Ballot("b", () => 3, () => TimeSpan.FromSeconds(2));
+        using var ballot = new Ballot("b", () => 3, () => Long, _time);
         ballot.Ask(Others[0], [1]);
         ballot.Answer(isYes: true);
         var late = ballot.Ask(Others[1], [1]);
+        _time.Advance(Long / 2);
         await Wait.UntilAsync(() => late.IsCancellationRequested, "the late one to be given up");
         Assert.False(ballot.Ask(Others[0], [2]).IsCancellationRequested);
     }
@@ -39,7 +42,7 @@ public sealed class BallotTests
     [Fact]
     public void Of_two_candidates_the_one_with_the_smaller_id_waits_briefly()
     {
-        using var ballot = new Ballot("b", () => 3, () => Long);
+        using var ballot = new Ballot("b", () => 3, () => Long, _time);
         Assert.True(ballot.YieldAsync().IsCompleted);
         ballot.OnAsked("a");
         Assert.True(ballot.YieldAsync().IsCompleted);
@@ -70,7 +73,7 @@ public sealed class BallotTests
     [Fact]
     public async Task Parts_of_a_long_request_are_not_mistaken_for_votes()
     {
-        using var ballot = new Ballot("b", () => 3, () => TimeSpan.FromMilliseconds(50));
+        using var ballot = new Ballot("b", () => 3, () => TimeSpan.FromMilliseconds(50), TimeProvider.System);
         var (requests, answers) = (new Pipe(), new Pipe());
         var connection = new DefaultConnectionContext { Transport = new Both(answers.Reader, requests.Writer) };
         BallotTransport.Observe(connection, Others[0], ballot, _ => Task.CompletedTask);
@@ -98,7 +101,7 @@ public sealed class BallotTests
     [Fact]
     public void Other_voters_have_a_moment_after_the_deciding_vote()
     {
-        using var ballot = new Ballot("b", () => 3, () => Long);
+        using var ballot = new Ballot("b", () => 3, () => Long, _time);
         var waits = AskAll(ballot, 1);
         ballot.Answer(isYes: true);
         Assert.DoesNotContain(waits, wait => wait.IsCancellationRequested);
@@ -107,7 +110,7 @@ public sealed class BallotTests
     [Fact]
     public async Task In_a_pre_vote_the_last_voter_is_skipped_when_all_others_have_answered()
     {
-        using var ballot = new Ballot("b", () => 5, () => TimeSpan.FromMilliseconds(50));
+        using var ballot = new Ballot("b", () => 5, () => TimeSpan.FromMilliseconds(50), TimeProvider.System);
         var waits = AskAll(ballot, PreVote);
         ballot.Answer(isYes: true);
         ballot.Answer(isYes: false);
@@ -122,7 +125,7 @@ public sealed class BallotTests
     [Fact]
     public async Task In_a_vote_the_last_voter_is_not_skipped()
     {
-        using var ballot = new Ballot("b", () => 3, () => TimeSpan.Zero);
+        using var ballot = new Ballot("b", () => 3, () => TimeSpan.Zero, TimeProvider.System);
         var waits = AskAll(ballot, 1);
         ballot.Answer(isYes: false);
 
@@ -136,7 +139,7 @@ public sealed class BallotTests
     public async Task A_pre_vote_identical_to_the_previous_one_has_its_own_time_limit()
     {
         var requestTimeout = TimeSpan.FromMilliseconds(50);
-        using var ballot = new Ballot("b", () => 3, () => requestTimeout);
+        using var ballot = new Ballot("b", () => 3, () => requestTimeout, TimeProvider.System);
         var before = ballot.Ask(Others[0], [PreVote]);
         ballot.Answer(isYes: false);
         await Wait.UntilAsync(() => before.IsCancellationRequested, "the first round to end");
@@ -151,7 +154,7 @@ public sealed class BallotTests
     [Fact]
     public void With_two_voters_the_other_one_is_not_skipped()
     {
-        using var ballot = new Ballot("b", () => 2, () => TimeSpan.Zero);
+        using var ballot = new Ballot("b", () => 2, () => TimeSpan.Zero, TimeProvider.System);
         var wait = ballot.Ask(Others[0], [1]);
         ballot.Answer(isYes: false);
         Assert.Equal(wait, ballot.Ask(Others[0], [2]));
@@ -160,7 +163,7 @@ public sealed class BallotTests
     [Fact]
     public void Votes_of_different_rounds_are_not_added_up()
     {
-        using var ballot = new Ballot("b", () => 5, () => TimeSpan.Zero);
+        using var ballot = new Ballot("b", () => 5, () => TimeSpan.Zero, TimeProvider.System);
         AskAll(ballot, 1);
         ballot.Answer(isYes: true);
         AskAll(ballot, 2);
@@ -174,7 +177,7 @@ public sealed class BallotTests
     [Fact]
     public async Task A_connection_attempt_ends_with_its_round()
     {
-        using var ballot = new Ballot("b", () => 3, () => TimeSpan.FromMilliseconds(50));
+        using var ballot = new Ballot("b", () => 3, () => TimeSpan.FromMilliseconds(50), TimeProvider.System);
         var connecting = ballot.ConnectAsync(Never, CancellationToken.None);
         AskAll(ballot, 1);
         ballot.Answer(isYes: true);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Transport;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -10,7 +11,6 @@ public sealed class BatchingForwarderTests
     private readonly ConcurrentQueue<int> _batches = [];
     private readonly ConcurrentQueue<int[]> _groups = [];
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Each_caller_gets_its_own_outcome()
     {
@@ -106,9 +106,12 @@ public sealed class BatchingForwarderTests
     public async Task A_deadline_that_passes_after_sending_leaves_the_outcome_unknown()
     {
         var gate = new TaskCompletionSource();
-        await using var forwarder = new BatchingForwarder(HeldBy(gate.Task));
-        var outcome = await forwarder.ForwardAsync([new byte[8]], TimeSpan.FromMilliseconds(100));
-        Assert.Equal(ForwardVerdict.Unknown, outcome.Verdict);
+        var time = new FakeTimeProvider();
+        await using var forwarder = new BatchingForwarder(HeldBy(gate.Task), time: time);
+        var outcome = forwarder.ForwardAsync([new byte[8]], TimeSpan.FromSeconds(1));
+        await Wait.UntilAsync(() => !_batches.IsEmpty, "the batch");
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(ForwardVerdict.Unknown, (await outcome).Verdict);
         gate.SetResult();
     }
 

@@ -9,6 +9,7 @@ using Xunit;
 namespace Membership.Cluster.Tests.Transport;
 
 /// <summary>The stream whose reads block a thread of their own.</summary>
+[Collection(Alone.Name)]
 public sealed class BlockingStreamTests : IDisposable
 {
     private const string ThreadName = "Membership peer";
@@ -80,7 +81,7 @@ public sealed class BlockingStreamTests : IDisposable
     {
         near.ContinueAsynchronously();
         var sent = new byte[8 << 20];
-        Random.Shared.NextBytes(sent);
+        new Random(1).NextBytes(sent);
         var writing = near.WriteAsync(sent).AsTask();
         await using var stream = new NetworkStream(far);
         var received = new byte[sent.Length];
@@ -94,12 +95,12 @@ public sealed class BlockingStreamTests : IDisposable
     }
 
     // The thread would otherwise wait for the next read forever.
-    [Fact]
+    [FactNeeding(Needs.Linux)]
     public async Task The_threads_of_refused_replicas_end()
     {
-        if (!OperatingSystem.IsLinux()) return;
-        var accepting = new RaftHandshake(PeerPair.ServerIdentity, null, _ => null, null) { IsMember = _ => false };
-        await using var listener = await new RaftListenerFactory(new(IPAddress.Loopback, 0), accepting, NullLoggerFactory.Instance).BindAsync(new IPEndPoint(0, 0));
+        var accepting = new RaftHandshake(PeerPair.ServerIdentity, null, _ => null, TimeProvider.System) { IsMember = _ => false };
+        await using var listener = await new RaftListenerFactory(TcpNetwork.Instance, new(IPAddress.Loopback, 0), accepting, TimeProvider.System, NullLoggerFactory.Instance)
+            .BindAsync(new IPEndPoint(0, 0));
         var before = CountThreads();
         for (var i = 0; i < 20; i++)
         {
@@ -107,7 +108,7 @@ public sealed class BlockingStreamTests : IDisposable
             await socket.ConnectAsync(listener.EndPoint);
             await using var stream = new NetworkStream(socket);
             await Preamble.ConnectAsync(
-                stream, PreambleProtocol.Raft, PeerPair.ClientIdentity, PeerPair.ServerIdentity.ReplicaId, ample, CancellationToken.None);
+                stream, PreambleProtocol.Raft, PeerPair.ClientIdentity, PeerPair.ServerIdentity.ReplicaId, ample, TimeProvider.System, CancellationToken.None);
             Assert.Equal(0, await stream.ReadAsync(new byte[1]));
         }
 

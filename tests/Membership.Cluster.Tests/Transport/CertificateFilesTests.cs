@@ -3,6 +3,7 @@ using Membership.Cluster.Tests.Support;
 using Membership.Registry.Tests;
 using Membership.Replication.Certificates;
 using Membership.Replication.Peers;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -12,7 +13,7 @@ public sealed class CertificateFilesTests : IDisposable
 {
     private readonly TestFolder _folder = new();
     private readonly TestChain _chain = new();
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private int _saved;
 
     public void Dispose()

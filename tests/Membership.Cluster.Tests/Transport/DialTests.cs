@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Transport;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -33,13 +33,16 @@ public sealed class DialTests
     public async Task An_unreachable_replica_delays_only_the_first_caller()
     {
         var patience = TimeSpan.FromMilliseconds(300);
-        await using var dial = NewDial(patience: patience);
-        var begun = Stopwatch.GetTimestamp();
-        await Assert.ThrowsAsync<IOException>(() => dial.TakeAsync(isGone: true, default).WaitAsync(ample));
-        Assert.True(Stopwatch.GetElapsedTime(begun) >= patience - TimeSpan.FromMilliseconds(20));
+        var time = new FakeTimeProvider();
+        await using var dial = new PeerConnector(Connect, ample, patience, IsClosed, time);
+        var first = dial.TakeAsync(isGone: true, default);
+        await AttemptAsync(1);
+        time.Advance(patience - TimeSpan.FromMilliseconds(1));
+        Assert.False(first.IsCompleted);
+        time.Advance(TimeSpan.FromMilliseconds(1));
+        await Assert.ThrowsAsync<IOException>(() => first.WaitAsync(ample));
 
         // The time limit starts with the attempt. After that, a call fails immediately without waiting.
-        await Wait.UntilAsync(() => Stopwatch.GetElapsedTime(begun) > patience + TimeSpan.FromMilliseconds(50), "the patience to be over");
         var next = dial.TakeAsync(isGone: true, default);
         Assert.True(next.IsFaulted);
         await Assert.ThrowsAsync<IOException>(() => next);
@@ -102,11 +105,12 @@ public sealed class DialTests
         var limit = TimeSpan.FromMilliseconds(200);
         var (old, fresh) = (new ClosableConnection(), new ClosableConnection());
         var (arrives, count) = (new TaskCompletionSource<ConnectionContext>(), 0);
-        await using var dial = new PeerConnector(_ => count++ == 0 ? arrives.Task : Task.FromResult<ConnectionContext>(fresh), limit, TimeSpan.Zero, IsClosed);
-        var begun = Stopwatch.GetTimestamp();
+        var time = new FakeTimeProvider();
+        await using var dial = new PeerConnector(
+            _ => count++ == 0 ? arrives.Task : Task.FromResult<ConnectionContext>(fresh), limit, TimeSpan.Zero, IsClosed, time);
         await Assert.ThrowsAsync<IOException>(() => dial.TakeAsync(isGone: true, default));
         arrives.SetResult(old);
-        await Wait.UntilAsync(() => Stopwatch.GetElapsedTime(begun) > 2.5 * limit, "the connection to be old");
+        time.Advance(2.5 * limit);
         Assert.Same(fresh, await dial.TakeAsync(isGone: false, default).WaitAsync(ample));
         Assert.True(old.IsDisposed);
         Assert.False(fresh.IsDisposed);
@@ -149,14 +153,14 @@ public sealed class DialTests
     public async Task Unused_connections_are_closed_at_the_end()
     {
         var (connection, arrives) = (new ClosableConnection(), new TaskCompletionSource<ConnectionContext>());
-        var dial = new PeerConnector(_ => arrives.Task, ample, TimeSpan.Zero, IsClosed);
+        var dial = new PeerConnector(_ => arrives.Task, ample, TimeSpan.Zero, IsClosed, TimeProvider.System);
         await Assert.ThrowsAsync<IOException>(() => dial.TakeAsync(isGone: true, default));
         arrives.SetResult(connection);
         await dial.DisposeAsync();
         Assert.True(connection.IsDisposed);
     }
 
-    private PeerConnector NewDial(TimeSpan? limit = null, TimeSpan? patience = null) => new(Connect, limit ?? ample, patience ?? ample, IsClosed);
+    private PeerConnector NewDial(TimeSpan? limit = null, TimeSpan? patience = null) => new(Connect, limit ?? ample, patience ?? ample, IsClosed, TimeProvider.System);
 
     private static bool IsClosed(ConnectionContext connection) => connection.ConnectionClosed.IsCancellationRequested;
 

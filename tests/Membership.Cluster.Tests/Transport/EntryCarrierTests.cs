@@ -11,14 +11,14 @@ public sealed class EntryCarrierTests
 {
     private static readonly LogEntry large = new(5, new(3, 1, false, RandomBytes(300_000)));
     private static readonly EntryId id = new(5, 3);
-    private static readonly FollowerLink link = new(new IPEndPoint(IPAddress.Loopback, 1), TimeSpan.FromSeconds(1));
+    private static readonly FollowerLink link = new(new IPEndPoint(IPAddress.Loopback, 1), TimeSpan.FromSeconds(1), TimeProvider.System);
 
     [Fact]
     public async Task An_entry_arrives_in_parts_and_is_found_by_its_signature()
     {
         await using var pair = new PeerPair();
         var client = pair.NewClient();
-        var carrier = new FollowerTransfer(_ => client, () => 3);
+        var carrier = new FollowerTransfer(_ => client, () => 3, TimeProvider.System);
         Assert.Equal(TransferStatus.Completed, await BringAsync(carrier));
         Assert.Equal(large.Payload.ToArray(), pair.Service.Parts.FindComplete(id, PartialEntry.HashOf(large.Payload.Span))!.Value.ToArray());
         Assert.Null(pair.Service.Parts.FindComplete(id, new byte[8]));
@@ -30,7 +30,7 @@ public sealed class EntryCarrierTests
     {
         await using var older = new OlderPeer();
         await using var client = new PeerClient(older.Address, PeerPair.ClientIdentity);
-        Assert.Equal(TransferStatus.NotSupported, await BringAsync(new(_ => client, () => 3)));
+        Assert.Equal(TransferStatus.NotSupported, await BringAsync(new(_ => client, () => 3, TimeProvider.System)));
     }
 
     [Fact]
@@ -41,14 +41,14 @@ public sealed class EntryCarrierTests
         var snapshot = new PublishedSnapshot(await store.WriteAsync(SampleStates.After(20)), "127.0.0.1:1");
         await using var pair = new PeerPair();
         var client = pair.NewClient();
-        var carrier = new FollowerTransfer(_ => client, () => 3);
+        var carrier = new FollowerTransfer(_ => client, () => 3, TimeProvider.System);
         for (var i = 0; i < 3; i++) Assert.Equal(TransferStatus.InProgress, carrier.OfferSnapshot(link, snapshot));
         pair.Service.Snapshots = store;
         await Wait.UntilAsync(() => carrier.OfferSnapshot(link, snapshot) == TransferStatus.Completed, "the follower to have it");
 
         await using var older = new OlderPeer();
         await using var olderClient = new PeerClient(older.Address, PeerPair.ClientIdentity);
-        carrier = new(_ => olderClient, () => 3);
+        carrier = new(_ => olderClient, () => 3, TimeProvider.System);
         await Wait.UntilAsync(() => carrier.OfferSnapshot(link, snapshot) == TransferStatus.NotSupported, "the follower to know nothing of it");
     }
 
@@ -62,7 +62,7 @@ public sealed class EntryCarrierTests
         var gone = new OlderPeer();
         await gone.DisposeAsync();
         await using var client = new PeerClient(gone.Address, PeerPair.ClientIdentity);
-        var (carrier, way) = (new FollowerTransfer(_ => client, () => 3), new FollowerLink(link.EndPoint, TimeSpan.FromSeconds(1)));
+        var (carrier, way) = (new FollowerTransfer(_ => client, () => 3, TimeProvider.System), new FollowerLink(link.EndPoint, TimeSpan.FromSeconds(1), TimeProvider.System));
         Assert.Equal(TransferStatus.InProgress, carrier.OfferSnapshot(way, snapshot));
         await Wait.UntilAsync(() => carrier.OfferSnapshot(way, snapshot) == TransferStatus.NotSupported, "the leader to give the peer port up");
     }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Transport;
 using MessagePack;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -11,7 +12,8 @@ namespace Membership.Cluster.Tests.Transport;
 /// <summary>Unexpected bytes on the port end their connection with one line in the log, and the server continues.</summary>
 public sealed class HostileBytesTests
 {
-    private static readonly TimeSpan limit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan limit = Wait.Limit;
+    private readonly FakeTimeProvider _time = new();
 
     public static TheoryData<string, byte[]> Openings => new()
     {
@@ -52,24 +54,24 @@ public sealed class HostileBytesTests
     [MemberData(nameof(Openings))]
     public async Task An_invalid_preamble_is_refused(string what, byte[] bytes)
     {
-        await using var pair = new PeerPair(new() { HandshakeTimeout = TimeSpan.FromMilliseconds(300) });
+        await using var pair = new PeerPair(time: _time);
         using var socket = await ConnectAsync(pair);
         await socket.SendAsync(bytes);
-        await ClosesAsync(socket, what);
+        await ClosesInTimeAsync(socket, what);
         await LivesOnAsync(pair, what);
     }
 
     [Fact]
     public async Task A_silent_connection_is_closed_and_delays_no_other()
     {
-        await using var pair = new PeerPair(new() { HandshakeTimeout = TimeSpan.FromMilliseconds(500) });
+        await using var pair = new PeerPair(time: _time);
         using var silent = await ConnectAsync(pair);
         await pair.NewClient().GetClockAsync();
-        await ClosesAsync(silent, "silence");
+        await ClosesInTimeAsync(silent, "silence");
         await LivesOnAsync(pair, "silence");
 
         // The other end may be a replica on an overloaded machine, so the message blames no one.
-        Assert.Contains("was not complete within 0.5 s: the link or one of the machines is slow", pair.ServerLog.Lines.Single(), StringComparison.Ordinal);
+        Assert.Contains("was not complete within 10 s: the link or one of the machines is slow", pair.ServerLog.Lines.Single(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -80,7 +82,7 @@ public sealed class HostileBytesTests
         using var socket = await ConnectAsync(pair);
         await using var stream = new NetworkStream(socket);
         await Preamble.ConnectAsync(
-            stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", TimeSpan.FromSeconds(5), CancellationToken.None);
+            stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", limit, TimeProvider.System, CancellationToken.None);
         await SendUntilClosedAsync(socket, bytes);
         await ClosesAsync(socket, what);
         await LivesOnAsync(pair, what);
@@ -93,7 +95,7 @@ public sealed class HostileBytesTests
         using var socket = await ConnectAsync(pair);
         await using var stream = new NetworkStream(socket);
         await Preamble.ConnectAsync(
-            stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", TimeSpan.FromSeconds(5), CancellationToken.None);
+            stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", limit, TimeProvider.System, CancellationToken.None);
         var answers = new MessageReader(stream);
         byte[][] arguments =
         [
@@ -115,9 +117,9 @@ public sealed class HostileBytesTests
     [Fact]
     public async Task Random_bytes_are_refused_before_and_after_the_preamble()
     {
-        var seed = Environment.TickCount;
+        var seed = Seed.Value;
         var random = new Random(seed);
-        await using var pair = new PeerPair(new() { HandshakeTimeout = TimeSpan.FromMilliseconds(300) });
+        await using var pair = new PeerPair();
         for (var round = 0; round < 60; round++)
         {
             var what = $"seed {seed}, round {round}";
@@ -126,7 +128,7 @@ public sealed class HostileBytesTests
             if (round % 2 == 1)
             {
                 await Preamble.ConnectAsync(
-                    stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", TimeSpan.FromSeconds(5), CancellationToken.None);
+                    stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", limit, TimeProvider.System, CancellationToken.None);
             }
 
             var bytes = new byte[random.Next(8, 2000)];
@@ -145,7 +147,7 @@ public sealed class HostileBytesTests
     public async Task A_client_of_another_cluster_is_refused_with_the_reason()
     {
         await using var pair = new PeerPair();
-        var stranger = pair.NewClient(new("beta", "r2", 1), time: new ManualTime());
+        var stranger = pair.NewClient(new("beta", "r2", 1), time: new FakeTimeProvider());
         var question = await Assert.ThrowsAsync<PeerUnavailableException>(() => stranger.GetClockAsync());
         Assert.Contains("another cluster", question.Message, StringComparison.Ordinal);
         var forward = await stranger.ForwardAsync(PeerPair.Batch(1), PeerPair.Deadline);
@@ -181,7 +183,7 @@ public sealed class HostileBytesTests
     public async Task An_invalid_batch_is_refused()
     {
         await using var pair = new PeerPair();
-        using var link = await PeerConnection.OpenAsync(pair.Address, PeerPair.ClientIdentity, null, new(), CancellationToken.None);
+        using var link = await PeerConnection.OpenAsync(pair.Address, PeerPair.ClientIdentity, null, new(), TimeProvider.System, CancellationToken.None);
         byte[][] batches = [[], [0x90], [0x91, 0x01], [0xdd, 0xff, 0xff, 0xff, 0xff], [0x91, 0xc6, 0xff, 0xff, 0xff, 0xff, 0], [0x91, 0xc4, 0, 0]];
         foreach (var batch in batches)
         {
@@ -203,6 +205,14 @@ public sealed class HostileBytesTests
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(pair.Server.EndPoint);
         return socket;
+    }
+
+    // The server may wait for further bytes until its time limit has passed.
+    private async Task ClosesInTimeAsync(Socket socket, string what)
+    {
+        var closing = ClosesAsync(socket, what);
+        await _time.AdvanceUntilAsync(closing, step: TimeSpan.FromSeconds(1));
+        await closing;
     }
 
     private static async Task ClosesAsync(Socket socket, string what)

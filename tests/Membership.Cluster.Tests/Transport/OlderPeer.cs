@@ -58,7 +58,7 @@ internal sealed class OlderPeer : IOlderPeerContract, IAsyncDisposable
             using var client = await _listener.AcceptTcpClientAsync(_stop.Token);
             await using var stream = client.GetStream();
             await Preamble.AcceptAsync(
-                stream, [PreambleProtocol.Peer], PeerPair.ServerIdentity, _ => { }, TimeSpan.FromSeconds(5), _stop.Token);
+                stream, [PreambleProtocol.Peer], PeerPair.ServerIdentity, _ => { }, Wait.Limit, TimeProvider.System, _stop.Token);
             using var rpc = FormerRpc.Over(stream);
             rpc.AddLocalRpcTarget(RpcTargetMetadata.FromShape<IOlderPeerContract>(), this, options: null);
             rpc.StartListening();

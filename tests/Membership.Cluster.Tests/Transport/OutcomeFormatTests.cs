@@ -31,7 +31,7 @@ public sealed class OutcomeFormatTests
     [Fact]
     public void Random_bytes_are_read_or_refused_without_other_errors()
     {
-        var seed = Environment.TickCount;
+        var seed = Seed.Value;
         var random = new Random(seed);
         var sample = ForwardResultFormat.Write(ForwardResult.Decided([plain, full]));
         for (var round = 0; round < 20_000; round++)

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Transport;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -21,11 +22,11 @@ public sealed class PeerChannelTests
             (seen, deadline) = (proposals, wait);
             return ValueTask.FromResult(ForwardResult.Decided([outcome, made]));
         };
-        var result = await pair.NewClient().ForwardAsync(PeerPair.Batch(5, 6), TimeSpan.FromSeconds(3));
+        var result = await pair.NewClient().ForwardAsync(PeerPair.Batch(5, 6), TimeSpan.FromSeconds(23));
         Assert.Equal(ForwardVerdict.Decided, result.Verdict);
         Assert.Equal([outcome, made], result.Outcomes.ToArray());
         Assert.Equal(PeerPair.Batch(5, 6).Select(p => p.ToArray()), seen.Select(p => p.ToArray()));
-        Assert.Equal(TimeSpan.FromSeconds(3), deadline);
+        Assert.Equal(TimeSpan.FromSeconds(23), deadline);
     }
 
     [Fact]
@@ -137,11 +138,13 @@ public sealed class PeerChannelTests
     public async Task A_peer_that_stops_answering_leaves_a_batch_unknown_and_loses_the_connection()
     {
         await using var silent = new SilentPeer();
-        var options = new PeerOptions { ForwardGrace = TimeSpan.FromMilliseconds(100) };
-        await using var client = new PeerClient(silent.Address, PeerPair.ClientIdentity, options: options);
-        var result = await client.ForwardAsync(PeerPair.Batch(1), TimeSpan.FromMilliseconds(200));
-        Assert.Equal(ForwardVerdict.Unknown, result.Verdict);
-        await silent.Closed.WaitAsync(TimeSpan.FromSeconds(15));
+        var time = new FakeTimeProvider();
+        await using var client = new PeerClient(silent.Address, PeerPair.ClientIdentity, time: time);
+        var result = client.ForwardAsync(PeerPair.Batch(1), PeerPair.Deadline);
+        await silent.Called.WaitAsync(Wait.Limit);
+        await time.AdvanceUntilAsync(result, step: PeerPair.Deadline);
+        Assert.Equal(ForwardVerdict.Unknown, (await result).Verdict);
+        await silent.Closed.WaitAsync(Wait.Limit);
     }
 
     [Fact]
@@ -151,7 +154,7 @@ public sealed class PeerChannelTests
         var options = new PeerOptions { CallTimeout = TimeSpan.FromMilliseconds(200) };
         await using var client = new PeerClient(silent.Address, PeerPair.ClientIdentity, options: options);
         await Assert.ThrowsAsync<PeerUnavailableException>(() => client.GetClockAsync());
-        await silent.Closed.WaitAsync(TimeSpan.FromSeconds(15));
+        await silent.Closed.WaitAsync(Wait.Limit);
     }
 
     [Fact]
@@ -260,7 +263,7 @@ public sealed class PeerChannelTests
     {
         using var taken = new Socket(SocketType.Stream, ProtocolType.Tcp);
         taken.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         await using var client = new PeerClient(new("r1", taken.LocalEndPoint!), PeerPair.ClientIdentity, time: time);
         Assert.Equal(1, await AttemptsInAsync(20));
         time.Advance(TimeSpan.FromMilliseconds(50));
@@ -300,7 +303,7 @@ public sealed class PeerChannelTests
     {
         using var taken = new Socket(SocketType.Stream, ProtocolType.Tcp);
         taken.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        var (time, log) = (new ManualTime(), new LineLogger());
+        var (time, log) = (new FakeTimeProvider(), new LineLogger());
         await using var client = new PeerClient(new("r1", taken.LocalEndPoint!), PeerPair.ClientIdentity, time: time, logger: log);
         for (var second = 0; second < 10; second++)
         {

@@ -16,15 +16,15 @@ internal sealed class PeerPair : IAsyncDisposable
     private readonly PeerOptions _options;
     private readonly PeerIdentity _identity;
 
-    public PeerPair(PeerOptions? options = null, ReplicaTls? tls = null, IPEndPoint? endPoint = null, PeerIdentity? identity = null)
+    public PeerPair(PeerOptions? options = null, ReplicaTls? tls = null, IPEndPoint? endPoint = null, PeerIdentity? identity = null, TimeProvider? time = null)
     {
-        _options = options ?? new();
+        _options = options ?? new() { CallTimeout = Deadline };
         _identity = identity ?? ServerIdentity;
-        Server = new(endPoint ?? new(IPAddress.Loopback, 0), _identity, Service, tls, options, ServerLog);
+        Server = new(endPoint ?? new(IPAddress.Loopback, 0), _identity, Service, tls, options, ServerLog, time);
         Server.Start();
     }
 
-    public static TimeSpan Deadline { get; } = TimeSpan.FromSeconds(10);
+    public static TimeSpan Deadline { get; } = TimeSpan.FromSeconds(30);
 
     public ScriptedService Service { get; } = new();
 

@@ -7,7 +7,7 @@ namespace Membership.Cluster.Tests.Transport;
 /// <summary>Calls that ask a peer for its term.</summary>
 public sealed class PeerTermTests
 {
-    private static readonly TimeSpan Long = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Long = Wait.Limit;
 
     [Fact]
     public async Task A_peer_returns_its_current_term()

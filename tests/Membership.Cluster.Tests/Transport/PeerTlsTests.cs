@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Membership.Cluster.Tests.Snapshots;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Maintenance;
@@ -38,7 +39,7 @@ public sealed class PeerTlsTests : IDisposable
         pair.Service.Snapshots = sender;
         var pointer = SnapshotPointer.To(await sender.WriteAsync(SampleStates.After(3000)), "r1");
         using var receiver = new SnapshotStore(_folder["receiver"], SampleStates.ClusterId);
-        using var transfer = new SnapshotTransfer(receiver);
+        using var transfer = new SnapshotTransfer(receiver, TimeProvider.System);
         var received = await transfer.FetchAsync(pointer, [pair.NewClient(tls: Load("ours", "r2"))]);
         Assert.Equal(SampleStates.After(3000).Digest, received.State.Digest);
     }
@@ -75,7 +76,7 @@ public sealed class PeerTlsTests : IDisposable
     [Fact]
     public async Task Neither_side_falls_back_to_plain_text()
     {
-        await using (var pair = new PeerPair(new() { HandshakeTimeout = TimeSpan.FromMilliseconds(500) }, Load("ours", "r1")))
+        await using (var pair = new PeerPair(tls: Load("ours", "r1")))
         {
             await Assert.ThrowsAsync<PeerUnavailableException>(() => pair.NewClient().GetClockAsync());
             await Wait.UntilAsync(() => pair.ServerLog.Lines.Length == 1, "a line in the log");
@@ -87,11 +88,13 @@ public sealed class PeerTlsTests : IDisposable
     }
 
     [Fact]
-    public void Certificates_are_never_overwritten_and_only_the_owner_can_read_keys()
+    public void Certificates_are_never_overwritten() =>
+        Assert.Throws<IOException>(() => DevelopmentCertificates.Write(_folder["ours"], ["r1"], DateTimeOffset.UtcNow, TimeSpan.FromDays(1)));
+
+    [FactNeeding(Needs.Unix)]
+    [UnsupportedOSPlatform("windows")]
+    public void Only_the_owner_can_read_keys()
     {
-        Assert.Throws<IOException>(
-            () => DevelopmentCertificates.Write(_folder["ours"], ["r1"], DateTimeOffset.UtcNow, TimeSpan.FromDays(1)));
-        if (OperatingSystem.IsWindows()) return;
         var mode = File.GetUnixFileMode(Path.Combine(_folder["ours"], DevelopmentCertificates.KeyFile("r1")));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, mode);
     }

@@ -10,6 +10,7 @@ internal sealed class SilentPeer : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource _called = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public SilentPeer()
     {
@@ -24,6 +25,9 @@ internal sealed class SilentPeer : IAsyncDisposable
 
     /// <summary>Whether the peer resets the connection instead of closing it.</summary>
     public bool Resets { get; init; }
+
+    /// <summary>Completes when the first byte of a call has arrived.</summary>
+    public Task Called => _called.Task;
 
     /// <summary>Completes when the client or this peer has closed the connection.</summary>
     public Task Closed { get; }
@@ -41,7 +45,7 @@ internal sealed class SilentPeer : IAsyncDisposable
         using var client = await _listener.AcceptTcpClientAsync(_stop.Token);
         await using var stream = client.GetStream();
         await Preamble.AcceptAsync(
-            stream, [PreambleProtocol.Peer], PeerPair.ServerIdentity, _ => { }, TimeSpan.FromSeconds(5), _stop.Token);
+            stream, [PreambleProtocol.Peer], PeerPair.ServerIdentity, _ => { }, Wait.Limit, TimeProvider.System, _stop.Token);
         if (BreaksWhenSentTo)
         {
             // No other connection is accepted after this one.
@@ -51,6 +55,7 @@ internal sealed class SilentPeer : IAsyncDisposable
             return;
         }
 
+        if (await stream.ReadAsync(new byte[1], _stop.Token) > 0) _called.SetResult();
         await stream.CopyToAsync(Stream.Null, _stop.Token);
     }
 }

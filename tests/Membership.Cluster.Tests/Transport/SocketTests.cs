@@ -4,6 +4,7 @@ using Membership.Cluster.Tests.Support;
 using Membership.Replication.Transport;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -13,13 +14,13 @@ public sealed class SocketTests
 {
     private const int TcpLevel = 6;
     private const int TcpUserTimeout = 18;
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Limit = Wait.Limit;
 
     [Fact]
     public async Task Both_ends_of_a_Raft_connection_notice_when_the_other_disappears()
     {
         await using var listener = await ListenAsync();
-        using var ballot = new Ballot("b", () => 3, () => Limit);
+        using var ballot = new Ballot("b", () => 3, () => Limit, TimeProvider.System);
         await using var factory = NewFactory(ballot);
         await using var near = await factory.ConnectAsync(listener.EndPoint);
         await using var far = await listener.AcceptAsync();
@@ -33,12 +34,12 @@ public sealed class SocketTests
     public async Task A_vote_or_pre_vote_reaches_a_voter_that_has_restarted(byte type)
     {
         await using var listener = await ListenAsync();
-        using var ballot = new Ballot("b", () => 3, () => Limit);
+        using var ballot = new Ballot("b", () => 3, () => Limit, TimeProvider.System);
         await using var factory = NewFactory(ballot);
         await using var near = await factory.ConnectAsync(listener.EndPoint);
         var (requests, answers) = (near.Transport.Output, near.Transport.Input);
         await (await listener.AcceptAsync())!.DisposeAsync();
-        Assert.True(((RaftConnection)near).Socket.Poll(Limit, SelectMode.SelectRead));
+        Assert.True(SocketOf(near).Poll(Limit, SelectMode.SelectRead));
 
         await requests.WriteAsync(new[] { type });
         await using var far = await listener.AcceptAsync().AsTask().WaitAsync(Limit);
@@ -51,14 +52,14 @@ public sealed class SocketTests
     public async Task The_end_of_a_connection_within_a_request_is_an_error()
     {
         await using var listener = await ListenAsync();
-        using var ballot = new Ballot("b", () => 3, () => Limit);
+        using var ballot = new Ballot("b", () => 3, () => Limit, TimeProvider.System);
         await using var factory = NewFactory(ballot);
         await using var near = await factory.ConnectAsync(listener.EndPoint);
         await using var far = await listener.AcceptAsync();
         await near.Transport.Output.WriteAsync(new byte[] { 2 });
         var requests = far!.Transport.Input;
         requests.AdvanceTo((await requests.ReadAsync()).Buffer.End);
-        ((RaftConnection)near).Socket.Shutdown(SocketShutdown.Send);
+        SocketOf(near).Shutdown(SocketShutdown.Send);
         await Assert.ThrowsAsync<ConnectionResetException>(async () => await requests.ReadAsync());
     }
 
@@ -73,32 +74,42 @@ public sealed class SocketTests
         }
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_peer_that_needs_seconds_for_its_handshake_is_accepted()
     {
-        await using var pair = new PeerPair();
+        var time = new FakeTimeProvider();
+        await using var pair = new PeerPair(time: time);
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(pair.Server.EndPoint);
-        await Task.Delay(TimeSpan.FromSeconds(2.5));
+        await Wait.UntilAsync(() => pair.Server.ConnectionCount == 1, "the connection");
+
+        // By the end of another call, the server has begun to wait for the first connection's preamble.
+        await pair.NewClient().GetClockAsync();
+        time.Advance(TimeSpan.FromSeconds(9));
         await using var stream = new NetworkStream(socket);
         var answered = await Preamble.ConnectAsync(
-            stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", TimeSpan.FromSeconds(10), CancellationToken.None);
+            stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", TimeSpan.FromSeconds(10), TimeProvider.System, CancellationToken.None);
         Assert.Equal(PeerPair.ServerIdentity, answered);
     }
 
     private static ValueTask<IConnectionListener> ListenAsync() =>
-        new RaftListenerFactory(new(IPAddress.Loopback, 0), new(PeerPair.ServerIdentity, null, _ => null, null), NullLoggerFactory.Instance)
-            .BindAsync(new IPEndPoint(0, 0));
+        new RaftListenerFactory(
+            TcpNetwork.Instance, new(IPAddress.Loopback, 0), new(PeerPair.ServerIdentity, null, _ => null, TimeProvider.System), TimeProvider.System,
+            NullLoggerFactory.Instance).BindAsync(new IPEndPoint(0, 0));
 
     private static RaftConnectionFactory NewFactory(Ballot ballot) =>
-        new(new(PeerPair.ClientIdentity, null, _ => PeerPair.ServerIdentity.ReplicaId, null), _ => false, Limit, ballot, NullLoggerFactory.Instance);
+        new(TcpNetwork.Instance, new(PeerPair.ClientIdentity, null, _ => PeerPair.ServerIdentity.ReplicaId, TimeProvider.System), _ => false, Limit, ballot,
+            TimeProvider.System, NullLoggerFactory.Instance);
+
+    private static Socket SocketOf(ConnectionContext connection) => ((TcpConnection)((RaftConnection)connection).Connection).Socket;
 
     private static void AssertEndsWhenSilent(ConnectionContext connection)
     {
-        var socket = ((RaftConnection)connection).Socket;
+        var socket = SocketOf(connection);
         Assert.Equal(1, socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive));
         Assert.InRange((int)socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime)!, 1, 30);
+
+        // Only Linux needs a second limit.
         if (!OperatingSystem.IsLinux()) return;
         var limit = new byte[4];
         socket.GetRawSocketOption(TcpLevel, TcpUserTimeout, limit);

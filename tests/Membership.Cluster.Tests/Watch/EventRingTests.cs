@@ -39,7 +39,7 @@ public sealed class EventRingTests
     {
         const int Lap = 17;
         var ring = new EventRing(0, eventsMax: 64, long.MaxValue);
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Wait.Limit);
         var readers = Enumerable.Range(0, 4).Select(reader => Task.Run(async () =>
         {
             var (heard, gone, next) = (0, 0, 1UL);
@@ -108,7 +108,7 @@ public sealed class EventRingTests
             while (!isLast);
             return heard;
         })).ToArray();
-        Assert.True(started.Wait(TimeSpan.FromSeconds(15)));
+        Assert.True(started.Wait(Wait.Limit));
         for (var revision = 1UL; revision <= Last; revision++)
         {
             // Each entry has two events, so that readers also read events of older entries.
@@ -214,10 +214,10 @@ public sealed class EventRingTests
         ring.Append(SampleEvents.After(0, 0), 1);
         Assert.False(first.IsCompleted);
         ring.Append(SampleEvents.After(1, 1), 2);
-        await first.WaitAsync(TimeSpan.FromSeconds(15));
+        await first.WaitAsync(Wait.Limit);
         Assert.False(later.IsCompleted);
         ring.Restart(9);
-        await later.WaitAsync(TimeSpan.FromSeconds(15));
+        await later.WaitAsync(Wait.Limit);
         Assert.Equal(10UL, ring.Read(3, 1, _ => true).OldestRevision);
     }
 
@@ -227,7 +227,7 @@ public sealed class EventRingTests
         var ring = new EventRing(0, 100, long.MaxValue);
         var waiting = ring.WaitAsync(1, default).AsTask();
         ring.Close();
-        await Assert.ThrowsAsync<ReplicaUnavailableException>(() => waiting.WaitAsync(TimeSpan.FromSeconds(15)));
+        await Assert.ThrowsAsync<ReplicaUnavailableException>(() => waiting.WaitAsync(Wait.Limit));
         await Assert.ThrowsAsync<ReplicaUnavailableException>(() => ring.WaitAsync(1, default).AsTask());
         Assert.Throws<ReplicaUnavailableException>(() => ring.Read(1, 1, _ => true));
     }
@@ -256,7 +256,7 @@ public sealed class EventRingTests
             return true;
         }));
         ring.Wake();
-        await Assert.ThrowsAsync<ReplicaUnavailableException>(() => waiting.WaitAsync(TimeSpan.FromSeconds(15)));
+        await Assert.ThrowsAsync<ReplicaUnavailableException>(() => waiting.WaitAsync(Wait.Limit));
 
         // The state was right, so the events that arrived in the meantime are available.
         ring.Append(SampleEvents.After(1, 1), 2);

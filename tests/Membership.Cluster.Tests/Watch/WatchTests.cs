@@ -76,7 +76,6 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task All_replicas_give_the_same_events_and_a_watch_can_continue_on_another()
     {
@@ -89,7 +88,7 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         await watched.FollowAsync(followers[0].WatchAsync(0, token: _limit.Token), first);
 
         // A replica that is behind returns nothing until it reaches the watch's revision.
-        group.Links.Isolate(followers[1].Status.ReplicaId, group.Addresses.Select(address => address.Id));
+        group.Links.Isolate(followers[1].Status.ReplicaId, Traffic.Raft);
         var second = await leader.LiveAsync("second", rounds: 2);
         await watched.FollowAsync(followers[0].WatchAsync(watched.NextRevision, token: _limit.Token), second);
         var lagging = watched.FollowAsync(followers[1].WatchAsync(watched.NextRevision, token: _limit.Token), second + 1);
@@ -107,7 +106,6 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         foreach (var replica in group.Running) Assert.Equal(watched.Events, replica.ReadEvents(0, 100_000, _ => true).Events);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_watch_during_a_snapshot_install_reports_lost_events_and_recovers()
     {
@@ -117,7 +115,7 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         var watched = new WatchedState();
         var first = await behind.LiveAsync("before", rounds: 3);
         await watched.FollowAsync(behind.WatchAsync(0, token: _limit.Token), first);
-        group.Links.Isolate(behind.Status.ReplicaId, group.Addresses.Select(address => address.Id));
+        group.Links.Isolate(behind.Status.ReplicaId, Traffic.Raft);
         await Wait.UntilAsync(() => group.Running.Any(replica => replica != behind && replica.Status.Role == ReplicaRole.Leader), "a leader of the others");
         var leader = group.Running.First(replica => replica != behind && replica.Status.Role == ReplicaRole.Leader);
         var following = watched.FollowAsync(behind.WatchAsync(watched.NextRevision, token: _limit.Token), first + 1);
@@ -249,7 +247,7 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
     private ReplicaGroup Group()
     {
         var group = new ReplicaGroup(output, 3);
-        group.Configure = options => (options.LinkFaults, options.SnapshotBytes) = (group.Links, 64 << 10);
+        group.Configure = options => options.SnapshotBytes = 64 << 10;
         return group;
     }
 

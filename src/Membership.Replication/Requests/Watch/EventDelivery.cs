@@ -41,6 +41,9 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
     // The resolution of a timer. A shorter pause is not possible.
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(1);
 
+    // The pauses between consumers leave processor time to other work, so they pass in real time.
+    private static readonly TimeProvider ProcessorClock = TimeProvider.System;
+
     // Each pause wakes two threads. So shorter pauses are added up until they reach this length.
     private static readonly TimeSpan ServicePauseMin = TimeSpan.FromMilliseconds(8);
 
@@ -177,7 +180,7 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
 
                 // The consumers that were served last get time to start their next wait. Without this time, they would have to read the next events from
                 // the ring.
-                await Task.Delay(PauseFor(count, _credit > 0) / ReturnPart, stop);
+                await Task.Delay(PauseFor(count, _credit > 0) / ReturnPart, ProcessorClock, stop);
             }
         }
         catch (Exception e)
@@ -200,7 +203,7 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
                 pause += PauseFor(some, TryTakeCredit(some)) - time.GetElapsedTime(begun);
                 if (pause < -ServicePauseMin) pause = -ServicePauseMin;
                 if (pause < ServicePauseMin) continue;
-                await Task.Delay(pause, stop);
+                await Task.Delay(pause, ProcessorClock, stop);
                 pause = TimeSpan.Zero;
             }
 

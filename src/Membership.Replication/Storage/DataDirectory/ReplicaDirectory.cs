@@ -85,18 +85,21 @@ internal sealed class ReplicaDirectory
 
     private readonly Lock _writing = new();
     private readonly string _file;
+    private readonly TimeProvider _time;
     private volatile ImmutableDictionary<string, KnownReplica> _known;
     private volatile ReplicaAddress? _configuredSelf;
     private volatile ImmutableHashSet<string> _voters = [];
-    private volatile ImmutableDictionary<string, long> _invited = ImmutableDictionary<string, long>.Empty;
+    private volatile ImmutableDictionary<string, Deadline> _invited = ImmutableDictionary<string, Deadline>.Empty;
     private long _version;
 
     /// <param name="self">This replica.</param>
     /// <param name="others">Other known replicas.</param>
     /// <param name="file">The file in which the directory is stored.</param>
     /// <param name="logger">Logs an unreadable file.</param>
-    public ReplicaDirectory(ReplicaAddress self, IEnumerable<ReplicaAddress> others, string file, ILogger logger)
+    /// <param name="time">The clock; the system clock by default.</param>
+    public ReplicaDirectory(ReplicaAddress self, IEnumerable<ReplicaAddress> others, string file, ILogger logger, TimeProvider? time = null)
     {
+        _time = time ?? TimeProvider.System;
         _file = file;
         _known = others.Append(self).DistinctBy(replica => replica.Id).ToImmutableDictionary(replica => replica.Id, replica => new KnownReplica(replica, 0));
         Self = self;
@@ -124,7 +127,7 @@ internal sealed class ReplicaDirectory
 
     /// <summary>Returns true when a replica is a voter or is being added. Also true while this replica does not know the voters yet.</summary>
     public bool IsMember(string replicaId) => _voters.IsEmpty || _voters.Contains(replicaId)
-        || (_invited.TryGetValue(replicaId, out var until) && Environment.TickCount64 < until);
+        || (_invited.TryGetValue(replicaId, out var until) && !until.IsOver);
 
     /// <summary>Returns true when a replica lost its vote, or when its addition failed. Its messages must be ignored.</summary>
     public bool IsFormer(string replicaId) =>
@@ -135,7 +138,7 @@ internal sealed class ReplicaDirectory
     /// </summary>
     public void Invite(string replicaId, TimeSpan? limit = null)
     {
-        lock (_writing) _invited = _invited.SetItem(replicaId, Environment.TickCount64 + (long)(limit ?? InvitedFor).TotalMilliseconds);
+        lock (_writing) _invited = _invited.SetItem(replicaId, Deadline.After(limit ?? InvitedFor, _time));
     }
 
     /// <summary>Ends the effect of <see cref="Invite"/>.</summary>

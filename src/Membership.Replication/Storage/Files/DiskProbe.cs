@@ -1,7 +1,7 @@
 namespace Membership.Replication.Storage;
 
 /// <summary>Checks whether the data folder is writable, by writing a few bytes. The health checks use this class. Thread-safe.</summary>
-internal sealed class DiskProbe(string file)
+internal sealed class DiskProbe(string file, TimeProvider time)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(2);
 
@@ -13,7 +13,7 @@ internal sealed class DiskProbe(string file)
     {
         try
         {
-            await Begin().WaitAsync(Limit, token);
+            await Begin().WaitAsync(Limit, time, token);
             return null;
         }
         catch (TimeoutException)

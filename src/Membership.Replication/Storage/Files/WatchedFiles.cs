@@ -74,7 +74,8 @@ internal sealed class WatchedFiles<T>
     // file can be read at once.
     private static bool IsSettled(FileVersion[] files)
     {
-        var age = DateTime.UtcNow - files.Max(file => file.ChangedAt);
+        // The file system uses the system clock for the times of files.
+        var age = TimeProvider.System.GetUtcNow().UtcDateTime - files.Max(file => file.ChangedAt);
         return age < TimeSpan.Zero || age >= SettledAfter;
     }
 

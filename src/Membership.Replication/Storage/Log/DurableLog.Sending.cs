@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
@@ -23,7 +22,7 @@ internal sealed partial class DurableLog
     private ValueTask<Result<ReplicationStatus>> SendAsync(
         ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>> follower, long startIndex, long endIndex, CancellationToken token)
     {
-        var link = _links.GetValue(follower, reader => FollowerLink.For(reader, RequestTimeout));
+        var link = _links.GetValue(follower, reader => FollowerLink.For(reader, RequestTimeout, _time));
         link.OnRequest(startIndex);
         var entries = Read(startIndex, endIndex, follower, link.RequestBytesMax, out var snapshot);
         if (snapshot is not null) return SendSnapshotAsync(follower, link, snapshot, token);
@@ -53,7 +52,7 @@ internal sealed partial class DurableLog
             }
         }
 
-        var began = Stopwatch.GetTimestamp();
+        var began = _time.GetTimestamp();
         var isAnswered = false;
         try
         {
@@ -63,7 +62,7 @@ internal sealed partial class DurableLog
         }
         finally
         {
-            link.RecordRequest(bytes, isAnswered ? Stopwatch.GetElapsedTime(began) : TimeSpan.MaxValue);
+            link.RecordRequest(bytes, isAnswered ? _time.GetElapsedTime(began) : TimeSpan.MaxValue);
         }
     }
 

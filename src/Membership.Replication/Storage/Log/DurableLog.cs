@@ -30,6 +30,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private readonly LogEntries _entries;
     private readonly CatchUpPolicy _catchUp;
     private readonly LogWriter _writer;
+    private readonly TimeProvider _time;
     private readonly ApplyLoop _apply;
     private readonly ILogApplier _applier;
     private readonly List<NewEntry> _appending = [];
@@ -46,6 +47,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         _catchUp = new(applier, _entries, segmentBytes);
         _applier = applier;
         _writer = writer;
+        _time = time;
         _notedCommit = content.CommitIndex;
         _noteTimer = time.CreateTimer(static log => ((DurableLog)log!).OnNoteTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var snapshotIndex = applier.Snapshot?.Index ?? 0;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Reflection;
 using DotNext.Net.Cluster;
@@ -12,8 +11,9 @@ namespace Membership.Replication.Storage;
 /// <remarks>Thread-safe. Two concurrent measurements may overwrite each other. A later measurement corrects the result.</remarks>
 /// <param name="endPoint">The follower's Raft address; null when it is unknown.</param>
 /// <param name="requestTimeout">The time limit of a request.</param>
+/// <param name="time">The clock.</param>
 /// <param name="term">The term of the leadership for which the link is created; null when it is unknown.</param>
-internal sealed class FollowerLink(EndPoint? endPoint, TimeSpan requestTimeout, long? term = null)
+internal sealed class FollowerLink(EndPoint? endPoint, TimeSpan requestTimeout, TimeProvider time, long? term = null)
 {
     /// <summary>The lowest value of <see cref="RequestBytesMax"/>. Requests of at most half this size are not measured.</summary>
     public const int RequestBytesMin = 64 << 10;
@@ -38,10 +38,10 @@ internal sealed class FollowerLink(EndPoint? endPoint, TimeSpan requestTimeout, 
     public TimeSpan WaitMax => requestTimeout / 4;
 
     /// <summary>True when the follower has answered heartbeats for some seconds, but has not answered any call on the peer channel.</summary>
-    public bool IsPeerChannelSilent => Volatile.Read(ref _silentSince) is var since and > 0 && Stopwatch.GetElapsedTime(since) > SilenceMax;
+    public bool IsPeerChannelSilent => Volatile.Read(ref _silentSince) is var since and > 0 && time.GetElapsedTime(since) > SilenceMax;
 
     /// <summary>Records that a call on the peer channel was not answered.</summary>
-    public void RecordSilence() => Interlocked.CompareExchange(ref _silentSince, Stopwatch.GetTimestamp(), 0);
+    public void RecordSilence() => Interlocked.CompareExchange(ref _silentSince, time.GetTimestamp(), 0);
 
     /// <summary>Records that the follower answered on the peer channel, or that it does not answer heartbeats either.</summary>
     public void ClearSilence() => Volatile.Write(ref _silentSince, 0);
@@ -53,10 +53,10 @@ internal sealed class FollowerLink(EndPoint? endPoint, TimeSpan requestTimeout, 
     /// Creates the link for a reader that the Raft package passes to the log. The reader keeps the follower's address in a private field, which this method
     /// reads by reflection.
     /// </summary>
-    public static FollowerLink For(object reader, TimeSpan requestTimeout)
+    public static FollowerLink For(object reader, TimeSpan requestTimeout, TimeProvider time)
     {
         var member = reader.GetType().GetField("member", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(reader);
-        return new((member as IClusterMember)?.EndPoint, requestTimeout, reader.GetType().GetProperty("Term")?.GetValue(reader) as long?);
+        return new((member as IClusterMember)?.EndPoint, requestTimeout, time, reader.GetType().GetProperty("Term")?.GetValue(reader) as long?);
     }
 
     /// <summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using Membership.Replication.Telemetry;
 using Membership.State;
 
@@ -27,9 +26,9 @@ internal sealed partial class SnapshotStore
             if (Latest is { } latest && latest.Index >= state.AppliedIndex) return latest;
             return await Task.Run(() =>
             {
-                var began = Stopwatch.GetTimestamp();
+                var began = _time.GetTimestamp();
                 var file = AddRequested(Write(state));
-                _meter?.SnapshotDuration.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
+                _meter?.SnapshotDuration.Record(_time.GetElapsedTime(began).TotalSeconds);
                 _meter?.SnapshotBytes.Add(file.Length);
                 return file;
             });

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using System.Security.Cryptography;
 using Membership.Replication.Maintenance;
 using Membership.Replication.Telemetry;
@@ -38,6 +37,7 @@ internal sealed partial class SnapshotStore : IDisposable
     private readonly string _folder;
     private readonly string _clusterId;
     private readonly Limits _limits;
+    private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly ReplicaMeter? _meter;
     private readonly LogTruncationMark _mark;
@@ -65,7 +65,8 @@ internal sealed partial class SnapshotStore : IDisposable
         _limits = limits ?? Limits.Production;
         _logger = logger ?? NullLogger.Instance;
         _meter = meter;
-        _leases = new(time ?? TimeProvider.System);
+        _time = time ?? TimeProvider.System;
+        _leases = new(_time);
         PrivateFiles.CreateFolder(_folder);
         DurableFile.FlushFolder(Path.GetDirectoryName(_folder)!);
 
@@ -176,9 +177,9 @@ internal sealed partial class SnapshotStore : IDisposable
             return await Task.Run(
                 () =>
                 {
-                    var began = Stopwatch.GetTimestamp();
+                    var began = _time.GetTimestamp();
                     var file = Write(state);
-                    _meter?.SnapshotDuration.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
+                    _meter?.SnapshotDuration.Record(_time.GetElapsedTime(began).TotalSeconds);
                     _meter?.SnapshotBytes.Add(file.Length);
                     ApplyRetention(_files.Add(file));
                     return file;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Membership.Replication.Storage;
@@ -14,7 +13,8 @@ namespace Membership.Replication.Transport;
 /// <remarks>Thread-safe.</remarks>
 /// <param name="peerAt">Returns the client for the replica with a given Raft address.</param>
 /// <param name="term">Returns the current term of this replica. Transfers that began in an earlier term are ended.</param>
-internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<long> term) : IFollowerTransfer
+/// <param name="time">The clock.</param>
+internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<long> term, TimeProvider time) : IFollowerTransfer
 {
     private readonly ConcurrentDictionary<EndPoint, Transfer> _transfers = [];
 
@@ -23,7 +23,7 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
     {
         var key = new TransferKey(term(), new(entry.Index, entry.Term), IsSnapshot: false);
         var transfer = GetOrStart(to, key, peer => SendAsync(peer, to, entry, key));
-        await Task.WhenAny(transfer.Result, Task.Delay(to.WaitMax));
+        await Task.WhenAny(transfer.Result, Task.Delay(to.WaitMax, time));
         return StatusOf(to, transfer);
     }
 
@@ -62,9 +62,9 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
                 if (!IsCurrent(to, key)) return TransferStatus.InProgress;
                 var part = entry.Payload.Slice(arrived, int.Min(int.Min(to.RequestBytesMax, PeerCallHandler.ChunkBytesMax), length - arrived));
                 pending = part.Length;
-                var sent = Stopwatch.GetTimestamp();
+                var sent = time.GetTimestamp();
                 var received = await peer.TakeEntryPartAsync(key.Id, length, arrived, part);
-                to.RecordRequest(part.Length, Stopwatch.GetElapsedTime(sent));
+                to.RecordRequest(part.Length, time.GetElapsedTime(sent));
                 pending = 0;
                 if (received <= arrived) return TransferStatus.InProgress;
                 arrived = received;

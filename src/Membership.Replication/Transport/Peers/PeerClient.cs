@@ -329,7 +329,7 @@ internal sealed class PeerClient : ISnapshotSource, IAsyncDisposable
     {
         try
         {
-            var connection = await PeerConnection.OpenAsync(Address, _self, _tls, _options, _stop.Token);
+            var connection = await PeerConnection.OpenAsync(Address, _self, _tls, _options, _time, _stop.Token);
             Peer = connection.Peer;
             return connection;
         }

@@ -32,8 +32,8 @@ internal sealed class PeerConnection : IDisposable
     public bool IsOpen => _end.IsOpen;
 
     public static async Task<PeerConnection> OpenAsync(
-        PeerAddress peer, PeerIdentity self, ReplicaTls? tls, PeerOptions options, CancellationToken cancellationToken) =>
-        new(await PeerHandshake.OpenAsync(peer, PreambleProtocol.Peer, self, tls, options, cancellationToken));
+        PeerAddress peer, PeerIdentity self, ReplicaTls? tls, PeerOptions options, TimeProvider time, CancellationToken cancellationToken) =>
+        new(await PeerHandshake.OpenAsync(peer, PreambleProtocol.Peer, self, tls, options, time, cancellationToken));
 
     /// <summary>Called before a batch is sent.</summary>
     public void BeginBatch(int bytes) => Interlocked.Add(ref _batchBytes, bytes);

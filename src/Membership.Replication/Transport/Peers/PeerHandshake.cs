@@ -1,12 +1,9 @@
-using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Membership.Replication.Certificates;
 using Membership.Replication.Peers;
 using Membership.Replication.Storage;
-using Membership.Replication.Telemetry;
-using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Transport;
 
@@ -16,44 +13,33 @@ namespace Membership.Replication.Transport;
 /// <remarks>Closes the connection after a failure. The time limit applies to each of the two steps. Thread-safe.</remarks>
 internal static class PeerHandshake
 {
-    /// <summary>Opens a TCP connection to a peer, then performs the handshake.</summary>
+    /// <summary>Opens a connection to a peer, then performs the handshake.</summary>
     /// <exception cref="SocketException">The peer refused the connection.</exception>
     /// <exception cref="OperationCanceledException">The connection took too long, or the token was cancelled.</exception>
     /// <inheritdoc cref="ConnectAsync"/>
     public static async Task<PeerLink> OpenAsync(
-        PeerAddress peer, PreambleProtocol protocol, PeerIdentity self, ReplicaTls? tls, PeerOptions options, CancellationToken cancellationToken)
+        PeerAddress peer, PreambleProtocol protocol, PeerIdentity self, ReplicaTls? tls, PeerOptions options, TimeProvider time,
+        CancellationToken cancellationToken)
     {
         var hadProof = self.Proof?.IsFor(peer.ReplicaId);
         try
         {
-            return await OpenOnceAsync(peer, protocol, self, tls, options, cancellationToken);
+            return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken);
         }
         catch (IOException) when (self.Proof?.IsFor(peer.ReplicaId) != hadProof)
         {
             // An older release refuses the proof, but accepts a connection without it.
-            return await OpenOnceAsync(peer, protocol, self, tls, options, cancellationToken);
+            return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken);
         }
     }
 
     private static async Task<PeerLink> OpenOnceAsync(
-        PeerAddress peer, PreambleProtocol protocol, PeerIdentity self, ReplicaTls? tls, PeerOptions options, CancellationToken cancellationToken)
+        PeerAddress peer, PreambleProtocol protocol, PeerIdentity self, ReplicaTls? tls, PeerOptions options, TimeProvider time,
+        CancellationToken cancellationToken)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            PeerSocket.Configure(socket);
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(options.ConnectTimeout);
-            await socket.ConnectAsync(peer.EndPoint, limit.Token);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-
-        return await ConnectAsync(
-            new NetworkStream(socket, ownsSocket: true), protocol, self, peer.ReplicaId, tls, options.HandshakeTimeout, cancellationToken);
+        using var limit = new TimeLimit(options.ConnectTimeout, time, cancellationToken);
+        var connection = await options.Network.ConnectAsync(peer.EndPoint, limit.Token);
+        return await ConnectAsync(connection.OpenStream(), protocol, self, peer.ReplicaId, tls, options.HandshakeTimeout, time, cancellationToken);
     }
 
     /// <summary>Performs the handshake as the connecting end.</summary>
@@ -66,6 +52,7 @@ internal static class PeerHandshake
         string replicaId,
         ReplicaTls? tls,
         TimeSpan timeout,
+        TimeProvider time,
         CancellationToken cancellationToken)
     {
         var stream = tls is null ? connection : new SslStream(connection);
@@ -73,8 +60,8 @@ internal static class PeerHandshake
         {
             var check = new CertificateCheck(replicaId, TimeProvider.System);
             if (stream is SslStream secured)
-                await SecureAsync(check, token => secured.AuthenticateAsClientAsync(tls!.ClientOptions(check), token), timeout, cancellationToken);
-            return new(stream, await Preamble.ConnectAsync(stream, protocol, self, replicaId, timeout, cancellationToken), protocol);
+                await SecureAsync(check, token => secured.AuthenticateAsClientAsync(tls!.ClientOptions(check), token), timeout, time, cancellationToken);
+            return new(stream, await Preamble.ConnectAsync(stream, protocol, self, replicaId, timeout, time, cancellationToken), protocol);
         }
         catch (PreambleCutException e) when (stream is SslStream)
         {
@@ -96,6 +83,7 @@ internal static class PeerHandshake
         PeerIdentity self,
         ReplicaTls? tls,
         TimeSpan timeout,
+        TimeProvider time,
         CancellationToken cancellationToken)
     {
         var stream = tls is null ? connection : new SslStream(connection);
@@ -103,8 +91,8 @@ internal static class PeerHandshake
         {
             var check = new CertificateCheck(null, TimeProvider.System);
             if (stream is SslStream secured)
-                await SecureAsync(check, token => secured.AuthenticateAsServerAsync(tls!.ServerOptions(check), token), timeout, cancellationToken);
-            var (peer, protocol) = await Preamble.AcceptAsync(stream, protocols, self, peer => Admit(stream, peer), timeout, cancellationToken);
+                await SecureAsync(check, token => secured.AuthenticateAsServerAsync(tls!.ServerOptions(check), token), timeout, time, cancellationToken);
+            var (peer, protocol) = await Preamble.AcceptAsync(stream, protocols, self, peer => Admit(stream, peer), timeout, time, cancellationToken);
             return new(stream, peer, protocol);
         }
         catch (PreambleCutException e) when (stream is SslStream)
@@ -132,11 +120,11 @@ internal static class PeerHandshake
 
     // Replaces the exceptions of .NET, which name neither the certificate nor the cause.
     private static async Task SecureAsync(
-        CertificateCheck check, Func<CancellationToken, Task> handshake, TimeSpan timeout, CancellationToken cancellationToken)
+        CertificateCheck check, Func<CancellationToken, Task> handshake, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         try
         {
-            await Within(timeout, handshake, cancellationToken);
+            await Within(timeout, time, handshake, cancellationToken);
         }
         catch (Exception e) when (e is AuthenticationException or IOException and not HandshakeTimeoutException)
         {
@@ -145,10 +133,9 @@ internal static class PeerHandshake
         }
     }
 
-    private static async Task Within(TimeSpan timeout, Func<CancellationToken, Task> step, CancellationToken cancellationToken)
+    private static async Task Within(TimeSpan timeout, TimeProvider time, Func<CancellationToken, Task> step, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(timeout);
+        using var limit = new TimeLimit(timeout, time, cancellationToken);
         try
         {
             await step(limit.Token);
@@ -171,86 +158,3 @@ internal sealed class HandshakeTimeoutException(string step, TimeSpan limit)
 /// <param name="Peer">The identity of the other end.</param>
 /// <param name="Protocol">The protocol that the connecting end has chosen.</param>
 internal sealed record PeerLink(Stream Stream, PeerIdentity Peer, PreambleProtocol Protocol);
-
-/// <summary>Configures the sockets between replicas.</summary>
-internal static class PeerSocket
-{
-    // A connection without traffic is closed after 5 s of silence and three unanswered probes.
-    private const int KeepAliveSeconds = 5;
-    private const int KeepAliveIntervalSeconds = 2;
-    private const int KeepAliveProbes = 3;
-
-    // Linux sends no probes while sent data is unacknowledged, and would repeat that data for a quarter of an hour. This limit closes such a connection
-    // earlier.
-    private const int UnacknowledgedMsMax = 15_000;
-    private const int TcpLevel = 6;
-    private const int TcpUserTimeout = 18;
-    private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
-
-    /// <summary>Makes a socket send without delay, and close when the other end has vanished.</summary>
-    public static void Configure(Socket socket)
-    {
-        socket.NoDelay = true;
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveIntervalSeconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbes);
-        if (OperatingSystem.IsLinux()) socket.SetRawSocketOption(TcpLevel, TcpUserTimeout, BitConverter.GetBytes(UnacknowledgedMsMax));
-    }
-
-    /// <summary>Binds a socket. At the IPv6 any-address, the socket also accepts IPv4 connections.</summary>
-    /// <exception cref="SocketException">The port is in use, or the address does not belong to this machine.</exception>
-    public static Socket Bind(IPEndPoint endPoint)
-    {
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            if (endPoint.Address.Equals(IPAddress.IPv6Any)) socket.DualMode = true;
-            socket.Bind(endPoint);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    /// <summary>Returns the address of the other end; null when the connection is already closed.</summary>
-    public static IPEndPoint? RemoteOf(Socket socket)
-    {
-        try
-        {
-            return socket.RemoteEndPoint as IPEndPoint;
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Returns the next connection. Errors such as a lack of file descriptors are temporary, so the method logs them and tries again.</summary>
-    /// <returns>The connection; null after the token was cancelled or the listener was disposed.</returns>
-    public static async Task<Socket?> AcceptAsync(Socket listener, EndPoint endPoint, ILogger logger, CancellationToken stop)
-    {
-        while (!stop.IsCancellationRequested)
-        {
-            try
-            {
-                return await listener.AcceptAsync(stop);
-            }
-            catch (SocketException e) when (!stop.IsCancellationRequested)
-            {
-                // The pause limits the number of log lines.
-                logger.CannotAcceptPeers(e, endPoint);
-                await Task.Delay(AcceptPause, CancellationToken.None);
-            }
-            catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or SocketException)
-            {
-                return null;
-            }
-        }
-
-        return null;
-    }
-}

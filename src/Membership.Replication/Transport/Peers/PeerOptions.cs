@@ -1,9 +1,12 @@
 namespace Membership.Replication.Transport;
 
-/// <summary>The time limits and size limits of the peer channel.</summary>
+/// <summary>The network, the time limits and the size limits of the peer channel.</summary>
 internal sealed record PeerOptions
 {
-    /// <summary>The time limit for opening a TCP connection.</summary>
+    /// <summary>The network between replicas.</summary>
+    public IReplicaNetwork Network { get; init; } = TcpNetwork.Instance;
+
+    /// <summary>The time limit for opening a connection.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>

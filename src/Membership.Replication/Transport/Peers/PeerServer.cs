@@ -22,13 +22,14 @@ internal sealed class PeerServer : IAsyncDisposable
     private readonly ReplicaTls? _tls;
     private readonly PeerOptions _options;
     private readonly ILogger _logger;
-    private readonly Socket _listener;
+    private readonly TimeProvider _time;
+    private readonly INetworkListener _listener;
     private readonly CancellationTokenSource _stop = new();
-    private readonly ConcurrentDictionary<Socket, Task> _connections = [];
-    private readonly LogThrottle _endedConnections = new(LogThrottle.ConnectionPause, TimeProvider.System);
+    private readonly ConcurrentDictionary<INetworkConnection, Task> _connections = [];
+    private readonly LogThrottle _endedConnections;
     private Task _accepting = Task.CompletedTask;
 
-    /// <summary>Binds the port, so that <see cref="EndPoint"/> is known, but does not listen yet.</summary>
+    /// <summary>Listens, so that <see cref="EndPoint"/> is known, but accepts no connection yet.</summary>
     /// <exception cref="SocketException">The port is in use, or the address does not belong to this machine.</exception>
     public PeerServer(
         IPEndPoint endPoint,
@@ -36,30 +37,27 @@ internal sealed class PeerServer : IAsyncDisposable
         IPeerService service,
         ReplicaTls? tls = null,
         PeerOptions? options = null,
-        ILogger? logger = null)
+        ILogger? logger = null,
+        TimeProvider? time = null)
     {
         _self = self;
         _service = service;
         _tls = tls;
         _options = options ?? new();
         _logger = logger ?? NullLogger.Instance;
-        _listener = PeerSocket.Bind(endPoint);
-        EndPoint = (IPEndPoint)_listener.LocalEndPoint!;
+        _time = time ?? TimeProvider.System;
+        _endedConnections = new(LogThrottle.ConnectionPause, _time);
+        _listener = _options.Network.Listen(endPoint);
     }
 
     /// <summary>The address on which the server listens.</summary>
-    public IPEndPoint EndPoint { get; }
+    public IPEndPoint EndPoint => _listener.EndPoint;
 
     /// <summary>The current number of connections, including those in their handshake.</summary>
     public int ConnectionCount => _connections.Count;
 
-    /// <summary>Starts listening.</summary>
-    /// <exception cref="SocketException">Another socket already listens on the port.</exception>
-    public void Start()
-    {
-        _listener.Listen();
-        _accepting = AcceptAllAsync();
-    }
+    /// <summary>Starts accepting connections.</summary>
+    public void Start() => _accepting = AcceptAllAsync();
 
     /// <summary>
     /// Stops listening, closes all connections, and waits until they are closed. Cancels the running calls of the service, but does not wait for them.
@@ -70,38 +68,38 @@ internal sealed class PeerServer : IAsyncDisposable
         await _stop.CancelAsync();
         _listener.Dispose();
         await _accepting;
-        foreach (var (socket, _) in _connections) socket.Dispose();
+        foreach (var (connection, _) in _connections) connection.Dispose();
         await Task.WhenAll(_connections.Values);
         _stop.Dispose();
     }
 
     private async Task AcceptAllAsync()
     {
-        while (await PeerSocket.AcceptAsync(_listener, EndPoint, _logger, _stop.Token) is { } socket) Serve(socket);
+        while (await _listener.NextAsync(_time, _logger, _stop.Token) is { } connection) Serve(connection);
     }
 
-    private void Serve(Socket socket)
+    private void Serve(INetworkConnection connection)
     {
         if (_connections.Count >= _options.ConnectionsMax)
         {
-            _logger.TooManyPeers(PeerSocket.RemoteOf(socket), _options.ConnectionsMax);
-            socket.Dispose();
+            _logger.TooManyPeers(connection.RemoteEndPoint, _options.ConnectionsMax);
+            connection.Dispose();
             return;
         }
 
         // The task starts only after it was stored, so that it can always remove itself at the end.
         var entered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _connections[socket] = RunAsync(socket, entered.Task);
+        _connections[connection] = RunAsync(connection, entered.Task);
         entered.SetResult();
     }
 
-    private async Task RunAsync(Socket socket, Task entered)
+    private async Task RunAsync(INetworkConnection connection, Task entered)
     {
         await entered;
-        var remote = PeerSocket.RemoteOf(socket);
+        var remote = connection.RemoteEndPoint;
         try
         {
-            await CommunicateAsync(socket);
+            await CommunicateAsync(connection);
         }
         catch (Exception e)
         {
@@ -111,16 +109,14 @@ internal sealed class PeerServer : IAsyncDisposable
         }
         finally
         {
-            socket.Dispose();
-            _connections.TryRemove(socket, out _);
+            connection.Dispose();
+            _connections.TryRemove(connection, out _);
         }
     }
 
-    private async Task CommunicateAsync(Socket socket)
+    private async Task CommunicateAsync(INetworkConnection connection)
     {
-        PeerSocket.Configure(socket);
-        var connection = new BlockingStream(socket);
-        var link = await PeerHandshake.AcceptAsync(connection, Protocols, _self, _tls, _options.HandshakeTimeout, _stop.Token);
+        var link = await PeerHandshake.AcceptAsync(connection.OpenStream(), Protocols, _self, _tls, _options.HandshakeTimeout, _time, _stop.Token);
         await using var stream = link.Stream;
         if (link.Protocol == PreambleProtocol.Term)
         {
@@ -128,7 +124,7 @@ internal sealed class PeerServer : IAsyncDisposable
             return;
         }
 
-        connection.ContinueAsynchronously();
+        connection.ExpectConcurrentCalls();
         var peer = new PeerCallHandler(_service, link.Peer, _logger, _stop.Token);
         await new RpcServer(stream, peer, _options.RequestsPerConnectionMax).RunAsync(_stop.Token);
     }

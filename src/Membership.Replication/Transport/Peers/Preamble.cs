@@ -41,6 +41,7 @@ internal static class Preamble
     /// <param name="self">The identity of this replica.</param>
     /// <param name="expectedReplica">The id of the expected replica; null for any replica of the cluster.</param>
     /// <param name="timeout">The time limit.</param>
+    /// <param name="time">The clock.</param>
     /// <param name="cancellationToken">Cancels the exchange.</param>
     /// <returns>The identity of the other end.</returns>
     /// <exception cref="PreambleException">The other end sent no preamble, or is another replica.</exception>
@@ -52,8 +53,10 @@ internal static class Preamble
         PeerIdentity self,
         string? expectedReplica,
         TimeSpan timeout,
+        TimeProvider time,
         CancellationToken cancellationToken) => Within(
         timeout,
+        time,
         async token =>
         {
             var proof = self.Proof is { } own && own.IsFor(expectedReplica ?? "") ? own : null;
@@ -84,6 +87,7 @@ internal static class Preamble
     /// Throws an exception to refuse the other end. It is called before the answer is sent, because the other end may send data once it has the answer.
     /// </param>
     /// <param name="timeout">The time limit.</param>
+    /// <param name="time">The clock.</param>
     /// <param name="cancellationToken">Cancels the exchange.</param>
     /// <returns>The identity of the other end and its protocol.</returns>
     /// <inheritdoc cref="ConnectAsync"/>
@@ -93,8 +97,10 @@ internal static class Preamble
         PeerIdentity self,
         Action<PeerIdentity> admit,
         TimeSpan timeout,
+        TimeProvider time,
         CancellationToken cancellationToken) => Within(
         timeout,
+        time,
         async token =>
         {
             var (peer, protocol, isProven) = await ReadAsync(stream, protocols, token);
@@ -118,10 +124,9 @@ internal static class Preamble
         if (peer.ClusterId != self.ClusterId) throw new PreambleException($"{peer} is of another cluster than {self}");
     }
 
-    private static async Task<T> Within<T>(TimeSpan timeout, Func<CancellationToken, Task<T>> exchange, CancellationToken cancellationToken)
+    private static async Task<T> Within<T>(TimeSpan timeout, TimeProvider time, Func<CancellationToken, Task<T>> exchange, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(timeout);
+        using var limit = new TimeLimit(timeout, time, cancellationToken);
         try
         {
             return await exchange(limit.Token);

@@ -75,8 +75,7 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
 
     private async ValueTask<long?> GetAsync(Stream stream, TimeSpan answerMax, CancellationToken token)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(token);
-        end.CancelAfter(answerMax);
+        using var end = new TimeLimit(answerMax, time, token);
         try
         {
             await stream.WriteAsync(_bytes, end.Token);
@@ -97,7 +96,7 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
     {
         try
         {
-            _stream = (await PeerHandshake.OpenAsync(peer, PreambleProtocol.Term, self, tls, options, _stop.Token)).Stream;
+            _stream = (await PeerHandshake.OpenAsync(peer, PreambleProtocol.Term, self, tls, options, time, _stop.Token)).Stream;
             _failed = null;
         }
         catch (Exception)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
@@ -17,7 +16,8 @@ namespace Membership.Replication.Transport;
 /// <param name="self">The id of this replica.</param>
 /// <param name="voters">Returns the number of voters, including this replica.</param>
 /// <param name="requestTimeout">Returns the package's request timeout.</param>
-internal sealed class Ballot(string self, Func<int> voters, Func<TimeSpan> requestTimeout) : IDisposable
+/// <param name="time">The clock.</param>
+internal sealed class Ballot(string self, Func<int> voters, Func<TimeSpan> requestTimeout, TimeProvider time) : IDisposable
 {
     // After the deciding answer, the other voters can still answer for a short time: the request timeout divided by this number.
     private const int GracePart = 10;
@@ -51,7 +51,7 @@ internal sealed class Ballot(string self, Func<int> voters, Func<TimeSpan> reque
             // Two successive pre-votes may have the same bytes. The time between them is an election timeout, which is at least as long as a request timeout.
             // So after a request timeout, the same bytes belong to a new pre-vote.
             if (!question.SequenceEqual(_question) || _asked.Contains(voter)
-                || (_decided is not null && Stopwatch.GetElapsedTime(_decidedAt) >= requestTimeout()))
+                || (_decided is not null && time.GetElapsedTime(_decidedAt) >= requestTimeout()))
             {
                 _question = question.ToArray();
                 _granted = 0;
@@ -80,7 +80,7 @@ internal sealed class Ballot(string self, Func<int> voters, Func<TimeSpan> reque
             if (_decided is not null || (_granted < count / 2 && !isLastLeft)) return;
             decided = _undecided;
             _decided = decided.Token;
-            _decidedAt = Stopwatch.GetTimestamp();
+            _decidedAt = time.GetTimestamp();
             _undecided = new();
         }
 
@@ -93,7 +93,7 @@ internal sealed class Ballot(string self, Func<int> voters, Func<TimeSpan> reque
         lock (_sync)
         {
             _rival = candidate;
-            _rivalSince = Stopwatch.GetTimestamp();
+            _rivalSince = time.GetTimestamp();
         }
     }
 
@@ -108,7 +108,7 @@ internal sealed class Ballot(string self, Func<int> voters, Func<TimeSpan> reque
             // Both replicas may have waited for a silent leader, and may continue at the same time. So this wait is twice as long as the wait for the
             // leader.
             var moment = 2 * requestTimeout() / GracePart;
-            return string.CompareOrdinal(_rival, self) > 0 && Stopwatch.GetElapsedTime(_rivalSince) < moment ? Task.Delay(moment) : Task.CompletedTask;
+            return string.CompareOrdinal(_rival, self) > 0 && time.GetElapsedTime(_rivalSince) < moment ? Task.Delay(moment, time) : Task.CompletedTask;
         }
     }
 
@@ -134,7 +134,7 @@ internal sealed class Ballot(string self, Func<int> voters, Func<TimeSpan> reque
 
     private async Task EndAsync(CancellationTokenSource decided)
     {
-        await Task.Delay(requestTimeout() / GracePart);
+        await Task.Delay(requestTimeout() / GracePart, time);
         await decided.CancelAsync();
     }
 }

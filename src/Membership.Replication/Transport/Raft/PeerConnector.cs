@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.AspNetCore.Connections;
 
 namespace Membership.Replication.Transport;
@@ -17,8 +16,10 @@ namespace Membership.Replication.Transport;
 /// <param name="patience">The time for which callers wait when the replica did not answer the last request. It is measured from the start of the
 /// attempt.</param>
 /// <param name="isClosed">Returns whether the other end has closed an unused connection.</param>
+/// <param name="time">The clock.</param>
 internal sealed class PeerConnector(
-    Func<CancellationToken, Task<ConnectionContext>> connect, TimeSpan limit, TimeSpan patience, Func<ConnectionContext, bool> isClosed) : IAsyncDisposable
+    Func<CancellationToken, Task<ConnectionContext>> connect, TimeSpan limit, TimeSpan patience, Func<ConnectionContext, bool> isClosed, TimeProvider time)
+    : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _sync = new();
@@ -55,10 +56,10 @@ internal sealed class PeerConnector(
     private async Task<ConnectionContext> WaitAsync(Attempt attempt, bool isGone, CancellationToken token)
     {
         if (!isGone) return await attempt.Connection.WaitAsync(token);
-        var left = patience - Stopwatch.GetElapsedTime(attempt.Begun);
+        var left = patience - time.GetElapsedTime(attempt.Begun);
         try
         {
-            return await attempt.Connection.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, token);
+            return await attempt.Connection.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, time, token);
         }
         catch (TimeoutException e)
         {
@@ -69,7 +70,7 @@ internal sealed class PeerConnector(
     // An unused connection of an earlier attempt is stale when the other end has closed it. It is also stale after a long time, because another replica may
     // have the address by then.
     private bool IsStale(Attempt attempt, ConnectionContext connection) =>
-        isClosed(connection) || Stopwatch.GetElapsedTime(attempt.Begun) > 2 * limit;
+        isClosed(connection) || time.GetElapsedTime(attempt.Begun) > 2 * limit;
 
     private Attempt Join(out bool isOwn)
     {
@@ -77,7 +78,7 @@ internal sealed class PeerConnector(
         {
             isOwn = _attempt is null;
             if (_attempt is not null) return _attempt;
-            _attempt = new(Stopwatch.GetTimestamp(), ConnectAsync());
+            _attempt = new(time.GetTimestamp(), ConnectAsync());
             _ = ObserveAsync(_attempt.Connection);
             return _attempt;
         }
@@ -97,8 +98,7 @@ internal sealed class PeerConnector(
     {
         // The caller holds the lock, so the work continues on another thread.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        limited.CancelAfter(limit);
+        using var limited = new TimeLimit(limit, time, _stop.Token);
         try
         {
             return await connect(limited.Token);

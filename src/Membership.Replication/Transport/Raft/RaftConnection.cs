@@ -1,6 +1,4 @@
 using System.IO.Pipelines;
-using System.Net;
-using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -15,24 +13,23 @@ internal sealed class RaftConnection : ConnectionContext
     private readonly Duplex _pipes;
     private Stream _stream;
 
-    /// <param name="socket">The connected socket.</param>
-    /// <param name="stream">The stream over the socket, after its handshake.</param>
-    public RaftConnection(Socket socket, Stream stream)
+    /// <param name="connection">The connection.</param>
+    /// <param name="stream">The stream of the connection, after its handshake.</param>
+    public RaftConnection(INetworkConnection connection, Stream stream)
     {
-        Socket = socket;
+        Connection = connection;
         _stream = stream;
-        LocalEndPoint = socket.LocalEndPoint;
-        RemoteEndPoint = socket.RemoteEndPoint;
+        RemoteEndPoint = connection.RemoteEndPoint;
         Transport = _pipes = new(
             PipeReader.Create(stream, new(bufferSize: BlockBytes, leaveOpen: true)),
             PipeWriter.Create(stream, new(minimumBufferSize: BlockBytes, leaveOpen: true)));
     }
 
-    /// <summary>The socket of the connection.</summary>
-    public Socket Socket { get; private set; }
+    /// <summary>The connection of the network.</summary>
+    public INetworkConnection Connection { get; private set; }
 
     /// <summary>True when the other end has closed the connection. The value is reliable only while no request is in progress.</summary>
-    public bool IsClosed => Socket.Poll(TimeSpan.Zero, SelectMode.SelectRead) && Socket.Available == 0;
+    public bool IsClosed => Connection.IsClosed;
 
     /// <inheritdoc/>
     public override IDuplexPipe Transport { get; set; }
@@ -46,24 +43,24 @@ internal sealed class RaftConnection : ConnectionContext
     /// <inheritdoc/>
     public override IDictionary<object, object?> Items { get; set; } = new Dictionary<object, object?>();
 
-    /// <summary>Continues on the socket of another connection to the same replica. No request may be in progress.</summary>
-    /// <param name="other">The other connection. It receives the former socket, and is disposed.</param>
+    /// <summary>Continues on another connection to the same replica. No request may be in progress.</summary>
+    /// <param name="other">The other connection. It receives the former stream, and is disposed.</param>
     public ValueTask ContinueOnAsync(RaftConnection other)
     {
-        (Socket, other.Socket) = (other.Socket, Socket);
+        (Connection, other.Connection) = (other.Connection, Connection);
         (_stream, other._stream) = (other._stream, _stream);
-        (_pipes.Input, _pipes.Output, LocalEndPoint) = (other._pipes.Input, other._pipes.Output, other.LocalEndPoint);
+        (_pipes.Input, _pipes.Output) = (other._pipes.Input, other._pipes.Output);
         return other.DisposeAsync();
     }
 
     /// <inheritdoc/>
-    public override void Abort(ConnectionAbortedException abortReason) => Socket.Dispose();
+    public override void Abort(ConnectionAbortedException abortReason) => Connection.Dispose();
 
     /// <inheritdoc/>
     public override async ValueTask DisposeAsync()
     {
-        // The socket is closed first, so that nothing waits for the other end to read.
-        Socket.Dispose();
+        // The connection is closed first, so that nothing waits for the other end to read.
+        Connection.Dispose();
         await _stream.DisposeAsync();
         await base.DisposeAsync();
     }

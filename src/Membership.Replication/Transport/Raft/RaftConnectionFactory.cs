@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using Membership.Replication.Telemetry;
 using Microsoft.AspNetCore.Connections;
@@ -9,13 +8,16 @@ using Microsoft.Extensions.Logging;
 namespace Membership.Replication.Transport;
 
 /// <summary>Opens the Raft package's connections, and verifies the replica at the other end.</summary>
+/// <param name="network">The network between replicas.</param>
 /// <param name="handshake">Verifies the other end.</param>
 /// <param name="isGone">Returns whether the last request to an address failed.</param>
 /// <param name="requestTimeout">The timeout of a Raft request. It includes the time to connect.</param>
 /// <param name="ballot">Records the votes that are requested and granted.</param>
+/// <param name="time">The clock.</param>
 /// <param name="loggers">Reports addresses where another program listens.</param>
 internal sealed class RaftConnectionFactory(
-    RaftHandshake handshake, Func<EndPoint, bool> isGone, TimeSpan requestTimeout, Ballot ballot, ILoggerFactory loggers)
+    IReplicaNetwork network, RaftHandshake handshake, Func<EndPoint, bool> isGone, TimeSpan requestTimeout, Ballot ballot, TimeProvider time,
+    ILoggerFactory loggers)
     : IConnectionFactory, IAsyncDisposable
 {
     // When a replica did not answer the last request, callers wait only for a part of the request timeout: the timeout divided by this number. That is long
@@ -24,7 +26,7 @@ internal sealed class RaftConnectionFactory(
 
     private readonly ILogger _logger = loggers.CreateLogger<RaftConnectionFactory>();
     private readonly ConcurrentDictionary<EndPoint, PeerConnector> _connectors = [];
-    private readonly LogThrottle _refusals = new(LogThrottle.ConnectionPause, TimeProvider.System);
+    private readonly LogThrottle _refusals = new(LogThrottle.ConnectionPause, time);
     private volatile bool _isDisposed;
 
     /// <inheritdoc/>
@@ -35,7 +37,7 @@ internal sealed class RaftConnectionFactory(
         // On a busy machine, the handshake may take longer than the request timeout. In that case a later request uses the connection.
         var connector = _connectors.GetOrAdd(
             endpoint, to => new(token => ConnectAndVerifyAsync(to, token), limit: requestTimeout + RaftHandshake.Limit,
-                patience: requestTimeout / PatiencePart, isClosed: connection => ((RaftConnection)connection).IsClosed));
+                patience: requestTimeout / PatiencePart, isClosed: connection => ((RaftConnection)connection).IsClosed, time));
         var connection = await ballot.ConnectAsync(TakeAsync, cancellationToken);
         BallotTransport.Observe(connection, endpoint, ballot, ReopenIfClosedAsync);
         return connection;
@@ -59,36 +61,24 @@ internal sealed class RaftConnectionFactory(
 
     private async Task<ConnectionContext> ConnectAndVerifyAsync(EndPoint to, CancellationToken token)
     {
-        var socket = await OpenAsync(to, token);
+        var connection = await OpenAsync(to, token);
         try
         {
-            return await handshake.ConnectAsync(socket, to, token);
+            return await handshake.ConnectAsync(connection, to, token);
         }
         catch (Exception e)
         {
             if (e is PreambleException or AuthenticationException && _refusals.IsDue($"{to} {e.Message}")) _logger.NotTheReplica(to, e.Message);
-            socket.Dispose();
+            connection.Dispose();
             throw;
         }
     }
 
-    // The time limit for opening a socket is one request timeout. If the link has lost the first packet, the next election opens a new socket, which sends a
+    // The time limit for opening a connection is one request timeout. If the link has lost the first packet, the next election opens a new connection, which sends a
     // new packet at once. With a longer limit, that election would wait until the operating system repeats the lost packet.
-    private async ValueTask<Socket> OpenAsync(EndPoint to, CancellationToken token)
+    private async ValueTask<INetworkConnection> OpenAsync(EndPoint to, CancellationToken token)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(requestTimeout);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            PeerSocket.Configure(socket);
-            await socket.ConnectAsync(to, limit.Token);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
+        using var limit = new TimeLimit(requestTimeout, time, token);
+        return await network.ConnectAsync(to, limit.Token);
     }
 }

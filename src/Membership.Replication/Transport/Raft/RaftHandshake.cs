@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Membership.Replication.Peers;
 
 namespace Membership.Replication.Transport;
@@ -11,8 +10,8 @@ namespace Membership.Replication.Transport;
 /// <param name="self">The identity of this replica.</param>
 /// <param name="tls">Mutual TLS; null for none.</param>
 /// <param name="replicaAt">Returns the replica that listens at an address.</param>
-/// <param name="faults">Simulates a faulty network in tests.</param>
-internal sealed class RaftHandshake(PeerIdentity self, ReplicaTls? tls, Func<EndPoint, string?> replicaAt, ILinkFaults? faults)
+/// <param name="time">The clock.</param>
+internal sealed class RaftHandshake(PeerIdentity self, ReplicaTls? tls, Func<EndPoint, string?> replicaAt, TimeProvider time)
 {
     private static readonly PreambleProtocol[] Protocols = [PreambleProtocol.Raft];
 
@@ -31,20 +30,18 @@ internal sealed class RaftHandshake(PeerIdentity self, ReplicaTls? tls, Func<End
     public Action<string>? Asked { get; set; }
 
     /// <summary>Verifies the replica that has connected.</summary>
-    /// <param name="socket">The new connection. The caller disposes it when this method throws.</param>
+    /// <param name="connection">The new connection. The caller disposes it when this method throws.</param>
     /// <param name="token">Cancels the handshake.</param>
     /// <exception cref="IOException">The other end does not belong to this cluster.</exception>
-    public async Task<RaftConnection> AcceptAsync(Socket socket, CancellationToken token)
+    public async Task<RaftConnection> AcceptAsync(INetworkConnection connection, CancellationToken token)
     {
-        var link = await PeerHandshake.AcceptAsync(new BlockingStream(socket), Protocols, self, tls, Limit, token);
+        var link = await PeerHandshake.AcceptAsync(connection.OpenStream(), Protocols, self, tls, Limit, time, token);
         try
         {
             if (link.Peer.ReplicaId == self.ReplicaId) throw new PreambleException($"{link.Peer} says that it is this replica");
             Called?.Invoke();
             RequireMember(link.Peer);
-
-            // Network faults depend on the replica at the other end. So they can be simulated only after the handshake has identified it.
-            var known = new RaftConnection(socket, WithFaults(link.Stream, link.Peer.ReplicaId));
+            var known = new RaftConnection(connection, link.Stream);
             VoterTransport.Observe(known, isForVote =>
             {
                 RequireMember(link.Peer);
@@ -60,22 +57,19 @@ internal sealed class RaftHandshake(PeerIdentity self, ReplicaTls? tls, Func<End
     }
 
     /// <summary>Sends the identity of this replica, and verifies the replica at the other end.</summary>
-    /// <param name="socket">The new connection. The caller disposes it when this method throws.</param>
+    /// <param name="connection">The new connection. The caller disposes it when this method throws.</param>
     /// <param name="to">The address.</param>
     /// <param name="token">Cancels the handshake.</param>
     /// <exception cref="IOException">The replica at this address is not the expected one, or belongs to another cluster.</exception>
-    public async Task<RaftConnection> ConnectAsync(Socket socket, EndPoint to, CancellationToken token)
+    public async Task<RaftConnection> ConnectAsync(INetworkConnection connection, EndPoint to, CancellationToken token)
     {
         var expected = replicaAt(to) ?? throw new PreambleException($"the options do not say which replica is at {to}");
-        var link = await PeerHandshake.ConnectAsync(
-            WithFaults(new NetworkStream(socket), expected), PreambleProtocol.Raft, self, expected, tls, Limit, token);
-        return new(socket, link.Stream);
+        var link = await PeerHandshake.ConnectAsync(connection.OpenStream(), PreambleProtocol.Raft, self, expected, tls, Limit, time, token);
+        return new(connection, link.Stream);
     }
 
     private void RequireMember(PeerIdentity peer)
     {
         if (!IsMember(peer.ReplicaId)) throw new PreambleException($"{peer} takes no part in the cluster");
     }
-
-    private Stream WithFaults(Stream stream, string to) => faults is null ? stream : new FaultyStream(stream, faults, self.ReplicaId, to);
 }

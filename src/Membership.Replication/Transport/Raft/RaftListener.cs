@@ -16,29 +16,32 @@ internal sealed class RaftListener : IConnectionListener
     // The maximum number of unverified connections. It limits the resources that a flood of silent connections can occupy.
     private const int UnknownMax = 64;
 
-    private readonly Socket _socket;
+    private readonly INetworkListener _listener;
+    private readonly TimeProvider _time;
     private readonly RaftHandshake _handshake;
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _unknown = new(UnknownMax);
     private readonly Channel<ConnectionContext> _known = Channel.CreateUnbounded<ConnectionContext>();
-    private readonly LogThrottle _refusals = new(LogThrottle.ConnectionPause, TimeProvider.System);
+    private readonly LogThrottle _refusals;
     private readonly Task _accepting;
 
-    /// <param name="socket">The socket that already listens.</param>
+    /// <param name="listener">The listener of the network.</param>
     /// <param name="handshake">Verifies the caller.</param>
+    /// <param name="time">The clock.</param>
     /// <param name="logger">Reports refused connections.</param>
-    public RaftListener(Socket socket, RaftHandshake handshake, ILogger logger)
+    public RaftListener(INetworkListener listener, RaftHandshake handshake, TimeProvider time, ILogger logger)
     {
-        _socket = socket;
-        EndPoint = socket.LocalEndPoint!;
+        _listener = listener;
+        _time = time;
+        _refusals = new(LogThrottle.ConnectionPause, time);
         _handshake = handshake;
         _logger = logger;
         _accepting = AcceptAllAsync();
     }
 
     /// <inheritdoc/>
-    public EndPoint EndPoint { get; }
+    public EndPoint EndPoint => _listener.EndPoint;
 
     /// <inheritdoc/>
     public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
@@ -56,7 +59,7 @@ internal sealed class RaftListener : IConnectionListener
     {
         await _stop.CancelAsync();
         _known.Writer.TryComplete();
-        _socket.Dispose();
+        _listener.Dispose();
     }
 
     /// <inheritdoc/>
@@ -69,21 +72,20 @@ internal sealed class RaftListener : IConnectionListener
 
     private async Task AcceptAllAsync()
     {
-        while (await PeerSocket.AcceptAsync(_socket, EndPoint, _logger, _stop.Token) is { } socket)
+        while (await _listener.NextAsync(_time, _logger, _stop.Token) is { } connection)
         {
             await _unknown.WaitAsync(CancellationToken.None);
-            _ = WelcomeAsync(socket);
+            _ = WelcomeAsync(connection);
         }
     }
 
-    private async Task WelcomeAsync(Socket socket)
+    private async Task WelcomeAsync(INetworkConnection connection)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var remote = PeerSocket.RemoteOf(socket);
+        var remote = connection.RemoteEndPoint;
         try
         {
-            PeerSocket.Configure(socket);
-            var known = await _handshake.AcceptAsync(socket, _stop.Token);
+            var known = await _handshake.AcceptAsync(connection, _stop.Token);
             if (!_known.Writer.TryWrite(known)) await known.DisposeAsync();
         }
         catch (Exception e)
@@ -94,7 +96,7 @@ internal sealed class RaftListener : IConnectionListener
                 _logger.RaftConnectionRefused(remote, e.Message);
 
             // The other end can still read this replica's identity after that. It can then log why it was refused.
-            socket.Dispose();
+            connection.Dispose();
         }
         finally
         {
@@ -107,24 +109,13 @@ internal sealed class RaftListener : IConnectionListener
 }
 
 /// <summary>Creates the listener of the Raft package. Each accepted connection has a verified replica of this cluster at the other end.</summary>
-internal sealed class RaftListenerFactory(IPEndPoint listen, RaftHandshake handshake, ILoggerFactory loggers) : IConnectionListenerFactory
+internal sealed class RaftListenerFactory(IReplicaNetwork network, IPEndPoint listen, RaftHandshake handshake, TimeProvider time, ILoggerFactory loggers)
+    : IConnectionListenerFactory
 {
     /// <inheritdoc/>
     /// <remarks>
     /// The package passes the public address of this replica. Behind network address translation (NAT), the replica listens at another address.
     /// </remarks>
-    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
-    {
-        var socket = PeerSocket.Bind(listen);
-        try
-        {
-            socket.Listen();
-            return ValueTask.FromResult<IConnectionListener>(new RaftListener(socket, handshake, loggers.CreateLogger<RaftListener>()));
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
+        ValueTask.FromResult<IConnectionListener>(new RaftListener(network.Listen(listen), handshake, time, loggers.CreateLogger<RaftListener>()));
 }

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Membership.Cluster.Tests.Support;
+namespace Membership.TestSupport;
 
 /// <summary>A temporary folder for one test. <see cref="Image"/> copies a folder as a kill would leave it.</summary>
 internal sealed class TestFolder : IDisposable

@@ -2,10 +2,10 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Xunit.Abstractions;
 
-namespace Membership.Cluster.Tests.Replicas;
+namespace Membership.TestSupport;
 
 /// <summary>Writes the log lines of replicas to the test's output, with the time since the start and the replica's name.</summary>
-internal sealed class TestLog(ITestOutputHelper output)
+internal sealed class TestLog(ITestOutputHelper? output)
 {
     private readonly long _start = Stopwatch.GetTimestamp();
     private readonly Lock _sync = new();
@@ -46,7 +46,7 @@ internal sealed class TestLog(ITestOutputHelper output)
             _lines.Add(text);
             try
             {
-                output.WriteLine(text);
+                output?.WriteLine(text);
             }
             catch (InvalidOperationException)
             {

@@ -1,0 +1,37 @@
+using Xunit;
+
+namespace Membership.Cluster.Tests.Processes;
+
+/// <summary>The main guarantees on real processes, sockets, timers and disks. The other tests of this folder are longer, and run in the second tier.</summary>
+public sealed class FailoverTests
+{
+    private const int Workers = 16;
+    private const int Acknowledgements = 100;
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+
+    [Fact]
+    public async Task A_killed_leader_is_replaced_restarts_and_installs_a_snapshot()
+    {
+        await using var cluster = await ProcessCluster.StartAsync("failover", "--snapshot-bytes", "65536");
+        await using var load = await Load.StartAsync(cluster, Workers);
+        await load.WaitForAcknowledgementsAsync(Acknowledgements, Limit);
+        var killed = (await Wait.ForAsync(cluster.Client.FindLeaderAsync, leader => leader is not null, "a leader"))!;
+        await cluster.KillAsync(killed);
+        await load.WaitForAcknowledgementsAsync(Acknowledgements, Limit);
+
+        // After three snapshots, the others no longer have the entries that the killed replica lacks. Large entries fill the log fastest.
+        foreach (var other in cluster.Ids.Where(id => id != killed))
+        {
+            for (var snapshots = new HashSet<string>(); snapshots.Count < 4; snapshots.UnionWith(SnapshotsOf(cluster, other)))
+                await cluster.Client.SendAsync(cluster.Client.Make(Actor.Admin(), new SetExprPolicy(new(9), new byte[30_000])));
+        }
+
+        cluster.Restart(killed);
+        await load.StopAsync();
+        Assert.Empty(load.Violations);
+        Assert.Single((await cluster.WaitForEqualDigestsAsync(Limit)).Distinct());
+        await Wait.UntilAsync(() => cluster.LogOf(killed).Contains("Installed the snapshot", StringComparison.Ordinal), "the log to name the snapshot");
+    }
+
+    private static string[] SnapshotsOf(ProcessCluster cluster, string id) => Directory.GetFiles(Path.Combine(cluster.FolderOf(id), "snapshots"), "*.snapshot");
+}

@@ -1,0 +1,46 @@
+using Membership.Cluster.Tests.Support;
+using Membership.Replication;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Membership.Cluster.Tests.Replicas;
+
+/// <summary>A replica with a clock that only the test moves.</summary>
+public sealed class InjectedClockTests(ITestOutputHelper output)
+{
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
+
+    [Fact]
+    public async Task A_sole_replica_serves_while_its_clock_stands_still()
+    {
+        await using var group = new ReplicaGroup(output, 1, Real.Timeouts) { Configure = options => options.FoundingPauseMs = 50 };
+        for (var start = 1; start <= 10; start++)
+        {
+            await using var replica = new MembershipReplica(group.OptionsOf("r1"), group.Log.For("r1"), _time);
+            await replica.StartAsync().WaitAsync(Wait.Limit);
+
+            // Both requests may arrive before the replica leads.
+            var (change, read) = (replica.RegisterAsync(), replica.ReadAsync());
+            Assert.True((await change.WaitAsync(Wait.Limit)).IsOk);
+            Assert.InRange((await read.WaitAsync(Wait.Limit)).NodeCount, start - 1, start);
+        }
+    }
+
+    [Fact]
+    public async Task The_time_limit_of_requests_passes_on_the_injected_clock()
+    {
+        await using var group = new ReplicaGroup(output, 3);
+        var options = group.OptionsOf("r1");
+        await using var replica = new MembershipReplica(options, group.Log.For("r1"), _time);
+        await replica.StartAsync();
+        var (change, read) = (replica.RegisterAsync(), replica.ReadAsync());
+
+        // The limit is a minute, and this wait lets it pass in far less real time.
+        var began = _time.GetTimestamp();
+        await _time.AdvanceUntilAsync(Task.WhenAll(change, read), step: TimeSpan.FromSeconds(1), limit: options.RequestLimit / 2);
+        Assert.True(_time.GetElapsedTime(began) >= options.RequestLimit);
+        Assert.False((await change).IsOk);
+        await Assert.ThrowsAsync<ReplicaUnavailableException>(() => read);
+    }
+}

@@ -1,0 +1,125 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Threading.Channels;
+using Membership.Replication.Transport;
+
+namespace Membership.TestSupport;
+
+/// <summary>One end of a connection in a <see cref="MemoryNetwork"/>. As with TCP, a write ends when its bytes are in a buffer of limited size.</summary>
+internal sealed class MemoryConnection : Stream, INetworkConnection
+{
+    private const int PacketBytesMax = 8 << 10;
+    private const int PacketsMax = 64;
+
+    private readonly Link _sending;
+    private readonly string _acceptor;
+    private readonly LinkFaults _faults;
+    private readonly Channel<Packet> _in;
+    private readonly Channel<Packet> _out;
+    private readonly CancellationTokenSource _closed = new();
+    private Packet _arriving;
+
+    private MemoryConnection(Link sending, string acceptor, LinkFaults faults, Channel<Packet> input, Channel<Packet> output) =>
+        (_sending, _acceptor, _faults, _in, _out) = (sending, acceptor, faults, input, output);
+
+    public IPEndPoint? RemoteEndPoint { get; } = new(IPAddress.Loopback, 0);
+
+    public bool IsClosed => _arriving.Bytes.IsEmpty && _in.Reader.Completion.IsCompleted && !_faults.IsCut(_sending.Back);
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    /// <summary>Returns the connecting end and the accepting end of a new connection.</summary>
+    public static (MemoryConnection Near, MemoryConnection Far) Pair(Link link, LinkFaults faults)
+    {
+        var (there, back) = (Channel.CreateBounded<Packet>(PacketsMax), Channel.CreateBounded<Packet>(PacketsMax));
+        return (new(link, link.To, faults, back, there), new(link.Back, link.To, faults, there, back));
+    }
+
+    public Stream OpenStream() => this;
+
+    public void ExpectConcurrentCalls()
+    {
+    }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closed.Token);
+        try
+        {
+            // At the end of the stream, the packet stays empty.
+            if (_arriving.Bytes.IsEmpty && await _in.Reader.WaitToReadAsync(end.Token)) _in.Reader.TryRead(out _arriving);
+            if (Stopwatch.GetElapsedTime(Stopwatch.GetTimestamp(), _arriving.Due) is { Ticks: > 0 } left) await Task.Delay(left, end.Token);
+            await _faults.PassAsync(_sending.Back, end.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw Broken(SocketError.OperationAborted);
+        }
+
+        var count = int.Min(buffer.Length, _arriving.Bytes.Length);
+        _arriving.Bytes[..count].CopyTo(buffer);
+        _arriving = _arriving with { Bytes = _arriving.Bytes[count..] };
+        return count;
+    }
+
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            while (!buffer.IsEmpty)
+            {
+                var count = int.Min(buffer.Length, PacketBytesMax);
+                if (_faults.RateOf(_sending, _acceptor) is { } rate) await rate.TakeAsync(count, cancellationToken);
+                var due = Stopwatch.GetTimestamp() + (long)(_faults.DelayOf(_sending).TotalSeconds * Stopwatch.Frequency);
+                await _out.Writer.WriteAsync(new(buffer[..count].ToArray(), due), cancellationToken);
+                buffer = buffer[count..];
+            }
+        }
+        catch (ChannelClosedException)
+        {
+            // Over a cut link, this end cannot learn that the other one has closed.
+            if (_closed.IsCancellationRequested || !_faults.IsCut(_sending.Back)) throw Broken(SocketError.ConnectionReset);
+        }
+    }
+
+    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public override void Flush()
+    {
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        // The source has no timer, so it needs no disposal. Its callbacks run on another thread, because the caller may hold a lock.
+        _ = _closed.CancelAsync();
+        _out.Writer.TryComplete();
+        _in.Writer.TryComplete();
+        base.Dispose(disposing);
+    }
+
+    private static IOException Broken(SocketError error) => new("The connection is closed.", new SocketException((int)error));
+
+    private readonly record struct Packet(ReadOnlyMemory<byte> Bytes, long Due);
+}
