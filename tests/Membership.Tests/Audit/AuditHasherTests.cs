@@ -32,11 +32,20 @@ public sealed class AuditHasherTests
         }
     }
 
-    [Fact]
+    [OpenSslFact]
     public void A_buffer_that_is_too_small_is_rejected()
     {
-        if (OpenSslSha256.TryLoad() is not { } native) return;
+        var native = OpenSslSha256.TryLoad()!;
         Assert.Throws<ArgumentOutOfRangeException>(() => native.Hash(new byte[8], [], new byte[32]));
         Assert.Throws<ArgumentOutOfRangeException>(() => native.Hash(new byte[OpenSslSha256.ContextBytesMax], [], new byte[31]));
+    }
+
+    [AttributeUsage(AttributeTargets.Method)]
+    private sealed class OpenSslFactAttribute : FactAttribute
+    {
+        public OpenSslFactAttribute()
+        {
+            if (OpenSslSha256.TryLoad() is null) Skip = "This system has no library of OpenSSL.";
+        }
     }
 }

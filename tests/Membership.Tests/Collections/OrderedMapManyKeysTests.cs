@@ -1,16 +1,17 @@
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Membership.Collections;
 using Membership.State;
+using Membership.Tests.Properties;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Membership.Tests.Collections;
 
 /// <summary>Tests lookups of several keys, and the order of packed keys.</summary>
-public sealed class OrderedMapManyKeysTests
+public sealed class OrderedMapManyKeysTests(ITestOutputHelper output) : SeededProperties(output)
 {
-    [Property(MaxTest = 200)]
+    [SeededProperty(200)]
     public void Finding_many_keys_equals_single_lookups(ushort size, ushort holes, ushort[] sought)
     {
         var map = Filled(size, holes);
@@ -23,7 +24,7 @@ public sealed class OrderedMapManyKeysTests
         Assert.All(values[keys.Length..], value => Assert.Equal(-1, value));
     }
 
-    [Property(MaxTest = 500)]
+    [SeededProperty(500)]
     public void Packed_keys_are_ordered_by_their_parts(ushort networkA, ushort networkB, uint a, uint b)
     {
         foreach (ulong scale in new[] { 1UL, 0x1_0000_0001UL })

@@ -1,16 +1,17 @@
 using System.Collections.Immutable;
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Membership.Collections;
+using Membership.Tests.Properties;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Membership.Tests.Collections;
 
-public sealed class OrderedMapTests
+[Collection(nameof(Alone))]
+public sealed class OrderedMapTests(ITestOutputHelper output) : SeededProperties(output)
 {
-    [Property(MaxTest = 300, Arbitrary = [typeof(Steps)])]
-    [Trait("Category", "Slow")]
+    [SeededProperty(300, Arbitrary = [typeof(Steps)])]
     public void Random_edits_match_a_sorted_dictionary_and_keep_published_versions(Step[] steps)
     {
         Versions versions = new();
@@ -24,8 +25,7 @@ public sealed class OrderedMapTests
         versions.CheckPublished();
     }
 
-    [Property(MaxTest = 100, Arbitrary = [typeof(Steps)])]
-    [Trait("Category", "Slow")]
+    [SeededProperty(100, Arbitrary = [typeof(Steps)])]
     public void Queries_match_a_sorted_dictionary(Step[] steps, NonNegativeInt a, NonNegativeInt b)
     {
         Versions versions = new();
@@ -277,7 +277,7 @@ public sealed class OrderedMapTests
             Assert.False(entries.MoveNext());
     }
 
-    [Property(MaxTest = 100)]
+    [SeededProperty(100)]
     public void Struct_keys_of_strings_are_ordered_by_their_own_comparison(string[] names, string from, string to)
     {
         OrderedMap<Name, string> map = default;

@@ -1,13 +1,14 @@
 using System.Buffers;
-using FsCheck.Xunit;
 using Membership.Serialization;
+using Membership.Tests.Properties;
 using MessagePack;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Membership.Tests.Hostile;
 
 /// <summary>Compares the reader and the writer with the MessagePack package: equal bytes, equal values, equal rejections.</summary>
-public sealed class FieldAgreementTests
+public sealed class FieldAgreementTests(ITestOutputHelper output) : SeededProperties(output)
 {
     private static readonly ulong[] Edges =
     [
@@ -17,7 +18,7 @@ public sealed class FieldAgreementTests
 
     public static TheoryData<int> Lengths => [0, 1, 15, 16, 31, 32, 33, 255, 256, 257, 65_535, 65_536, 70_000];
 
-    [Property(MaxTest = 500)]
+    [SeededProperty(500)]
     public void Numbers_are_written_as_by_the_package(ulong value, long other)
     {
         foreach (var number in Edges.Append(value)) AssertSame((ref w) => w.Write(number), (ref w) => w.Write(number));
@@ -37,7 +38,7 @@ public sealed class FieldAgreementTests
         AssertSame((ref w) => w.WriteMapHeader(length), (ref w) => w.WriteMapHeader(length));
     }
 
-    [Property(MaxTest = 5_000)]
+    [SeededProperty(5_000)]
     public void Reading_accepts_the_same_bytes_as_the_package(byte[] noise, byte type)
     {
         var bytes = (byte[])[type, .. noise];

@@ -1,8 +1,8 @@
 using System.Buffers;
-using System.Globalization;
 using Membership.Snapshots;
 using Membership.State;
 using Membership.Tests.Model;
+using Membership.Tests.Properties;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -146,10 +146,7 @@ public sealed class HostileSnapshotTests(ITestOutputHelper output)
 
     private (int Inputs, int Seed) Announce()
     {
-        var (inputs, seed) = (Sizes.Of("MEMBERSHIP_HOSTILE_INPUTS", Sizes.HostileInputs) / 5, Sizes.Seed());
-        output.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"{inputs} inputs, replay: MEMBERSHIP_SEED={seed} dotnet test tests/Membership.Tests --filter {nameof(HostileSnapshotTests)}"));
-        return (inputs, seed);
+        output.WriteLine(Seed.Repeat(GetType(), Sample.InputsVariable));
+        return (Sample.Inputs / 5, Seed.Value);
     }
 }

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Membership.State;
-using Membership.Tests.Properties;
 using Membership.Tests.Model;
 
 namespace Membership.Tests.Hostile;
@@ -8,15 +7,17 @@ namespace Membership.Tests.Hostile;
 /// <summary>A state after a random log, its snapshot, and the entries that follow.</summary>
 internal sealed record Sample(MembershipState State, byte[] Snapshot, IReadOnlyList<LogEntry> Next, IReadOnlyList<byte[]> NextEncoded)
 {
-    /// <summary>Creates one sample for each seed.</summary>
-    public static List<Sample> Of(int firstSeed, int count, int operations) =>
-        [.. Enumerable.Range(firstSeed, count).Select(seed => Of(seed, operations))];
+    /// <summary>The number of damaged inputs of all hostile tests together.</summary>
+    public const string InputsVariable = "MEMBERSHIP_HOSTILE_INPUTS";
 
-    private static Sample Of(int seed, int operations)
+    public static int Inputs => Properties.Seed.Number(InputsVariable) ?? 20_000;
+
+    public static List<Sample> Of(int seed, int count, int operations) => [.. Logs.Sample(seed, count, operations).Select(Of)];
+
+    private static Sample Of(Log log)
     {
-        var log = RandomLog.Of(seed, operations);
         var entries = log.Entries.Select(entry => entry.Encode()).ToList();
-        var replay = Replay.Founded(log.Limits);
+        var replay = Replayer.Founded(log.Limits);
         replay.Apply(entries.Take(entries.Count / 2));
         return new(
             replay.State,

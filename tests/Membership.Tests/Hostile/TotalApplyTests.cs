@@ -1,7 +1,7 @@
 using System.Buffers;
-using System.Globalization;
 using Membership.State;
 using Membership.Tests.Model;
+using Membership.Tests.Properties;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -22,10 +22,8 @@ public sealed class TotalApplyTests(ITestOutputHelper output)
     [Fact]
     public void Any_bytes_can_be_applied_within_the_memory_limit()
     {
-        var (inputs, seed) = (Sizes.Of("MEMBERSHIP_HOSTILE_INPUTS", Sizes.HostileInputs) * 4 / 5, Sizes.Seed());
-        output.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"{inputs} inputs, replay: MEMBERSHIP_SEED={seed} dotnet test tests/Membership.Tests --filter {nameof(TotalApplyTests)}"));
+        var (inputs, seed) = (Sample.Inputs * 4 / 5, Seed.Value);
+        output.WriteLine(Seed.Repeat(GetType(), Sample.InputsVariable));
         var chance = new Chance(seed);
         var entries = new HostileEntries(chance, Sample.Of(seed, count: 24, operations: 160));
         var verdicts = new SortedDictionary<string, int>(StringComparer.Ordinal);

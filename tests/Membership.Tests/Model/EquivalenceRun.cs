@@ -1,6 +1,7 @@
 using Membership.Audit;
 using Membership.Events;
 using Membership.State;
+using Xunit;
 
 namespace Membership.Tests.Model;
 
@@ -9,12 +10,20 @@ internal sealed class EquivalenceRun(Limits limits, HitTable hits)
 {
     private long _index;
 
-    public MembershipModel Model { get; } = new(limits) { Hits = hits };
+    private MembershipModel Model { get; } = new(limits) { Hits = hits };
 
-    public MembershipState State { get; private set; } = MembershipState.Founded("model", limits);
+    private MembershipState State { get; set; } = MembershipState.Founded("model", limits);
+
+    /// <summary>Fails at the first difference, and for a pair of command and outcome that the specification does not have.</summary>
+    public static void Compare(Log log, HitTable hits)
+    {
+        var run = new EquivalenceRun(log.Limits, hits);
+        if ((log.Entries.Select(run.Apply).FirstOrDefault(found => found is not null) ?? run.CompareAudit()) is { } difference) Assert.Fail(difference);
+        Assert.Empty(hits.Pairs.Except(SpecPairs.Required));
+    }
 
     /// <summary>Applies an entry to the model and to the state machine. Returns the first difference between them; null when there is none.</summary>
-    public string? Apply(LogEntry entry)
+    private string? Apply(LogEntry entry)
     {
         var before = State;
         var eventsBefore = Model.Events.Count;
@@ -29,7 +38,7 @@ internal sealed class EquivalenceRun(Limits limits, HitTable hits)
     }
 
     /// <summary>Compares the stored audit records with the latest events of the model.</summary>
-    public string? CompareAudit()
+    private string? CompareAudit()
     {
         var held = new List<ModelEvent>();
         foreach (var (_, record) in State.Tables.Audit)

@@ -5,7 +5,7 @@ namespace Membership.Tests.Model;
 /// <summary>Counts the pairs of command and outcome that the tests have reached. Outcomes of session checks are in the row <c>session</c>.</summary>
 internal sealed class HitTable
 {
-    private readonly SortedDictionary<string, SortedDictionary<string, long>> _rows = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, SortedDictionary<string, int>> _rows = new(StringComparer.Ordinal);
 
     public void Add(string row, string outcome)
     {
@@ -36,7 +36,7 @@ internal sealed class HitTable
     /// <summary>Returns the name of a code. Two codes have the name <c>not_a_member</c>, so the code of the role check gets another name here.</summary>
     public static string Name(Code code) => code == Code.ActorNotAMember ? "actor_not_a_member" : code.ToName();
 
-    public long Count(string row, string outcome) =>
+    public int Count(string row, string outcome) =>
         _rows.TryGetValue(row, out var hits) ? hits.GetValueOrDefault(outcome) : 0;
 
     public IEnumerable<(string Row, string Outcome)> Pairs => _rows.SelectMany(row => row.Value.Keys.Select(hit => (row.Key, hit)));

@@ -3,10 +3,7 @@ using Membership.State;
 
 namespace Membership.Tests.Model;
 
-/// <summary>
-/// Generates a random log entry by entry while the model applies it. It reads the model's state, so that most commands have at most one fault. The
-/// same seed gives the same log.
-/// </summary>
+/// <summary>Generates a log entry by entry while the model applies it. It reads the model's state, so that most commands have at most one fault.</summary>
 internal sealed class LogGenerator
 {
     private const long Start = 1_700_000_000_000;
@@ -21,39 +18,30 @@ internal sealed class LogGenerator
     private readonly bool _isEarly;
     private long _time = Start;
 
-    public LogGenerator(int seed, MembershipModel model)
+    private LogGenerator(Chance chance, MembershipModel model)
     {
-        _chance = new(seed);
+        _chance = chance;
         _model = model;
         _mutations = new(_chance, model);
         _requests = new(_chance);
         _isEarly = _chance.Percent(50);
     }
 
-    /// <summary>Returns small limits, so that tests reach each of them. Every second log has tight limits for sessions.</summary>
-    public static Limits LimitsOf(int seed)
+    public static Log Generate(Limits limits, Chance chance, int mutations)
     {
-        var limits = new Limits
+        var model = new MembershipModel(limits);
+        var generator = new LogGenerator(chance, model);
+        var entries = new List<LogEntry>();
+        for (var left = mutations; left > 0; left -= Math.Max(1, entries[^1].Steps.Length))
         {
-            MaxNodes = 12,
-            MaxNetworkId = 4,
-            InboxMax = seed % 8 < 4 ? 1 : 2,
-            InvitesByInviterMax = seed % 16 < 12 ? 2 : 4,
-            SweepMax = seed % 4 < 2 ? 1 : 2,
-            DeletedMembersMax = 1,
-            InviteTtlMs = 600_000,
-            PolicyMembersMax = 10,
-            PolicyPortsMax = 4,
-            PreAssignmentsMax = 3,
-            ExprPolicyBytesMax = 64,
-            AuditRecordsMax = 20,
-        };
-        return seed % 2 == 0
-            ? limits
-            : limits with { SessionsMax = 10, AdminSessionsMax = 3, ActorSessionsMax = 2, KeySessionsMax = 2, OutcomesMax = 4 };
+            entries.Add(generator.Next(left));
+            model.Apply(entries[^1]);
+        }
+
+        return new(limits, entries);
     }
 
-    public LogEntry Next(int stepsMax)
+    private LogEntry Next(int stepsMax)
     {
         // Half of the logs reach the newest state version early, most others later. A step can skip versions.
         if (_model.Version < MembershipState.NewestVersion && _chance.Percent(_isEarly ? 30 : 1))
@@ -87,35 +75,4 @@ internal sealed class LogGenerator
     };
 
     private long AtOrPast(long bound) => Math.Max(_time, bound + _chance.Between(0, 1));
-}
-
-/// <summary>Random choices from one seed.</summary>
-internal sealed class Chance(int seed)
-{
-    private readonly Random _random = new(seed);
-
-    public bool Percent(double percent) => _random.NextDouble() * 100 < percent;
-
-    /// <summary>Returns a number in the range. Both ends are included.</summary>
-    public int Between(int min, int max) => _random.Next(min, max + 1);
-
-    public T Pick<T>(params IReadOnlyList<T> from) => from[_random.Next(from.Count)];
-
-    /// <summary>Returns a random index, weighted.</summary>
-    public int Weighted(IReadOnlyList<int> weights)
-    {
-        var at = _random.Next(weights.Sum());
-        for (var i = 0; ; i++)
-        {
-            at -= weights[i];
-            if (at < 0) return i;
-        }
-    }
-
-    public byte[] Bytes(int count)
-    {
-        var bytes = new byte[count];
-        _random.NextBytes(bytes);
-        return bytes;
-    }
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Membership.State;
 
 namespace Membership.Tests.Scenarios;
@@ -14,10 +15,18 @@ internal readonly record struct Request(Proposal Proposal, string NewName)
 /// Parses a line <c>as SENDER [id=CLIENT:SEQUENCE] [settled=N] [issued=TIME]: COMMAND …</c>. SENDER is <c>admin</c>, <c>admin#2</c> (another admin token),
 /// a node, <c>key NAME</c> or <c>network_admin NETWORK</c>.
 /// </summary>
-internal sealed class RequestParser(ScenarioNames names, ScenarioTokens tokens)
+internal sealed partial class RequestParser(ScenarioNames names, ScenarioTokens tokens)
 {
     private readonly MutationParser _mutations = new(names, tokens);
     private ulong _lastSequence;
+
+    /// <summary>Returns a line for each number of a range such as <c>club{1..100}</c>. A line without a range stays as it is.</summary>
+    public static IEnumerable<string> Expand(string line)
+    {
+        if (NumberRange().Match(line) is not { Success: true } range) return [line];
+        var (first, last) = ((int)ScenarioNumber.Parse(range.Groups[1].Value), (int)ScenarioNumber.Parse(range.Groups[2].Value));
+        return Enumerable.Range(first, last - first + 1).Select(number => line.Replace(range.Value, $"{number}", StringComparison.Ordinal));
+    }
 
     public Request Parse(string line, MembershipState state)
     {
@@ -80,6 +89,9 @@ internal sealed class RequestParser(ScenarioNames names, ScenarioTokens tokens)
             ? new(names.Client(text[..colon]), ScenarioNumber.Parse(text[(colon + 1)..]))
             : throw new ScenarioException($"id={text}: an id looks like laptop:5");
     }
+
+    [GeneratedRegex(@"\{(\d+)\.\.(\d+)\}")]
+    private static partial Regex NumberRange();
 
     // The fingerprint depends on the text of the line, so a retry must have the same text.
     private static Fingerprint Content(string text) =>

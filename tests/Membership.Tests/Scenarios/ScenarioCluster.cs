@@ -9,6 +9,7 @@ namespace Membership.Tests.Scenarios;
 internal sealed class ScenarioCluster(Limits limits)
 {
     private readonly List<byte[]> _log = [];
+    private readonly MembershipStore _follower = new(Found(limits));
 
     public MembershipState State { get; private set; } = Found(limits);
 
@@ -38,11 +39,12 @@ internal sealed class ScenarioCluster(Limits limits)
         return applied;
     }
 
-    /// <summary>Replaces the state with one from a snapshot. Its bytes and digest must be equal.</summary>
+    /// <summary>Installs a snapshot over the state of the previous snapshot, and continues with the result. Its bytes and digest must be equal.</summary>
     public void RestoreSnapshot()
     {
         var bytes = Snapshot(State);
-        var restored = SnapshotReader.Read(new MemoryStream(bytes), limits);
+        _follower.ReplaceState(new MemoryStream(bytes));
+        var restored = _follower.Current;
         if (!bytes.AsSpan().SequenceEqual(Snapshot(restored)))
             throw new ScenarioException("the snapshot of the restored state has other bytes");
         if (restored.Digest != State.Digest) throw new ScenarioException("the restored state has another digest");

@@ -76,7 +76,7 @@ internal sealed class ScenarioRunner
 
     // The lines "as SENDER: COMMAND …" of a block form one log entry.
     private List<string> Propose(ImmutableArray<string> lines) =>
-        Apply([.. lines.Select(line => _requests.Parse(line, _cluster.State))]);
+        Apply([.. lines.SelectMany(RequestParser.Expand).Select(line => _requests.Parse(line, _cluster.State))]);
 
     private List<string> Apply(ImmutableArray<Request> requests)
     {
@@ -105,7 +105,7 @@ internal sealed class ScenarioRunner
 
     private void Name(Request request, Outcome outcome)
     {
-        if (!outcome.IsOk) return;
+        if (!outcome.IsOk || outcome.Repeated) return;
         if (request.Kind == MutationKind.RegisterNode && !outcome.Results.Flag) _names.Name(request.NewName, outcome.Results.Node);
         if (request.Kind == MutationKind.CreateNetwork) _names.Name(request.NewName, outcome.Results.Network);
     }

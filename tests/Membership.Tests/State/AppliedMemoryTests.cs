@@ -7,6 +7,7 @@ using Xunit;
 namespace Membership.Tests.State;
 
 /// <summary>Entries are in large buffers of the log. After an entry was applied, nothing may keep its buffer alive.</summary>
+[Collection(nameof(Alone))]
 public sealed class AppliedMemoryTests
 {
     [Theory]

@@ -1,15 +1,13 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Security.Cryptography;
 using Membership.Snapshots;
 using Membership.State;
-using Membership.Tests.Model;
 
-namespace Membership.Tests.Properties;
+namespace Membership.Tests.Model;
 
 /// <summary>Applies encoded entries and collects the outcomes, so that two ways to the same state can be compared.</summary>
-internal sealed class Replay(MembershipState state)
+internal sealed class Replayer(MembershipState state)
 {
     private readonly ImmutableArray<Outcome>.Builder _outcomes = ImmutableArray.CreateBuilder<Outcome>();
 
@@ -17,10 +15,10 @@ internal sealed class Replay(MembershipState state)
 
     public IReadOnlyList<Outcome> Outcomes => _outcomes;
 
-    public static Replay Founded(Limits limits) => new(MembershipState.Founded("laws", limits));
+    public static Replayer Founded(Limits limits) => new(MembershipState.Founded("laws", limits));
 
     /// <summary>Creates a replica that received this snapshot instead of the earlier entries.</summary>
-    public static Replay Restored(byte[] snapshot, Limits limits) =>
+    public static Replayer Restored(byte[] snapshot, Limits limits) =>
         new(SnapshotReader.Read(new MemoryStream(snapshot, writable: false), limits));
 
     public void Apply(IEnumerable<ReadOnlySequence<byte>> entries)
@@ -35,20 +33,21 @@ internal sealed class Replay(MembershipState state)
         }
     }
 
-    public byte[] Snapshot()
+    public byte[] Snapshot() => SnapshotOf(State);
+
+    public static byte[] SnapshotOf(MembershipState state)
     {
         var bytes = new MemoryStream();
-        SnapshotWriter.Write(State, bytes);
+        SnapshotWriter.Write(state, bytes);
         return bytes.ToArray();
     }
 
     /// <summary>Returns a hash of all outcomes, digests and snapshots after these logs.</summary>
-    public static string FingerprintOf(int firstSeed, int logs, int operations)
+    public static string FingerprintOf(IEnumerable<Log> logs)
     {
         using var sum = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        for (var seed = firstSeed; seed < firstSeed + logs; seed++)
+        foreach (var log in logs)
         {
-            var log = RandomLog.Of(seed, operations);
             var replay = Founded(log.Limits);
             replay.Apply(log.Entries.Select(entry => entry.Encode()));
             foreach (var outcome in replay.Outcomes)
@@ -58,12 +57,5 @@ internal sealed class Replay(MembershipState state)
         }
 
         return Convert.ToHexString(sum.GetHashAndReset());
-    }
-
-    /// <summary>The entry point when a test starts this assembly as a program. Prints <see cref="FingerprintOf"/> for the three arguments.</summary>
-    public static void Main(string[] arguments)
-    {
-        var numbers = arguments.Select(text => int.Parse(text, CultureInfo.InvariantCulture)).ToArray();
-        Console.WriteLine(FingerprintOf(numbers[0], numbers[1], numbers[2]));
     }
 }

@@ -1,0 +1,51 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Membership.Tests.Properties;
+
+namespace Membership.Tests.Model;
+
+/// <summary>A log, and the limits of the state machine that applies it.</summary>
+internal sealed record Log(Limits Limits, IReadOnlyList<LogEntry> Entries)
+{
+    public override string ToString() => $"{Limits}\n{string.Join('\n', Entries)}";
+}
+
+/// <summary>Generates and shrinks logs with every command, every rejection and invalid bytes.</summary>
+internal static class Logs
+{
+    // A failure can depend on the revisions of later mutations, because revisions identify tokens. An unreadable mutation keeps these revisions.
+    private static readonly Step Unreadable = new((Proposal?)null);
+
+    // The limits are small, so that logs reach each of them. Half of the logs have tight limits for sessions.
+    private static readonly Gen<Limits> SmallLimits =
+        from inbox in Gen.Choose(1, 2)
+        from sent in Gen.Elements(2, 2, 2, 4)
+        from sweep in Gen.Choose(1, 2)
+        from isTight in Gen.Elements(false, true)
+        let limits = new Limits
+        {
+            MaxNodes = 12,
+            MaxNetworkId = 4,
+            InboxMax = inbox,
+            InvitesByInviterMax = sent,
+            SweepMax = sweep,
+            DeletedMembersMax = 1,
+            InviteTtlMs = 600_000,
+            PolicyMembersMax = 10,
+            PolicyPortsMax = 4,
+            PreAssignmentsMax = 3,
+            ExprPolicyBytesMax = 64,
+            AuditRecordsMax = 20,
+        }
+        select isTight ? limits with { SessionsMax = 10, AdminSessionsMax = 3, ActorSessionsMax = 2, KeySessionsMax = 2, OutcomesMax = 4 } : limits;
+
+    public static Arbitrary<Log> Of(int mutations) => Arb.From(
+        Gen.Zip(SmallLimits, Gen.Choose(0, 1_000_000_000), (limits, choices) => LogGenerator.Generate(limits, new(choices), mutations)),
+        log => Shrink.List(log.Entries, Simpler).Select(entries => log with { Entries = entries }));
+
+    /// <summary>Returns logs for a test that is not a property.</summary>
+    public static Log[] Sample(int seed, int count, int mutations) => Of(mutations).Generator.Sample(count, new Rnd((ulong)seed), size: 1);
+
+    private static IEnumerable<LogEntry> Simpler(LogEntry entry) =>
+        Shrink.List(entry.Steps, step => step == Unreadable ? [] : [Unreadable]).Select(steps => entry with { Steps = [.. steps] });
+}

@@ -1,0 +1,37 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Membership.Tests.Properties;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Membership.Tests.Model;
+
+/// <summary>Applies generated logs to the model and to the real state machine, and compares both after every entry.</summary>
+public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties(output)
+{
+    // A few logs do not reach the rare pairs, so the hard cases are the rows.
+    [SeededProperty(25)]
+    public Property The_state_machine_matches_the_model() => Prop.ForAll(Logs.Of(200), log =>
+    {
+        var hits = new HitTable();
+        Verify(
+            () => EquivalenceRun.Compare(log, hits),
+            () => SpecPairs.Required.Where(pair => pair.Row is not ("sweep" or "time")).Select(pair => (pair.Row, hits.Count(pair.Row, pair.Outcome))));
+    });
+}
+
+/// <summary>Some pairs are so rare that another seed can miss them. So this test has its own seed and its own number of logs.</summary>
+[Trait("Category", "Slow")]
+public sealed class SpecPairTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void The_comparison_with_the_model_reaches_every_pair_of_the_specification()
+    {
+        var hits = new HitTable();
+        var config = Config.QuickThrowOnFailure.WithMaxTest(500).WithReplay(1, SeededPropertyAttribute.Gamma).WithQuietOnSuccess(true);
+        Prop.ForAll(Logs.Of(200), log => EquivalenceRun.Compare(log, hits)).Check(config);
+        output.WriteLine(hits.ToString());
+        Assert.Empty(SpecPairs.Required.Except(hits.Pairs));
+        Assert.Empty(SpecPairs.Required.Intersect(SpecPairs.Impossible.Select(pair => (pair.Row, pair.Outcome))));
+    }
+}

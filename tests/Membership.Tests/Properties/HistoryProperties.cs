@@ -1,0 +1,24 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Membership.Tests.Properties;
+
+/// <summary>Properties of generated histories. A hard case has a name, and a condition that finds its steps.</summary>
+public abstract class HistoryProperties(ITestOutputHelper output) : SeededProperties(output)
+{
+    private protected Property AfterEveryStep(Arbitrary<History> histories, Action<Step> rule, params (string Name, Func<Step, bool> IsAt)[] hardCases) =>
+        ForEvery(histories, history => history.Steps.ForEach(rule), hardCases);
+
+    private protected Property ForEvery(Arbitrary<History> histories, Action<History> rule, params (string Name, Func<Step, bool> IsAt)[] hardCases) =>
+        Prop.ForAll(histories, history => Verify(history, () => rule(history), hardCases));
+
+    private protected void Verify(History history, Action rule, params (string Name, Func<Step, bool> IsAt)[] hardCases) => Verify(
+        () =>
+        {
+            if (history.Failure is { } failure) Assert.Fail($"The state machine threw an exception: {failure}");
+            rule();
+        },
+        () => hardCases.Select(hard => (hard.Name, history.Steps.Count(hard.IsAt))));
+}

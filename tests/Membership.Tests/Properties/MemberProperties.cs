@@ -1,0 +1,64 @@
+using FsCheck;
+using Membership.Events;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Membership.Tests.Properties;
+
+public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperties(output)
+{
+    [SeededProperty(50)]
+    public Property A_network_has_no_more_members_than_its_limit() => AfterEveryStep(
+        Histories.OfMembers,
+        step =>
+        {
+            foreach (var network in step.After.Networks().Where(network => network.Policy.MaxMembers > 0))
+                Assert.InRange(step.After.Members(network.Id).Length, 0, network.Policy.MaxMembers);
+        },
+        ("a node tries to join a full network", step => step.Had<JoinNetwork>(Code.NetworkFull)),
+        ("a node accepts an invite to a full network", step => step.Had<RespondInvite>(Code.NetworkFull)),
+        ("a new limit is below the number of members", step => step.Had<SetNetworkPolicy>(Code.MaxMembersBelowCount)));
+
+    [SeededProperty(30)]
+    public Property A_name_belongs_to_one_network() => AfterEveryStep(
+        Histories.OfMembers,
+        step =>
+        {
+            foreach (var network in step.After.Networks())
+                Assert.Equal(network.Id, Assert.Single(step.After.AsAdmin().ListNetworks(network.Name).Items).Id);
+        },
+        ("a new network wants a name in use", step => step.Had<CreateNetwork>(Code.NameTaken)),
+        ("a network wants to change to a name in use", step => step.Had<RenameNetwork>(Code.NameTaken)),
+        ("a network gets a name that became free", step => step.Emitted<NetworkCreated>().Select(e => e.Name)
+            .Concat(step.Emitted<NetworkRenamed>().Select(e => e.NewName)).Any(step.Earlier.Names.Networks.ContainsKey)));
+
+    [SeededProperty(40)]
+    public Property A_member_has_no_invite_to_its_network() => AfterEveryStep(
+        Histories.OfMembers,
+        step =>
+        {
+            foreach (var node in step.After.Nodes())
+            {
+                foreach (var invite in step.After.Inbox(node)) Assert.Null(step.After.Member(invite.Network, node));
+            }
+        },
+        ("a member is invited", step => step.Had<InviteToNetwork>(Code.AlreadyMember) || step.Had<InviteToNetwork>(Code.SelfInvite)),
+        ("an invited node becomes a member", step => step.Had<RespondInvite>(Code.Ok, answer => answer.Accept)));
+
+    [SeededProperty(60)]
+    public Property Only_members_have_tags_and_a_new_member_has_none() => AfterEveryStep(
+        Histories.OfMembers,
+        step =>
+        {
+            foreach (var network in step.After.Networks().Select(network => network.Id))
+            {
+                var staying = step.After.Members(network).Select(member => member.Address).Intersect(step.Before.Members(network).Select(member => member.Address));
+                foreach (var node in step.Earlier.Names.Nodes.Values.Except(staying.Select(address => address.Node)))
+                    Assert.Empty(step.After.AsAdmin().GetMemberTags(network, node).Answer!.Tags);
+            }
+        },
+        ("somebody tries to tag a node that is not a member", step => step.Had<SetMemberTags>(Code.NotAMember)),
+        ("a tagged member leaves", step => step.Emitted<NetworkLeft>().Any(e => step.Before.Member(e.Network, e.Node) is { Tags.IsEmpty: false })),
+        ("a node that had tags joins again", step => step.Emitted<NetworkJoined>().Any(
+            joined => step.Earlier.Steps.SelectMany(earlier => earlier.Emitted<MemberTagsChanged>()).Any(e => (e.Network, e.Target) == (joined.Network, joined.Node)))));
+}

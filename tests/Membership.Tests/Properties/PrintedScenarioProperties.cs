@@ -1,0 +1,27 @@
+using FsCheck;
+using Membership.Tests.Scenarios;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Membership.Tests.Properties;
+
+/// <summary>A history prints itself as a scenario file. The scenario must run, and have the outcomes of the history.</summary>
+public sealed class PrintedScenarioProperties(ITestOutputHelper output) : HistoryProperties(output)
+{
+    [SeededProperty(10)]
+    public Property A_history_runs_as_a_scenario() => ForEvery(Histories.OfEverything, RunsAsScenario);
+
+    [SeededProperty(1)]
+    public Property A_history_with_full_inboxes_runs_as_a_scenario() => ForEvery(Histories.OfInboxes, RunsAsScenario);
+
+    [SeededProperty(3)]
+    public Property A_history_with_copies_runs_as_a_scenario() =>
+        ForEvery(ExactlyOnceProperties.WithCopies(Histories.OfEverything, isSigned: true), RunsAsScenario);
+
+    private static void RunsAsScenario(History history)
+    {
+        var runner = new ScenarioRunner("printed");
+        foreach (var block in ScenarioFile.Parse("printed", history.ToString()).Blocks) runner.Run(block);
+        Assert.Equal(history.Steps.SelectMany(step => step.Outcomes), runner.Runs.Select(run => run.Outcome));
+    }
+}

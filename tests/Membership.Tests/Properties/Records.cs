@@ -1,0 +1,40 @@
+using Membership.Queries;
+using Membership.State;
+
+namespace Membership.Tests.Properties;
+
+/// <summary>All records that the public queries show, one on each line. Cluster time, the revision, sessions and the audit trail are not records.</summary>
+internal static class Records
+{
+    public static List<string> Of(MembershipState state)
+    {
+        var (admin, credentials, lines) = (state.AsAdmin(), new CredentialRecords(state), new List<string>());
+        foreach (var id in state.Nodes())
+        {
+            var node = admin.GetNode(id).Answer!;
+            lines.Add($"{node} in {string.Join(',', node.Networks)}, former keys {string.Join(',', credentials.FormerKeys(id, max: 100))}");
+            lines.AddRange(state.Inbox(id).Select(invite => $"node {id}: {invite}"));
+        }
+
+        foreach (var network in state.Networks())
+        {
+            var id = network.Id;
+            lines.Add($"{network} ports {string.Join(',', network.Policy.AllowedPorts)}");
+            lines.Add($"network {id}: tokens {credentials.JoinToken(id)?.Verifier}, {credentials.AdminToken(id)?.Verifier}");
+            lines.Add($"network {id}: policy {Convert.ToHexString(admin.GetExprPolicy(id).Answer?.Document?.ToArray() ?? [])}");
+            lines.AddRange(state.Members(id).Select(member => $"{member} tags {string.Join(',', member.Tags)}"));
+            lines.AddRange(admin.ListInvites(id).Answer!.Items.Select(invite => $"network {id}: {invite}"));
+            lines.AddRange((admin.GetRbacPreassignments(id).Answer?.Roles ?? []).Select(role => $"network {id}: {role}"));
+        }
+
+        return lines;
+    }
+
+    /// <summary>Fails with the records that differ.</summary>
+    public static void AssertEqual(MembershipState expected, MembershipState actual)
+    {
+        var (left, right) = (Of(expected), Of(actual));
+        if (left.SequenceEqual(right)) return;
+        Xunit.Assert.Fail($"The records or their order differ.\nMissing: {string.Join('\n', left.Except(right))}\nExtra: {string.Join('\n', right.Except(left))}");
+    }
+}

@@ -1,0 +1,38 @@
+using FsCheck;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Membership.Tests.Properties;
+
+public sealed class RejectionProperties(ITestOutputHelper output) : HistoryProperties(output)
+{
+    // The state machine decides most of these rejections late, when it has already read the records that the command would change.
+    private static readonly Code[] HardCodes =
+    [
+        Code.NetworkFull, Code.NameTaken, Code.CannotLeave, Code.CannotKickOwner, Code.CannotChangeOwner, Code.AlreadyOwner, Code.AlreadyMember,
+        Code.TagInvalid, Code.NotAMember, Code.NotAuthorized, Code.EnterpriseRequired, Code.StaleCredential,
+    ];
+
+    [SeededProperty(80)]
+    public Property A_rejected_command_changes_no_record() => AfterEveryStep(
+        Histories.OfEverything,
+        HasNoEffectIfRejected,
+        [
+            ("an invite to a full network is accepted", step => step.Had<RespondInvite>(Code.NetworkFull)),
+            .. HardCodes.Select(code => (code.ToName(), (Func<Step, bool>)(step => step.Had<Mutation>(code)))),
+        ]);
+
+    [SeededProperty(10)]
+    public Property A_rejected_command_changes_no_full_inbox() => AfterEveryStep(
+        Histories.OfInboxes, HasNoEffectIfRejected, ("inbox_full", step => step.Outcomes is [{ Code: Code.InboxFull }]));
+
+    // Every entry moves cluster time and removes expired invites. So a rejection must have the effect of an entry without mutations.
+    private static void HasNoEffectIfRejected(Step step)
+    {
+        if (step.Outcomes is not [{ IsOk: false }]) return;
+        var idle = step.Earlier.Then(new Tick()).Steps[^1];
+        Records.AssertEqual(idle.After, step.After);
+        Assert.True(idle.Events.SequenceEqual(step.Events), "The rejected command has an event.");
+        Assert.True(idle.After.AuditHead.Span.SequenceEqual(step.After.AuditHead.Span), "The rejected command has an audit record.");
+    }
+}
