@@ -174,6 +174,6 @@ public sealed class AuditTrailTests
     {
         Assert.Equal(record.Key, record.Value.Revision);
         Assert.Equal(RecordBytes, record.Value.Encoded.Length);
-        Assert.All(record.Value.Encoded.ToArray(), b => Assert.Equal((byte)record.Key, b));
+        Assert.Equal(-1, record.Value.Encoded.Span.IndexOfAnyExcept((byte)record.Key));
     });
 }

@@ -33,6 +33,8 @@ public sealed class OrderedMapTests(ITestOutputHelper output) : SeededProperties
             versions.Take(step);
         var map = versions.Map;
         var oracle = versions.Oracle;
+        KeyValuePair<ulong, int>[] entries = [.. oracle];
+        ulong[] keys = [.. oracle.Keys];
 
         ulong[] probes =
         [
@@ -44,19 +46,22 @@ public sealed class OrderedMapTests(ITestOutputHelper output) : SeededProperties
             Assert.Equal(oracle.ContainsKey(from), map.ContainsKey(from));
             Assert.Equal(oracle.TryGetValue(from, out int expected), map.TryGetValue(from, out int value));
             Assert.Equal(expected, value);
-            Assert.Equal(oracle.Keys.Count(key => key < from), map.CountLess(from));
-            AssertSame(oracle.Where(entry => entry.Key >= from), Listed(map.From(from)));
+            Assert.Equal(Before(from), map.CountLess(from));
+            AssertSame(entries[Before(from)..], Listed(map.From(from)));
         }
 
         foreach ((ulong from, ulong to) in probes.Zip(probes.Reverse()).Concat(probes.Zip(probes.Skip(1))))
         {
-            KeyValuePair<ulong, int>[] expected = [.. oracle.Where(entry => entry.Key >= from && entry.Key < to)];
+            KeyValuePair<ulong, int>[] expected = from < to ? entries[Before(from)..Before(to)] : [];
             AssertSame(expected, Listed(map.Between(from, to)));
             Assert.Equal(expected.Length, map.CountBetween(from, to));
         }
 
         Assert.Equal(!oracle.IsEmpty, map.TryGetFirst(out KeyValuePair<ulong, int> first));
         Assert.Equal(oracle.FirstOrDefault(), first);
+
+        // Returns the number of smaller keys.
+        int Before(ulong key) => Array.BinarySearch(keys, key) is var at && at >= 0 ? at : ~at;
     }
 
     [Fact]
@@ -402,12 +407,12 @@ public sealed class OrderedMapTests(ITestOutputHelper output) : SeededProperties
     private sealed class Versions
     {
         private readonly List<(OrderedMap<ulong, int> Map, ImmutableSortedDictionary<ulong, int> Oracle)> published = [];
+        private readonly ImmutableSortedDictionary<ulong, int>.Builder oracle = ImmutableSortedDictionary.CreateBuilder<ulong, int>();
         private EditMark? mark = new();
 
         public OrderedMap<ulong, int> Map { get; private set; }
 
-        public ImmutableSortedDictionary<ulong, int> Oracle { get; private set; } =
-            ImmutableSortedDictionary<ulong, int>.Empty;
+        public ImmutableSortedDictionary<ulong, int> Oracle => oracle.ToImmutable();
 
         public void Take(Step step)
         {
@@ -439,23 +444,23 @@ public sealed class OrderedMapTests(ITestOutputHelper output) : SeededProperties
 
         public void CheckPublished()
         {
-            foreach ((OrderedMap<ulong, int> map, ImmutableSortedDictionary<ulong, int> oracle) in published.Append((Map, Oracle)))
+            foreach ((OrderedMap<ulong, int> map, ImmutableSortedDictionary<ulong, int> expected) in published.Append((Map, Oracle)))
             {
                 map.CheckStructure();
-                AssertSame(oracle, Listed(map));
+                AssertSame(expected, Listed(map));
             }
         }
 
         private void Set(ulong key, int value)
         {
             Map = Map.Set(key, value, mark);
-            Oracle = Oracle.SetItem(key, value);
+            oracle[key] = value;
         }
 
         private void Remove(ulong key)
         {
             Map = Map.Remove(key, mark);
-            Oracle = Oracle.Remove(key);
+            oracle.Remove(key);
         }
     }
 }

@@ -1,7 +1,9 @@
+using System.Buffers;
 using System.Collections;
 using System.Globalization;
 using FsCheck;
 using FsCheck.Fluent;
+using Membership.Events;
 using Membership.Tests.Model;
 using Xunit;
 using Xunit.Abstractions;
@@ -13,7 +15,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
     // The numbers of mutations in the entries of one time. The list is used in a circle.
     private static readonly Arbitrary<int[]> Groupings = Gen.Elements(1, 2, 3, 5, 50).ArrayOf(4).ToArbitrary();
 
-    [SeededProperty(30)]
+    [SeededProperty(50)]
     public Property The_same_entries_give_the_same_digest() => ForEvery(
         Histories.OfEverything,
         history =>
@@ -27,7 +29,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
             }
         },
         ("a node is deregistered", step => step.Had<DeregisterNode>(Code.Ok)),
-        ("an invite expires", step => step.Emitted<Events.InviteExpired>().Any()));
+        ("an invite expires", step => step.Emitted<InviteExpired>().Any()));
 
     // Each entry sweeps up to 64 expired invites, so the rule needs histories with fewer invites.
     [SeededProperty(50)]
@@ -39,12 +41,12 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
             () =>
             {
                 var replay = new Replayer(History.Empty.State);
-                replay.Apply(Regroup(history, sizes).Select(entry => new System.Buffers.ReadOnlySequence<byte>(entry)));
+                replay.Apply(Regroup(history, sizes).Select(entry => new ReadOnlySequence<byte>(entry)));
                 Assert.True(history.Steps.SelectMany(step => step.Outcomes).SequenceEqual(replay.Outcomes), "The outcomes differ.");
                 Assert.Equal(history.State.Digest, replay.State.Digest);
             },
             ("a network is deleted", step => step.Had<DeleteNetwork>(Code.Ok)),
-            ("an invite expires", step => step.Emitted<Events.InviteExpired>().Any())));
+            ("an invite expires", step => step.Emitted<InviteExpired>().Any())));
 
     [SeededProperty(30)]
     public Property Decoding_an_entry_gives_its_time_and_its_requests() => AfterEveryStep(
@@ -57,7 +59,8 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
             foreach (var (sent, read) in step.Proposals.Zip(content.Mutations)) AssertEqual(sent, read.Proposal);
         },
         ("a request has a list", step => step.Sent<SetMemberTags>().Any() || step.Sent<SetRbacPreassignments>().Any()),
-        ("a request has a token", step => step.Sent<CreateNetwork>().Any(sent => sent.Mutation.JoinToken is not null) || step.Sent<SetNetworkAdminToken>().Any()));
+        ("a request has a token", step =>
+            step.Sent<CreateNetwork>().Any(sent => sent.Mutation.JoinToken is not null) || step.Sent<SetNetworkAdminToken>().Any()));
 
     [SeededProperty(15)]
     public Property Decoding_gives_the_same_request_for_every_command_and_for_invalid_fields() => Prop.ForAll(Logs.Of(200), log =>

@@ -33,9 +33,10 @@ public sealed class InboxProperties(ITestOutputHelper output) : HistoryPropertie
         },
         ("the 101st invite is refused", step => step.Had<InviteToNetwork>(Code.InboxFull)),
         ("the 100th invite is accepted", step => step.Emitted<InviteCreated>().Take(1).Any(invite => step.After.Inbox(invite.Target).Length == Rules.InboxMax)),
-        ("an invite is repeated to a full inbox", step => step.Had<InviteToNetwork>(Code.Ok, invite => StillLive(step, invite.Target).Count == Rules.InboxMax)));
+        ("an invite is repeated to a full inbox", step =>
+            step.Had<InviteToNetwork>(Code.Ok, invite => StillLive(step, invite.Target).Count == Rules.InboxMax)));
 
-    [SeededProperty(40)]
+    [SeededProperty(50)]
     public Property An_invite_ends_after_exactly_30_days() => AfterEveryStep(
         Histories.OfInboxes,
         step =>
@@ -52,9 +53,10 @@ public sealed class InboxProperties(ITestOutputHelper output) : HistoryPropertie
             foreach (var (answer, outcome) in step.Sent<RespondInvite>().Where(sent => sent.Outcome.Code is Code.Ok or Code.InviteNotFound))
                 Assert.Equal(AgeOf(step, answer) <= Rules.InviteLifeMs ? Code.Ok : Code.InviteNotFound, outcome.Code);
         },
-        ("an invite is accepted after exactly 30 days", step => step.Had<RespondInvite>(Code.Ok, answer => answer.Accept && AgeOf(step, answer) == Rules.InviteLifeMs)),
+        ("an invite is accepted after exactly 30 days", step =>
+            step.Had<RespondInvite>(Code.Ok, answer => answer.Accept && AgeOf(step, answer) == Rules.InviteLifeMs)),
         ("an invite is accepted 1 ms too late", step => step.Had<RespondInvite>(Code.InviteNotFound, answer => IsJustTooLate(step, answer))),
-        ("the same, before a sweep has removed the invite", step => step.Had<RespondInvite>(
+        ("an invite is accepted 1 ms too late, before a sweep has removed it", step => step.Had<RespondInvite>(
             Code.InviteNotFound, answer => IsJustTooLate(step, answer) && !step.Emitted<InviteExpired>().Contains(new(answer.Network, answer.Node)))));
 
     /// <summary>Returns the invites from before a step that are at most 30 days old at the time of the step.</summary>

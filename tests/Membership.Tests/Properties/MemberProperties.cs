@@ -19,7 +19,7 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
         ("a node accepts an invite to a full network", step => step.Had<RespondInvite>(Code.NetworkFull)),
         ("a new limit is below the number of members", step => step.Had<SetNetworkPolicy>(Code.MaxMembersBelowCount)));
 
-    [SeededProperty(30)]
+    [SeededProperty(60)]
     public Property A_name_belongs_to_one_network() => AfterEveryStep(
         Histories.OfMembers,
         step =>
@@ -52,13 +52,16 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
         {
             foreach (var network in step.After.Networks().Select(network => network.Id))
             {
-                var staying = step.After.Members(network).Select(member => member.Address).Intersect(step.Before.Members(network).Select(member => member.Address));
-                foreach (var node in step.Earlier.Names.Nodes.Values.Except(staying.Select(address => address.Node)))
-                    Assert.Empty(step.After.AsAdmin().GetMemberTags(network, node).Answer!.Tags);
+                foreach (var node in step.Earlier.Names.Nodes.Values)
+                {
+                    if (step.After.AsAdmin().GetMemberTags(network, node).Answer!.Tags.IsEmpty) continue;
+                    Assert.NotNull(step.Before.Member(network, node));
+                    Assert.NotNull(step.After.Member(network, node));
+                }
             }
         },
-        ("somebody tries to tag a node that is not a member", step => step.Had<SetMemberTags>(Code.NotAMember)),
+        ("a request tags a node that is not a member", step => step.Had<SetMemberTags>(Code.NotAMember)),
         ("a tagged member leaves", step => step.Emitted<NetworkLeft>().Any(e => step.Before.Member(e.Network, e.Node) is { Tags.IsEmpty: false })),
-        ("a node that had tags joins again", step => step.Emitted<NetworkJoined>().Any(
-            joined => step.Earlier.Steps.SelectMany(earlier => earlier.Emitted<MemberTagsChanged>()).Any(e => (e.Network, e.Target) == (joined.Network, joined.Node)))));
+        ("a node that had tags joins again", step => step.Emitted<NetworkJoined>().Any(joined => step.Earlier.Steps
+            .SelectMany(earlier => earlier.Emitted<MemberTagsChanged>()).Any(e => (e.Network, e.Target) == (joined.Network, joined.Node)))));
 }

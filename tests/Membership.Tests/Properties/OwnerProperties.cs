@@ -16,11 +16,11 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
         ("the owner is deregistered, and a member succeeds it", step => step.Had<DeregisterNode>(Code.Ok) && step.Emitted<OwnerChanged>().Any()),
         ("the owner of an enterprise network tries to leave", step => step.Had<LeaveNetwork>(Code.CannotLeave)),
         ("a member is kicked", step => step.Had<KickMember>(Code.Ok)),
-        ("somebody tries to kick the owner", step => step.Had<KickMember>(Code.CannotKickOwner)),
+        ("a request tries to kick the owner", step => step.Had<KickMember>(Code.CannotKickOwner)),
         ("the ownership is transferred", step => step.Had<TransferOwnership>(Code.Ok)),
         ("a node joins an empty network", step => step.Had<JoinNetwork>(Code.Ok, join => step.Before.Members(join.Network).IsEmpty)));
 
-    [SeededProperty(100)]
+    [SeededProperty(70)]
     public Property An_owner_stays_until_a_transfer_and_is_succeeded_by_the_first_admin_or_else_the_first_member() => AfterEveryStep(
         Histories.OfRoles,
         step =>

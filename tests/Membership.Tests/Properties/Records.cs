@@ -1,5 +1,6 @@
 using Membership.Queries;
 using Membership.State;
+using Xunit;
 
 namespace Membership.Tests.Properties;
 
@@ -35,6 +36,6 @@ internal static class Records
     {
         var (left, right) = (Of(expected), Of(actual));
         if (left.SequenceEqual(right)) return;
-        Xunit.Assert.Fail($"The records or their order differ.\nMissing: {string.Join('\n', left.Except(right))}\nExtra: {string.Join('\n', right.Except(left))}");
+        Assert.Fail($"The records or their order differ.\nMissing: {string.Join('\n', left.Except(right))}\nExtra: {string.Join('\n', right.Except(left))}");
     }
 }

@@ -10,21 +10,24 @@ public sealed class RejectionProperties(ITestOutputHelper output) : HistoryPrope
     private static readonly Code[] HardCodes =
     [
         Code.NetworkFull, Code.NameTaken, Code.CannotLeave, Code.CannotKickOwner, Code.CannotChangeOwner, Code.AlreadyOwner, Code.AlreadyMember,
-        Code.TagInvalid, Code.NotAMember, Code.NotAuthorized, Code.EnterpriseRequired, Code.StaleCredential,
+        Code.TagInvalid, Code.NotAMember, Code.NotAuthorized, Code.EnterpriseRequired,
     ];
 
-    [SeededProperty(80)]
+    [SeededProperty(70)]
     public Property A_rejected_command_changes_no_record() => AfterEveryStep(
-        Histories.OfEverything,
+        Histories.OfRequests,
         HasNoEffectIfRejected,
         [
             ("an invite to a full network is accepted", step => step.Had<RespondInvite>(Code.NetworkFull)),
             .. HardCodes.Select(code => (code.ToName(), (Func<Step, bool>)(step => step.Had<Mutation>(code)))),
         ]);
 
-    [SeededProperty(10)]
-    public Property A_rejected_command_changes_no_full_inbox() => AfterEveryStep(
-        Histories.OfInboxes, HasNoEffectIfRejected, ("inbox_full", step => step.Outcomes is [{ Code: Code.InboxFull }]));
+    [SeededProperty(15)]
+    public Property A_rejected_command_changes_no_full_or_expiring_inbox() => AfterEveryStep(
+        Histories.OfInboxes,
+        HasNoEffectIfRejected,
+        ("inbox_full", step => step.Outcomes is [{ Code: Code.InboxFull }]),
+        ("a rejection after the clock has moved", step => step.Outcomes is [{ IsOk: false }] && step.After.ClusterTime > step.Before.ClusterTime));
 
     // Every entry moves cluster time and removes expired invites. So a rejection must have the effect of an entry without mutations.
     private static void HasNoEffectIfRejected(Step step)

@@ -32,7 +32,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
         ("the follower lacks an invite", step => IsSnapshot(step) && Invites(step.After).Except(Invites(StateOfFollower(step))).Any()),
         ("the follower has a member that has left", step => IsSnapshot(step) && Members(StateOfFollower(step)).Except(Members(step.After)).Any()));
 
-    [SeededProperty(20)]
+    [SeededProperty(25)]
     public Property A_failed_install_changes_nothing() => Prop.ForAll(
         Histories.OfEverything,
         Position,

@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Membership.Events;
 using Membership.Queries;
 using Membership.State;
 
@@ -54,7 +55,7 @@ internal sealed class CommandGenerator(History history)
 
     /// <summary>Sets the limit to about the number of members.</summary>
     public Gen<Command> LimitMembers() => Managing(
-        Network(network => network.Enterprise),
+        Gen.OneOf(Network(network => network.Enterprise), Network(network => network.JoinRule == JoinRule.Invite)),
         network => Gen.Elements(-1, -1, 0, 0, 0, 1, 2).Select(room => Request.LimitMembers(network, Math.Max(0, Members(network).Count() + room))));
 
     public Gen<Command> Join() =>
@@ -66,9 +67,20 @@ internal sealed class CommandGenerator(History history)
 
     public Gen<Command> Leave() =>
         from network in Network(network => network.Members > 1 || !network.Enterprise)
-        from node in Member(network)
+        from node in Gen.Frequency((3, Member(network)), (1, Member(network, Role.Owner)))
         from sent in Send(Request.Leave(network, node))
         select sent;
+
+    /// <summary>Lets a node leave the network in which it got tags, or join it again.</summary>
+    public Gen<Command> MoveTagged()
+    {
+        var moves =
+            from tagged in history.Steps.SelectMany(step => step.Emitted<MemberTagsChanged>())
+            join network in history.Names.Networks on tagged.Network equals network.Value
+            join node in history.Names.Nodes on tagged.Target equals node.Value
+            select State.Member(tagged.Network, tagged.Target) is null ? Request.Join(network.Key, node.Key) : Request.Leave(network.Key, node.Key);
+        return Usually<Command>(moves, Tag);
+    }
 
     public Gen<Command> Kick() => AboutMember(Request.Kick);
 
@@ -91,7 +103,8 @@ internal sealed class CommandGenerator(History history)
 
     public Gen<Command> Respond() => AboutInvite(invite => Mostly.SelectMany(accept => Send(Request.Respond(invite.Network, invite.Node, accept))));
 
-    public Gen<Command> Revoke() => AboutInvite(invite => Managing(Gen.Constant(invite.Network), network => Gen.Constant(Request.Revoke(network, invite.Node))));
+    public Gen<Command> Revoke() =>
+        AboutInvite(invite => Managing(Gen.Constant(invite.Network), network => Gen.Constant(Request.Revoke(network, invite.Node))));
 
     public Gen<Command> Wait() =>
         Gen.Elements<Command>(new Advance(1_000), new Advance(1_000), new Advance(300_000), history.Clock > State.ClusterTime ? new Tick() : new Advance(1));
@@ -104,14 +117,14 @@ internal sealed class CommandGenerator(History history)
     public Gen<Command> AboutInboxes()
     {
         var inviteToClub =
-            from club in Gen.OneOf(Gen.Choose(1, Clubs), Gen.Choose(Rules.InboxMax, Clubs))
+            from club in Gen.Frequency((2, Gen.Choose(1, Clubs)), (3, Gen.Choose(Rules.InboxMax, Clubs)))
             from node in Gen.Elements("n2", "n2", "n2", "n3")
             from sent in Send(Request.Invite($"club{club}", "n1", node))
             select sent;
         if (history.Clock > State.ClusterTime) return Gen.Frequency((6, Respond()), (2, inviteToClub), (1, Wait()));
         if (State.Inbox(history.Names.Nodes["n2"]).Length < Rules.InboxMax / 2)
-            return Gen.Choose(Rules.InboxMax - 2, Rules.InboxMax + 3).Select(Command (count) => new ForClubs(count, club => Request.Invite(club, "n1", "n2")));
-        return Gen.Frequency((8, inviteToClub), (2, Respond()), (1, Revoke()), (1, Delete()), (1, Wait()), (4, WaitForExpiry()));
+            return Gen.Choose(Rules.InboxMax - 1, Rules.InboxMax + 3).Select(Command (count) => new ForClubs(count, club => Request.Invite(club, "n1", "n2")));
+        return Gen.Frequency((12, inviteToClub), (1, Respond()), (1, Revoke()), (1, Delete()), (1, Wait()), (6, WaitForExpiry()));
     }
 
     // Senders.
