@@ -48,7 +48,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
             ("a network is deleted", step => step.Had<DeleteNetwork>(Code.Ok)),
             ("an invite expires", step => step.Emitted<InviteExpired>().Any())));
 
-    [SeededProperty(30)]
+    [SeededProperty(60)]
     public Property Decoding_an_entry_gives_its_time_and_its_requests() => AfterEveryStep(
         Histories.OfEverything,
         step =>

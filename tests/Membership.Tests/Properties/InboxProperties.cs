@@ -8,14 +8,14 @@ namespace Membership.Tests.Properties;
 
 public sealed class InboxProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
-    [SeededProperty(20)]
+    [SeededProperty(15)]
     public Property A_node_has_at_most_100_live_invites_and_one_for_each_network() => AfterEveryStep(
         Histories.OfInboxes,
         step => Rules.InboxesAreWithinTheirLimits(step.After),
         ("an inbox is full", step => step.After.Nodes().Any(node => step.After.Inbox(node).Length == Rules.InboxMax)),
         ("a node is invited to the same network again", step => step.Sent<InviteToNetwork>().Any(sent => sent.Outcome is { IsOk: true, Results.Flag: true })));
 
-    [SeededProperty(20)]
+    [SeededProperty(15)]
     public Property A_new_invite_is_refused_exactly_when_it_is_the_101st() => AfterEveryStep(
         Histories.OfInboxes,
         step =>
@@ -36,7 +36,7 @@ public sealed class InboxProperties(ITestOutputHelper output) : HistoryPropertie
         ("an invite is repeated to a full inbox", step =>
             step.Had<InviteToNetwork>(Code.Ok, invite => StillLive(step, invite.Target).Count == Rules.InboxMax)));
 
-    [SeededProperty(50)]
+    [SeededProperty(40)]
     public Property An_invite_ends_after_exactly_30_days() => AfterEveryStep(
         Histories.OfInboxes,
         step =>

@@ -7,7 +7,7 @@ namespace Membership.Tests.Properties;
 
 public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
-    [SeededProperty(50)]
+    [SeededProperty(70)]
     public Property A_network_has_no_more_members_than_its_limit() => AfterEveryStep(
         Histories.OfMembers,
         step =>

@@ -41,7 +41,7 @@ public sealed class StoreProperties(ITestOutputHelper output) : SeededProperties
 
         foreach (var (state, snapshot) in taken)
         {
-            Assert.Equal(snapshot, Replayer.SnapshotOf(state));
+            Assert.True(snapshot.SequenceEqual(Replayer.SnapshotOf(state)), $"The state of entry {state.AppliedIndex} has changed.");
             Assert.Empty(Invariants.Check(state));
         }
     });

@@ -92,12 +92,15 @@ internal sealed class CommandGenerator(History history)
 
     public Gen<Command> Tag() => Managing(
         Network(network => network.Members > 1),
-        network => Gen.Zip(Member(network), Gen.Elements("web", "db", "web", "db", "Bad"), (node, tag) => Request.Tag(network, node, tag)));
+        network =>
+            from node in Gen.Frequency((4, Member(network)), (1, Node()))
+            from tag in Gen.Elements("web", "db", "web", "Bad")
+            select Request.Tag(network, node, tag));
 
     public Gen<Command> Invite() =>
         from network in Network(network => network.JoinRule == JoinRule.Invite)
         from inviter in Member(network, Role.Admin)
-        from node in Outsider(network)
+        from node in Gen.Frequency((5, Outsider(network)), (1, Member(network)))
         from sent in Send(Request.Invite(network, inviter, node))
         select sent;
 
@@ -121,8 +124,14 @@ internal sealed class CommandGenerator(History history)
             from node in Gen.Elements("n2", "n2", "n2", "n3")
             from sent in Send(Request.Invite($"club{club}", "n1", node))
             select sent;
-        if (history.Clock > State.ClusterTime) return Gen.Frequency((6, Respond()), (2, inviteToClub), (1, Wait()));
-        if (State.Inbox(history.Names.Nodes["n2"]).Length < Rules.InboxMax / 2)
+        var inbox = State.Inbox(history.Names.Nodes["n2"]);
+
+        // A sweep removes the oldest invites, so the latest ones stay after they have expired.
+        var acceptLatest = Usually<Command>(
+            inbox.TakeLast(10).Join(history.Names.Networks, invite => invite.Network, club => club.Value, (_, club) => Request.Respond(club.Key, "n2", true)),
+            Respond);
+        if (history.Clock > State.ClusterTime) return Gen.Frequency((4, acceptLatest), (3, Respond()), (2, inviteToClub), (1, Wait()));
+        if (inbox.Length < Rules.InboxMax / 2)
             return Gen.Choose(Rules.InboxMax - 1, Rules.InboxMax + 3).Select(Command (count) => new ForClubs(count, club => Request.Invite(club, "n1", "n2")));
         return Gen.Frequency((12, inviteToClub), (1, Respond()), (1, Revoke()), (1, Delete()), (1, Wait()), (6, WaitForExpiry()));
     }

@@ -38,8 +38,8 @@ internal static class Histories
     /// <summary>Networks fill up and change their names, and tagged members leave and return.</summary>
     public static Arbitrary<History> OfMembers { get; } = Of(
         Village, length: 30,
-        (1, g => g.Register()), (1, g => g.Deregister()), (3, g => g.Create()), (1, g => g.Delete()), (4, g => g.Rename()), (1, g => g.ChangeNetwork()),
-        (6, g => g.LimitMembers()), (12, g => g.Join()), (3, g => g.Leave()), (3, g => g.Kick()), (8, g => g.Tag()), (8, g => g.MoveTagged()),
+        (1, g => g.Register()), (1, g => g.Deregister()), (4, g => g.Create()), (1, g => g.Delete()), (7, g => g.Rename()), (1, g => g.ChangeNetwork()),
+        (9, g => g.LimitMembers()), (12, g => g.Join()), (3, g => g.Leave()), (3, g => g.Kick()), (8, g => g.Tag()), (8, g => g.MoveTagged()),
         (8, g => g.Invite()), (8, g => g.Respond()));
 
     /// <summary>The inbox of <c>n2</c> fills up, and the clock moves to the end of invites.</summary>
