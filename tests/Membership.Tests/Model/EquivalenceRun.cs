@@ -32,7 +32,7 @@ internal sealed class EquivalenceRun(Limits limits, HitTable hits)
         State = applied.State;
         return Difference("outcomes", expected, applied.Outcomes)
             ?? Difference("events", Model.Events[eventsBefore..], applied.Events.Select(Seen))
-            ?? Difference("state", StateView.Of(Model).Split('\n'), StateView.Of(State).Split('\n'))
+            ?? Difference("state", StateView.Of(Model), StateView.Of(State))
             ?? Difference("invariants", [], Invariants.Check(State))
             ?? Difference("invariants", [], Invariants.CheckStep(before, State));
     }

@@ -1,14 +1,16 @@
-using System.Text;
 using Membership.Collections;
 using Membership.State;
 using Xunit;
 
 namespace Membership.Tests.Model;
 
-/// <summary>Formats a whole state as sorted lines, so that the model's state can be compared with the real one.</summary>
+/// <summary>
+/// Lists a whole state as sorted lines, so that the model's state can be compared with the real one. The frequent lines are tuples, because formatting them
+/// would take more time than the comparison.
+/// </summary>
 internal static class StateView
 {
-    public static string Of(MembershipModel model)
+    public static List<object> Of(MembershipModel model)
     {
         var view = new View();
         view.Add($"revision {model.Revision} time {model.Time} founded {model.FoundedAt}");
@@ -35,14 +37,14 @@ internal static class StateView
         {
             var floor = session.Floor is { } settled ? settled + 1 : 0;
             view.AddSession(
-                session.Owner.ToString(), floor, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt ?? 0);
+                session.Owner, floor, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt ?? 0);
             foreach (var (sequence, (content, outcome)) in session.Outcomes) view.AddOutcome(sequence, content, outcome);
         }
 
-        return view.ToString();
+        return view.Lines;
     }
 
-    public static string Of(MembershipState state)
+    public static List<object> Of(MembershipState state)
     {
         var (view, t, header) = (new View(), state.Tables, state.Header);
         view.Add($"revision {header.Revision} time {header.Time} founded {header.FoundedAt}");
@@ -71,12 +73,12 @@ internal static class StateView
             var owner = new ModelSessionOwner(
                 key.Kind, key.Id, key.Kind == ActorKind.Key ? key.PublicKey.ToString() : "", key.Client);
             view.AddSession(
-                owner.ToString(), session.MinSequence, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt);
+                owner, session.MinSequence, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt);
             foreach (var (sequence, stored) in session.Outcomes)
                 view.AddOutcome(sequence, stored.Content, new(stored.Code, stored.Revision, stored.Results));
         }
 
-        return view.ToString();
+        return view.Lines;
     }
 
     private static void AddNetwork(View view, in Tables t, NetworkId id, Network network)
@@ -107,9 +109,9 @@ internal static class StateView
     /// <summary>The lines of both state machines.</summary>
     private sealed class View
     {
-        private readonly StringBuilder _text = new(2048);
+        public List<object> Lines { get; } = [];
 
-        public void Add(string line) => _text.Append(line).Append('\n');
+        public void Add(object line) => Lines.Add(line);
 
         public void AddNetwork(
             ushort id, string name, JoinRule rule, bool enterprise, long createdAt, VersionedVerifier? joinToken,
@@ -121,22 +123,20 @@ internal static class StateView
         }
 
         public void AddMember(uint node, Role role, long joinedAt, IEnumerable<string> tags) =>
-            Add($"  member {node} {role} joined {joinedAt} [{string.Join(',', tags)}]");
+            Add(("member", node, role, joinedAt, string.Join(',', tags)));
 
         public void AddNode(
             uint id, PublicKey key, uint version, string externalId, bool taskExec, long registeredAt, IEnumerable<PublicKey> former) =>
-            Add($"node {id} {key} v{version} '{externalId}' exec={taskExec} registered {registeredAt} before {string.Join(',', former)}");
+            Add(("node", id, key, version, externalId, taskExec, registeredAt, string.Join(',', former)));
 
         public void AddInvite(uint target, ushort network, uint inviter, long createdAt) =>
             Add($"invite of {target} to {network} by {inviter} at {createdAt}");
 
-        public void AddSession(string owner, ulong minSequence, long lastUse, ulong lastUseRevision, long issuedAt) =>
-            Add($"session {owner} from {minSequence} used {lastUse}/{lastUseRevision} issued {issuedAt}");
+        public void AddSession(ModelSessionOwner owner, ulong minSequence, long lastUse, ulong lastUseRevision, long issuedAt) =>
+            Add(("session", owner, minSequence, lastUse, lastUseRevision, issuedAt));
 
         public void AddOutcome(ulong sequence, Fingerprint content, Outcome outcome) =>
-            Add($"  outcome {sequence} {content} {outcome.Code} {outcome.Revision} {outcome.Results}");
-
-        public override string ToString() => _text.ToString();
+            Add(("outcome", sequence, content, outcome.Code, outcome.Revision, outcome.Results));
 
         private static string Token(VersionedVerifier? token) =>
             token is { } held ? $"{held.Version}:{held.Verifier.Salt}:{Convert.ToHexString(held.Verifier.Mac.Bytes)}" : "none";

@@ -56,7 +56,7 @@ public sealed class StoreProperties(ITestOutputHelper output) : SeededProperties
 
         Assert.Equal(snapshot, restored.Snapshot());
         Assert.Equal(replay.State.Digest, restored.State.Digest);
-        Assert.Equal(StateView.Of(replay.State), StateView.Of(restored.State));
+        Assert.Equal(StateView.Of(replay.State), StateView.Of(restored.State), EqualityComparer<object>.Default);
         Assert.Empty(Invariants.Check(restored.State));
     });
 }

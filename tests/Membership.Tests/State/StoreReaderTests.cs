@@ -109,7 +109,7 @@ public sealed class StoreReaderTests(ITestOutputHelper output)
                 var before = StateView.Of(state);
                 meeting.SignalAndWait();
                 meeting.SignalAndWait();
-                Assert.Equal(before, StateView.Of(state));
+                Assert.True(before.SequenceEqual(StateView.Of(state)), "The state changed during a read.");
                 if (store.AppliedIndex > state.AppliedIndex) overlaps++;
             }
 
