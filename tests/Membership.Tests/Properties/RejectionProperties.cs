@@ -22,7 +22,7 @@ public sealed class RejectionProperties(ITestOutputHelper output) : HistoryPrope
             .. HardCodes.Select(code => (code.ToName(), (Func<Step, bool>)(step => step.Had<Mutation>(code)))),
         ]);
 
-    [SeededProperty(12)]
+    [SeededProperty(15)]
     public Property A_rejected_command_changes_no_full_or_expiring_inbox() => AfterEveryStep(
         Histories.OfInboxes,
         HasNoEffectIfRejected,
