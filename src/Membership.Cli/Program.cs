@@ -1,4 +1,4 @@
 using Membership.Cli.Commands;
 using Membership.Cli.Infrastructure;
 
-return (int)await CommandLine.RunAsync(args, CommandList.All);
+return (int)await new CommandLine(CommandList.All).RunAsync(args);

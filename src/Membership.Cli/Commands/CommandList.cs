@@ -5,7 +5,7 @@ namespace Membership.Cli.Commands;
 /// <summary>All commands of the tool.</summary>
 internal static class CommandList
 {
-    public static IEnumerable<ToolCommand> All =>
+    public static IReadOnlyList<ToolCommand> All { get; } =
     [
         .. StatusCommands.All,
         .. ClusterCommands.All,

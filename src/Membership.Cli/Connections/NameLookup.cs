@@ -38,7 +38,7 @@ internal static class NameLookup
         using var stop = new CancellationTokenSource(CompletionLimit);
         try
         {
-            var command = new CommandContext(context.ParseResult, new Terminal(), stop.Token);
+            var command = new CommandContext(context.ParseResult, new Terminal(), Settings.OfProcess(), stop.Token);
             return Task.Run(() => ListNetworksAsync(command), stop.Token).WaitAsync(stop.Token).GetAwaiter().GetResult();
         }
         catch (Exception)

@@ -90,13 +90,14 @@ internal sealed class RegistryConnection : IAsyncDisposable
     private static IReadOnlyList<ReplicaEndPoint> EndPointsOf(CommandContext context)
     {
         if (context.Get(ConnectionOptions.EndPoints) is { } option) return option;
-        if (Settings.Variable("MEMBERSHIP_ENDPOINTS") is not { } variable)
+        if (context.Settings.Variable("MEMBERSHIP_ENDPOINTS") is not { } variable)
             throw ToolException.WrongArgument("no endpoints are set, set --endpoints or MEMBERSHIP_ENDPOINTS");
         return ConnectionOptions.ParseEndPoints(variable)
             ?? throw ToolException.WrongArgument("MEMBERSHIP_ENDPOINTS is not host:port,host:port, correct it or set --endpoints");
     }
 
-    private static string? ClusterOf(CommandContext context) => context.Get(ConnectionOptions.Cluster) ?? Settings.Variable("MEMBERSHIP_CLUSTER");
+    private static string? ClusterOf(CommandContext context) =>
+        context.Get(ConnectionOptions.Cluster) ?? context.Settings.Variable("MEMBERSHIP_CLUSTER");
 
     // A request has one credential. A credential on the command line has priority over one in the environment.
     private static Credential ReadCredential(CommandContext context)
@@ -105,7 +106,7 @@ internal sealed class RegistryConnection : IAsyncDisposable
         var hasKey = context.Has(ConnectionOptions.Key);
         if (hasToken && hasKey) throw ToolException.WrongArgument("a request has one credential, set either a token or --key");
         var token = hasKey ? null : ConnectionOptions.Token.Read(context);
-        var file = hasToken ? null : context.Get(ConnectionOptions.Key) ?? Settings.Variable("MEMBERSHIP_KEY");
+        var file = hasToken ? null : context.Get(ConnectionOptions.Key) ?? context.Settings.Variable("MEMBERSHIP_KEY");
         if (token is not null && file is not null)
             throw ToolException.WrongArgument("the environment has a token and a key, select one of them by an option");
         if (token is not null) return new(ClientIdentity.AdminToken(token), null, null);
@@ -119,13 +120,13 @@ internal sealed class RegistryConnection : IAsyncDisposable
     private static NodeId? NodeOf(CommandContext context)
     {
         if (context.Get(ConnectionOptions.Node) is { } option) return option;
-        if (Settings.Variable("MEMBERSHIP_NODE") is not { } variable) return null;
+        if (context.Settings.Variable("MEMBERSHIP_NODE") is not { } variable) return null;
         return IdOrName.ParseNodeId(variable) ?? throw ToolException.WrongArgument($"MEMBERSHIP_NODE is not {IdOrName.NodeId}, correct it");
     }
 
     private static ClientTls? TlsOf(CommandContext context)
     {
-        var file = context.Get(ConnectionOptions.Authority) ?? Settings.Variable("MEMBERSHIP_TLS_AUTHORITY");
+        var file = context.Get(ConnectionOptions.Authority) ?? context.Settings.Variable("MEMBERSHIP_TLS_AUTHORITY");
         if (file is null) return context.Get(ConnectionOptions.Tls) ? new() : null;
         var authorities = new X509Certificate2Collection();
         try

@@ -52,8 +52,8 @@ internal sealed class SecretOption(string name, string description, string? vari
 
     private string? ReadEnvironment(CommandContext context, string variable)
     {
-        if (Settings.Variable(variable) is { } text) return text;
-        return Settings.Variable($"{variable}_FILE") is { } file ? ReadFile(context, file) : null;
+        if (context.Settings.Variable(variable) is { } text) return text;
+        return context.Settings.Variable($"{variable}_FILE") is { } file ? ReadFile(context, file) : null;
     }
 
     private string ReadFile(CommandContext context, string file)

@@ -4,13 +4,15 @@ using Membership.Cli.Output;
 
 namespace Membership.Cli.Infrastructure;
 
-/// <summary>One run of a command: its arguments, its output, and a token that Ctrl-C cancels.</summary>
-internal sealed class CommandContext(ParseResult parsed, Terminal terminal, CancellationToken cancel)
+/// <summary>One run of a command: its arguments, its output, its settings, and a token that Ctrl-C cancels.</summary>
+internal sealed class CommandContext(ParseResult parsed, Terminal terminal, Settings settings, CancellationToken cancel)
 {
     /// <summary>Cancelled by Ctrl-C.</summary>
     public CancellationToken Cancel => cancel;
 
     public Terminal Terminal => terminal;
+
+    public Settings Settings => settings;
 
     public OutputFormat Format => parsed.GetValue(CommonOptions.Output);
 

@@ -8,43 +8,58 @@ using Membership.Cli.Output;
 namespace Membership.Cli.Infrastructure;
 
 /// <summary>Parses the command line, runs the command, and turns every exception into an exit code and an error of one line.</summary>
-internal static class CommandLine
+/// <param name="commands">All commands. Commands share their options, so a process creates only one command line. Its runs can overlap.</param>
+internal sealed class CommandLine(IEnumerable<ToolCommand> commands)
 {
-    public static async Task<ExitCode> RunAsync(string[] arguments, IEnumerable<ToolCommand> commands)
+    public RootCommand Root { get; } = CommandTree.Build(commands);
+
+    /// <summary>Runs a command with the streams, the environment and the signals of this process.</summary>
+    public async Task<ExitCode> RunAsync(string[] arguments)
     {
-        var terminal = new Terminal();
         using var stop = new CancellationTokenSource();
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        return await RunAsync(arguments, new Terminal(), Settings.OfProcess(), Console.Out, stop.Token);
+
         void Stop(PosixSignalContext signal)
         {
             signal.Cancel = true;
             stop.Cancel();
         }
-
-        var root = CommandTree.Build(commands, (command, parsed) => RunAsync(command, new(parsed, terminal, stop.Token)));
-
-        // Arguments can begin with @, so @FILE must not be replaced by the lines of a file.
-        var parsed = root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
-        if (parsed.Errors.Count > 0 && parsed.Action is ParseErrorAction)
-            return Fail(terminal, ToolException.WrongArgument($"{FirstErrorOf(parsed)}, see '{PathOf(parsed)} --help'"));
-        return (ExitCode)await parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null }, CancellationToken.None);
     }
 
-    private static async Task<int> RunAsync(ToolCommand command, CommandContext context)
+    /// <summary>Runs a command.</summary>
+    /// <param name="arguments">The command line.</param>
+    /// <param name="terminal">Receives results and errors.</param>
+    /// <param name="settings">The environment and the profiles.</param>
+    /// <param name="help">Receives the parser's own output: the help, the version and completions.</param>
+    /// <param name="stop">Interrupts the command.</param>
+    public async Task<ExitCode> RunAsync(string[] arguments, Terminal terminal, Settings settings, TextWriter help, CancellationToken stop)
+    {
+        // Arguments can begin with @, so @FILE must not be replaced by the lines of a file.
+        var parsed = Root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        return parsed.Action switch
+        {
+            CommandTree.Selected selected => await RunAsync(selected.Command, new(parsed, terminal, settings, stop)),
+            ParseErrorAction => Fail(terminal, ToolException.WrongArgument($"{FirstErrorOf(parsed)}, see '{PathOf(parsed)} --help'")),
+            _ => (ExitCode)parsed.Invoke(new() { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null, Output = help }),
+        };
+    }
+
+    private static async Task<ExitCode> RunAsync(ToolCommand command, CommandContext context)
     {
         try
         {
             await command.RunAsync(context);
-            return (int)ExitCode.Ok;
+            return ExitCode.Ok;
         }
         catch (OutputClosedException)
         {
-            return (int)ExitCode.Ok;
+            return ExitCode.Ok;
         }
         catch (Exception e)
         {
-            return (int)Fail(context.Terminal, ToError(e, context.Cancel));
+            return Fail(context.Terminal, ToError(e, context.Cancel));
         }
     }
 

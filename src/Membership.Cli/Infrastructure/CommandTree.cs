@@ -21,9 +21,7 @@ internal static class CommandTree
         ["snapshot"] = "Saves, checks and restores backups.",
     };
 
-    /// <param name="commands">All commands.</param>
-    /// <param name="runAsync">Runs a command and returns its exit code.</param>
-    public static RootCommand Build(IEnumerable<ToolCommand> commands, Func<ToolCommand, ParseResult, Task<int>> runAsync)
+    public static RootCommand Build(IEnumerable<ToolCommand> commands)
     {
         var root = new RootCommand("Reads and changes a running registry, and works with its files while it is stopped.");
         root.Options.Add(CommonOptions.Output);
@@ -37,7 +35,7 @@ internal static class CommandTree
         {
             foreach (var option in command.Command.Options) CompleteChoices(option.HelpName, option.CompletionSources);
             foreach (var argument in command.Command.Arguments) CompleteChoices(argument.HelpName ?? argument.Name, argument.CompletionSources);
-            command.Command.SetAction((parsed, _) => runAsync(command, parsed));
+            command.Command.Action = new Selected(command);
             ParentOf(command.Path, root).Subcommands.Add(command.Command);
         }
 
@@ -63,6 +61,14 @@ internal static class CommandTree
         }
 
         return parent;
+    }
+
+    /// <summary>Tells the caller of the parser which command to run. The parser does not run it, because it cannot pass the context of a run.</summary>
+    public sealed class Selected(ToolCommand command) : SynchronousCommandLineAction
+    {
+        public ToolCommand Command => command;
+
+        public override int Invoke(ParseResult parseResult) => throw new NotSupportedException($"'{command.Path}' needs the context of a run.");
     }
 
     /// <summary>Prints the usual help, and then the exit codes.</summary>

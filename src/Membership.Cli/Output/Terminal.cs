@@ -18,16 +18,29 @@ internal sealed class Terminal
     // The error number of a pipe without a reader, on Linux and macOS.
     private const int BrokenPipe = 32;
 
-    private readonly TextWriter _error = Console.Error;
+    private readonly TextWriter _error;
+    private readonly bool _showsProgress;
     private readonly Lazy<IAnsiConsole> _errorConsole = new(() => AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(Console.Error) }));
 
-    private TextWriter _output = OpenOutput() is { } stream ? new StreamWriter(stream, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) : Console.Out;
+    private TextWriter _output;
+
+    /// <summary>Uses the streams of the process.</summary>
+    public Terminal()
+        : this(OpenOutput() is { } pipe ? new StreamWriter(pipe, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) : Console.Out, Console.Error)
+    {
+        IsRedirected = Console.IsOutputRedirected;
+        _showsProgress = !Console.IsErrorRedirected;
+        CanAsk = _showsProgress && !Console.IsInputRedirected;
+    }
+
+    /// <summary>Writes results and errors as if both were redirected. The path <c>-</c> still means a stream of the process.</summary>
+    public Terminal(TextWriter output, TextWriter error) => (_output, _error) = (output, error);
 
     /// <summary>True when results go to a file or another program.</summary>
-    public bool IsRedirected { get; private set; } = Console.IsOutputRedirected;
+    public bool IsRedirected { get; private set; } = true;
 
     /// <summary>True when a user can answer questions.</summary>
-    public bool CanAsk { get; } = !Console.IsInputRedirected && !Console.IsErrorRedirected;
+    public bool CanAsk { get; }
 
     /// <summary>Reads the secret in a line of a file.</summary>
     /// <returns>The secret; null for a blank line or a comment.</returns>
@@ -101,7 +114,7 @@ internal sealed class Terminal
     /// <param name="work">The work. It reports its progress from 0 to 1.</param>
     public async Task<T> WithProgressAsync<T>(string title, Func<IProgress<double>, Task<T>> work)
     {
-        if (Console.IsErrorRedirected) return await work(new ProgressBar(null));
+        if (!_showsProgress) return await work(new ProgressBar(null));
         return await _errorConsole.Value.Progress().AutoClear(true)
             .StartAsync(context => work(new ProgressBar(context.AddTask(Markup.Escape(title), maxValue: 1))));
     }

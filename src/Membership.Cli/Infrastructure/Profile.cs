@@ -1,0 +1,96 @@
+using System.Text;
+using Membership.Cli.Errors;
+using Microsoft.Extensions.Configuration.Ini;
+
+namespace Membership.Cli.Infrastructure;
+
+/// <summary>The settings of one cluster: a section of <c>profiles.ini</c>. Each setting has the name of its environment variable.</summary>
+internal static class Profile
+{
+    private const string Variable = "MEMBERSHIP_PROFILE";
+    private const string Node = "MEMBERSHIP_NODE";
+
+    private static readonly string[] Credentials = ["MEMBERSHIP_TOKEN", "MEMBERSHIP_TOKEN_FILE", "MEMBERSHIP_KEY"];
+    private static readonly string[] Paths = ["MEMBERSHIP_TOKEN_FILE", "MEMBERSHIP_KEY", "MEMBERSHIP_TLS_AUTHORITY"];
+
+    /// <summary>All settings that a profile can have.</summary>
+    public static IReadOnlyList<string> Names { get; } = ["MEMBERSHIP_ENDPOINTS", "MEMBERSHIP_CLUSTER", Node, "MEMBERSHIP_TLS_AUTHORITY", .. Credentials];
+
+    /// <summary>
+    /// Applies the selected profile, if there is one. The profile in <c>--profile</c> has priority over the environment. The profile in
+    /// <c>MEMBERSHIP_PROFILE</c> supplies only settings that the environment does not have.
+    /// </summary>
+    /// <exception cref="ToolException">The profile does not exist, or it contains an unknown setting.</exception>
+    public static void Use(CommandContext context)
+    {
+        var option = context.Get(CommonOptions.Profile);
+        if ((option ?? context.Settings.Variable(Variable)) is not { } name) return;
+        var settings = Read(context.Settings.ProfilesFile, name);
+
+        // A request has only one credential. If the source with priority (the profile or the environment) has a credential, the tool ignores the credential
+        // and the node of the other source.
+        var hidesOther = Credentials.Any(setting => option is null ? context.Settings.Variable(setting) is not null : settings.ContainsKey(setting));
+        if (hidesOther)
+        {
+            foreach (var setting in Credentials.Append(Node).Where(setting => option is null || !settings.ContainsKey(setting))) settings[setting] = null;
+        }
+
+        context.Settings.Use(settings, overridesEnvironment: option is not null);
+    }
+
+    private static Dictionary<string, string?> Read(string file, string profile)
+    {
+        var all = ReadAll(file, profile);
+        if (all.Count == 0) throw Wrong(file, $"the file has no settings, {Form(profile)}");
+        var sections = all.Keys.Select(SectionOf).Distinct(StringComparer.OrdinalIgnoreCase).ToList();
+        if (sections.Contains(""))
+            throw Wrong(file, $"'{WordOf(all.Keys.First(key => SectionOf(key).Length == 0))}' is above the first profile, add a line [{profile}] before it");
+        if (!sections.Contains(profile, StringComparer.OrdinalIgnoreCase))
+            throw Wrong(file, $"there is no profile '{profile}', use one of these: {string.Join(", ", sections)}");
+
+        var settings = new Dictionary<string, string?>(StringComparer.Ordinal);
+        foreach (var (key, value) in all.Where(item => SectionOf(item.Key).Equals(profile, StringComparison.OrdinalIgnoreCase)))
+        {
+            var line = key[(profile.Length + 1)..];
+            var word = WordOf(line);
+            if (word.Length < line.Length) throw Wrong(file, $"'{word}' in [{profile}] has no =, write {word}=value");
+            var name = Names.FirstOrDefault(known => known.Equals(word, StringComparison.OrdinalIgnoreCase))
+                ?? throw Wrong(file, $"'{word}' in [{profile}] is not a setting, use these: {string.Join(", ", Names)}");
+            if (!string.IsNullOrEmpty(value)) settings[name] = Paths.Contains(name) ? ToPath(value, file) : value;
+        }
+
+        return settings;
+    }
+
+    private static IDictionary<string, string?> ReadAll(string file, string profile)
+    {
+        var text = InputFile.ReadText(file);
+        try
+        {
+            return IniStreamConfigurationProvider.Read(new MemoryStream(Encoding.UTF8.GetBytes(text)));
+        }
+        catch (FormatException e)
+        {
+            // The framework's message can repeat the line, and the line can contain a token. So the error shows only the number of the line.
+            var line = Array.FindIndex(text.Split('\n'), IsWrong) + 1;
+            throw Wrong(file, $"{(line > 0 ? $"line {line} is not a setting" : e.Message.TrimEnd('.'))}, {Form(profile)}");
+        }
+    }
+
+    private static string Form(string profile) => $"write [{profile}] and below it lines such as MEMBERSHIP_ENDPOINTS=host:port";
+
+    private static bool IsWrong(string line) => line.Trim() is [not (';' or '#' or '/' or '['), ..] setting && !setting.Contains('=', StringComparison.Ordinal);
+
+    private static string SectionOf(string key) => key[..Math.Max(0, key.IndexOf(':', StringComparison.Ordinal))];
+
+    // Errors show only the first word of a line. If the line has no =, the rest of it can be a token.
+    private static string WordOf(string key) => key.Split(' ', ':', '\t')[0];
+
+    // A relative path starts at the folder of the file, so it does not depend on the current folder. A shell does not process this file, so this method must
+    // expand ~ itself.
+    private static string ToPath(string value, string file) => value.StartsWith("~/", StringComparison.Ordinal)
+        ? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), value[2..])
+        : Path.Combine(Path.GetDirectoryName(file)!, value);
+
+    private static ToolException Wrong(string file, string message) => ToolException.WrongArgument($"{file}: {message}");
+}
