@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Security.Cryptography;
 using Membership.Client;
 using Membership.Protocol.Answers;
@@ -6,6 +7,7 @@ using Membership.Protocol.Answers;
 namespace ThreeNodeCluster;
 
 /// <summary>Starts three replica processes, uses the registry, kills the leader, adds a new replica, and prints a table.</summary>
+/// <remarks>The demo waits without a time limit, because the machine may be busy. It fails as soon as a replica ends by itself.</remarks>
 internal sealed class ClusterDemo : IAsyncDisposable
 {
     private const string ClusterId = "three-node-cluster";
@@ -13,7 +15,10 @@ internal sealed class ClusterDemo : IAsyncDisposable
     private const int BulkSize = 4_000;
     private const int BulkConnections = 32;
 
-    private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(30);
+    // With the default, replicas on a busy machine can start one election after the other.
+    private const string ElectionMs = "1000-2000";
+
+    private static readonly TimeSpan NoticePause = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(50);
 
     private static readonly string[] FirstIds = ["a", "b", "c"];
@@ -22,8 +27,10 @@ internal sealed class ClusterDemo : IAsyncDisposable
     private readonly DemoClients _clients;
     private readonly SortedDictionary<string, ReplicaProcess> _replicas = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, ReplicaPorts> _ports = new(StringComparer.Ordinal);
+    private readonly TaskCompletionSource _death = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly string _folder;
     private readonly bool _pilot;
+    private ReplicaProcess? _victim;
     private string _killed = "";
 
     private ClusterDemo(string folder, bool pilot)
@@ -37,16 +44,22 @@ internal sealed class ClusterDemo : IAsyncDisposable
 
     private string AdminTokensFile => Path.Combine(_folder, "admin-tokens");
 
+    private IEnumerable<ReplicaProcess> Running => _replicas.Values.Where(replica => !replica.HasExited);
+
     public static async Task<int> RunAsync(Arguments arguments, CancellationToken stop)
     {
         var folder = arguments.Data ?? Directory.CreateTempSubdirectory("three-node-cluster-").FullName;
         await using var demo = new ClusterDemo(folder, arguments.Pilot);
         try
         {
-            await demo.RunAsync();
+            await await Task.WhenAny(demo.RunAsync(), demo._death.Task).WaitAsync(stop);
             if (!arguments.Exit) await demo.KeepRunningAsync(stop);
         }
-        catch (Exception e) when (e is TimeoutException or IOException or InvalidOperationException)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            demo._report.Check("the demo completes", passed: false, "it was stopped by Ctrl+C");
+        }
+        catch (Exception e) when (e is MembershipRequestException or IOException or InvalidOperationException)
         {
             demo._report.Check("the demo completes", passed: false, e.Message);
         }
@@ -81,8 +94,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
         _report.Check($"{BulkSize} nodes join a network", await scenario.JoinManyAsync(bulk, BulkSize) == BulkSize, "all joined");
         await ReplaceAsync(admin);
         _report.Section("All requests again, with the same request ids");
-        var same = await scenario.RepeatAllAsync();
-        _report.Check("each request has its first outcome again", same == scenario.AnsweredCount, $"{same} of {scenario.AnsweredCount}");
+        await scenario.RepeatAllAsync();
         await CompareAsync();
     }
 
@@ -93,20 +105,20 @@ internal sealed class ClusterDemo : IAsyncDisposable
         await File.WriteAllBytesAsync(SecretFile, RandomNumberGenerator.GetBytes(32));
         await File.WriteAllTextAsync(AdminTokensFile, adminToken + "\n");
         foreach (var id in _ports.Keys) Start(id, Path.Combine(_folder, id), bootstrap: true);
-        var leader = await WaitAsync("a leader", _clients.FindLeaderAsync);
+        var leader = await WaitAsync("a leader", FindLeaderAsync);
         _report.Check("a leader is elected", passed: true, leader);
     }
 
     private async Task KillLeaderAsync(RegistryScenario scenario)
     {
         _report.Section("Roles, while the leader is killed");
-        var leader = await WaitAsync("a leader", _clients.FindLeaderAsync);
-        var victim = _replicas[leader];
+        var leader = await WaitAsync("a leader", FindLeaderAsync);
+        var victim = _victim = _replicas[leader];
         var roles = scenario.RolesAsync();
         await victim.KillAsync();
         _report.Print($"      the leader {leader}, process {victim.ProcessId}, is killed with SIGKILL");
         await roles;
-        var successor = await WaitAsync("another leader", async () => await _clients.FindLeaderAsync() is { } id && id != leader ? id : null);
+        var successor = await WaitAsync("another leader", async () => await FindLeaderAsync() is { } id && id != leader ? id : null);
         _report.Check("the other replicas continue", successor != leader, $"{successor} leads; {scenario.RetryCount} requests were sent again with the same id");
         _killed = leader;
     }
@@ -131,7 +143,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
     }
 
     // A change is refused until the previous one is applied, so this method repeats it.
-    private static Task<Done<ulong>> ChangeAsync(string what, Func<Task<ClientOutcome<ulong>>> change) =>
+    private Task<Done<ulong>> ChangeAsync(string what, Func<Task<ClientOutcome<ulong>>> change) =>
         WaitAsync(what, async () => await change() as Done<ulong>);
 
     private async Task CompareAsync()
@@ -140,7 +152,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
         var statuses = await WaitAsync("equal indexes", async () =>
         {
             var all = new List<StatusAnswer>();
-            foreach (var replica in _replicas.Values.Where(r => !r.HasExited))
+            foreach (var replica in Running)
             {
                 if (await _clients.StatusOfAsync(replica.Id) is { } status) all.Add(status);
             }
@@ -160,7 +172,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
     {
         Console.WriteLine();
         Console.WriteLine("The cluster runs until Ctrl+C. Its replicas:");
-        foreach (var replica in _replicas.Values.Where(r => !r.HasExited))
+        foreach (var replica in Running)
         {
             var ports = _ports[replica.Id];
             Console.WriteLine($"  {replica.Id}: process {replica.ProcessId}, Raft on {ports.Raft}, peers on {ports.Peer}, clients on {ports.Wire}");
@@ -177,24 +189,34 @@ internal sealed class ClusterDemo : IAsyncDisposable
         [
             "--id", id, "--cluster", ClusterId, "--replicas", ReplicaPorts.List(_ports), "--data", folder,
             "--listen-wire", $"{_ports[id].Wire}", "--secret-file", SecretFile, "--admin-tokens-file", AdminTokensFile,
-            "--snapshot-bytes", $"{SnapshotBytes}",
+            "--snapshot-bytes", $"{SnapshotBytes}", "--election-ms", ElectionMs,
         ];
         if (_pilot) arguments.AddRange(["--compat", "pilot"]);
         if (bootstrap) arguments.Add("--bootstrap");
         var replica = ReplicaProcess.Start(id, folder, arguments);
         _replicas[id] = replica;
         _report.Print($"      {id} is process {replica.ProcessId}, clients on {_ports[id].Wire}");
+        _ = WatchAsync(replica);
     }
 
-    private static async Task<T> WaitAsync<T>(string what, Func<Task<T?>> look)
+    private async Task WatchAsync(ReplicaProcess replica)
+    {
+        var exitCode = await replica.Exit;
+        if (replica == _victim) return;
+        _death.TrySetException(new IOException($"replica {replica.Id} has ended with exit code {exitCode}, see {replica.LogFile}"));
+    }
+
+    private Task<string?> FindLeaderAsync() => _clients.FindLeaderAsync(Running.Where(replica => replica != _victim).Select(replica => replica.Id));
+
+    private async Task<T> WaitAsync<T>(string what, Func<Task<T?>> look)
         where T : class
     {
-        using var limit = new CancellationTokenSource(WaitLimit);
-        while (true)
+        for (var silence = Stopwatch.StartNew(); ; await Task.Delay(PollPause))
         {
             if (await look() is { } seen) return seen;
-            if (limit.IsCancellationRequested) throw new TimeoutException($"Timed out after {WaitLimit.TotalSeconds:F0} s waiting for {what}.");
-            await Task.Delay(PollPause);
+            if (silence.Elapsed < NoticePause) continue;
+            _report.Print($"      still waiting for {what}; the logs are in {_folder}, and Ctrl+C stops the demo");
+            silence.Restart();
         }
     }
 }

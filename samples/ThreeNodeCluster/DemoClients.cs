@@ -9,12 +9,11 @@ internal sealed class DemoClients(string clusterId, IReadOnlyDictionary<string, 
     // At least the number of requests in the scenario, because all of them are repeated at the end.
     private const int OutcomesKept = 500;
 
-    private static readonly TimeSpan StatusLimit = TimeSpan.FromSeconds(1);
+    // The longest limit that a client accepts for a change. The system closes the connections of a killed replica, so no short limit is needed to notice it.
+    private static readonly TimeSpan Limit = MembershipClientOptions.RepeatLimit;
 
-    private readonly SortedDictionary<string, MembershipClient> _single = new(
-        ports.ToDictionary(replica => replica.Key, replica => new MembershipClient(
-            Options(clusterId, [replica.Value]) with { RequestLimit = StatusLimit }, ClientIdentity.Anonymous)),
-        StringComparer.Ordinal);
+    private readonly Dictionary<string, MembershipClient> _single = ports.ToDictionary(
+        replica => replica.Key, replica => new MembershipClient(Options(clusterId, [replica.Value]), ClientIdentity.Anonymous));
 
     /// <summary>Creates a client of all replicas with its own session.</summary>
     public MembershipClient Make(ClientIdentity identity, int connectionsPerReplica = 1) =>
@@ -24,10 +23,10 @@ internal sealed class DemoClients(string clusterId, IReadOnlyDictionary<string, 
     public async Task<StatusAnswer?> StatusOfAsync(string id) =>
         await _single[id].GetStatusAsync() is Done<StatusAnswer> { Answer: var status } ? status : null;
 
-    /// <summary>Returns the replica that reports itself as the leader.</summary>
-    public async Task<string?> FindLeaderAsync()
+    /// <summary>Returns the one of these replicas that reports itself as the leader.</summary>
+    public async Task<string?> FindLeaderAsync(IEnumerable<string> ids)
     {
-        var statuses = await Task.WhenAll(_single.Keys.Select(StatusOfAsync));
+        var statuses = await Task.WhenAll(ids.Select(StatusOfAsync));
         return statuses.FirstOrDefault(status => status is not null && status.Leader == status.Replica)?.Replica;
     }
 
@@ -41,5 +40,8 @@ internal sealed class DemoClients(string clusterId, IReadOnlyDictionary<string, 
         Cluster = clusterId,
         Replicas = [.. replicas.Select(replica => new ReplicaEndPoint($"{replica.Wire.Address}", replica.Wire.Port))],
         OutcomesKept = OutcomesKept,
+        RequestLimit = Limit,
+        AnswerLimit = Limit,
+        ConnectLimit = Limit,
     };
 }

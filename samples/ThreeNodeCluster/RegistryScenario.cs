@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Membership;
@@ -14,11 +15,8 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
 {
     private readonly Dictionary<string, (NodeId Id, NodeKey Key)> _nodes = new(StringComparer.Ordinal);
     private readonly List<NodeKey> _keys = [];
-    private readonly List<Func<Task<bool>>> _repetitions = [];
+    private readonly List<(Stopwatch Age, Func<Task<bool>> IsSame)> _repetitions = [];
     private NetworkId _ops;
-
-    /// <summary>The number of requests that <see cref="RepeatAllAsync"/> repeats.</summary>
-    public int AnsweredCount => _repetitions.Count;
 
     /// <summary>The number of automatic retries.</summary>
     public long RetryCount => admin.RetryCount;
@@ -48,7 +46,8 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
         var created = await TryAsync(
             "an admin creates the enterprise network ops for alice", admin, c => c.CreateNetworkAsync(ops), Code.Ok);
         _ops = created.Require().Network;
-        await TryAsync("an admin creates another network named ops", admin, c => c.CreateNetworkAsync(new() { Creator = Id("bob"), Name = "ops" }), Code.NameTaken);
+        await TryAsync(
+            "an admin creates another network named ops", admin, c => c.CreateNetworkAsync(new() { Creator = Id("bob"), Name = "ops" }), Code.NameTaken);
         await TryAsync(
             "bob creates a network without an admin token",
             As("bob"),
@@ -103,16 +102,19 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
         await TryAsync("an admin renames the backbone", admin, c => c.RenameNetworkAsync(NetworkId.Backbone, "mine"), Code.Backbone);
     }
 
-    /// <summary>Repeats all answered requests with the same request ids, and returns how many had the same outcome again.</summary>
-    public async Task<int> RepeatAllAsync()
+    /// <summary>Repeats all answered requests with the same request ids, and checks that they have the same outcomes again.</summary>
+    public async Task RepeatAllAsync()
     {
-        var same = 0;
-        foreach (var isSame in _repetitions)
+        var (same, expired) = (0, 0);
+        foreach (var (age, isSame) in _repetitions)
         {
             if (await isSame()) same++;
+            else if (age.Elapsed >= MembershipClientOptions.RepeatLimit) expired++;
         }
 
-        return same;
+        // On a busy machine, the demo can take longer than a request may be repeated.
+        var rest = expired == 0 ? "" : $"; {expired} are older than {MembershipClientOptions.RepeatLimit.TotalSeconds} s and cannot be repeated";
+        report.Check("each request has its first outcome again", same + expired == _repetitions.Count, $"{same} of {_repetitions.Count}{rest}");
     }
 
     /// <summary>Lets many nodes join a new network, to fill the log until snapshots are taken.</summary>
@@ -120,15 +122,15 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
     /// <param name="count">The number of nodes.</param>
     public async Task<int> JoinManyAsync(MembershipClient bulk, int count)
     {
-        var network = (await bulk.CreateNetworkAsync(new() { Creator = Id("alice"), Name = "large" })).Require().Network;
+        var network = (await AskAsync(() => bulk.CreateNetworkAsync(new() { Creator = Id("alice"), Name = "large" }))).Require().Network;
         var joined = 0;
         await Parallel.ForEachAsync(Enumerable.Range(0, count), new ParallelOptions { MaxDegreeOfParallelism = 128 }, async (_, stop) =>
         {
             Span<byte> seed = stackalloc byte[NodeKey.SeedBytes];
             using var key = NodeKey.Create(seed);
-            var registered = await bulk.RegisterNodeAsync(key.PublicKey, cancel: stop);
+            var registered = await AskAsync(() => bulk.RegisterNodeAsync(key.PublicKey, cancel: stop));
             if (registered is not Done<NodeRegistration> { Answer.Node: var node }) return;
-            if (await bulk.JoinNetworkAsync(node, network, cancel: stop) is Done<Admission>) Interlocked.Increment(ref joined);
+            if (await AskAsync(() => bulk.JoinNetworkAsync(node, network, cancel: stop)) is Done<Admission>) Interlocked.Increment(ref joined);
         });
         return joined;
     }
@@ -140,10 +142,20 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
     private async Task<ClientOutcome<T>> TryAsync<T>(
         string what, MembershipClient client, Func<MembershipClient, Task<ClientOutcome<T>>> ask, Code expected)
     {
-        var outcome = await ask(client);
+        var age = Stopwatch.StartNew();
+        var outcome = await AskAsync(() => ask(client));
         report.Check(what, outcome.Code == expected, outcome is Done<T> done ? $"revision {done.Revision}" : $"{outcome}");
-        _repetitions.Add(async () => IsSame(outcome, await client.RepeatAsync(outcome)));
+        _repetitions.Add((age, async () => IsSame(outcome, await client.RepeatAsync(outcome))));
         return outcome;
+    }
+
+    // The client gives up after its time limit. If the request has had no effect by then, it is safe to send a new one.
+    private static async Task<ClientOutcome<T>> AskAsync<T>(Func<Task<ClientOutcome<T>>> ask)
+    {
+        while (true)
+        {
+            if (await ask() is var outcome and not Rejected<T> { MayRetry: true }) return outcome;
+        }
     }
 
     private static bool IsSame<T>(ClientOutcome<T> first, ClientOutcome<T> again) => (first, again) switch

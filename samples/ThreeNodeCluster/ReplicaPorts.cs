@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 
 namespace ThreeNodeCluster;
 
@@ -16,49 +15,4 @@ internal sealed record ReplicaPorts(IPEndPoint Raft, IPEndPoint Peer, IPEndPoint
     /// <summary>Returns the value of <c>--replicas</c>: <c>ID=RAFT/PEER,…</c>.</summary>
     public static string List(IEnumerable<KeyValuePair<string, ReplicaPorts>> replicas) =>
         string.Join(',', replicas.Select(replica => $"{replica.Key}={replica.Value.Raft}/{replica.Value.Peer}"));
-}
-
-/// <summary>Free ports of the loopback interface. The system gives them to no outgoing connection, so a stopped replica can use its port again.</summary>
-internal static class LoopbackPorts
-{
-    // Systems use higher ports for outgoing connections.
-    private const int Lowest = 12_000;
-    private const int Ranges = 5;
-    private const int RangeLength = 4_000;
-
-    // A port is unused until its replica starts, so another process could take it, too. Each process therefore claims a range by listening at the first port
-    // of this range. When all ranges are claimed, the process shares the first one.
-    private static readonly TcpListener? Claim =
-        Enumerable.Range(0, Ranges).Select(i => TryListen(Lowest + i * RangeLength)).FirstOrDefault(c => c is not null);
-
-    private static int _last = Random.Shared.Next(RangeLength);
-
-    /// <summary>Returns the given number of different ports.</summary>
-    public static IPEndPoint[] Take(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
-
-    private static IPEndPoint Next()
-    {
-        var first = (Claim?.LocalEndpoint as IPEndPoint)?.Port ?? Lowest;
-        while (true)
-        {
-            using var probe = TryListen(first + Interlocked.Increment(ref _last) % RangeLength);
-            if (probe is not null) return (IPEndPoint)probe.LocalEndpoint;
-        }
-    }
-
-    // Returns null when the port is in use.
-    private static TcpListener? TryListen(int port)
-    {
-        var listener = new TcpListener(IPAddress.Loopback, port);
-        try
-        {
-            listener.Start();
-            return listener;
-        }
-        catch (SocketException)
-        {
-            listener.Dispose();
-            return null;
-        }
-    }
 }

@@ -5,11 +5,10 @@ namespace ThreeNodeCluster;
 /// <summary>One replica process.</summary>
 internal sealed class ReplicaProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(1);
 
     private readonly Process _process;
     private readonly StreamWriter _log;
-    private readonly Task _ended;
     private bool _isDisposed;
 
     private ReplicaProcess(string id, string dataFolder, Process process, StreamWriter log)
@@ -18,7 +17,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         DataFolder = dataFolder;
         _process = process;
         _log = log;
-        _ended = process.WaitForExitAsync();
+        Exit = WaitForExitAsync();
     }
 
     public string Id { get; }
@@ -27,13 +26,25 @@ internal sealed class ReplicaProcess : IAsyncDisposable
 
     public int ProcessId => _process.Id;
 
-    /// <summary>True when the process has ended and all its output is in the log file.</summary>
-    public bool HasExited => _ended.IsCompleted;
+    /// <summary>Completes with the exit code when the process has ended and all its output is in the log file.</summary>
+    public Task<int> Exit { get; }
+
+    public bool HasExited => Exit.IsCompleted;
 
     public int ExitCode => _process.ExitCode;
 
     /// <summary>The file with the output of the process.</summary>
     public string LogFile => DataFolder + ".log";
+
+    /// <summary>The output of the process so far.</summary>
+    public string Log
+    {
+        get
+        {
+            using var log = new StreamReader(new FileStream(LogFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+            return log.ReadToEnd();
+        }
+    }
 
     /// <summary>Starts the given program, or the replica program that was built with this one.</summary>
     /// <param name="id">The replica.</param>
@@ -53,7 +64,8 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
 
         // The arguments contain all settings, so the settings in this process's environment are removed.
-        foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("MEMBERSHIP_", StringComparison.Ordinal)).ToList()) start.Environment.Remove(name);
+        foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("MEMBERSHIP_", StringComparison.Ordinal)).ToList())
+            start.Environment.Remove(name);
         foreach (var (name, value) in environment ?? new Dictionary<string, string>()) start.Environment[name] = value;
         var log = new StreamWriter(dataFolder + ".log", append: true) { AutoFlush = true };
         var process = new Process { StartInfo = start };
@@ -69,7 +81,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
     public async Task KillAsync()
     {
         _process.Kill();
-        await _process.WaitForExitAsync();
+        await Exit;
     }
 
     public async ValueTask DisposeAsync()
@@ -77,7 +89,8 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         if (Interlocked.Exchange(ref _isDisposed, true)) return;
         if (!_process.HasExited)
         {
-            if (!OperatingSystem.IsWindows()) Process.Start("kill", ["-TERM", $"{_process.Id}"]).Dispose();
+            if (OperatingSystem.IsWindows()) _process.Kill();
+            else UnixSignal.Terminate.SendTo(_process.Id);
             using var limit = new CancellationTokenSource(StopLimit);
             try
             {
@@ -89,8 +102,15 @@ internal sealed class ReplicaProcess : IAsyncDisposable
             }
         }
 
+        await Exit;
         _process.Dispose();
         lock (_log) _log.Dispose();
+    }
+
+    private async Task<int> WaitForExitAsync()
+    {
+        await _process.WaitForExitAsync();
+        return _process.ExitCode;
     }
 
     private static void Write(StreamWriter log, string? line)
