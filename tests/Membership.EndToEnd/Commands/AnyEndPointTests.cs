@@ -6,8 +6,6 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>The client finds the other replicas from any endpoint.</summary>
-[Collection(OwnReplicas.Name)]
-[Trait("Category", "Slow")]
 public sealed class AnyEndPointTests
 {
     private static readonly string[] Voters = ["a", "b", "c"];
@@ -20,21 +18,23 @@ public sealed class AnyEndPointTests
         replicas.Start("d", "any", ["a", "d"]);
         await Wait.ForAsync(
             () => replicas.RunAsync("peers", "-o", "json"),
-            run => run.ExitCode == ExitCode.Ok && Voters.All(id => run.Output.Contains($"\"client_address\": \"{replicas.PortsOf(id).Wire}\"", StringComparison.Ordinal)),
+            run => run.ExitCode == ExitCode.Ok
+                && Voters.All(id => run.Output.Contains($"\"client_address\": \"{replicas.PortsOf(id).Wire}\"", StringComparison.Ordinal)),
             "all voters to report their client addresses");
 
+        await Tool.RunUntilOkAsync(() => replicas.RunAsync("cluster", "correct-time", "--yes"));
         string[] through = ["--token-file", replicas.TokenFile, "--endpoints", $"{replicas.PortsOf("d").Wire}"];
-        await Wait.ForAsync(() => Tool.RunAsync(["network", "list", .. through]), run => run.ExitCode == ExitCode.Ok, "d to redirect to a voter");
+        await Tool.RunUntilOkAsync(() => Tool.RunAsync(["network", "list", .. through]));
         (await Tool.RunAsync(["node", "register", "--public-key", Convert.ToBase64String(new byte[32].Select((_, i) => (byte)i).ToArray()), .. through]))
             .Succeeded();
         (await Tool.RunAsync(["cluster", "correct-time", "--yes", .. through])).Succeeded();
-        (await Tool.RunAsync(["cluster", "transfer-leader", .. through])).Succeeded();
-        (await Tool.RunAsync(["cluster", "remove", "c", "--yes", .. through])).Succeeded();
-        (await Tool.RunAsync(["cluster", "add", "d", $"{replicas.PortsOf("d").Raft}", $"{replicas.PortsOf("d").Peer}", .. through])).Succeeded();
+        await Tool.RunUntilOkAsync(() => Tool.RunAsync(["cluster", "transfer-leader", .. through]));
+        await Tool.RunUntilOkAsync(() => Tool.RunAsync(["cluster", "remove", "c", "--yes", .. through]));
+        await Tool.RunUntilOkAsync(() => Tool.RunAsync(["cluster", "add", "d", $"{replicas.PortsOf("d").Raft}", $"{replicas.PortsOf("d").Peer}", .. through]));
 
         await using var client = replicas.Connect("any", "a");
         (await client.ListNetworksAsync()).Require();
-        await replicas.KillAsync("a");
+        await replicas.StopAsync("a");
         (await client.ListNetworksAsync()).Require();
     }
 }

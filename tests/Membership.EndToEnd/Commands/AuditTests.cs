@@ -7,7 +7,6 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 [Collection(RunningCluster.Name)]
-[Trait("Category", "Slow")]
 public sealed class AuditTests(RunningCluster cluster)
 {
     [Fact]

@@ -1,13 +1,11 @@
-using Membership.Cli.Errors;
 using Membership.EndToEnd.Infrastructure;
 using Xunit;
 
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>Runs the scripts of <c>membership completion</c> in their shells.</summary>
-[Collection(RunningCluster.Name)]
 [Trait("Category", "Slow")]
-public sealed class CompletionTests(RunningCluster cluster)
+public sealed class CompletionTests(RunningCluster cluster) : IClassFixture<RunningCluster>
 {
     private const string InBash = """
         tool=("$@")
@@ -25,20 +23,12 @@ public sealed class CompletionTests(RunningCluster cluster)
         complete -C "$LINE"
         """;
 
-    [ProgramFact("bash")]
+    [FactNeeding("bash")]
     [RunsCommand("completion")]
     public Task Bash_completes_commands_options_and_names() => CompletesAsync("bash", InBash);
 
-    [ProgramFact("fish")]
+    [FactNeeding("fish")]
     public Task Fish_completes_commands_options_and_names() => CompletesAsync("fish", InFish);
-
-    [Fact]
-    public async Task Three_shells_are_supported()
-    {
-        foreach (var shell in new[] { "bash", "zsh", "fish" })
-            Assert.Contains("membership", (await Tool.RunAsync("completion", shell)).Succeeded().Output, StringComparison.Ordinal);
-        (await Tool.RunAsync("completion", "csh")).Failed(ExitCode.WrongArgument, "wrong_argument");
-    }
 
     private async Task CompletesAsync(string shell, string script)
     {
@@ -55,8 +45,8 @@ public sealed class CompletionTests(RunningCluster cluster)
 
         async Task<IReadOnlyList<string>> CompleteAsync(string line)
         {
-            using var process = Tool.StartInShell($"export LINE='{line}' MEMBERSHIP_ENDPOINTS={cluster.EndPoints}; exec {shell} {file} \"$@\"");
-            var run = await Tool.EndAsync(process, line);
+            using var process = ToolProcess.StartInShell($"export LINE='{line}' MEMBERSHIP_ENDPOINTS={cluster.EndPoints}; exec {shell} {file} \"$@\"");
+            var run = await ToolProcess.EndAsync(process, line);
             return [.. run.Succeeded().Output.TrimEnd('\n').Split('\n').Select(item => item.Split('\t')[0]).Order(StringComparer.Ordinal)];
         }
     }

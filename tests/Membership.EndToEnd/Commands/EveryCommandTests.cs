@@ -18,7 +18,7 @@ public sealed class EveryCommandTests
             .Select(attribute => attribute.Path)
             .Distinct()
             .Order(StringComparer.Ordinal);
-        Assert.Equal(PathsOf(CommandTree.Build(CommandList.All, (_, _) => Task.FromResult(0)), []).Order(StringComparer.Ordinal), tested);
+        Assert.Equal(PathsOf(Tool.CommandLine.Root, []).Order(StringComparer.Ordinal), tested);
     }
 
     [Fact]

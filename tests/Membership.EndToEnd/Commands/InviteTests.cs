@@ -5,7 +5,6 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 [Collection(RunningCluster.Name)]
-[Trait("Category", "Slow")]
 public sealed class InviteTests(RunningCluster cluster)
 {
     [Fact]

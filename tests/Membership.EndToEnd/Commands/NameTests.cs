@@ -7,7 +7,6 @@ namespace Membership.EndToEnd.Commands;
 
 /// <summary>Commands accept the names of networks and the external ids of nodes.</summary>
 [Collection(RunningCluster.Name)]
-[Trait("Category", "Slow")]
 public sealed class NameTests(RunningCluster cluster)
 {
     [Fact]

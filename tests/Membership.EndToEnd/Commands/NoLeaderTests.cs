@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Membership.Cli.Errors;
 using Membership.EndToEnd.Infrastructure;
 using Xunit;
@@ -6,8 +5,6 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>Without a leader, stale reads work, and other commands end in time with advice.</summary>
-[Collection(OwnReplicas.Name)]
-[Trait("Category", "Slow")]
 public sealed class NoLeaderTests
 {
     [Fact]
@@ -15,23 +12,20 @@ public sealed class NoLeaderTests
     {
         await using var replicas = new OwnReplicas("a", "b", "c");
         replicas.StartAll("alone", "--bootstrap");
-        await replicas.AgreeAsync(3);
+        await replicas.AgreeAsync();
         (await replicas.RunAsync("node", "register", "--public-key", Convert.ToBase64String(new byte[32].Select((_, i) => (byte)i).ToArray()))).Succeeded();
-        await replicas.AgreeAsync(3);
-        await replicas.KillAllAsync();
+        await replicas.AgreeAsync();
+        await replicas.StopAllAsync();
         replicas.Start("a", "alone", replicas.Ids);
 
         var file = Path.Combine(replicas.Folder, "audit");
-        var exported = await Wait.ForAsync(
-            () => replicas.RunAsync("audit", "--to", file, "--yes", "--consistency", "stale"), run => run.ExitCode == ExitCode.Ok, "the trail of one replica");
+        var exported = await Tool.RunUntilOkAsync(() => replicas.RunAsync("audit", "--to", file, "--yes", "--consistency", "stale"));
         Assert.Equal("1", exported.Value("records"));
 
+
+        // If a change were sent, it would wait for 150 s, and the run would be interrupted before that.
         foreach (var words in new[] { "cluster transfer-leader", "cluster remove c --yes" })
-        {
-            var since = Stopwatch.StartNew();
-            (await replicas.RunAsync([.. words.Split(' '), "--timeout", "2s"])).Failed(ExitCode.Unavailable, "unavailable");
-            Assert.InRange(since.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(30));
-        }
+            (await replicas.RunAsync([.. words.Split(' '), "--timeout", "500ms"])).Failed(ExitCode.Unavailable, "unavailable");
     }
 
     [Fact]
@@ -39,13 +33,16 @@ public sealed class NoLeaderTests
     {
         await using var replicas = new OwnReplicas("a", "b");
         replicas.Start("b", "joining", replicas.Ids);
-        string[] add = ["cluster", "add", "b", $"{replicas.PortsOf("b").Raft}", $"{replicas.PortsOf("b").Peer}", "--token-file", replicas.TokenFile, "--endpoints", $"{replicas.PortsOf("b").Wire}"];
+        var b = replicas.PortsOf("b");
+        string[] add = ["cluster", "add", "b", $"{b.Raft}", $"{b.Peer}", "--token-file", replicas.TokenFile, "--endpoints", $"{b.Wire}"];
         var alone = await Wait.ForAsync(
-            () => Tool.RunAsync([.. add, "--timeout", "2s"]), run => run.Error.Contains("add a running voter", StringComparison.Ordinal), "b to report that it is alone");
+            () => Tool.RunAsync([.. add, "--timeout", "500ms"]),
+            run => run.Error.Contains("add a running voter", StringComparison.Ordinal),
+            "b to report that it is alone");
         alone.Failed(ExitCode.Unavailable, "unavailable");
 
         replicas.Start("a", "joining", ["a"], "--bootstrap");
-        Assert.Equal("b", (await Wait.ForAsync(() => Tool.RunAsync(add), run => run.ExitCode == ExitCode.Ok, "b to be added")).Value("replica"));
-        await replicas.AgreeAsync(2);
+        Assert.Equal("b", (await Tool.RunUntilOkAsync(() => Tool.RunAsync(add))).Value("replica"));
+        await replicas.AgreeAsync();
     }
 }

@@ -9,7 +9,6 @@ namespace Membership.EndToEnd.Commands;
 
 /// <summary>Profiles in <c>profiles.ini</c>.</summary>
 [Collection(RunningCluster.Name)]
-[Trait("Category", "Slow")]
 public sealed partial class ProfileTests(RunningCluster cluster)
 {
     [Fact]
@@ -21,7 +20,7 @@ public sealed partial class ProfileTests(RunningCluster cluster)
             + $"[silent]\r\nMEMBERSHIP_ENDPOINTS={silent.EndPoint}\r\nMEMBERSHIP_TOKEN=x\r\n");
         File.Copy(cluster.TokenFile, Path.Combine(settings["XDG_CONFIG_HOME"], "membership", "tokens"));
         (await Tool.RunAsync(settings, "--profile", "test", "node", "list")).Succeeded();
-        (await Tool.RunAsync(settings, "node", "list", "--profile", "silent", "--timeout", "1s")).Failed(ExitCode.Unavailable, "unavailable");
+        (await Tool.RunAsync(settings, "node", "list", "--profile", "silent", "--timeout", "200ms")).Failed(ExitCode.Unavailable, "unavailable");
         (await Tool.RunAsync(settings, "node", "list", "--profile", "test", "--token", "wrong")).Failed(ExitCode.Refused, "admin_token_invalid");
 
         // The environment has the settings of another cluster.
@@ -54,6 +53,14 @@ public sealed partial class ProfileTests(RunningCluster cluster)
         var error = run.Failed(ExitCode.WrongArgument, "wrong_argument").Error;
         Assert.Contains(expected, error, StringComparison.Ordinal);
         Assert.DoesNotMatch("sesame|b3Blbg", error);
+    }
+
+    [FactNeeding(Needs.Linux)]
+    public async Task Process_reads_its_environment_and_the_folder_of_its_user()
+    {
+        var settings = Write($"[test]\nMEMBERSHIP_ENDPOINTS={cluster.EndPoints}\n");
+        (settings["MEMBERSHIP_PROFILE"], settings["MEMBERSHIP_TOKEN_FILE"]) = ("test", cluster.TokenFile);
+        Assert.Equal("node_id", (await ToolProcess.RunAsync(settings, "node", "list", "--timeout", "1m")).Succeeded().Rows()[0][0]);
     }
 
     [Fact]

@@ -2,14 +2,12 @@ using System.Security.Cryptography;
 using Membership.Cli.Errors;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Queries;
-using Membership.Registry.Tests;
 using Membership.Snapshots;
 using Xunit;
 
 namespace Membership.EndToEnd.Commands;
 
 [Collection(RunningCluster.Name)]
-[Trait("Category", "Slow")]
 public sealed class SnapshotTests(RunningCluster cluster)
 {
     [Fact]
@@ -37,7 +35,7 @@ public sealed class SnapshotTests(RunningCluster cluster)
         using var closed = new ClosedPort();
         var saved = await Tool.RunAsync(
             "snapshot", "save", cluster.NewPath(), "--token-file", cluster.TokenFile, "--endpoints", $"{closed},{cluster.EndPoints}", "--timeout", "5s");
-        Assert.Equal($"{cluster.PortsOf("a").Wire}", saved.Value("endpoint"));
+        Assert.Equal($"{cluster.Replicas.PortsOf("a").Wire}", saved.Value("endpoint"));
     }
 
     [Fact]

@@ -6,8 +6,6 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>Every command reports the cause of a TLS failure and the remedy.</summary>
-[Collection(OwnReplicas.Name)]
-[Trait("Category", "Slow")]
 public sealed class TlsFailureTests
 {
     [Fact]
@@ -19,9 +17,8 @@ public sealed class TlsFailureTests
         replicas.Start("a", "secured", ["a"], "--bootstrap", "--wire-tls-certificate", $"{tls}/a.pem", "--wire-tls-key", $"{tls}/a.key");
         replicas.Start("b", "plain", ["b"], "--bootstrap");
         var (a, b) = ($"{replicas.PortsOf("a").Wire}", $"{replicas.PortsOf("b").Wire}");
-        await Wait.ForAsync(
-            () => Tool.RunAsync("network", "list", "--endpoints", a, "--tls-authority", $"{tls}/ca.pem"), run => run.ExitCode == ExitCode.Ok, "a to serve");
-        await Wait.ForAsync(() => Tool.RunAsync("network", "list", "--endpoints", b), run => run.ExitCode == ExitCode.Ok, "b to serve");
+        await Tool.RunUntilOkAsync(() => Tool.RunAsync("network", "list", "--endpoints", a, "--tls-authority", $"{tls}/ca.pem"));
+        await Tool.RunUntilOkAsync(() => Tool.RunAsync("network", "list", "--endpoints", b));
 
         foreach (var words in new[] { "network list", "status", "health", "cluster correct-time --yes --token x" })
         {

@@ -1,6 +1,7 @@
 using Membership.Cli.Errors;
 using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
+using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Commands;
@@ -26,11 +27,12 @@ public sealed class WatchTests(RunningCluster cluster)
         Assert.Equal("network.joined", row[4]);
     }
 
+    [Trait("Category", "Slow")]
     [SignalFact]
     public async Task Watch_prints_new_events_and_ends_by_an_interrupt()
     {
         var (network, _) = await cluster.CreateAsync();
-        using var process = Tool.Start(
+        using var process = ToolProcess.Start(
             "watch", "--network", $"{network}", "-o", "json", "--endpoints", cluster.EndPoints, "--token-file", cluster.TokenFile);
 
         // The watch starts at an unknown moment, so changes are made until it prints the first one.
@@ -44,8 +46,8 @@ public sealed class WatchTests(RunningCluster cluster)
         }
 
         Assert.Contains("network.renamed", await line, StringComparison.Ordinal);
-        Signals.Send("INT", process.Id);
-        (await Tool.EndAsync(process, "watch")).Succeeded();
+        UnixSignal.Interrupt.SendTo(process.Id);
+        (await ToolProcess.EndAsync(process, "watch")).Succeeded();
     }
 
     [Fact]

@@ -8,7 +8,6 @@ namespace Membership.EndToEnd.Files;
 
 /// <summary>Restores a backup into a new cluster.</summary>
 [Collection(RunningCluster.Name)]
-[Trait("Category", "Slow")]
 public sealed class BackupTests(RunningCluster cluster)
 {
     [Fact]
@@ -32,7 +31,7 @@ public sealed class BackupTests(RunningCluster cluster)
         (await RestoreAsync("c", "new")).Succeeded();
 
         replicas.StartAll("new");
-        var digests = (await replicas.AgreeAsync(3)).Select(replica => replica.GetProperty("digest").GetString());
+        var digests = (await replicas.AgreeAsync()).Select(replica => replica.Digest);
         Assert.Equal(first.Value("digest"), Assert.Single(digests.Distinct()));
 
         // The new cluster has the old secret, so old tokens are still valid. The audit trail continues, too.

@@ -12,7 +12,6 @@ using Xunit;
 namespace Membership.EndToEnd.Files;
 
 /// <summary>Imports the state files of a Pilot registry, and restores the backups into running replicas.</summary>
-[Collection(OwnReplicas.Name)]
 public sealed class ImportTests : IAsyncLifetime, IAsyncDisposable
 {
     // A probable name for the new cluster.
@@ -29,7 +28,6 @@ public sealed class ImportTests : IAsyncLifetime, IAsyncDisposable
     ValueTask IAsyncDisposable.DisposeAsync() => new(DisposeAsync());
 
     // In both files, the registry has the same nodes and networks. In the second file, all nodes were silent.
-    [Trait("Category", "Slow")]
     [Theory]
     [InlineData("test-keys.json")]
     [InlineData("test-keys-silent.json")]
@@ -38,7 +36,7 @@ public sealed class ImportTests : IAsyncLifetime, IAsyncDisposable
         (await ImportAsync(Sample(name))).Succeeded();
         foreach (var id in _replicas.Ids) (await RestoreAsync(id, _replicas.Ids)).Succeeded();
         _replicas.StartAll(Cluster, "--compat", "pilot");
-        await _replicas.AgreeAsync(3);
+        await _replicas.AgreeAsync();
 
         using var client = await StockClient.ConnectAsync(_replicas.PortsOf("b").Wire);
         for (var node = 1u; node <= 5; node++)
@@ -64,7 +62,6 @@ public sealed class ImportTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(6u, (await admin.RegisterNodeAsync(OldState.PublicKeyOf(6))).Require().Node.Value);
     }
 
-    [Trait("Category", "Slow")]
     [Theory]
     [InlineData("state-v0.json", 6, 0)]
     [InlineData("state-v1-live.json", 10, 11)]
@@ -131,14 +128,14 @@ public sealed class ImportTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(32, new FileInfo(_replicas.SecretFile).Length);
     }
 
-    [Fact]
+    [Trait("Category", "Slow")]
+    [FactNeeding("sh")]
     public async Task Import_through_pipes()
     {
-        if (OperatingSystem.IsWindows()) return;
         var state = Write(new OldState().Node(1).Network(1, [1]).ToBytes());
         string[] words = ["import", "-", "--secret-file", _replicas.SecretFile, "--out", "-"];
-        using var process = Tool.StartInShell($"cat {state} | \"$@\" >{Out}", words);
-        var run = await Tool.EndAsync(process, words);
+        using var process = ToolProcess.StartInShell($"cat {state} | \"$@\" >{Out}", words);
+        var run = await ToolProcess.EndAsync(process, words);
         Assert.True(run.ExitCode == ExitCode.Ok, $"{run}");
         Assert.Contains(Backup.Read(Out).Sha256, run.Error, StringComparison.Ordinal);
     }

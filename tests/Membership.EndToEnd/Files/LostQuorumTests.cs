@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using Membership.Cli.Errors;
 using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Protocol.Signing;
 using Membership.Queries;
+using Membership.Registry.Tests.Hostile;
 using Membership.Replication.Offline;
 using Xunit;
 using Xunit.Abstractions;
@@ -12,28 +12,26 @@ using Xunit.Abstractions;
 namespace Membership.EndToEnd.Files;
 
 /// <summary>Recovers a cluster after two of three data folders are lost.</summary>
-[Collection(OwnReplicas.Name)]
-[Trait("Category", "Slow")]
 public sealed class LostQuorumTests(ITestOutputHelper output)
 {
     private const int Callers = 8;
     private const int Settled = 400;
     private const int UnderLoad = 400;
 
+    [Trait("Category", "Slow")]
     [Fact]
     [RunsCommand("recover")]
     public async Task Survivor_keeps_its_state_and_grows_to_three_replicas()
     {
-        var seed =
-            int.TryParse(Environment.GetEnvironmentVariable("MEMBERSHIP_SEED"), CultureInfo.InvariantCulture, out var given) ? given : Random.Shared.Next();
+        var seed = HostileRuns.Seed;
         output.WriteLine($"seed {seed}; replay: MEMBERSHIP_SEED={seed} dotnet test tests/Membership.EndToEnd --filter {nameof(LostQuorumTests)}");
-        await using var replicas = new OwnReplicas("a", "b", "c");
+        await using var replicas = new OwnReplicas("a", "b", "c") { AreProcesses = true };
         replicas.StartAll("old", "--bootstrap", "--snapshot-bytes", "65536");
 
         // All replicas have the first changes. The changes under load are only on a majority, and the survivor may lack some.
         var settled = await RegisterAsync(replicas, Settled);
-        await replicas.AgreeAsync(3);
-        var late = await RegisterAsync(replicas, UnderLoad, endAsync: replicas.KillAllAsync);
+        await replicas.AgreeAsync();
+        var late = await RegisterAsync(replicas, UnderLoad, endAsync: () => replicas.KillAsync(replicas.Ids));
         var ids = replicas.Ids.ToArray();
         new Random(seed).Shuffle(ids);
         var (survivor, others) = (ids[0], ids[1..]);
@@ -52,7 +50,7 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
         Assert.All(["aside", "revision", "digest", "next"], name => Assert.Equal($"{recovered.GetProperty(name)}", $"{again.GetProperty(name)}"));
 
         replicas.Start(survivor, "new", [survivor], "--snapshot-bytes", "65536");
-        await replicas.AgreeAsync(1);
+        await replicas.AgreeAsync();
         var state = await SaveAsync(replicas, "alone");
         output.WriteLine(
             $"{settled.Count} settled, {late.Count} acknowledged under load, {late.Values.Count(done => done.Revision <= held)} of them on {survivor}");
@@ -67,7 +65,7 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
         }
 
         await RegisterAsync(replicas, 50, "new");
-        Assert.Single((await replicas.AgreeAsync(3)).Select(replica => replica.GetProperty("digest").GetString()).Distinct());
+        Assert.Single((await replicas.AgreeAsync()).Select(replica => replica.Digest).Distinct());
         AssertHeld(await SaveAsync(replicas, "three"), settled);
     }
 
@@ -77,8 +75,8 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
         await using var replicas = new OwnReplicas("a", "b", "c");
         replicas.StartAll("old", "--bootstrap");
         var settled = await RegisterAsync(replicas, 50);
-        await replicas.AgreeAsync(3);
-        await replicas.KillAllAsync();
+        await replicas.AgreeAsync();
+        await replicas.StopAllAsync();
         string[] others = ["b", "c"];
         foreach (var other in others) Directory.Delete(replicas.DataOf(other), recursive: true);
 
@@ -95,7 +93,7 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
         }
 
         replicas.StartAll("new");
-        Assert.Single((await replicas.AgreeAsync(3)).Select(replica => replica.GetProperty("digest").GetString()).Distinct());
+        Assert.Single((await replicas.AgreeAsync()).Select(replica => replica.Digest).Distinct());
         AssertHeld(await SaveAsync(replicas, "three"), settled);
     }
 

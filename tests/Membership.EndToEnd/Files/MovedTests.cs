@@ -5,8 +5,6 @@ using Xunit;
 namespace Membership.EndToEnd.Files;
 
 /// <summary>Moves all replicas of a cluster to new addresses.</summary>
-[Collection(OwnReplicas.Name)]
-[Trait("Category", "Slow")]
 public sealed class MovedTests
 {
     private const string Key = "jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4=";
@@ -20,9 +18,9 @@ public sealed class MovedTests
         var ids = list.Split(',');
         await using var replicas = new OwnReplicas(ids);
         replicas.StartAll("moving", "--bootstrap");
-        await Wait.ForAsync(() => replicas.RunAsync("node", "register", "--public-key", Key), run => run.ExitCode == ExitCode.Ok, "a node");
+        await Tool.RunUntilOkAsync(() => replicas.RunAsync("node", "register", "--public-key", Key));
         Assert.Equal(ExitCode.Ok, (await replicas.RunAsync("network", "create", "ops", "--owner", "1")).ExitCode);
-        await replicas.AgreeAsync(ids.Length);
+        await replicas.AgreeAsync();
         await replicas.StopAllAsync();
 
         replicas.Move();
@@ -37,7 +35,7 @@ public sealed class MovedTests
         }
 
         replicas.StartAll("moving");
-        await replicas.AgreeAsync(ids.Length);
+        await replicas.AgreeAsync();
         Assert.Contains("ops", (await replicas.RunAsync("network", "list")).Output, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Ok, (await replicas.RunAsync("network", "create", "more", "--owner", "1")).ExitCode);
     }

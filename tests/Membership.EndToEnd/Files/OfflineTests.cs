@@ -5,8 +5,6 @@ using Xunit;
 namespace Membership.EndToEnd.Files;
 
 /// <summary>Commands that read the data folder of a stopped replica.</summary>
-[Collection(OwnReplicas.Name)]
-[Trait("Category", "Slow")]
 public sealed class OfflineTests : IAsyncLifetime, IAsyncDisposable
 {
     private readonly OwnReplicas _replicas = new("a");
@@ -16,7 +14,7 @@ public sealed class OfflineTests : IAsyncLifetime, IAsyncDisposable
     public async Task InitializeAsync()
     {
         _replicas.StartAll("alone", "--bootstrap");
-        await _replicas.AgreeAsync(1);
+        await _replicas.AgreeAsync();
         for (var i = 1; i <= 3; i++)
         {
             var file = Path.Combine(_replicas.Folder, $"key-{i}");
@@ -109,9 +107,9 @@ public sealed class OfflineTests : IAsyncLifetime, IAsyncDisposable
     {
         string[][] uses = [["log", "verify"], ["log", "dump"], ["replay"]];
         foreach (var use in uses) (await Tool.RunAsync([.. use, Data + "-none"])).Failed(ExitCode.FileFailed, "folder_missing");
-        foreach (var use in uses) (await Tool.RunAsync([.. use, Path.GetTempPath()])).Failed(ExitCode.FileFailed, "folder_empty");
+        foreach (var use in uses) (await Tool.RunAsync([.. use, _replicas.Folder])).Failed(ExitCode.FileFailed, "folder_empty");
         _replicas.StartAll("alone");
-        await _replicas.AgreeAsync(1);
+        await _replicas.AgreeAsync();
         foreach (var use in uses) (await Tool.RunAsync([.. use, Data])).Failed(ExitCode.FileFailed, "folder_locked");
     }
 

@@ -11,13 +11,12 @@ namespace Membership.EndToEnd.Files;
 public sealed class PipeTests(RunningCluster cluster)
 {
     [Trait("Category", "Slow")]
-    [Theory]
+    [TheoryNeeding("sh")]
     [InlineData("\"$@\" -")]
     [InlineData("\"$@\" /dev/stdout")]
     [InlineData("\"$@\" /dev/fd/9 9>&1 >&2")]
     public async Task Backup_through_a_pipe(string save)
     {
-        if (OperatingSystem.IsWindows()) return;
         var file = cluster.NewPath();
         var saved = await RunAsync($"{{ {save}; }} | cat >{file}", "snapshot", "save");
         Assert.True(saved.ExitCode == ExitCode.Ok, $"{saved}");
@@ -31,10 +30,9 @@ public sealed class PipeTests(RunningCluster cluster)
     }
 
     [Trait("Category", "Slow")]
-    [Fact]
+    [FactNeeding("sh")]
     public async Task Restore_from_a_pipe()
     {
-        if (OperatingSystem.IsWindows()) return;
         var (file, data) = (cluster.NewPath(), cluster.NewPath());
         (await cluster.RunAsync($"snapshot save {file}")).Succeeded();
         string[] first = ["--data", data, "--cluster-id", "other", "--replica-id", "a", "--replicas", ReplicaPorts.List([new("a", ReplicaPorts.Free(1)[0])])];
@@ -44,29 +42,29 @@ public sealed class PipeTests(RunningCluster cluster)
         Assert.Equal(ExitCode.Ok, replayed.ExitCode);
     }
 
-    [Fact]
+    [Trait("Category", "Slow")]
+    [FactNeeding("sh", "mkfifo")]
     public async Task Named_pipe_is_not_replaced()
     {
-        if (OperatingSystem.IsWindows()) return;
         var (pipe, file) = (cluster.NewPath(), cluster.NewPath());
         (await RunAsync($"mkfifo {pipe} && {{ cat {pipe} >{file} & \"$@\" && wait && test -p {pipe}; }}", "snapshot", "save", pipe)).Succeeded();
         Assert.Equal(RunningCluster.ClusterId, Backup.Read(file).State.ClusterId);
     }
 
-    [Trait("Category", "Slow")]
-    [Theory]
+    [TheoryNeeding(Needs.FullDevice)]
     [InlineData("snapshot save")]
     [InlineData("audit --to")]
     [InlineData("node keygen")]
     public async Task Device_is_not_replaced(string words)
     {
-        if (OperatingSystem.IsWindows()) return;
         var device = cluster.NewPath();
+        var environment = new Dictionary<string, string>();
+        if (words != "node keygen") (environment["MEMBERSHIP_ENDPOINTS"], environment["MEMBERSHIP_TOKEN_FILE"]) = (cluster.EndPoints, cluster.TokenFile);
         File.CreateSymbolicLink(device, "/dev/null");
-        (await RunAsync("\"$@\"", [.. words.Split(' '), device])).Succeeded();
+        (await Tool.RunAsync(environment, [.. words.Split(' '), device])).Succeeded();
         File.Delete(device);
         File.CreateSymbolicLink(device, "/dev/full");
-        (await RunAsync("\"$@\"", [.. words.Split(' '), device])).Failed(ExitCode.FileFailed, "file_failed");
+        (await Tool.RunAsync(environment, [.. words.Split(' '), device])).Failed(ExitCode.FileFailed, "file_failed");
         Assert.Equal("/dev/full", new FileInfo(device).LinkTarget);
     }
 
@@ -80,10 +78,10 @@ public sealed class PipeTests(RunningCluster cluster)
         Assert.Equal(RunningCluster.ClusterId, Backup.Read(file).State.ClusterId);
     }
 
-    [Fact]
+    [Trait("Category", "Slow")]
+    [FactNeeding("sh", "openssl")]
     public async Task Export_and_key_through_a_pipe()
     {
-        if (OperatingSystem.IsWindows()) return;
         await cluster.RegisterAsync();
         var exported = await RunAsync("\"$@\" | sort | head -c 2", "audit", "--to", "-");
         Assert.Equal(("{\"", ExitCode.Ok), (exported.Output, exported.ExitCode));
@@ -92,10 +90,10 @@ public sealed class PipeTests(RunningCluster cluster)
         Assert.Contains("public_key", key.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Trait("Category", "Slow")]
+    [FactNeeding("sh")]
     public async Task Document_from_a_pipe_can_start_with_a_byte_order_mark()
     {
-        if (OperatingSystem.IsWindows()) return;
         var (network, _) = await cluster.CreateAsync();
         var file = cluster.Write("\uFEFF{\"version\":1,\"rules\":[{}]}\r\n");
         (await RunAsync($"cat {file} | \"$@\"", "network", "expr-policy", $"{network}", "--set", "-")).Succeeded();
@@ -104,7 +102,7 @@ public sealed class PipeTests(RunningCluster cluster)
     // Runs a line of a shell. In the line, "$@" stands for the tool with the given words. The line can add more arguments after it.
     private async Task<ToolRun> RunAsync(string line, params string[] words)
     {
-        using var process = Tool.StartInShell($"export MEMBERSHIP_ENDPOINTS={cluster.EndPoints} MEMBERSHIP_TOKEN_FILE={cluster.TokenFile}; {line}", words);
-        return await Tool.EndAsync(process, words);
+        using var process = ToolProcess.StartInShell($"export MEMBERSHIP_ENDPOINTS={cluster.EndPoints} MEMBERSHIP_TOKEN_FILE={cluster.TokenFile}; {line}", words);
+        return await ToolProcess.EndAsync(process, words);
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Replication.Peers;
 using Microsoft.Extensions.Configuration;
@@ -9,6 +10,7 @@ namespace Membership.EndToEnd.Files;
 
 /// <summary>Only the owner can read the files of the programs, although the usual umask would allow all accounts to read them.</summary>
 [Collection(RunningCluster.Name)]
+[UnsupportedOSPlatform("windows")]
 public sealed class RightsTests(RunningCluster cluster) : IDisposable
 {
     private const UnixFileMode BeyondOwner = ~(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
@@ -17,11 +19,9 @@ public sealed class RightsTests(RunningCluster cluster) : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Trait("Category", "Slow")]
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task Only_the_owner_can_read_data_backups_and_keys()
     {
-        if (OperatingSystem.IsWindows()) return;
         var (backup, key, data) = (In("state.snapshot"), In("node.pem"), In("data"));
         (await cluster.RunAsync("snapshot save", backup)).Succeeded();
         (await Tool.RunAsync("node", "keygen", key)).Succeeded();
@@ -35,10 +35,9 @@ public sealed class RightsTests(RunningCluster cluster) : IDisposable
         foreach (var path in closed) Assert.True((File.GetUnixFileMode(path) & BeyondOwner) == 0, $"{path}: {File.GetUnixFileMode(path)}");
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public void Warns_about_a_secret_that_all_accounts_can_read()
     {
-        if (OperatingSystem.IsWindows()) return;
         var secret = In("secret");
         File.WriteAllText(secret, "x");
         var settings = new ConfigurationBuilder().AddInMemoryCollection([new("secret-file", secret)]).Build();

@@ -7,7 +7,6 @@ namespace Membership.EndToEnd.Files;
 
 /// <summary><c>audit verify</c> finds the first wrong line of an export.</summary>
 [Collection(RunningCluster.Name)]
-[Trait("Category", "Slow")]
 public sealed class VerifyAuditTests(RunningCluster cluster)
 {
     [Fact]

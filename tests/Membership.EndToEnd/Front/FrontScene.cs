@@ -6,18 +6,19 @@ using Xunit;
 
 namespace Membership.EndToEnd.Front;
 
-/// <summary>Three replicas and the front as processes, and a stand-in for the old registry.</summary>
+/// <summary>Three replicas, the front as a process, and a stand-in for the old registry.</summary>
 internal sealed class FrontScene : IAsyncDisposable
 {
     private const string ClusterId = "front";
 
-    private readonly OwnReplicas _replicas = new("a", "b", "c");
+    private readonly OwnReplicas _replicas;
     private readonly IPEndPoint[] _endPoints = LoopbackPorts.Take(3);
     private readonly HttpClient _http = new();
     private ReplicaProcess? _front;
 
-    private FrontScene()
+    private FrontScene(bool areProcesses)
     {
+        _replicas = new("a", "b", "c") { AreProcesses = areProcesses };
         Old = new(_endPoints[1]);
         Cluster = _replicas.Connect(ClusterId);
     }
@@ -29,13 +30,14 @@ internal sealed class FrontScene : IAsyncDisposable
 
     /// <summary>Starts everything.</summary>
     /// <param name="more">More settings of the front.</param>
-    public static async Task<FrontScene> StartAsync(params string[] more)
+    /// <param name="areProcesses">Whether the replicas are processes, which the test can kill.</param>
+    public static async Task<FrontScene> StartAsync(string[]? more = null, bool areProcesses = false)
     {
-        var scene = new FrontScene();
+        var scene = new FrontScene(areProcesses);
         scene._replicas.StartAll(ClusterId, "--bootstrap", "--compat", "pilot");
-        (await scene.Cluster.ListNetworksAsync()).Require();
+        await scene._replicas.AgreeAsync();
         scene.Old.Start();
-        await scene.StartFrontAsync(more);
+        await scene.StartFrontAsync(more ?? []);
         return scene;
     }
 
@@ -69,7 +71,7 @@ internal sealed class FrontScene : IAsyncDisposable
     /// <summary>Deletes the data of the front, which must not run.</summary>
     public void DeleteFrontData() => File.Delete(Path.Combine(_replicas.DataOf("front"), "front.json"));
 
-    public Task KillReplicaAsync(string id) => _replicas.KillAsync(id);
+    public async Task KillLeaderAsync() => await _replicas.KillAsync((await _replicas.AgreeAsync())[0].Leader!);
 
     /// <summary>Waits until the old registry has these memberships.</summary>
     public Task<IReadOnlyList<string>> AgreeAsync(params string[] memberships) => Wait.ForAsync(
@@ -92,7 +94,7 @@ internal sealed class FrontScene : IAsyncDisposable
 
     private async Task<string> HealthAsync()
     {
-        Assert.False(_front!.HasExited, _replicas.LogOf("front"));
+        Assert.False(_front!.HasExited, _front.Log);
         try
         {
             return await (await _http.GetAsync(new Uri($"http://{_endPoints[2]}/health"))).Content.ReadAsStringAsync();

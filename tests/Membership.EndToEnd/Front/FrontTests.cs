@@ -12,10 +12,9 @@ namespace Membership.EndToEnd.Front;
 
 /// <summary>The front of samples/PilotFront, between clients of the Pilot registry, three replicas and the old registry.</summary>
 [Trait("Category", "Slow")]
-[Collection(OwnReplicas.Name)]
 public sealed class FrontTests
 {
-    [Fact]
+    [FactNeeding(Needs.SecondLoopback)]
     public async Task Team_is_founded_and_led_through_the_front()
     {
         await using var scene = await FrontScene.StartAsync();
@@ -128,11 +127,10 @@ public sealed class FrontTests
     [Fact]
     public async Task Leader_and_old_registry_may_fail_while_clients_go_on()
     {
-        await using var scene = await FrontScene.StartAsync();
+        await using var scene = await FrontScene.StartAsync(areProcesses: true);
         using var alice = scene.Connect();
         var ops = await FoundAsync(alice, "ops");
-        var leader = (await scene.Cluster.GetStatusAsync()).Require().Leader!;
-        await scene.KillReplicaAsync(leader);
+        await scene.KillLeaderAsync();
         Assert.Equal("promoted", (await SucceedAsync(alice, "rename_network", ("network_id", ops), ("name", "promoted"), ("admin_token", OwnReplicas.AdminToken)))["name"]!.GetValue<string>());
 
         scene.Old.Write();
@@ -241,7 +239,7 @@ public sealed class FrontTests
         using var certificate = new CertificateRequest("CN=front", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         var file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
-        await using var scene = await FrontScene.StartAsync("--tls-certificate", file);
+        await using var scene = await FrontScene.StartAsync(["--tls-certificate", file]);
         File.Delete(file);
         using var alice = scene.Connect(fingerprint: certificate.GetCertHashString(HashAlgorithmName.SHA256));
         Assert.NotEqual(0u, await alice.RegisterAsync());

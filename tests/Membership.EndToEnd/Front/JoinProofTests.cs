@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Membership.EndToEnd.Infrastructure;
 using PilotFront.Old;
 using Xunit;
 

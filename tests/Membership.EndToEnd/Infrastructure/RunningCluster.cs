@@ -1,68 +1,67 @@
-using System.Security.Cryptography;
 using Membership.Client;
 using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Infrastructure;
 
-/// <summary>Three replicas as processes on loopback. All tests that need a running cluster share them.</summary>
-public sealed class RunningCluster : IAsyncLifetime
+/// <summary>
+/// Three replicas within this process, with their pages and HTTP endpoints. Most tests share one cluster through its collection. A class that changes the
+/// replicas has its own cluster.
+/// </summary>
+public class RunningCluster : IAsyncLifetime
 {
     internal const string Name = "a running cluster";
     internal const string ClusterId = "tool";
-
-    internal const string AdminToken = "the admins of this test";
+    internal const string AdminToken = OwnReplicas.AdminToken;
 
     /// <summary>The replica whose page requires an admin token.</summary>
     internal const string Guarded = "c";
 
-    private static readonly string[] Ids = ["a", "b", "c"];
-    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(1);
-
-    private readonly SortedDictionary<string, ReplicaPorts> _ports = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, int> _pages = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, int> _http = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, ReplicaProcess> _processes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (int Page, int Http)> _web;
     private int _files;
 
-    /// <summary>The folder for files of tests.</summary>
-    internal string Folder { get; } = Directory.CreateTempSubdirectory("membership-tool-").FullName;
+    public RunningCluster()
+        : this(areProcesses: false)
+    {
+    }
+
+    private protected RunningCluster(bool areProcesses)
+    {
+        Replicas = new("a", "b", "c") { AreProcesses = areProcesses };
+        Client = Replicas.Connect(ClusterId);
+        _web = Replicas.Ids.ToDictionary(id => id, _ => (LoopbackPorts.Take(1)[0].Port, LoopbackPorts.Take(1)[0].Port));
+    }
+
+    internal OwnReplicas Replicas { get; }
 
     /// <summary>An admin's client of all replicas. Tests use it to prepare and check the state.</summary>
-    internal MembershipClient Client { get; private set; } = null!;
+    internal MembershipClient Client { get; }
+
+    /// <summary>The folder for files of tests.</summary>
+    internal string Folder => Replicas.Folder;
 
     /// <summary>All replicas, in the form of <c>--endpoints</c>.</summary>
-    internal string EndPoints => string.Join(',', _ports.Values.Select(ports => ports.Wire));
+    internal string EndPoints => Replicas.EndPoints;
 
     /// <summary>The file with the admin token.</summary>
-    internal string TokenFile => Path.Combine(Folder, "tokens");
-
-    /// <summary>The file with the cluster's secret.</summary>
-    internal string SecretFile => Path.Combine(Folder, "secret");
+    internal string TokenFile => Replicas.TokenFile;
 
     public async Task InitializeAsync()
     {
-        await File.WriteAllBytesAsync(SecretFile, RandomNumberGenerator.GetBytes(32));
-        await File.WriteAllTextAsync(TokenFile, AdminToken + "\n");
-        foreach (var (id, ports) in Ids.Zip(ReplicaPorts.Free(Ids.Length))) _ports[id] = ports;
-        foreach (var (id, ports) in Ids.Zip(ReplicaPorts.Free(Ids.Length))) (_pages[id], _http[id]) = (ports.Wire.Port, ports.Peer.Port);
-        foreach (var id in Ids) Start(id, bootstrap: true);
-        var options = new MembershipClientOptions
-        {
-            Cluster = ClusterId,
-            Replicas = [.. _ports.Values.Select(ports => new ReplicaEndPoint("127.0.0.1", ports.Wire.Port))],
-            RequestLimit = StartLimit,
-        };
-        Client = new(options, ClientIdentity.AdminToken(AdminToken));
-        (await Client.ListNetworksAsync()).Require();
+        foreach (var id in Replicas.Ids) Start(id, "--bootstrap");
+        await Replicas.AgreeAsync();
+        foreach (var id in Replicas.Ids) await Replicas.LoggedAsync(id, "The page is at");
     }
 
     public async Task DisposeAsync()
     {
         await Client.DisposeAsync();
-        foreach (var process in _processes.Values) await process.DisposeAsync();
-        Directory.Delete(Folder, recursive: true);
+        await Replicas.DisposeAsync();
     }
+
+    /// <summary>Starts a replica on its data folder.</summary>
+    internal void Start(string id, params string[] more) => Replicas.Start(id, ClusterId, Replicas.Ids,
+        ["--registration", "proof", "--page", $"{_web[id].Page}", "--http", $"{_web[id].Http}", $"--page-demands-token={id == Guarded}", .. more]);
 
     /// <summary>Runs the tool as a registry admin.</summary>
     internal Task<ToolRun> RunAsync(string words, params string[] more) =>
@@ -111,56 +110,18 @@ public sealed class RunningCluster : IAsyncLifetime
     /// <summary>Returns a unique name for a network.</summary>
     internal static string NewName() => $"n-{Guid.NewGuid():N}";
 
-    /// <summary>Returns the ports of a replica.</summary>
-    internal ReplicaPorts PortsOf(string id) => _ports[id];
-
-    /// <summary>Returns the output of a replica.</summary>
-    internal string LogOf(string id)
-    {
-        using var log = new StreamReader(new FileStream(_processes[id].LogFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
-        return log.ReadToEnd();
-    }
-
     /// <summary>Returns the address of a replica's page.</summary>
-    internal Uri PageOf(string id) => new($"http://127.0.0.1:{_pages[id]}/");
+    internal Uri PageOf(string id) => new($"http://127.0.0.1:{_web[id].Page}/");
 
     /// <summary>Returns the address of a replica's commands over HTTP.</summary>
-    internal Uri HttpOf(string id) => new($"http://127.0.0.1:{_http[id]}/v1/");
-
-    /// <summary>Kills a replica.</summary>
-    internal async Task KillAsync(string id)
-    {
-        await _processes[id].KillAsync();
-        await _processes[id].DisposeAsync();
-    }
-
-    /// <summary>Restarts a killed replica on its data folder.</summary>
-    internal void StartAgain(string id) => Start(id, bootstrap: false);
-
-    /// <summary>Kills a replica, deletes its data folder and starts it again. It then waits for its vote.</summary>
-    internal async Task ReplaceAsync(string id)
-    {
-        await KillAsync(id);
-        Directory.Delete(Path.Combine(Folder, id), recursive: true);
-        Start(id, bootstrap: false);
-    }
-
-    private void Start(string id, bool bootstrap)
-    {
-        List<string> arguments =
-        [
-            "--id", id, "--cluster", ClusterId, "--replicas", ReplicaPorts.List(_ports), "--data", Path.Combine(Folder, id),
-            "--secret-file", SecretFile, "--admin-tokens-file", TokenFile, "--election-ms", "500-1000",
-            "--registration", "proof", "--listen-wire", $"{_ports[id].Wire}", "--page", $"{_pages[id]}", "--http", $"{_http[id]}",
-        ];
-        if (id == Guarded) arguments.Add("--page-demands-token");
-        if (bootstrap) arguments.Add("--bootstrap");
-        _processes[id] = ReplicaProcess.Start(id, Path.Combine(Folder, id), arguments);
-    }
+    internal Uri HttpOf(string id) => new($"http://127.0.0.1:{_web[id].Http}/v1/");
 }
+
+/// <summary>Three replicas as processes, which a test can kill.</summary>
+public sealed class ProcessCluster() : RunningCluster(areProcesses: true);
 
 /// <summary>A registered node and the file with its key.</summary>
 internal sealed record RegisteredNode(NodeId Id, string KeyFile);
 
-[CollectionDefinition(RunningCluster.Name, DisableParallelization = true)]
+[CollectionDefinition(RunningCluster.Name)]
 public sealed class RunningClusterDefinition : ICollectionFixture<RunningCluster>;

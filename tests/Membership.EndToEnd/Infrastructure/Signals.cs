@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Membership.EndToEnd.Infrastructure;
 
-/// <summary>Sends signals to processes.</summary>
+/// <summary>Lets a process receive signals.</summary>
 /// <remarks>
 /// Background processes of a shell ignore interrupts, and under <c>nohup</c> they also ignore hang-ups. Child processes inherit this. So a test must start
 /// a process with <see cref="Restore"/> before it can send these signals to the process.
@@ -12,8 +12,6 @@ internal static class Signals
 {
     /// <summary>The start of a command line that restores the signals, before the program; empty when the system does not support this.</summary>
     public static IReadOnlyList<string> Restore { get; } = CanRestore() ? ["env", "--default-signal=INT,HUP"] : [];
-
-    public static void Send(string signal, int processId) => Process.Start("kill", [$"-{signal}", $"{processId}"]).Dispose();
 
     private static bool CanRestore()
     {

@@ -10,20 +10,6 @@ internal sealed class RunsCommandAttribute(string path) : Attribute
     public string Path => path;
 }
 
-/// <summary>A test that needs a program on this machine. Without the program, the test is skipped.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-public sealed class ProgramFactAttribute : FactAttribute
-{
-    public ProgramFactAttribute(string program)
-    {
-        Program = program;
-        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
-        if (!folders.Any(folder => File.Exists(Path.Combine(folder, program)))) Skip = $"The program {program} is not installed.";
-    }
-
-    public string Program { get; }
-}
-
 /// <summary>A test that sends an interrupt or a hang-up to a process. It is skipped on a system that cannot restore these signals.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SignalFactAttribute : FactAttribute

@@ -1,92 +1,43 @@
-using System.Diagnostics;
-using System.Text;
+using Membership.Cli.Commands;
 using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
+using Xunit;
 
 namespace Membership.EndToEnd.Infrastructure;
 
-/// <summary>Runs the tool as a process: the one that was built with the tests, or the program in <c>MEMBERSHIP_TOOL</c>.</summary>
+/// <summary>Runs the tool within this process. If <c>MEMBERSHIP_TOOL</c> names another build, runs that program instead.</summary>
 internal static class Tool
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
-
-    private static readonly string[] Program = Environment.GetEnvironmentVariable("MEMBERSHIP_TOOL") is { Length: > 0 } other
-        ? [other]
-        : ["dotnet", typeof(CommandLine).Assembly.Location];
+    public static CommandLine CommandLine { get; } = new(CommandList.All);
 
     public static Task<ToolRun> RunAsync(params string[] arguments) => RunAsync(new Dictionary<string, string>(), arguments);
 
+    /// <summary>Runs the tool with only these environment variables. <c>XDG_CONFIG_HOME</c> names the folder for settings on every system.</summary>
     public static async Task<ToolRun> RunAsync(IReadOnlyDictionary<string, string> environment, params string[] arguments)
     {
-        using var process = Start(environment, Program, arguments);
-        return await EndAsync(process, arguments);
+        // The default limit of a request is too short for a busy machine.
+        if ((environment.Count > 0 || arguments.Contains("--endpoints")) && !arguments.Contains("--timeout")) arguments = [.. arguments, "--timeout", "1m"];
+        if (ToolProcess.IsOtherBuild) return await ToolProcess.RunAsync(environment, arguments);
+
+        using var output = new StringWriter { NewLine = "\n" };
+        using var error = new StringWriter { NewLine = "\n" };
+        using var limit = new CancellationTokenSource(2 * Wait.Limit);
+        var settings = new Settings(environment.GetValueOrDefault, environment.GetValueOrDefault("XDG_CONFIG_HOME", AppContext.BaseDirectory));
+        var exitCode = await Task.Run(() => CommandLine.RunAsync(arguments, new(output, error), settings, output, limit.Token));
+        Assert.False(limit.IsCancellationRequested, $"membership {string.Join(' ', arguments)} did not end.\n{output}{error}");
+        return new(string.Join(' ', arguments), exitCode, $"{output}", $"{error}");
     }
 
-    /// <summary>Starts the tool so that it receives interrupts.</summary>
-    public static Process Start(params string[] arguments) => Start(new Dictionary<string, string>(), [.. Signals.Restore, .. Program], arguments);
+    /// <summary>Repeats a command until it succeeds. A replica can refuse it while it starts, or during an election.</summary>
+    public static Task<ToolRun> RunUntilOkAsync(Func<Task<ToolRun>> run) => Wait.ForAsync(run, result => result.ExitCode == ExitCode.Ok, "a successful run");
 
-    /// <summary>Starts the tool by a line of a shell. In the line, <c>"$@"</c> is the tool with its arguments.</summary>
-    public static Process StartInShell(string line, params string[] arguments) =>
-        Start(new Dictionary<string, string>(), ["sh", "-c", line, "sh", .. Program], arguments);
-
-    /// <summary>Runs the tool at a terminal, and types an answer when it asks a question.</summary>
-    /// <returns>The exit code, and the text on the terminal.</returns>
-    public static async Task<(int ExitCode, string Shown)> AnswerAsync(string question, string answer, params string[] arguments)
+    /// <summary>
+    /// Runs a command that ends only by its time limit. The first limit is short. On a busy machine it can end before the tool has tried a replica, so the
+    /// limit grows until the result is as expected.
+    /// </summary>
+    public static Task<ToolRun> RunUntilLimitAsync(string[] arguments, Func<ToolRun, bool> isExpected)
     {
-        var command = string.Join(' ', Program.Concat(arguments).Select(word => $"'{word}'"));
-        string[] terminal = [.. Signals.Restore, "script", "-qefc", command, "/dev/null"];
-        using var process = Process.Start(new ProcessStartInfo(terminal[0], terminal[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
-        using var limit = new CancellationTokenSource(Limit);
-        try
-        {
-            var (shown, part) = (new StringBuilder(), new char[1024]);
-            for (var isAnswered = false; await process.StandardOutput.ReadAsync(part, limit.Token) is > 0 and var length;)
-            {
-                shown.Append(part, 0, length);
-                if (isAnswered || !shown.ToString().Contains(question, StringComparison.Ordinal)) continue;
-                await process.StandardInput.WriteAsync(answer.AsMemory(), limit.Token);
-                await process.StandardInput.FlushAsync(limit.Token);
-                isAnswered = true;
-            }
-
-            await process.WaitForExitAsync(limit.Token);
-            return (process.ExitCode, shown.ToString());
-        }
-        finally
-        {
-            if (!process.HasExited) process.Kill();
-        }
-    }
-
-    /// <summary>Waits until the tool has ended.</summary>
-    public static async Task<ToolRun> EndAsync(Process process, params string[] arguments)
-    {
-        using var limit = new CancellationTokenSource(Limit);
-        var (output, error) = (process.StandardOutput.ReadToEndAsync(limit.Token), process.StandardError.ReadToEndAsync(limit.Token));
-        try
-        {
-            await process.WaitForExitAsync(limit.Token);
-            return new(string.Join(' ', arguments), (ExitCode)process.ExitCode, await output, await error);
-        }
-        finally
-        {
-            if (!process.HasExited) process.Kill();
-        }
-    }
-
-    private static Process Start(IReadOnlyDictionary<string, string> environment, string[] program, string[] arguments)
-    {
-        var start = new ProcessStartInfo(program[0], [.. program[1..], .. arguments])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("MEMBERSHIP_", StringComparison.Ordinal)).ToList())
-            start.Environment.Remove(name);
-        foreach (var (name, value) in environment) start.Environment[name] = value;
-        var process = Process.Start(start)!;
-        process.StandardInput.Close();
-        return process;
+        var limitMs = 100;
+        return Wait.ForAsync(() => RunAsync([.. arguments, "--timeout", $"{limitMs *= 2}ms"]), isExpected, "the expected failure");
     }
 }

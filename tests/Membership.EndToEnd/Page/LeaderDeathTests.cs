@@ -7,22 +7,22 @@ using static Microsoft.Playwright.Assertions;
 namespace Membership.EndToEnd.Page;
 
 /// <summary>The page during the failure of a replica.</summary>
-[Collection(RunningCluster.Name)]
 [Trait("Category", "Slow")]
-public sealed class LeaderDeathTests(RunningCluster cluster, PageBrowser browser) : IClassFixture<PageBrowser>
+public sealed class LeaderDeathTests(ProcessCluster cluster, PageBrowser browser) : IClassFixture<ProcessCluster>, IClassFixture<PageBrowser>
 {
     private const string Name = "gateways-west";
 
     [BrowserFact]
     public async Task Shows_a_leader_failure_and_recovery()
     {
+        await cluster.Replicas.AgreeAsync();
         var network = await PrepareAsync();
         var (leader, page) = await OpenAtFollowerAsync();
         await using var opened = page;
         await page["input[name=search]"].FillAsync(Name);
         await page["#network-list > li:only-child summary"].ClickAsync();
 
-        await cluster.KillAsync(leader);
+        await cluster.Replicas.KillAsync(leader);
         var dead = page[$"#replicas > [data-key={leader}]"];
         await Expect(dead.Locator(".badge")).ToHaveTextAsync("unreachable");
         await Expect(page[".news"]).ToContainTextAsync($"Replica {leader} is unreachable.");
@@ -36,7 +36,7 @@ public sealed class LeaderDeathTests(RunningCluster cluster, PageBrowser browser
         await Expect(page[$"#network-list tr[data-key='{joined.Id.Value}']"]).ToBeVisibleAsync();
         await page.Page.ScreenshotAsync(new() { Path = PageBrowser.Kept("page-without-leader.png"), FullPage = true });
 
-        cluster.StartAgain(leader);
+        cluster.Start(leader);
         await Expect(page[".news"]).ToContainTextAsync($"Replica {leader} is back, as follower.");
         await Expect(dead.Locator("[data-figure=digest]")).ToContainTextAsync("✓ same");
         await Expect(dead.Locator("[data-figure=health]")).ToHaveTextAsync("well");
@@ -47,14 +47,15 @@ public sealed class LeaderDeathTests(RunningCluster cluster, PageBrowser browser
     [BrowserFact]
     public async Task Reconnects_after_its_replica_has_restarted()
     {
+        await cluster.Replicas.AgreeAsync();
         var (network, _) = await cluster.CreateAsync();
         await using var page = await browser.OpenAsync(cluster.PageOf("b"));
         await page["input[name=search]"].FillAsync((await cluster.Client.GetNetworkAsync(network)).Require().Name);
         await page["#network-list > li:only-child summary"].ClickAsync();
-        await cluster.KillAsync("b");
+        await cluster.Replicas.KillAsync("b");
         await Expect(page["#link"]).ToContainTextAsync("does not answer. The data is old");
         var missed = await cluster.JoinAsync(network);
-        cluster.StartAgain("b");
+        cluster.Start("b");
         await Expect(page["#link"]).ToHaveTextAsync("Live");
         await Expect(page[$"#network-list tr[data-key='{missed.Id.Value}']"]).ToBeVisibleAsync();
         await Expect(page["#event-list > li"].Filter(new() { HasText = "network.joined" }).Filter(new() { HasText = $"node_id {missed.Id.Value} " }))

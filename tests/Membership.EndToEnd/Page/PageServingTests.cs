@@ -76,8 +76,8 @@ public sealed class PageServingTests(RunningCluster cluster) : IDisposable
 
         using var answer = await AskAsync(address, RunningCluster.AdminToken);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
-        Assert.Contains("The page refused a password", cluster.LogOf(RunningCluster.Guarded), StringComparison.Ordinal);
-        Assert.Contains("every account of this machine can read it", cluster.LogOf("a"), StringComparison.Ordinal);
+        await cluster.Replicas.LoggedAsync(RunningCluster.Guarded, "The page refused a password");
+        Assert.Contains("every account of this machine can read it", cluster.Replicas.LogOf("a"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -91,7 +91,6 @@ public sealed class PageServingTests(RunningCluster cluster) : IDisposable
         }
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Pages_contain_the_whole_list()
     {

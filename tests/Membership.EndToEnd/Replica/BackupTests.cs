@@ -7,8 +7,6 @@ using Xunit;
 namespace Membership.EndToEnd.Replica;
 
 /// <summary>Scheduled backups of a replica.</summary>
-[Collection(OwnReplicas.Name)]
-[Trait("Category", "Slow")]
 public sealed class BackupTests
 {
     private static readonly string[] EachSecond = ["--backup-every", "1s", "--backups-kept", "2", "--bootstrap"];
@@ -34,6 +32,7 @@ public sealed class BackupTests
         Task<string[]> Saved() => Task.FromResult<string[]>([.. Directory.GetFiles(folder, "ops.a.2*Z.snapshot").Order(StringComparer.Ordinal)]);
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task Failed_backup_is_logged_and_retried()
     {
@@ -42,18 +41,12 @@ public sealed class BackupTests
         File.WriteAllText(folder, "a file in the place of the folder");
         string[] more = ["--backups", folder, .. EachSecond];
         replicas.Start("a", "ops", replicas.Ids, more);
-        await HasSaidAsync("No leader");
+        await replicas.LoggedAsync("a", "No backup could be saved", "No leader");
         replicas.Start("b", "ops", replicas.Ids, "--bootstrap");
         replicas.Start("c", "ops", replicas.Ids, "--bootstrap");
-        await HasSaidAsync("already exists");
+        await replicas.LoggedAsync("a", "No backup could be saved", "already exists");
         File.Delete(folder);
-        await Wait.ForAsync(
-            () => Task.FromResult(Directory.Exists(folder) && Directory.GetFiles(folder, "ops.a.*Z.snapshot").Length > 0), isSaved => isSaved, "a backup");
-
-        Task<string> HasSaidAsync(string why) => Wait.ForAsync(
-            () => Task.FromResult(replicas.LogOf("a")),
-            log => log.Split('\n').Any(line => line.Contains("No backup could be saved", StringComparison.Ordinal) && line.Contains(why, StringComparison.Ordinal)),
-            $"a line about a backup and '{why}'");
+        await Wait.UntilAsync(() => Directory.Exists(folder) && Directory.GetFiles(folder, "ops.a.*Z.snapshot").Length > 0, "a backup");
     }
 
     [Fact]

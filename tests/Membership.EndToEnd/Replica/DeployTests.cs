@@ -11,7 +11,6 @@ using Xunit;
 namespace Membership.EndToEnd.Replica;
 
 /// <summary>The deployment files match the program.</summary>
-[Collection(OwnReplicas.Name)]
 public sealed partial class DeployTests
 {
     private static readonly string Folder = Path.Combine(SourceTree.Root, "samples", "RegistryReplica", "deploy");
@@ -20,7 +19,8 @@ public sealed partial class DeployTests
     [Fact]
     public async Task Alerts_and_dashboard_use_existing_metrics()
     {
-        await using var replicas = new OwnReplicas("a");
+        // A replica within this process would also serve the metrics of other tests.
+        await using var replicas = new OwnReplicas("a") { AreProcesses = true };
         var metrics = ReplicaPorts.Free(1)[0].Wire;
         var tls = Path.Combine(replicas.Folder, "tls");
         Assert.Equal(0, CertificatesCommand.Run([tls, "a"]));
@@ -28,6 +28,7 @@ public sealed partial class DeployTests
             "watched",
             "--bootstrap", "--metrics", $"{metrics}", "--backups", Path.Combine(replicas.Folder, "backups"),
             "--tls-certificate", Path.Combine(tls, "a.pem"), "--tls-key", Path.Combine(tls, "a.key"), "--tls-authority", Path.Combine(tls, "ca.pem"));
+        await replicas.LoggedAsync("a", "Metrics are at");
         (await replicas.RunAsync("network", "list")).Succeeded();
         await Tool.RunAsync("network", "list", "--endpoints", replicas.EndPoints, "--token", "another-token-42");
         using var http = new HttpClient { BaseAddress = new($"http://{metrics}") };
@@ -57,14 +58,16 @@ public sealed partial class DeployTests
         Assert.InRange(cells.Max(cell => cell.x), 0, 23);
     }
 
-    [ProgramFact("promtool")]
+    [Trait("Category", "Slow")]
+    [FactNeeding("promtool")]
     public async Task Alerts_pass_their_tests()
     {
         await RunAsync("promtool", "check", "rules", Path.Combine(Folder, "alerts.yaml"));
         await RunAsync("promtool", "test", "rules", Path.Combine(Folder, "alerts.test.yaml"));
     }
 
-    [ProgramFact("systemd-analyze")]
+    [Trait("Category", "Slow")]
+    [FactNeeding("systemd-analyze")]
     public async Task Systemd_accepts_the_unit()
     {
         var folder = Directory.CreateTempSubdirectory("membership-unit-");
@@ -111,7 +114,7 @@ public sealed partial class DeployTests
                 ($"a={ports.Raft}/{ports.Peer}", $"{ports.Raft}", $"{ports.Peer}", $"{ports.Wire}");
             await using var process = ReplicaProcess.Start("a", Path.Combine(folder.FullName, "process"), [], environment: variables);
             var backups = Path.Combine(folder.FullName, "backups");
-            await Wait.ForAsync(() => Task.FromResult(process.HasExited || (Directory.Exists(backups) && Directory.GetFiles(backups, "*Z.snapshot").Length == 1)), isDone => isDone, "a backup");
+            await Wait.UntilAsync(() => process.HasExited || (Directory.Exists(backups) && Directory.GetFiles(backups, "*Z.snapshot").Length == 1), "a backup");
             Assert.False(process.HasExited);
         }
         finally

@@ -13,7 +13,6 @@ using Xunit;
 namespace Membership.EndToEnd.Replica;
 
 /// <summary>The exit codes of a replica, which tell a supervisor whether to restart it.</summary>
-[Trait("Category", "Slow")]
 public sealed class ExitCodeTests : IDisposable
 {
     // An address for documentation. This machine does not have it, so listening on it fails.
@@ -74,19 +73,19 @@ public sealed class ExitCodeTests : IDisposable
     public async Task Wrong_settings_end_with_64(string setting, string value) =>
         Assert.Equal(ReplicaExitCode.WrongUsage, await RunAsync(setting, value));
 
+    [Trait("Category", "Slow")]
     [SignalFact]
     public async Task Replica_survives_SIGHUP_and_a_second_process_on_its_folder_ends_with_75()
     {
         string[] command = [.. Signals.Restore, Path.Combine(AppContext.BaseDirectory, "RegistryReplica"), .. Arguments([])];
         await using var process = ReplicaProcess.Start("a", Data, command[1..], command[0]);
-        await Wait.ForAsync(() => Task.FromResult(HasLogged(process, "is up")), isRunning => isRunning, "the replica to start");
-        Signals.Send("HUP", process.ProcessId);
-        await Wait.ForAsync(() => Task.FromResult(HasLogged(process, "SIGHUP")), isTold => isTold, "a line about SIGHUP");
+        await Wait.UntilAsync(() => process.Log.Contains("is up", StringComparison.Ordinal), "the replica to start");
+        UnixSignal.HangUp.SendTo(process.ProcessId);
+        await Wait.UntilAsync(() => process.Log.Contains("SIGHUP", StringComparison.Ordinal), "a line about SIGHUP");
         Assert.Equal(ReplicaExitCode.TryAgain, await RunAsync());
         Assert.False(process.HasExited);
-        Signals.Send("TERM", process.ProcessId);
-        await Wait.ForAsync(() => Task.FromResult(process.HasExited), hasExited => hasExited, "the replica to stop");
-        Assert.Equal(0, process.ExitCode);
+        UnixSignal.Terminate.SendTo(process.ProcessId);
+        Assert.Equal(0, await process.Exit.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -105,7 +104,8 @@ public sealed class ExitCodeTests : IDisposable
     // Runs a replica within this process, and stops it as soon as it has started.
     private Task<int> RunAsync(params string[] more) => ReplicaProgram.RunAsync(
         [.. Arguments(more)],
-        services => services.AddSingleton<IHostedService, StopImmediately>().Configure<MembershipReplicaOptions>(options => options.AllowPlaintextBeyondLoopback = true),
+        services => services.AddSingleton<IHostedService, StopImmediately>()
+            .Configure<MembershipReplicaOptions>(options => options.AllowPlaintextBeyondLoopback = true),
         new ConfigurationBuilder().Build());
 
     private IEnumerable<string> Arguments(string[] more)
@@ -119,12 +119,6 @@ public sealed class ExitCodeTests : IDisposable
             "--id", "a", "--cluster", "ops", "--replicas", $"a={_ports.Raft}/{_ports.Peer}", "--data", Data, "--bootstrap", "--listen-wire", $"{_ports.Wire}",
             "--secret-file", secret, "--admin-tokens-file", tokens, .. more,
         ];
-    }
-
-    private static bool HasLogged(ReplicaProcess process, string words)
-    {
-        using var log = new StreamReader(new FileStream(process.LogFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
-        return log.ReadToEnd().Contains(words, StringComparison.Ordinal);
     }
 
     private sealed class StopImmediately(IHostApplicationLifetime lifetime) : IHostedLifecycleService

@@ -53,7 +53,7 @@ public sealed class HttpTests(RunningCluster cluster) : IDisposable
     public void Wrong_setting_is_named(string setting, string value, string named)
     {
         var settings = new Dictionary<string, string?> { ["id"] = "a", [setting] = value };
-        if (named != "listen-wire") (settings["listen-wire"], settings["secret-file"]) = ("127.0.0.1:1", cluster.SecretFile);
+        if (named != "listen-wire") (settings["listen-wire"], settings["secret-file"]) = ("127.0.0.1:1", cluster.Replicas.SecretFile);
         var refused = Assert.Throws<FormatException>(() => ReplicaPlan.Make(new ConfigurationBuilder().AddInMemoryCollection(settings).Build()));
         Assert.StartsWith($"{named}:", refused.Message, StringComparison.Ordinal);
     }

@@ -8,17 +8,16 @@ using Xunit;
 namespace Membership.EndToEnd.Replica;
 
 /// <summary>The log of a replica.</summary>
-[Collection(OwnReplicas.Name)]
-[Trait("Category", "Slow")]
 public sealed class LogTests
 {
     // This time zone has an offset of half an hour, so local time cannot be mistaken for UTC.
     private static readonly Dictionary<string, string> FarAway = new() { ["TZ"] = "Asia/Kolkata" };
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task Log_lines_have_UTC_times()
     {
-        await using var replicas = new OwnReplicas("a") { Variables = FarAway };
+        await using var replicas = new OwnReplicas("a") { AreProcesses = true, Variables = FarAway };
         foreach (var line in await RunAsync(replicas, "--bootstrap"))
         {
             Assert.InRange(TimeOf(line.Split(' ')[0]), DateTimeOffset.UtcNow.AddMinutes(-10), DateTimeOffset.UtcNow);
@@ -26,10 +25,11 @@ public sealed class LogTests
         }
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task Log_lines_can_be_JSON()
     {
-        await using var replicas = new OwnReplicas("a") { Variables = FarAway };
+        await using var replicas = new OwnReplicas("a") { AreProcesses = true, Variables = FarAway };
         foreach (var line in await RunAsync(replicas, "--bootstrap", "--log-format", "json"))
         {
             using var entry = JsonDocument.Parse(line);
@@ -38,10 +38,11 @@ public sealed class LogTests
         }
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task Lower_levels_are_omitted()
     {
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = new OwnReplicas("a") { AreProcesses = true };
         File.WriteAllText(replicas.TokenFile, "weak\n");
         var lines = await RunAsync(replicas, "--bootstrap", "--log-level", "Warning");
         Assert.All(lines, line => Assert.DoesNotContain("info:", line, StringComparison.Ordinal));
@@ -58,10 +59,9 @@ public sealed class LogTests
     {
         File.WriteAllText(replicas.TokenFile, "weak\n");
         replicas.StartAll("logged", more);
-        await Wait.ForAsync(
-            () => Task.FromResult(replicas.LogOf("a")), log => log.Contains("token is easy to guess", StringComparison.Ordinal), "the replica to start");
+        await replicas.LoggedAsync("a", "token is easy to guess");
         await replicas.StopAllAsync();
-        return replicas.LogOf("a").Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return File.ReadAllText(replicas.DataOf("a") + ".log").Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 
     private static DateTimeOffset TimeOf(string text) =>

@@ -66,28 +66,24 @@ public sealed partial class ReplicaSettingsTests : IDisposable
         }
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Program_does_not_start_with_a_misspelled_name()
     {
         var ports = ReplicaPorts.Free(1)[0];
         string[] arguments =
             ["--id", "a", "--cluster", "alpha", "--replicas", $"a={ports.Raft}/{ports.Peer}", "--data", Path.Combine(_folder.FullName, "data"), "--bootstrap"];
-        foreach (var name in ReplicaSettings.Names)
+        foreach (var misspelled in ReplicaSettings.Names.Select(name => MisspellingsOf(name).Last()))
         {
-            var misspelled = MisspellingsOf(name).Last();
-            await AssertRefusedAsync($"{name}-1", arguments, new() { [VariableOf(misspelled)] = "true" });
-            await AssertRefusedAsync($"{name}-2", [.. arguments, $"--{misspelled}=true"], []);
+            await using var byVariable = new HostedReplica(arguments, [new(VariableOf(misspelled)["MEMBERSHIP_".Length..], "true")]);
+            await using var byArgument = new HostedReplica([.. arguments, $"--{misspelled}=true"]);
+            Assert.All(await Task.WhenAll(byVariable.Exit, byArgument.Exit).WaitAsync(Wait.Limit), code => Assert.Equal(ReplicaExitCode.WrongUsage, code));
         }
 
+        // Only a process shows that the program reads the real environment.
+        var environment = new Dictionary<string, string> { ["MEMBERSHIP_PAGE_DEMAND_TOKEN"] = "true" };
+        await using var process = ReplicaProcess.Start("a", Path.Combine(_folder.FullName, "log"), arguments, environment: environment);
+        Assert.Equal(ReplicaExitCode.WrongUsage, await process.Exit.WaitAsync(Wait.Limit));
         Assert.False(Directory.Exists(Path.Combine(_folder.FullName, "data")));
-
-        async Task AssertRefusedAsync(string log, string[] given, Dictionary<string, string> environment)
-        {
-            await using var process = ReplicaProcess.Start("a", Path.Combine(_folder.FullName, log), given, environment: environment);
-            await Wait.ForAsync(() => Task.FromResult(process.HasExited), hasExited => hasExited, "the end of the process");
-            Assert.Equal(ReplicaExitCode.WrongUsage, process.ExitCode);
-        }
     }
 
     [Fact]
@@ -170,9 +166,9 @@ public sealed partial class ReplicaSettingsTests : IDisposable
             "--id", "a", "--cluster", "alpha", "--replicas", $"a={ports.Raft}/{ports.Peer}", "--data", Path.Combine(_folder.FullName, "data"),
             "--listen-wire", $"{ports.Wire}", "--secret-file", secret, "--registrations-per-minute", number,
         ]);
-        await Wait.ForAsync(() => Task.FromResult(process.HasExited), hasExited => hasExited, "the end of the process");
+        await process.Exit.WaitAsync(Wait.Limit);
         Assert.Equal(ReplicaExitCode.WrongUsage, process.ExitCode);
-        Assert.StartsWith(expected, File.ReadAllText(process.LogFile), StringComparison.Ordinal);
+        Assert.StartsWith(expected, process.Log, StringComparison.Ordinal);
     }
 
     [GeneratedRegex("`MEMBERSHIP_([A-Z_]+)`")]

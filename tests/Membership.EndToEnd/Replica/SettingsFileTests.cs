@@ -1,5 +1,4 @@
 using System.Text;
-using Membership.EndToEnd.Infrastructure;
 using Membership.Registry;
 using Membership.Registry.Wire;
 using Membership.Replication;
@@ -55,10 +54,11 @@ public sealed class SettingsFileTests : IDisposable
     }
 
     [Fact]
-    public void Hidden_files_and_Kubernetes_mounts_are_read()
+    public void Hidden_files_are_read() => Assert.Equal("a", Read(Write(".replica.json", Utf8.GetBytes(Clean)))["id"]);
+
+    [FactNeeding(Needs.Unix)]
+    public void Kubernetes_mounts_are_read()
     {
-        Assert.Equal("a", Read(Write(".replica.json", Utf8.GetBytes(Clean)))["id"]);
-        if (OperatingSystem.IsWindows()) return;
         var version = _folder.CreateSubdirectory("..2026_01_01");
         File.WriteAllText(Path.Combine(version.FullName, "mounted.json"), Clean);
         File.CreateSymbolicLink(In("..data"), "..2026_01_01");
@@ -183,15 +183,9 @@ public sealed class SettingsFileTests : IDisposable
             "--id", "a", "--cluster", "alpha", "--replicas", $"a={ports.Raft}/{ports.Peer}", "--data", In("data"),
             "--listen-wire", $"{ports.Wire}", "--secret-file", In("secret"), "--config", file,
         ]);
-        await Wait.ForAsync(() => Task.FromResult(process.HasExited), hasExited => hasExited, "the end of the process");
-        Assert.StartsWith(expected, LogOf(process), StringComparison.Ordinal);
+        await process.Exit.WaitAsync(Wait.Limit);
+        Assert.StartsWith(expected, process.Log, StringComparison.Ordinal);
         Assert.Equal(ReplicaExitCode.WrongUsage, process.ExitCode);
-    }
-
-    private static string LogOf(ThreeNodeCluster.ReplicaProcess process)
-    {
-        using var log = new StreamReader(new FileStream(process.LogFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
-        return log.ReadToEnd();
     }
 
     private static IConfiguration Read(string file) => ReplicaSettings.Collect(["--config", file], NoVariables) is var all

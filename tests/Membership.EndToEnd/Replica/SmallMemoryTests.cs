@@ -5,7 +5,6 @@ using Xunit;
 namespace Membership.EndToEnd.Replica;
 
 /// <summary>A replica with a small state and a long log runs in a small container.</summary>
-[Collection(OwnReplicas.Name)]
 [Trait("Category", "Slow")]
 public sealed class SmallMemoryTests
 {
@@ -21,7 +20,11 @@ public sealed class SmallMemoryTests
     [Fact]
     public async Task Replica_with_a_long_log_runs_and_restarts_in_256_MB()
     {
-        await using var replicas = new OwnReplicas("a") { Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:X}" } };
+        await using var replicas = new OwnReplicas("a")
+        {
+            AreProcesses = true,
+            Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:X}" },
+        };
         replicas.StartAll("small", "--bootstrap");
         var documents = new Dictionary<NetworkId, string>();
         await using (var client = replicas.Connect("small"))
@@ -38,7 +41,7 @@ public sealed class SmallMemoryTests
 
         // One file is only prepared for later use. So more than two files show that the log is long.
         Assert.True(Directory.GetFiles(Path.Combine(replicas.DataOf("a"), "log"), "*.log").Length > 2);
-        await replicas.KillAllAsync();
+        await replicas.KillAsync("a");
         replicas.StartAll("small");
         await using var reader = replicas.Connect("small");
         foreach (var (network, document) in documents) Assert.Equal(document, (await reader.GetExprPolicyAsync(network)).Require().Document);

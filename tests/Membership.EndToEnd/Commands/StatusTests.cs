@@ -1,0 +1,59 @@
+using Membership.Cli.Errors;
+using Membership.EndToEnd.Infrastructure;
+using Xunit;
+
+namespace Membership.EndToEnd.Commands;
+
+/// <summary>Commands that report on the replicas. An election can begin at any time, so the tests wait for a healthy report.</summary>
+public sealed class StatusTests(RunningCluster cluster) : IClassFixture<RunningCluster>
+{
+    [Fact]
+    [RunsCommand("status")]
+    public async Task Status()
+    {
+        var table = (await Tool.RunAsync("status", "--endpoints", cluster.EndPoints)).Succeeded().Rows();
+        Assert.Equal(["endpoint", "replica", "leader", "term", "commit", "applied", "revision", "lag_ms", "problem", "cause"], table[0]);
+        Assert.Equal(["a", "b", "c"], table.Skip(1).Select(row => row[1]));
+        using var closed = new ClosedPort();
+        var document = (await Tool.RunAsync("status", "--endpoints", $"{cluster.EndPoints},{closed}", "-o", "json")).Document();
+        var replicas = document.GetProperty("replicas").EnumerateArray().ToList();
+        Assert.Equal(4, replicas.Count);
+        Assert.Equal(RunningCluster.ClusterId, replicas[0].GetProperty("cluster").GetString());
+        Assert.Equal("unavailable", replicas[3].GetProperty("problem").GetString());
+        Assert.Equal($"nothing listens at {closed}", replicas[3].GetProperty("cause").GetString());
+    }
+
+    [Fact]
+    [RunsCommand("peers")]
+    public async Task Peers()
+    {
+        var table = (await cluster.RunAsync("peers")).Succeeded().Rows();
+        Assert.Equal(["replica", "role", "raft_address", "peer_address"], table[0][..4]);
+        Assert.Contains(table, row => row[0] == "b" && row[2] == $"{cluster.Replicas.PortsOf("b").Raft}");
+        var replicas = await Wait.ForAsync(
+            async () => (await cluster.RunAsync("peers -o json")).Document().GetProperty("replicas").EnumerateArray().ToList(),
+            all => all.Select(replica => $"{replica.GetProperty("role")}").Order(StringComparer.Ordinal).ToList() is ["follower", "follower", "leader"],
+            "a leader and two followers");
+        foreach (var same in new[] { "secret_id", "admin_tokens" })
+            Assert.NotNull(Assert.Single(replicas.Select(replica => replica.GetProperty(same).GetString()).Distinct()));
+        (await Tool.RunAsync("peers", "--endpoints", cluster.EndPoints)).Failed(ExitCode.Refused, "admin_required");
+    }
+
+    [Fact]
+    [RunsCommand("health")]
+    public async Task Health()
+    {
+        var document = (await Tool.RunUntilOkAsync(() => cluster.RunAsync("health -o json"))).Document();
+        Assert.True(document.GetProperty("healthy").GetBoolean());
+        var names = document.GetProperty("checks").EnumerateArray().Select(check => check.GetProperty("check").GetString()!).ToHashSet();
+        Assert.Superset(
+            new HashSet<string> { "answers", "one_cluster", "knows_leader", "one_leader", "takes_part", "is_well", "same_digest", "clock", "cluster_time" }, names);
+        Assert.Contains((await Tool.RunUntilOkAsync(() => cluster.RunAsync("health"))).Succeeded().Rows(), row => row is ["takes_part", "c", "yes", "-"]);
+
+        using var closed = new ClosedPort();
+        var bad = await Tool.RunAsync("health", "--endpoints", $"{cluster.EndPoints},{closed}", "-o", "json");
+        bad.Failed(ExitCode.Unhealthy, "unhealthy");
+        Assert.Contains("\"healthy\": false", bad.Output, StringComparison.Ordinal);
+        (await Tool.RunAsync("health", "--endpoints", $"{closed}", "--timeout", "1s")).Failed(ExitCode.Unavailable, "unavailable");
+    }
+}
