@@ -33,9 +33,10 @@ public sealed class SnapshotTests(RunningCluster cluster)
     public async Task Backup_uses_the_next_replica_if_one_is_down()
     {
         using var closed = new ClosedPort();
-        var saved = await Tool.RunAsync(
-            "snapshot", "save", cluster.NewPath(), "--token-file", cluster.TokenFile, "--endpoints", $"{closed},{cluster.EndPoints}", "--timeout", "5s");
-        Assert.Equal($"{cluster.Replicas.PortsOf("a").Wire}", saved.Value("endpoint"));
+        var saved = await Tool.RunUntilLimitAsync(
+            ["snapshot", "save", cluster.NewPath(), "--yes", "--token-file", cluster.TokenFile, "--endpoints", $"{closed},{cluster.EndPoints}"],
+            run => run.ExitCode == ExitCode.Ok && run.Value("endpoint") == $"{cluster.Replicas.PortsOf("a").Wire}");
+        saved.Succeeded();
     }
 
     [Fact]

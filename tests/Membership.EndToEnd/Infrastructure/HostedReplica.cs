@@ -27,6 +27,9 @@ internal sealed class HostedReplica : IRunningReplica
     /// <summary>Completes when the replica listens on all its ports, or has ended.</summary>
     public Task Started => Task.WhenAny(_started.Task, Exit).WaitAsync(Wait.Limit);
 
+    /// <summary>Sets small log files, and no pause before a replica founds a cluster alone.</summary>
+    public static void Shrink(MembershipReplicaOptions options) => (options.SegmentBytes, options.FoundingPauseMs) = (1 << 20, 0);
+
     public async ValueTask DisposeAsync()
     {
         await Started;
@@ -38,7 +41,7 @@ internal sealed class HostedReplica : IRunningReplica
         .RemoveAll<ILoggerProvider>()
         .AddSingleton<ILoggerProvider>(new Logger(_log))
         .AddSingleton<IHostLifetime>(provider => new Lifetime(provider.GetRequiredService<IHostApplicationLifetime>(), _started))
-        .Configure<MembershipReplicaOptions>(options => _ = options);
+        .Configure<MembershipReplicaOptions>(Shrink);
 
     // Replaces the lifetime of a console program, which would take over the signals of the test process.
     private sealed class Lifetime(IHostApplicationLifetime application, TaskCompletionSource<IHostApplicationLifetime> started) : IHostLifetime

@@ -105,6 +105,7 @@ public sealed class ExitCodeTests : IDisposable
     private Task<int> RunAsync(params string[] more) => ReplicaProgram.RunAsync(
         [.. Arguments(more)],
         services => services.AddSingleton<IHostedService, StopImmediately>()
+            .Configure<MembershipReplicaOptions>(HostedReplica.Shrink)
             .Configure<MembershipReplicaOptions>(options => options.AllowPlaintextBeyondLoopback = true),
         new ConfigurationBuilder().Build());
 
