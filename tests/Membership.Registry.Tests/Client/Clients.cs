@@ -3,7 +3,7 @@ using Membership.Protocol.Signing;
 
 namespace Membership.Registry.Tests.Client;
 
-/// <summary>Creates clients of scripted replicas. The clients have short pauses between attempts.</summary>
+/// <summary>Creates clients of scripted replicas. The clients have short pauses, and limits that suit a busy machine.</summary>
 internal static class Clients
 {
     public static readonly NodeId Alice = new(1001);
@@ -14,7 +14,9 @@ internal static class Clients
     {
         Cluster = "alpha",
         Replicas = [.. replicas.Select(replica => replica.EndPoint)],
-        RequestLimit = TimeSpan.FromSeconds(10),
+        RequestLimit = Wait.Limit,
+        AnswerLimit = Wait.Limit,
+        ConnectLimit = Wait.Limit,
         BackOffMin = TimeSpan.FromMilliseconds(1),
         BackOffMax = TimeSpan.FromMilliseconds(20),
     };

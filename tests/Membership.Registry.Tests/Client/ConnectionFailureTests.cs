@@ -75,7 +75,6 @@ public sealed class ConnectionFailureTests : IDisposable
         Assert.Single(server.Handlers.Begun);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Closed_port_unknown_host_and_timeout_are_distinguished()
     {
@@ -88,17 +87,28 @@ public sealed class ConnectionFailureTests : IDisposable
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         var endPoint = new ReplicaEndPoint("127.0.0.1", ((IPEndPoint)silent.LocalEndpoint).Port);
-        Assert.Equal(ConnectionFault.Timeout, (await FailAsync(endPoint, new())).Fault);
-        Assert.Equal(ConnectionFault.NoAnswer, (await FailAsync(endPoint)).Fault);
+        var limit = TimeSpan.FromSeconds(1);
+        foreach (var (tls, fault) in new[] { (new ClientTls(), ConnectionFault.Timeout), (null, ConnectionFault.NoAnswer) })
+        {
+            var clock = new AttemptClock(attempts: 1);
+            await using var client = clock.Connect(OptionsOf(endPoint, tls) with { ConnectLimit = limit, AnswerLimit = limit });
+            var status = client.GetStatusAsync();
+
+            // The first byte belongs to the handshake or to the request.
+            using var accepted = await silent.AcceptTcpClientAsync();
+            await accepted.GetStream().ReadExactlyAsync(new byte[1]);
+            clock.Advance(limit);
+            Assert.Equal(fault, FailureOf(await clock.RunOutAsync(status)).Fault);
+        }
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Exception_contains_the_reason()
     {
         using var closed = new ClosedPort();
-        await using var client = Connect(EndPointOf(closed), tls: null);
-        var thrown = Assert.Throws<MembershipRequestException>((await client.GetStatusAsync()).Require);
+        var clock = new AttemptClock(attempts: 1);
+        await using var client = clock.Connect(OptionsOf(EndPointOf(closed), tls: null));
+        var thrown = Assert.Throws<MembershipRequestException>((await clock.RunOutAsync(client.GetStatusAsync())).Require);
         Assert.Equal($"The request ended with unavailable: nothing listens at {closed.EndPoint}.", thrown.Message);
         Assert.Equal(ConnectionFault.Refused, Assert.Single(thrown.Failures).Fault);
     }
@@ -108,33 +118,34 @@ public sealed class ConnectionFailureTests : IDisposable
     {
         using var closed = new ClosedPort();
         await using var busy = ScriptedReplica.Start(_ => ScriptedRequest.Error(Code.Unavailable));
-        var options = Clients.Options(busy) with { RequestLimit = TimeSpan.FromSeconds(1) };
-        await using var client = new MembershipClient(options with { Replicas = [busy.EndPoint, EndPointOf(closed)] }, ClientIdentity.Anonymous);
-        Assert.Equal(
-            closed.EndPoint.Port, Assert.Single(Assert.IsType<Rejected<Protocol.Answers.StatusAnswer>>(await client.GetStatusAsync()).Failures).Replica.Port);
+        var clock = new AttemptClock(attempts: 1);
+        await using var client = clock.Connect(Clients.Options() with { Replicas = [busy.EndPoint, EndPointOf(closed)] }, ClientIdentity.Anonymous);
+
+        Assert.Equal(closed.EndPoint.Port, FailureOf(await clock.RunOutAsync(client.GetStatusAsync())).Replica.Port);
     }
 
     private static Task<ConnectionFailure> FailAsync(TestServer server, ClientTls tls) => FailAsync(EndPointOf(server), tls);
 
     private static async Task<ConnectionFailure> FailAsync(ReplicaEndPoint replica, ClientTls? tls = null)
     {
-        await using var client = Connect(replica, tls);
-        var rejected = Assert.IsType<Rejected<Protocol.Answers.StatusAnswer>>(await client.GetStatusAsync());
+        var clock = new AttemptClock(attempts: 1);
+        await using var client = clock.Connect(OptionsOf(replica, tls));
+        var status = client.GetStatusAsync();
+
+        // A TLS failure must end the request before its time limit.
+        return FailureOf(await (tls is null ? clock.RunOutAsync(status) : status.WaitAsync(Wait.Limit)));
+    }
+
+    private static ConnectionFailure FailureOf(ClientOutcome<Protocol.Answers.StatusAnswer> outcome)
+    {
+        var rejected = Assert.IsType<Rejected<Protocol.Answers.StatusAnswer>>(outcome);
         Assert.Equal((Code.Unavailable, true), (rejected.Code, rejected.MayRetry));
         return Assert.Single(rejected.Failures);
     }
 
-    // A TLS failure ends a request early, so its time limit can be long.
-    private static MembershipClient Connect(ReplicaEndPoint replica, ClientTls? tls) => new(
-        new()
-        {
-            Cluster = "alpha",
-            Replicas = [replica],
-            Tls = tls,
-            RequestLimit = TimeSpan.FromSeconds(tls is { Authorities: not null } ? 60 : 2),
-            ConnectLimit = TimeSpan.FromMilliseconds(tls is { Authorities: null } ? 200 : 30_000),
-        },
-        ClientIdentity.AdminToken("secret"));
+    private static MembershipClientOptions OptionsOf(ReplicaEndPoint replica, ClientTls? tls) => Clients.Options() with { Replicas = [replica], Tls = tls };
+
+    private static MembershipClient Connect(ReplicaEndPoint replica, ClientTls? tls) => new(OptionsOf(replica, tls), ClientIdentity.AdminToken("secret"));
 
     private static ReplicaEndPoint EndPointOf(TestServer server) => new(server.Server.EndPoint.Address.ToString(), server.Server.EndPoint.Port);
 

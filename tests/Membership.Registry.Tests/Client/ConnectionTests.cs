@@ -20,7 +20,7 @@ public sealed class ConnectionTests
         });
         await using var client = Clients.Admin(replica);
         var deleting = Enumerable.Range(1, Count).Select(i => client.DeleteNetworkAsync(new((ushort)i))).ToList();
-        await Eventually(() => replica.Requests.Count >= ReplicaConnection.InFlightMax);
+        await Wait.UntilAsync(() => replica.Requests.Count >= ReplicaConnection.InFlightMax, "a full connection");
         Assert.Equal(ReplicaConnection.InFlightMax, replica.Requests.Count);
         full.SetResult();
         var outcomes = await Task.WhenAll(deleting);
@@ -36,7 +36,7 @@ public sealed class ConnectionTests
         await using (replica = ScriptedReplica.Start(async request =>
         {
             // The replica answers only after both requests have arrived. It then sends the two answers in the opposite order.
-            await Eventually(() => replica.Requests.Count == 2);
+            await Wait.UntilAsync(() => replica.Requests.Count == 2, "both requests");
             var other = replica.Requests.Single(one => one.Text != request.Text);
             return other.Ok($"\"network_id\":{other.Fields.GetProperty("network_id")},\"call\":{other.Fields.GetProperty("call")}");
         }))
@@ -53,7 +53,7 @@ public sealed class ConnectionTests
     {
         await using var replica = ScriptedReplica.Start(r => r.Ok($"\"network_id\":{r.Fields.GetProperty("network_id")}"));
         await using var client = Clients.Admin(replica);
-        var nested = DeleteAllAsync().WaitAsync(TimeSpan.FromSeconds(20));
+        var nested = DeleteAllAsync().WaitAsync(Wait.Limit);
         Assert.Equal(20, await nested);
         Assert.Equal(1, replica.ConnectionCount);
 
@@ -84,7 +84,7 @@ public sealed class ConnectionTests
             var (one, two) = (client.DeleteNetworkAsync(new(1)), client.DeleteNetworkAsync(new(2)));
             var nested = WaitForBothAsync(one, two);
             var three = client.DeleteNetworkAsync(new(3));
-            Assert.Equal(3, await nested.WaitAsync(TimeSpan.FromSeconds(30)));
+            Assert.Equal(3, await nested.WaitAsync(Wait.Limit));
             Assert.Equal(3, (await three).Require().Value);
         }
 
@@ -142,7 +142,7 @@ public sealed class ConnectionTests
             (new ClientTls { ServerName = "replica.test" }, Code.Unavailable),
         })
         {
-            var options = Clients.Options(replica) with { Tls = tls, RequestLimit = TimeSpan.FromSeconds(expected == Code.Ok ? 10 : 2) };
+            var options = Clients.Options(replica) with { Tls = tls };
             await using var client = new MembershipClient(options, ClientIdentity.AdminToken("secret"));
             Assert.Equal(expected, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
         }
@@ -177,11 +177,5 @@ public sealed class ConnectionTests
         request.CertificateExtensions.Add(names.Build());
         using var made = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), null);
-    }
-
-    private static async Task Eventually(Func<bool> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (!condition()) await Task.Delay(5, limit.Token);
     }
 }

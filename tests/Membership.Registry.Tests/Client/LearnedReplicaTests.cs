@@ -7,6 +7,9 @@ namespace Membership.Registry.Tests.Client;
 /// <summary>A client with one configured replica learns the addresses of the others.</summary>
 public sealed class LearnedReplicaTests
 {
+    // The limit of requests that must fail. They fail in the same way on a busy machine.
+    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(250);
+
     [Fact]
     public async Task Client_learns_other_replicas_from_the_first_answer()
     {
@@ -22,7 +25,6 @@ public sealed class LearnedReplicaTests
         Assert.Equal(Code.Ok, (await RepeatUntilAsync(client, () => other.Requests.Count > 0)).Code);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Status_request_to_a_dead_replica_does_not_affect_the_others()
     {
@@ -30,9 +32,8 @@ public sealed class LearnedReplicaTests
         await using var other = ScriptedReplica.Start(request => request.Ok($"\"network_id\":7,{EndPoints(self!)}"));
         self = other;
         var named = ScriptedReplica.Start(request => request.Ok($"\"network_id\":7,{EndPoints(other)}"));
-        var time = new FastTime(1);
-        await using var client = new MembershipClient(
-            Clients.Options(named) with { TimeProvider = time, RequestLimit = TimeSpan.FromSeconds(2) }, ClientIdentity.AdminToken("secret"));
+        var time = new ShiftedTime();
+        await using var client = new MembershipClient(Clients.Options(named) with { TimeProvider = time }, ClientIdentity.AdminToken("secret"));
         Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
         await named.DisposeAsync();
         await RepeatUntilAsync(client, () => other.Requests.Count > 0);
@@ -40,7 +41,7 @@ public sealed class LearnedReplicaTests
         // The client asks for the addresses again after a minute. The other replica reports them, too.
         time.Advance(TimeSpan.FromMinutes(2));
         Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
-        Assert.Equal(Code.Unavailable, (await client.GetStatusAsync()).Code);
+        Assert.Equal(Code.Unavailable, (await client.Within(Short).GetStatusAsync()).Code);
         Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
     }
 
@@ -67,7 +68,6 @@ public sealed class LearnedReplicaTests
         Assert.Equal(4, named.Requests.Count);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Status_stays_with_one_replica_and_learning_can_be_disabled()
     {
@@ -75,27 +75,33 @@ public sealed class LearnedReplicaTests
         foreach (var learns in new[] { true, false })
         {
             var named = ScriptedReplica.Start(request => request.Ok($"\"network_id\":7,{EndPoints(other)}"));
-            var options = Clients.Options(named) with { LearnsReplicas = learns, RequestLimit = TimeSpan.FromSeconds(1) };
+            var options = Clients.Options(named) with { LearnsReplicas = learns };
             await using var client = new MembershipClient(options, ClientIdentity.AdminToken("secret"));
             Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
             Assert.Equal(learns, Asks(named.Requests[0]));
             await named.DisposeAsync();
-            await client.GetStatusAsync();
-            Assert.Equal(Code.Unavailable, (await client.GetStatusAsync()).Code);
-            if (!learns) Assert.Equal(Code.Unavailable, (await client.ListNetworksAsync()).Code);
+            await client.Within(Short).GetStatusAsync();
+            Assert.Equal(Code.Unavailable, (await client.Within(Short).GetStatusAsync()).Code);
+            if (!learns) Assert.Equal(Code.Unavailable, (await client.Within(Short).ListNetworksAsync()).Code);
         }
 
         Assert.Empty(other.Requests);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Replica_without_a_vote_is_reported_early()
     {
-        await using var waiting = ScriptedReplica.Start(_ => ScriptedRequest.Error(Code.Unavailable, ",\"reason\":\"no_vote\",\"endpoints\":[]"));
-        await using var client = new MembershipClient(Clients.Options(waiting) with { RequestLimit = TimeSpan.FromMinutes(2) }, ClientIdentity.AdminToken("secret"));
+        var time = new ShiftedTime();
+        await using var waiting = ScriptedReplica.Start(_ =>
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return ScriptedRequest.Error(Code.Unavailable, ",\"reason\":\"no_vote\",\"endpoints\":[]");
+        });
+        var options = Clients.Options(waiting) with { RequestLimit = TimeSpan.FromMinutes(2), TimeProvider = time };
+        await using var client = new MembershipClient(options, ClientIdentity.AdminToken("secret"));
         var rejected = Assert.IsType<Rejected<NetworkId>>(await client.DeleteNetworkAsync(Clients.Ops).WaitAsync(TimeSpan.FromMinutes(1)));
         Assert.Equal((ConnectionFault.NoVote, $"{waiting.EndPoint} has no vote in its cluster"), Assert.Single(rejected.Failures) is var failure ? (failure.Fault, failure.Text) : default);
+        Assert.InRange(waiting.Requests.Count, 1, 10);
     }
 
     [Fact]

@@ -80,7 +80,6 @@ public sealed class ReplicaTests(SharedReplica shared)
         Assert.Equal(Role.Owner, (await served.As(alice).GetMemberRoleAsync(created.Answer.Network, alice.Id)).Require().Role);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Parallel_requests_all_complete()
     {
@@ -108,7 +107,6 @@ public sealed class ReplicaTests(SharedReplica shared)
         Assert.Equal(("network.created", Count), (actions[0], actions.Count(action => action == "network.joined")));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Largest_document_can_be_the_first_request()
     {

@@ -8,7 +8,7 @@ public sealed class RequestDeadlineTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly ManualTime _time = new();
+    private readonly CountingTime _time = new();
     private readonly DeadlineQueue _queue;
 
     public RequestDeadlineTests() => _queue = new(Limit, _time);
@@ -70,17 +70,17 @@ public sealed class RequestDeadlineTests
         }).ToList();
         Assert.All(pending, answer => Assert.False(answer.Task.IsCompleted));
         await caller.CancelAsync();
-        Assert.Equal(Attempt.Lost, await pending[1].Task.WaitAsync(Limit));
+        Assert.Equal(Attempt.Lost, await pending[1].Task.WaitAsync(Wait.Limit));
         _time.Advance(Second);
-        Assert.Equal(Attempt.Lost, await pending[2].Task.WaitAsync(Limit));
+        Assert.Equal(Attempt.Lost, await pending[2].Task.WaitAsync(Wait.Limit));
         Assert.False(pending[0].Task.IsCompleted);
         _time.Advance(Limit);
-        Assert.Equal(Attempt.Lost, await pending[0].Task.WaitAsync(Limit));
+        Assert.Equal(Attempt.Lost, await pending[0].Task.WaitAsync(Wait.Limit));
 
         // A request that is sent after the deadline is abandoned immediately.
         var late = new PendingAnswer("join_network", 1);
         timed.WaitFor(late);
-        Assert.Equal(Attempt.Lost, await late.Task.WaitAsync(Limit));
+        Assert.Equal(Attempt.Lost, await late.Task.WaitAsync(Wait.Limit));
     }
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class RequestDeadlineTests
         bool? isOver = null;
         using var registration = deadline.Token.Register(() => isOver = deadline.IsOver);
         _time.Advance(Limit);
-        Assert.True(SpinWait.SpinUntil(() => isOver is not null, Limit));
+        Assert.True(SpinWait.SpinUntil(() => isOver is not null, Wait.Limit));
         Assert.True(isOver);
     }
 
@@ -130,5 +130,31 @@ public sealed class RequestDeadlineTests
         Assert.Equal(0, timeouts);
         _time.Advance(TimeSpan.FromMilliseconds(1));
         Assert.Equal(1, timeouts);
+    }
+
+    // Counts how often a timer is set.
+    private sealed class CountingTime : FakeTimeProvider
+    {
+        public int TimersSet { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = new CountedTimer(this, base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period));
+            timer.Change(dueTime, period);
+            return timer;
+        }
+
+        private sealed class CountedTimer(CountingTime time, ITimer timer) : ITimer
+        {
+            public bool Change(TimeSpan dueTime, TimeSpan period)
+            {
+                if (dueTime != Timeout.InfiniteTimeSpan) time.TimersSet++;
+                return timer.Change(dueTime, period);
+            }
+
+            public void Dispose() => timer.Dispose();
+
+            public ValueTask DisposeAsync() => timer.DisposeAsync();
+        }
     }
 }

@@ -5,10 +5,11 @@ namespace Membership.Registry.Tests.Client;
 /// <summary>Retries of the client, and their outcomes.</summary>
 public sealed class RetryTests
 {
-    // Long enough for a few attempts on a busy machine. Tests with this limit run until it is over.
-    private static readonly TimeSpan Short = TimeSpan.FromSeconds(3);
-
     private const string Target = "\"network_id\":7,\"target_node_id\":5";
+
+    private static readonly ClientIdentity Alice = ClientIdentity.Node(Clients.Alice, Clients.Key);
+
+    private readonly AttemptClock _clock = new(attempts: 3);
 
     [Fact]
     public async Task Broken_connection_leads_to_a_retry_with_the_same_bytes()
@@ -52,7 +53,6 @@ public sealed class RetryTests
         Assert.Equal([0, 4], new[] { one.Requests.Count, other.Requests.Count }.Order());
     }
 
-    [Trait("Category", "Slow")]
     [Theory]
     [InlineData(Code.NotLeader)]
     [InlineData(Code.Unavailable)]
@@ -61,33 +61,32 @@ public sealed class RetryTests
     public async Task Lasting_unavailability_is_a_retryable_rejection(Code code)
     {
         await using var replica = ScriptedReplica.Start(_ => ScriptedRequest.Error(code));
-        // The pause is longer than the limit, so the limit ends a pause. If it ended an attempt, the outcome would be unknown.
-        var options = Clients.Options(replica) with { BackOffMin = TimeSpan.FromSeconds(60), BackOffMax = TimeSpan.FromSeconds(60) };
-        await using var client = new MembershipClient(options with { RequestLimit = Short }, ClientIdentity.AdminToken("secret"));
-        var rejected = Assert.IsType<Rejected<TargetOfNetwork>>(await client.KickMemberAsync(Clients.Ops, new(5)));
+        // The limit ends a pause. If it ended an attempt, the outcome would be unknown.
+        var clock = new AttemptClock(attempts: 1);
+        await using var client = clock.Connect(Clients.Options(replica));
+
+        var rejected = Assert.IsType<Rejected<TargetOfNetwork>>(await clock.RunOutAsync(client.KickMemberAsync(Clients.Ops, new(5))));
         Assert.Equal((code, true), (rejected.Code, rejected.MayRetry));
         Assert.Single(replica.Requests);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Closed_port_means_that_nothing_happened()
     {
         var gone = ScriptedReplica.Start(_ => ScriptedReplica.Close);
         var options = Clients.Options(gone);
         await gone.DisposeAsync();
-        await using var client = new MembershipClient(options, ClientIdentity.AdminToken("secret")).Within(Short);
-        var rejected = Assert.IsType<Rejected<TargetOfNetwork>>(await client.KickMemberAsync(Clients.Ops, new(5)));
+        await using var client = _clock.Connect(options);
+        var rejected = Assert.IsType<Rejected<TargetOfNetwork>>(await _clock.RunOutAsync(client.KickMemberAsync(Clients.Ops, new(5))));
         Assert.Equal((Code.Unavailable, true), (rejected.Code, rejected.MayRetry));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Sent_request_without_an_answer_is_unknown()
     {
         await using var replica = ScriptedReplica.Start(_ => ScriptedReplica.Close);
-        await using var client = Clients.Signing(replica).Within(Short);
-        var unknown = Assert.IsType<Unknown<TargetOfNetwork>>(await client.KickMemberAsync(Clients.Ops, new(5)));
+        await using var client = _clock.Connect(Clients.Options(replica), Alice);
+        var unknown = Assert.IsType<Unknown<TargetOfNetwork>>(await _clock.RunOutAsync(client.KickMemberAsync(Clients.Ops, new(5))));
         Assert.Equal(replica.Requests[0].Id, unknown.RequestId.ToString());
         var thrown = Assert.Throws<MembershipRequestException>(() => unknown.Require());
         Assert.Equal((Code.OutcomeUnknown, false, unknown.RequestId), (thrown.Code, thrown.MayRetry, thrown.RequestId));
@@ -107,14 +106,13 @@ public sealed class RetryTests
         Assert.Equal(2, replica.Requests.Count);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Overload_after_a_lost_answer_is_unknown()
     {
         await using var replica = ScriptedReplica.Start(
             r => r.Connection == 1 ? ScriptedReplica.Close : ScriptedRequest.Error(Code.Overloaded));
-        await using var client = Clients.Signing(replica).Within(Short);
-        Assert.IsType<Unknown<TargetOfNetwork>>(await client.KickMemberAsync(Clients.Ops, new(5)));
+        await using var client = _clock.Connect(Clients.Options(replica), Alice);
+        Assert.IsType<Unknown<TargetOfNetwork>>(await _clock.RunOutAsync(client.KickMemberAsync(Clients.Ops, new(5))));
     }
 
     [Theory]
@@ -159,20 +157,29 @@ public sealed class RetryTests
         string Answer(ScriptedRequest r) => Interlocked.Increment(ref asked) == 1 ? ScriptedReplica.Silence : r.Ok(Target);
         await using var one = ScriptedReplica.Start(Answer);
         await using var other = ScriptedReplica.Start(Answer);
-        var options = Clients.Options(one, other) with { AnswerLimit = TimeSpan.FromSeconds(1) };
+        var time = new FakeTimeProvider();
+        var options = Clients.Options(one, other) with { AnswerLimit = TimeSpan.FromSeconds(1), TimeProvider = time };
         await using var client = new MembershipClient(options, ClientIdentity.AdminToken("secret"));
-        Assert.Equal(Code.Ok, (await client.KickMemberAsync(Clients.Ops, new(5))).Code);
+        var kicking = client.KickMemberAsync(Clients.Ops, new(5));
+        await Wait.UntilAsync(() => Volatile.Read(ref asked) == 1, "the first attempt");
+        time.Advance(options.AnswerLimit);
+        Assert.Equal(Code.Ok, (await kicking.WaitAsync(Wait.Limit)).Code);
         Assert.Equal(Assert.Single(one.Requests).Text, Assert.Single(other.Requests).Text);
     }
 
     [Fact]
     public async Task Large_request_gets_more_time()
     {
-        await using var replica = ScriptedReplica.Start(r => r.Ok("\"network_id\":7,\"count\":9000"));
-        var options = Clients.Options(replica) with { AnswerLimit = TimeSpan.FromMilliseconds(1), RequestLimit = TimeSpan.FromMilliseconds(1) };
+        var (time, limit) = (new FakeTimeProvider(), TimeSpan.FromMilliseconds(1));
+        await using var replica = ScriptedReplica.Start(r =>
+        {
+            time.Advance(100 * limit);
+            return r.Ok("\"network_id\":7,\"count\":9000");
+        });
+        var options = Clients.Options(replica) with { AnswerLimit = limit, RequestLimit = limit, TimeProvider = time };
         await using var client = new MembershipClient(options, ClientIdentity.AdminToken("secret"));
         var roles = Enumerable.Range(0, 9_000).Select(i => new PreAssignment($"{i:d200}", Role.Member)).ToArray();
-        Assert.Equal(Code.Ok, (await client.SetRbacPreassignmentsAsync(Clients.Ops, roles)).Code);
+        Assert.Equal(Code.Ok, (await client.SetRbacPreassignmentsAsync(Clients.Ops, roles).WaitAsync(Wait.Limit)).Code);
         Assert.Equal(["status", "set_rbac_preassignments"], replica.Requests.Select(request => request.Type));
     }
 
@@ -189,21 +196,19 @@ public sealed class RetryTests
     public async Task Signed_request_is_not_repeated_after_its_signature_has_expired()
     {
         await using var replica = ScriptedReplica.Start(_ => ScriptedReplica.Close);
-        var options =
-            Clients.Options(replica) with { RequestLimit = TimeSpan.FromHours(5), ConnectLimit = TimeSpan.FromHours(1), TimeProvider = new FastTime(200) };
-        await using var client = new MembershipClient(options, ClientIdentity.Node(Clients.Alice, Clients.Key));
-        var unknown = await client.KickMemberAsync(Clients.Ops, new(5)).WaitAsync(TimeSpan.FromSeconds(20));
+        await using var client = _clock.Connect(Clients.Options(replica) with { RequestLimit = TimeSpan.FromHours(5) }, Alice);
+
+        var unknown = await _clock.RunOutAsync(client.KickMemberAsync(Clients.Ops, new(5)));
         Assert.IsType<Unknown<TargetOfNetwork>>(unknown);
         Assert.Single(replica.Requests.Select(r => r.Text).Distinct());
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Query_is_signed_again_and_never_unknown()
     {
         await using var replica = ScriptedReplica.Start(_ => ScriptedReplica.Close);
-        await using var client = Clients.Signing(replica).Within(Short);
-        var rejected = Assert.IsType<Rejected<MemberRole>>(await client.GetMemberRoleAsync(Clients.Ops, new(5)));
+        await using var client = _clock.Connect(Clients.Options(replica), Alice);
+        var rejected = Assert.IsType<Rejected<MemberRole>>(await _clock.RunOutAsync(client.GetMemberRoleAsync(Clients.Ops, new(5))));
         Assert.Equal(Code.Unavailable, rejected.Code);
         Assert.All(replica.Requests, r => Assert.Null(r.Id));
         Assert.True(replica.Requests.Count > 1);
@@ -233,7 +238,7 @@ public sealed class RetryTests
         });
         var client = Clients.Signing(replica);
         var underWay = client.KickMemberAsync(Clients.Ops, new(5));
-        await isThere.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        await isThere.Task.WaitAsync(Wait.Limit);
         await client.DisposeAsync();
         Assert.IsType<Unknown<TargetOfNetwork>>(await underWay);
     }

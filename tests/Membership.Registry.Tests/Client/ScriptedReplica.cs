@@ -9,6 +9,7 @@ using System.Text;
 using System.Threading.Channels;
 using Membership.Client;
 using Membership.Protocol.Frames;
+using ThreeNodeCluster;
 
 namespace Membership.Registry.Tests.Client;
 
@@ -30,7 +31,8 @@ internal sealed class ScriptedReplica : IAsyncDisposable
     /// <summary>Separates several answers to one request.</summary>
     public const char Then = '\n';
 
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    // No other test gets this port later, so it refuses connections after the replica has stopped.
+    private readonly TcpListener _listener = new(LoopbackPorts.Take(1)[0]);
     private readonly Func<ScriptedRequest, Task<string>> _script;
     private readonly X509Certificate2? _certificate;
     private readonly CancellationTokenSource _stop = new();

@@ -30,6 +30,9 @@ internal sealed class ServedReplica : IAsyncDisposable
             Cluster = ReplicaHost.ClusterId,
             Replicas = [new(server.EndPoint.Address.ToString(), server.EndPoint.Port)],
             TimeProvider = host.Time,
+            RequestLimit = Wait.Limit,
+            AnswerLimit = Wait.Limit,
+            ConnectLimit = Wait.Limit,
         };
         return new(server, options);
     }

@@ -63,7 +63,7 @@ public sealed class SessionTests
         var next = session.BeginAsync(default).AsTask();
         Assert.False(next.IsCompleted);
         session.End(oldest.Id);
-        var stamp = await next.WaitAsync(TimeSpan.FromSeconds(10));
+        var stamp = await next.WaitAsync(Wait.Limit);
         Assert.Equal((ClientSession.WindowMax + 1ul, (ulong)ClientSession.WindowMax), (stamp.Id.Sequence, stamp.Settled));
     }
 
@@ -92,7 +92,7 @@ public sealed class SessionTests
     [Fact]
     public async Task Expired_request_is_repeated_only_if_it_is_signed()
     {
-        var time = new FastTime(1);
+        var time = new ShiftedTime();
         await using var replica = ScriptedReplica.Start(
             r => r.Connection == 1 ? ScriptedReplica.Close : r.Ok("\"network_id\":7"));
         var options = Clients.Options(replica) with { TimeProvider = time };

@@ -130,11 +130,10 @@ public sealed class FramingTests
         Assert.Equal(2u, (await client.AskAsync(Json.Status(2))).Revision);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Random_bytes_do_not_disturb_other_clients()
     {
-        var seed = Environment.TickCount;
+        var seed = Hostile.HostileRuns.Seed;
         await using var server = await TestServer.StartAsync();
         using var good = await server.ConnectAsync();
         for (var i = 0; i < 200; i++)
@@ -147,7 +146,7 @@ public sealed class FramingTests
             await bad.SendAsync(bytes);
             bad.EndSending();
             await bad.DrainAsync();
-            Assert.True((await good.AskAsync(Json.Status(i))).Revision == (ulong)i, $"seed {seed}, step {i}");
+            Assert.True((await good.AskAsync(Json.Status(i))).Revision == (ulong)i, $"MEMBERSHIP_SEED={seed}, step {i}");
         }
 
         await Wait.UntilAsync(() => server.Server is { ConnectionCount: 1, BufferedBytes: 0 }, "the bad ones to be gone");

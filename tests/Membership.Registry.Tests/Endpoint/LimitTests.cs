@@ -5,47 +5,53 @@ namespace Membership.Registry.Tests.Endpoint;
 
 public sealed class LimitTests
 {
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
+
+    private readonly FakeTimeProvider _time = new();
+
     [Fact]
     public async Task An_idle_connection_is_closed_unless_it_waits_for_an_answer()
     {
-        await using var server = await TestServer.StartAsync(Options with { IdleTimeout = TimeSpan.FromSeconds(1) });
+        await using var server = await TestServer.StartAsync(Options with { IdleTimeout = TimeSpan.FromSeconds(1) }, _time);
         using var idle = await server.ConnectAsync();
         using var half = await server.ConnectAsync();
         using var waiting = await server.ConnectAsync();
         server.Handlers.Hold("rename_network");
         await half.SendAsync(RawClient.Frame(Json.Status(1)).AsMemory(0, 10));
         await waiting.SendAsync(Json.Rename(1));
-        Assert.Null(await idle.ReceiveAsync());
-        Assert.Null(await half.ReceiveAsync());
+        await Wait.UntilAsync(() => server.Handlers.Running == 1 && server.Server.ConnectionCount == 3, "the connections and the request");
+        Assert.Null(await _time.RunUntilAsync(idle.ReceiveAsync(), Step));
+        Assert.Null(await _time.RunUntilAsync(half.ReceiveAsync(), Step));
         server.Handlers.Release("rename_network");
         Assert.Equal(1u, (await waiting.AnswerAsync()).Revision);
-        Assert.Null(await waiting.ReceiveAsync());
+        Assert.Null(await _time.RunUntilAsync(waiting.ReceiveAsync(), Step));
         await Wait.UntilAsync(() => server.Server is { ConnectionCount: 0, BufferedBytes: 0 }, "all to be gone");
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Ended_connections_do_not_stop_the_timeout_checks()
     {
         var options = Options with { IdleTimeout = TimeSpan.FromMilliseconds(800), StallTimeout = TimeSpan.FromMilliseconds(100) };
-        await using var server = await TestServer.StartAsync(options);
+        await using var server = await TestServer.StartAsync(options, _time);
         for (var i = 0; i < 20; i++) await server.AssertServesAsync();
         using var first = await server.ConnectAsync();
-        Assert.Null(await first.ReceiveAsync());
+        Assert.Null(await _time.RunUntilAsync(first.ReceiveAsync(), Step));
         using var second = await server.ConnectAsync();
-        Assert.Null(await second.ReceiveAsync());
+        Assert.Null(await _time.RunUntilAsync(second.ReceiveAsync(), Step));
     }
 
     [Fact]
     public async Task A_client_that_does_not_read_is_disconnected_and_its_memory_released()
     {
-        await using var server = await TestServer.StartAsync(Options with { StallTimeout = TimeSpan.FromMilliseconds(500) });
+        await using var server = await TestServer.StartAsync(
+            Options with { StallTimeout = TimeSpan.FromMilliseconds(500), IdleTimeout = TimeSpan.FromDays(1) }, _time);
         using var good = await server.ConnectAsync();
         using var slow = await server.ConnectAsync(receiveBytes: 4096);
         server.Handlers.Padding = 2_000_000;
         for (var i = 0; i < 40; i++) await slow.SendAsync(Json.Status(i));
         await Wait.UntilAsync(() => server.Server.BufferedBytes > 2_000_000, "answers to be held");
-        await Wait.UntilAsync(() => server.Server is { ConnectionCount: 1, BufferedBytes: 0 }, "the slow one to be cut off");
+        await _time.RunUntilAsync(() => server.Server.ConnectionCount == 1, Step, "the slow one to be cut off");
+        await Wait.UntilAsync(() => server.Server.BufferedBytes == 0, "its memory to be free");
         Assert.InRange(await slow.DrainAsync(), 0, 39 * 2_000_000);
         server.Handlers.Padding = 0;
         Assert.Equal(5u, (await good.AskAsync(Json.Status(5))).Revision);
@@ -118,22 +124,23 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public void Each_node_has_its_own_burst_and_rate()
+    public Task Each_node_has_its_own_burst_and_rate() => Promptly.CheckAsync(TimeSpan.FromSeconds(1), () =>
     {
         using var rate = new NodeMutationRate(perSecond: 1, burst: 5);
         for (var i = 0; i < 5; i++) Assert.True(rate.TryTake(new(1)));
         Assert.False(rate.TryTake(new(1)));
         Assert.True(rate.TryTake(new(2)));
-    }
+        return Task.CompletedTask;
+    });
 
     [Fact]
-    public async Task A_node_can_send_again_after_a_pause()
+    public Task A_node_can_send_again_after_a_pause() => Promptly.CheckAsync(TimeSpan.FromMilliseconds(20), async () =>
     {
         using var rate = new NodeMutationRate(perSecond: 50, burst: 2);
         Assert.True(rate.TryTake(new(1)) && rate.TryTake(new(1)));
         Assert.False(rate.TryTake(new(1)));
         await Wait.UntilAsync(() => rate.TryTake(new(1)), "another mutation");
-    }
+    });
 
     private static WireOptions Options => new() { EndPoint = TestServer.Loopback };
 }

@@ -9,7 +9,7 @@ namespace Membership.Registry.Tests.Endpoint;
 /// <summary>A client that sends any bytes over a socket.</summary>
 internal sealed class RawClient : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Limit = Wait.Limit;
 
     private readonly Socket _socket;
 

@@ -76,7 +76,7 @@ public sealed class RealHandlersTests(SharedReplica shared)
     }
 
     [Fact]
-    public async Task The_mutation_rate_of_a_node_covers_all_its_connections()
+    public Task The_mutation_rate_of_a_node_covers_all_its_connections() => Promptly.CheckAsync(TimeSpan.FromSeconds(1), async () =>
     {
         var (busy, other) = (await _client.RegisterAsync(), await _client.RegisterAsync());
         await using var server = await StartAsync(new() { EndPoint = TestServer.Loopback, NodeMutationsBurst = 3, NodeMutationsPerSecond = 1 });
@@ -93,7 +93,7 @@ public sealed class RealHandlersTests(SharedReplica shared)
         var forged = other with { Key = TestNode.NewKey() };
         for (var i = 0; i < 5; i++) Refused(Code.SignatureInvalid, await second.AskAsync(Enable(forged)));
         Assert.Equal("set_task_exec_ok", (await second.AskAsync(Enable(other))).Type);
-    }
+    });
 
     [Fact]
     public async Task Only_a_valid_credential_allows_a_large_frame()

@@ -15,7 +15,7 @@ public sealed class RepeatedMutationTests(SharedReplica shared)
 
     private readonly RegistryClient _client = shared.Host.Client(new() { LegacySignatures = true });
 
-    [Fact]
+    [FactNeeding(Needs.SecondLoopback)]
     public async Task A_captured_request_counts_only_once_for_its_node()
     {
         var node = await _client.RegisterAsync();
@@ -30,7 +30,7 @@ public sealed class RepeatedMutationTests(SharedReplica shared)
         await LimitedAsync(own, () => Sign(node, Enable(node)));
     }
 
-    [Fact]
+    [FactNeeding(Needs.SecondLoopback)]
     public async Task Concurrent_copies_of_a_request_count_only_once()
     {
         var node = await _client.RegisterAsync();
@@ -43,7 +43,7 @@ public sealed class RepeatedMutationTests(SharedReplica shared)
         for (var i = 1; i < Burst; i++) Assert.Equal("set_task_exec_ok", (await own.AskAsync(Sign(node, Enable(node)))).Type);
     }
 
-    [Fact]
+    [FactNeeding(Needs.SecondLoopback)]
     public async Task An_expired_request_counts_only_for_its_address()
     {
         var node = await _client.RegisterAsync();
@@ -57,7 +57,7 @@ public sealed class RepeatedMutationTests(SharedReplica shared)
         for (var i = 0; i < Burst; i++) Assert.Equal("set_task_exec_ok", (await own.AskAsync(Sign(node, Enable(node)))).Type);
     }
 
-    [Fact]
+    [FactNeeding(Needs.SecondLoopback)]
     public async Task A_captured_legacy_signature_does_not_count_for_the_node_elsewhere()
     {
         var node = await _client.RegisterAsync();

@@ -12,9 +12,9 @@ public sealed class SourceLimitTests(SharedReplica shared)
 {
     private static readonly IPAddress Other = IPAddress.Parse("127.0.0.2");
 
-    private readonly RegistryClient _client = shared.Host.Client();
+    private readonly RegistryClient _client = shared.Host.ClientAt(new FakeTimeProvider(shared.Host.Time.GetUtcNow()));
 
-    [Fact]
+    [FactNeeding(Needs.SecondLoopback)]
     public async Task A_source_has_a_limited_number_of_connections()
     {
         await using var server = await TestServer.StartAsync(Options with { ConnectionsPerSourceMax = 2 });
@@ -51,7 +51,7 @@ public sealed class SourceLimitTests(SharedReplica shared)
         await Wait.UntilAsync(() => server.Server.ClosingConnectionCount == 0, "nothing to be kept");
     }
 
-    [Fact]
+    [FactNeeding(Needs.SecondLoopback)]
     public async Task A_source_has_a_limited_number_of_requests_in_flight()
     {
         await using var server = await TestServer.StartAsync(Options with { InFlightPerSourceMax = 3 });
@@ -124,7 +124,7 @@ public sealed class SourceLimitTests(SharedReplica shared)
     [Fact]
     public void The_slow_down_ends_after_a_while()
     {
-        var time = new FakeTime();
+        var time = new FakeTimeProvider();
         using var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 600 }, time);
         for (var i = 0; i < 700; i++) limits.CountFailure(Other);
         Assert.False(limits.MayCheckAtOnce(Other));

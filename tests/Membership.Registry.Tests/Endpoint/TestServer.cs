@@ -18,10 +18,10 @@ internal sealed class TestServer : IAsyncDisposable
 
     public ScriptedHandlers Handlers { get; }
 
-    public static async Task<TestServer> StartAsync(WireOptions? options = null)
+    public static async Task<TestServer> StartAsync(WireOptions? options = null, TimeProvider? time = null)
     {
         var handlers = new ScriptedHandlers();
-        var server = new RegistryServer(handlers.HandleAsync, new(), options ?? new() { EndPoint = Loopback });
+        var server = new RegistryServer(handlers.HandleAsync, new(), options ?? new() { EndPoint = Loopback }, time: time);
         await server.StartAsync();
         return new(server, handlers);
     }

@@ -63,7 +63,7 @@ public sealed class TlsTests : IDisposable
     {
         using var first = new TestChain();
         using var renewed = new TestChain();
-        var time = new FakeTime();
+        var time = new ShiftedTime();
         var file = Save(first);
         await using var server = await TestServer.StartAsync(new() { EndPoint = TestServer.Loopback, CertificateFiles = new(file, time: time) });
         using var open = await ConnectAsync(server, first);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Membership.Protocol.Answers;
 using Membership.Registry.Requests;
@@ -15,6 +14,9 @@ public sealed class WatchTests(SharedReplica shared)
     private const int WaitMsMax = 30_000;
 
     private readonly RegistryClient _client = shared.Host.Client();
+
+    // The clock of the server's handlers. It stands still, so a watch ends by its time limit only when the test wants this.
+    private readonly FakeTimeProvider _time = new(shared.Host.Time.GetUtcNow());
     private int _waiting;
 
     private ulong Next => shared.Host.Replica.State.Revision + 1;
@@ -31,10 +33,8 @@ public sealed class WatchTests(SharedReplica shared)
         {
             var polling = socket.AskAsync(Poll(next, ("network_id", net)));
             await WaitsAsync();
-            var since = Stopwatch.GetTimestamp();
             var joined = Ok(await _client.SignedAsync(member, "join_network", ("node_id", member.Id), ("network_id", net)));
             var answer = Ok(await polling);
-            Assert.InRange(Stopwatch.GetElapsedTime(since).TotalSeconds, 0, 10);
             var seen = Assert.Single(Events(answer));
             Assert.Equal((joined.Revision, "network.joined"), (seen.GetProperty("revision").GetUInt64(), ActionOf(seen)));
             Assert.Equal(net, seen.GetProperty("attributes").GetProperty("network_id").GetInt32());
@@ -47,7 +47,6 @@ public sealed class WatchTests(SharedReplica shared)
         }
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_watch_without_events_ends_in_time_with_the_next_revision()
     {
@@ -57,18 +56,19 @@ public sealed class WatchTests(SharedReplica shared)
         using var socket = await RawClient.ConnectAsync(server.EndPoint);
         var answer = Ok(await socket.AskAsync(Poll(Next, waitMs: 0)));
         Assert.Equal((0, Next), (Events(answer).Length, answer.Number("next_revision")));
-        var since = Stopwatch.GetTimestamp();
         var polling = socket.AskAsync(Poll(Next, waitMs: 1_000, fields: ("network_id", net)));
         await WaitsAsync();
 
         // Events that the filter excludes raise the revision, but do not end the wait.
         await _client.RegisterAsync();
+        _time.Advance(TimeSpan.FromMilliseconds(999));
+        Assert.False(polling.IsCompleted);
+        _time.Advance(TimeSpan.FromMilliseconds(1));
         answer = Ok(await polling);
-        Assert.InRange(Stopwatch.GetElapsedTime(since).TotalSeconds, 0.99, 15);
         Assert.Equal((0, Next), (Events(answer).Length, answer.Number("next_revision")));
 
         // A watch can start at a future revision. Without an event, the answer returns the same revision as the next one.
-        answer = Ok(await socket.AskAsync(Poll(Next + 1_000, waitMs: 10)));
+        answer = Ok(await _time.RunUntilAsync(socket.AskAsync(Poll(Next + 1_000, waitMs: 10)), TimeSpan.FromMilliseconds(10)));
         Assert.Equal((0, Next + 1_000), (Events(answer).Length, answer.Number("next_revision")));
     }
 
@@ -105,9 +105,12 @@ public sealed class WatchTests(SharedReplica shared)
         using var second = await RawClient.ConnectAsync(server.EndPoint);
         var from = Next;
         foreach (var socket in new[] { first, second }) Assert.Empty(Events(Ok(await socket.AskAsync(Poll(from, waitMs: 0, fields: ("follow", true))))));
-        var since = Stopwatch.GetTimestamp();
-        Assert.Empty(Events(Ok(await first.AnswerAsync())));
-        Assert.InRange(Stopwatch.GetElapsedTime(since).TotalSeconds, 0.5, 15);
+        var empty = first.AnswerAsync();
+        await WaitsAsync(2);
+        _time.Advance(TimeSpan.FromMilliseconds(500));
+        Assert.False(empty.IsCompleted);
+        _time.Advance(TimeSpan.FromSeconds(15));
+        Assert.Empty(Events(Ok(await empty)));
         await _client.RegisterAsync();
         var heard = new List<string>();
         foreach (var socket in new[] { first, second })
@@ -239,7 +242,6 @@ public sealed class WatchTests(SharedReplica shared)
         Assert.Equal((Code.InvalidArgument, field), (answer.Code, answer.Field));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_watcher_of_a_deleted_network_receives_the_deletion()
     {
@@ -263,6 +265,7 @@ public sealed class WatchTests(SharedReplica shared)
         await WaitsAsync(2);
         Ok(await _client.SignedAsync(owner, "delete_network", ("network_id", net)));
         Assert.Equal(["network.deleted"], Actions(Ok(await mine)));
+        _time.Advance(TimeSpan.FromSeconds(1));
         Assert.Empty(Actions(Ok(await theirs)));
         Refused(Code.NetworkNotFound, await first.AskAsync(Signed(member, Next, 0, ("network_id", net))));
 
@@ -310,10 +313,8 @@ public sealed class WatchTests(SharedReplica shared)
         using var socket = await RawClient.ConnectAsync(server.EndPoint);
         await socket.SendAsync(Poll(Next));
         await WaitsAsync();
-        var since = Stopwatch.GetTimestamp();
         await server.StopAsync();
         Assert.Equal(0, await socket.DrainAsync());
-        Assert.InRange(Stopwatch.GetElapsedTime(since).TotalSeconds, 0, 15);
         await WaitsAsync(0);
     }
 
@@ -335,15 +336,18 @@ public sealed class WatchTests(SharedReplica shared)
 
     private async Task<RegistryServer> StartAsync()
     {
-        var server = new RegistryServer(HandleAsync, _client.Handlers.Parser, new() { EndPoint = new(System.Net.IPAddress.Loopback, 0) });
+        var handlers = shared.Host.ClientAt(_time).Handlers;
+        var server = new RegistryServer(
+            (request, source, position, token) => CountAsync(handlers.HandleAsync(request, source, position, token)),
+            handlers.Parser,
+            new() { EndPoint = TestServer.Loopback });
         await server.StartAsync();
         return server;
     }
 
     // Counts the waiting watches. A watch that does not wait completes synchronously.
-    private async ValueTask<RegistryAnswer> HandleAsync(ReadRequest request, RequestSource source, PipelinePosition? position, CancellationToken token)
+    private async ValueTask<RegistryAnswer> CountAsync(ValueTask<RegistryAnswer> answer)
     {
-        var answer = _client.Handlers.HandleAsync(request, source, position, token);
         if (answer.IsCompleted) return await answer;
         Interlocked.Increment(ref _waiting);
         try

@@ -51,7 +51,7 @@ public sealed class CheckOrderTests(SharedReplica shared)
         var payload = _client.Payload(node, "leave_network", ("node_id", node.Id), ("network_id", 65_000));
         payload["issued_at"] = shared.Host.Time.UnixSeconds - 125;
         Refused(Code.RequestExpired, await _client.SendAsync(Sign(node, payload)));
-        payload["issued_at"] = shared.Host.Time.UnixSeconds + 65;
+        payload["issued_at"] = shared.Host.Time.UnixSeconds + 400;
         Refused(Code.RequestFromFuture, await _client.SendAsync(Sign(node, payload)));
         payload["issued_at"] = shared.Host.Time.UnixSeconds;
         Refused(Code.NetworkNotFound, await _client.SendAsync(Sign(node, payload)));

@@ -30,7 +30,6 @@ public sealed class CommandTests(SharedReplica shared)
         await SettingsAsync(net, owner);
         await InvitesAsync(net, owner, guest);
         await QueriesAsync(net, member);
-        await Endpoint.Wait.UntilAsync(() => shared.Host.Replica.Status.StateVersion >= 2, "the state version to rise");
         Assert.Equal(0UL, Ok(await _client.AdminAsync("correct_cluster_time")).Number("set_back_s"));
         Ok(await _client.SignedAsync(owner, "delete_network", ("network_id", net)));
         Assert.Equal(RequestParser.Types.Except(Elsewhere).Order(StringComparer.Ordinal), _client.Succeeded.Order(StringComparer.Ordinal));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Membership.Protocol.Answers;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 
@@ -6,12 +5,12 @@ namespace Membership.Registry.Tests.Handlers;
 
 public sealed class ConsistencyTests
 {
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_query_waits_up_to_two_seconds_for_a_fresh_state()
     {
         await using var host = await ReplicaHost.StartAsync();
-        var client = host.Client();
+        var time = new FakeTimeProvider(host.Time.GetUtcNow());
+        var client = host.ClientAt(time);
         await client.RegisterAsync();
         var revision = host.Replica.State.Revision;
         foreach (var consistency in new[] { "linearizable", "leader", "stale" })
@@ -22,9 +21,12 @@ public sealed class ConsistencyTests
         await host.Client().RegisterAsync();
         Assert.Equal(revision + 1, Ok(await waiting).Revision);
 
-        var began = Stopwatch.GetTimestamp();
-        Refused(Code.Unavailable, await client.SendAsync(Fields("list_networks", ("consistency", "stale"), ("min_revision", revision + 2))));
-        Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, 1.9, 10);
+        waiting = client.SendAsync(Fields("list_networks", ("consistency", "stale"), ("min_revision", revision + 2)));
+        time.Advance(TimeSpan.FromSeconds(1.9));
+        await host.Replica.ReadAsync();
+        Assert.False(waiting.IsCompleted);
+        time.Advance(TimeSpan.FromSeconds(0.1));
+        Refused(Code.Unavailable, await waiting.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -39,7 +41,6 @@ public sealed class ConsistencyTests
         Refused(Code.Unavailable, await client.SendAsync(Fields("list_networks", ("consistency", "stale"), ("max_lag_ms", 1_000))));
     }
 
-    [Trait("Category", "Slow")]
     [Theory]
     [InlineData("status")]
     [InlineData("cluster_status")]

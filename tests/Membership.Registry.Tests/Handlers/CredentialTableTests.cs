@@ -91,7 +91,7 @@ public sealed class CredentialTableTests
         var gone = await client.RegisterAsync();
         Ok(await client.SignedAsync(gone, "deregister_node", ("node_id", gone.Id)));
         var before = await DescribeAsync(client, closed);
-        await Endpoint.Wait.UntilAsync(() => host.Replica.Status is var status && status.StateVersion == status.NewestStateVersion, "all commands to count");
+        await Wait.UntilAsync(() => host.Replica.Status is var status && status.StateVersion == status.NewestStateVersion, "all commands to count");
 
         var rows = new StringBuilder();
         foreach (var command in CommandTable.Commands.Keys)

@@ -66,7 +66,7 @@ public sealed class LaggingReplicaTests(SharedReplica shared)
         var net = await _client.CreateAsync(owner, ("network_admin_token", "net"), ("enterprise", true));
         var (requests, stale, tokens) = (0, 0, 0);
         var first = _host.Replica.State.Revision;
-        using var end = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var end = new CancellationTokenSource(Wait.Limit);
         int Retried() => (int)(_host.Replica.State.Revision - first) - tokens - requests - stale;
 
         // Setting the same token again creates a new version, so running requests have the old one.

@@ -29,19 +29,21 @@ public sealed class RegistrationTests(SharedReplica shared)
     [Fact]
     public async Task An_address_can_register_ten_nodes_a_minute_by_proof()
     {
+        var time = new FakeTimeProvider(_host.Time.GetUtcNow());
+        var proofs = _host.ClientAt(time, new() { Registration = RegistrationMode.Proof });
         for (var i = 0; i < RegistryOptions.RegistrationsPerMinuteMax; i++)
         {
-            Ok(await RegisterAsync(_proofs, Elsewhere));
-            Assert.False(_proofs.Last.HasShownCredential);
+            Ok(await RegisterAsync(proofs, Elsewhere));
+            Assert.False(proofs.Last.HasShownCredential);
         }
 
-        Refused(Code.RateLimited, await RegisterAsync(_proofs, Elsewhere));
-        Ok(await RegisterAsync(_proofs, Remote with { IsEncrypted = true }));
-        Ok(await _proofs.AdminAsync("register_node", ("public_key", TestNode.NewKey().PublicKey.ToString())));
-        _host.Time.Advance(TimeSpan.FromSeconds(59));
-        Refused(Code.RateLimited, await RegisterAsync(_proofs, Elsewhere));
-        _host.Time.Advance(TimeSpan.FromSeconds(2));
-        Ok(await RegisterAsync(_proofs, Elsewhere));
+        Refused(Code.RateLimited, await RegisterAsync(proofs, Elsewhere));
+        Ok(await RegisterAsync(proofs, Remote with { IsEncrypted = true }));
+        Ok(await proofs.AdminAsync("register_node", ("public_key", TestNode.NewKey().PublicKey.ToString())));
+        time.Advance(TimeSpan.FromSeconds(59));
+        Refused(Code.RateLimited, await RegisterAsync(proofs, Elsewhere));
+        time.Advance(TimeSpan.FromSeconds(2));
+        Ok(await RegisterAsync(proofs, Elsewhere));
     }
 
     [Fact]

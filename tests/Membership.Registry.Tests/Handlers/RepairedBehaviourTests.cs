@@ -15,7 +15,7 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
     private readonly RegistryClient _stock = shared.Host.Client(RegistryOptions.PilotCompatible());
 
     [Difference("Most changes of the last 5 s are lost in a crash, and standbys lack rules and expression policies")]
-    [Fact]
+    [FactNeeding("cp")]
     public async Task A_crash_right_after_an_answer_loses_nothing()
     {
         var host = await ReplicaHost.StartAsync();

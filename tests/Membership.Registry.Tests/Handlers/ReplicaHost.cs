@@ -1,8 +1,7 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using Membership.Protocol.Tokens;
 using Membership.Replication;
+using ThreeNodeCluster;
 
 namespace Membership.Registry.Tests.Handlers;
 
@@ -15,7 +14,7 @@ internal sealed class ReplicaHost : IAsyncDisposable
 
     private readonly MembershipReplicaOptions _options;
 
-    private ReplicaHost(MembershipReplica replica, MembershipReplicaOptions options, string folder, FakeTime time, LogLines log)
+    private ReplicaHost(MembershipReplica replica, MembershipReplicaOptions options, string folder, ShiftedTime time, LogLines log)
     {
         _options = options;
         Replica = replica;
@@ -28,21 +27,21 @@ internal sealed class ReplicaHost : IAsyncDisposable
 
     public string Folder { get; }
 
-    public FakeTime Time { get; }
+    public ShiftedTime Time { get; }
 
     public LogLines Log { get; }
 
     public ClusterSecret Secret { get; } = new([.. Enumerable.Range(1, ClusterSecret.Bytes).Select(i => (byte)i)]);
 
     public static Task<ReplicaHost> StartAsync(
-        FakeTime? time = null, Limits? limits = null, Action<MembershipReplicaOptions>? configure = null)
+        ShiftedTime? time = null, Limits? limits = null, Action<MembershipReplicaOptions>? configure = null)
     {
         var folder = Directory.CreateTempSubdirectory("membership-registry-").FullName;
-        var (raft, peers) = FreePorts();
+        var ports = LoopbackPorts.Take(2);
         var options = OptionsIn(folder);
         options.Bootstrap = true;
         options.Limits = limits ?? options.Limits;
-        options.Replicas.Add(new("r1", raft, peers));
+        options.Replicas.Add(new("r1", ports[0], ports[1]));
         configure?.Invoke(options);
         return StartAsync(options, folder, time ?? new());
     }
@@ -55,6 +54,9 @@ internal sealed class ReplicaHost : IAsyncDisposable
         var options = OptionsIn(copy);
         options.Limits = _options.Limits;
         options.Replicas.Add(_options.Replicas[0]);
+
+        // A process that another test starts has copies of all sockets for a moment.
+        await Wait.UntilAsync(() => LoopbackPorts.IsFree(options.RaftListen.Port) && LoopbackPorts.IsFree(options.PeerListen.Port), "the replica's ports");
         return await StartAsync(options, copy, Time);
     }
 
@@ -77,7 +79,10 @@ internal sealed class ReplicaHost : IAsyncDisposable
     }
 
     /// <summary>Creates handlers with the given options. Without admin tokens they accept <see cref="RegistryClient.AdminToken"/>.</summary>
-    public RegistryClient Client(RegistryOptions? options = null, params string[] adminTokens)
+    public RegistryClient Client(RegistryOptions? options = null, params string[] adminTokens) => ClientAt(Time, options, adminTokens);
+
+    /// <summary>Creates handlers with a clock of their own.</summary>
+    public RegistryClient ClientAt(TimeProvider time, RegistryOptions? options = null, params string[] adminTokens)
     {
         options ??= new();
         foreach (var token in adminTokens is [] ? [RegistryClient.AdminToken] : adminTokens)
@@ -85,7 +90,7 @@ internal sealed class ReplicaHost : IAsyncDisposable
             if (token.Length > 0) options.AdminTokens.Add(token);
         }
 
-        return new(this, new(Replica, options, Secret, Time, new Logger(Log)));
+        return new(this, new(Replica, options, Secret, time, new Logger(Log)));
     }
 
     public async ValueTask DisposeAsync()
@@ -107,24 +112,16 @@ internal sealed class ReplicaHost : IAsyncDisposable
         ElectionTimeoutMinMs = 1_000,
         ElectionTimeoutMaxMs = 10_000,
         FoundingPauseMs = 0,
+        SegmentBytes = 1 << 20,
     };
 
-    private static async Task<ReplicaHost> StartAsync(MembershipReplicaOptions options, string folder, FakeTime time)
+    private static async Task<ReplicaHost> StartAsync(MembershipReplicaOptions options, string folder, ShiftedTime time)
     {
         var log = new LogLines();
         var replica = new MembershipReplica(options, log, time);
         await replica.StartAsync();
         await replica.ReadAsync();
         return new(replica, options, folder, time, log);
-    }
-
-    private static (IPEndPoint Raft, IPEndPoint Peers) FreePorts()
-    {
-        using var first = new TcpListener(IPAddress.Loopback, 0);
-        using var second = new TcpListener(IPAddress.Loopback, 0);
-        first.Start();
-        second.Start();
-        return ((IPEndPoint)first.LocalEndpoint, (IPEndPoint)second.LocalEndpoint);
     }
 
     private sealed class Logger(LogLines lines) : Microsoft.Extensions.Logging.Logger<RegistryHandlers>(lines);

@@ -5,7 +5,11 @@ public sealed class SharedReplica : IAsyncLifetime
 {
     internal ReplicaHost Host { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Host = await ReplicaHost.StartAsync();
+    public async Task InitializeAsync()
+    {
+        Host = await ReplicaHost.StartAsync();
+        await Wait.UntilAsync(() => Host.Replica.Status.StateVersion == State.MembershipState.NewestVersion, "the newest state version");
+    }
 
     public async Task DisposeAsync() => await Host.DisposeAsync();
 }

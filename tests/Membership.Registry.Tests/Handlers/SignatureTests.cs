@@ -135,19 +135,19 @@ public sealed class SignatureTests(SharedReplica shared)
     public async Task Mutations_and_queries_expire(int seconds, Code? code)
     {
         var node = await _client.RegisterAsync();
-        foreach (var payload in new[]
+        await CheckAsync("set_task_exec", ("node_id", node.Id), ("enabled", true));
+        await CheckAsync("poll_invites", ("node_id", node.Id));
+        await CheckAsync("list_networks", ("consistency", "stale"));
+        await CheckAsync("status");
+
+        Task CheckAsync(string type, params (string, object?)[] fields) => Promptly.CheckAsync(TimeSpan.FromSeconds(1), async () =>
         {
-            _client.Payload(node, "set_task_exec", ("node_id", node.Id), ("enabled", true)),
-            _client.Payload(node, "poll_invites", ("node_id", node.Id)),
-            _client.Payload(node, "list_networks", ("consistency", "stale")),
-            _client.Payload(node, "status"),
-        })
-        {
+            var payload = _client.Payload(node, type, fields);
             payload["issued_at"] = _host.Time.UnixSeconds + seconds;
             var answer = await _client.SendAsync(Sign(node, payload));
             if (code is null) Ok(answer);
             else Refused(code.Value, answer);
-        }
+        });
     }
 
     [Fact]

@@ -7,12 +7,10 @@ namespace Membership.Registry.Tests.Handlers;
 /// <summary>Requests that another implementation signed, sent to a replica with the same nodes.</summary>
 public sealed class VectorRequestTests
 {
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Signatures_of_another_implementation_are_accepted()
     {
-        var time = new FakeTime();
-        time.Set(1_763_900_010);
+        var time = new ShiftedTime { Offset = DateTimeOffset.FromUnixTimeSeconds(1_763_900_010) - DateTimeOffset.UtcNow };
         await using var host = await ReplicaHost.StartAsync(time);
         await RegisterAsync(host, new() { [1001] = Key(0), [70_000] = Key(1) });
         var client = host.Client(new() { Registration = RegistrationMode.Proof, LegacySignatures = true });

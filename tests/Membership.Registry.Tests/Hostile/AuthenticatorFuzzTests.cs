@@ -29,7 +29,7 @@ public sealed class AuthenticatorFuzzTests : IDisposable
     ];
 
     private readonly ITestOutputHelper _output;
-    private readonly FakeTime _time = new();
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeSeconds(1_763_900_000));
     private readonly Random _random = new(HostileRuns.Seed);
     private readonly RequestParser _parser = new(takesStockWords: true);
     private readonly SignedThings _things = new();
@@ -45,14 +45,19 @@ public sealed class AuthenticatorFuzzTests : IDisposable
 
     public void Dispose() => _things.Dispose();
 
+    [Fact]
+    public void A_changed_credential_never_authenticates_another_actor() => JudgeChangedCredentials(4_000);
+
     [Trait("Category", "Slow")]
     [Fact]
-    public void A_changed_credential_never_authenticates_another_actor()
+    public void A_changed_credential_never_authenticates_another_actor_in_many_runs() => JudgeChangedCredentials(Runs);
+
+    private void JudgeChangedCredentials(int runs)
     {
         var samples = Samples().ToArray();
         var mutator = new CredentialMutator(_random);
         foreach (var sample in samples) Judge(sample);
-        for (var run = 0; run < Runs; run++)
+        for (var run = 0; run < runs; run++)
         {
             var bytes = mutator.Mutate(samples[_random.Next(samples.Length)], samples[_random.Next(samples.Length)]);
             try

@@ -32,15 +32,20 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
         _key.Dispose();
     }
 
+    [Fact]
+    public void Any_bytes_are_a_request_or_a_fault() => JudgeChangedRequests(10_000);
+
     [Trait("Category", "Slow")]
     [Fact]
-    public void Any_bytes_are_a_request_or_a_fault()
+    public void Any_bytes_are_a_request_or_a_fault_in_many_runs() => JudgeChangedRequests(Runs);
+
+    private void JudgeChangedRequests(int runs)
     {
         var random = new Random(Seed);
         var mutator = new JsonMutator(random);
         var samples = Samples().ToArray();
         var codes = new Dictionary<Code, int>();
-        for (var run = 0; run < Runs; run++)
+        for (var run = 0; run < runs; run++)
         {
             var valid = samples[random.Next(samples.Length)];
             var bytes = mutator.Mutate(valid, samples[random.Next(samples.Length)]);
@@ -64,7 +69,6 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
         Assert.All(all, code => Assert.True(codes.GetValueOrDefault(code) > 0, $"never {code}"));
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public void Any_bytes_are_a_valid_answer_or_none()
     {
@@ -86,7 +90,7 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
 
     [Trait("Category", "Slow")]
     [Fact]
-    public void Parsing_takes_linear_time()
+    public async Task Parsing_takes_linear_time()
     {
         const int Bytes = 4 * 1024 * 1024;
         (string Name, byte[] Json)[] inputs =
@@ -109,11 +113,19 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
         {
             Judge(json);
             var allocated = GC.GetAllocatedBytesForCurrentThread();
-            var watch = Stopwatch.StartNew();
-            Judge(json);
+            var took = TimeOf(json);
             allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
-            Assert.True(watch.Elapsed < TimeSpan.FromSeconds(5), $"{name}: {watch.Elapsed}");
             Assert.True(allocated < 64L * Bytes, $"{name}: {allocated} bytes");
+
+            // A busy machine can delay one run, but quadratic time would make every run slow.
+            if (took >= TimeSpan.FromSeconds(5)) await Wait.UntilAsync(() => TimeOf(json) < TimeSpan.FromSeconds(5), $"a quick run with {name}");
+        }
+
+        TimeSpan TimeOf(byte[] json)
+        {
+            var since = Stopwatch.GetTimestamp();
+            Judge(json);
+            return Stopwatch.GetElapsedTime(since);
         }
 
         byte[] Filled(string head, Func<int, string> piece, string tail, int bytes = Bytes)

@@ -1,0 +1,2 @@
+// Many classes wait for sockets and disks, so more of them run at once than the machine has cores.
+[assembly: CollectionBehavior(MaxParallelThreads = 4)]
