@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs every command of the operator's page, as it stands there, on four machines: network namespaces with an address, a data folder and a home
 # each. Needs root, and the programs as `dotnet build` leaves them. The first argument is a folder with an older RegistryReplica, from which the cluster is
-# upgraded; without it that chapter is left out. RESULTS names a file for the counters.
+# upgraded; without it that chapter is left out. RESULTS names a file for the counters. MEMBERSHIP_TOOL names another build of the tool; the
+# native one starts much faster.
 set -u -o pipefail
 
 if [ -z "${OWN_NAMESPACES:-}" ]; then
@@ -18,6 +19,9 @@ trap 'rm -rf "$work"' EXIT
 passed=0
 skipped=0
 declare -A machine address
+
+# The programs end before optimized code would pay for its compilation. The threshold is hexadecimal.
+export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000
 
 # ---- Machines
 
@@ -54,14 +58,19 @@ setsid "\$program" "\$@" \$MORE >log 2>&1 </dev/null &
 echo \$! >replica.pid
 until grep -q 'is up, its data' log || ! kill -0 \$! 2>/dev/null; do sleep 0.1; done
 SCRIPT
-printf '#!/usr/bin/env bash\nexec dotnet %q "$@"\n' "$root/src/Membership.Cli/bin/Debug/net10.0/Membership.Cli.dll" >"$work/bin/membership"
+tool=(dotnet "$root/src/Membership.Cli/bin/Debug/net10.0/Membership.Cli.dll")
+[ -z "${MEMBERSHIP_TOOL:-}" ] || tool=("$MEMBERSHIP_TOOL")
+printf '#!/usr/bin/env bash\nexec %s "$@"\n' "${tool[*]@Q}" >"$work/bin/membership"
+
+# A replica refuses variables with this prefix that are not its settings.
+unset MEMBERSHIP_TOOL
 chmod +x "$work/bin/"*
 
 end_with() {
   local pid
   pid=$(cat "$work/$2/home/replica.pid")
   kill "-$1" "$pid"
-  timeout 60 tail --pid="$pid" -f /dev/null
+  timeout 60 tail --pid="$pid" --sleep-interval=0.05 -f /dev/null
 }
 
 stop() { for name in "$@"; do end_with TERM "$name" || return 1; done; }
