@@ -1,4 +1,4 @@
 using Xunit;
 
 // Most classes wait for elections and time limits, so more of them run at once than the machine has cores.
-[assembly: CollectionBehavior(MaxParallelThreads = 8)]
+[assembly: CollectionBehavior(MaxParallelThreads = 6)]

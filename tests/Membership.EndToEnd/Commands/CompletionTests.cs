@@ -4,6 +4,9 @@ using Xunit;
 namespace Membership.EndToEnd.Commands;
 
 /// <summary>Runs the scripts of <c>membership completion</c> in their shells.</summary>
+/// <remarks>The tool gives up the search for names after a second, which includes its start. So no other test runs at the same time.</remarks>
+[Collection(nameof(CompletionTests))]
+[CollectionDefinition(nameof(CompletionTests), DisableParallelization = true)]
 [Trait("Category", "Slow")]
 public sealed class CompletionTests(RunningCluster cluster) : IClassFixture<RunningCluster>
 {

@@ -32,6 +32,7 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
         var settled = await RegisterAsync(replicas, Settled);
         await replicas.AgreeAsync();
         var late = await RegisterAsync(replicas, UnderLoad, endAsync: () => replicas.KillAsync(replicas.Ids));
+        replicas.AreProcesses = false;
         var ids = replicas.Ids.ToArray();
         new Random(seed).Shuffle(ids);
         var (survivor, others) = (ids[0], ids[1..]);

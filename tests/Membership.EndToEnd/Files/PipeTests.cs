@@ -22,6 +22,15 @@ public sealed class PipeTests(RunningCluster cluster)
         Assert.True(saved.ExitCode == ExitCode.Ok, $"{saved}");
         var backup = Backup.Read(file);
         Assert.Contains(backup.Sha256, saved.Error, StringComparison.Ordinal);
+    }
+
+    [Trait("Category", "Slow")]
+    [FactNeeding("sh")]
+    public async Task Backup_from_a_pipe()
+    {
+        var file = cluster.NewPath();
+        (await cluster.RunAsync($"snapshot save {file}")).Succeeded();
+        var backup = Backup.Read(file);
 
         var verified = await RunAsync($"cat {file} | \"$@\" -", "snapshot", "verify");
         Assert.Equal(("-", backup.Sha256), (verified.Value("file"), verified.Value("sha256")));
@@ -102,7 +111,8 @@ public sealed class PipeTests(RunningCluster cluster)
     // Runs a line of a shell. In the line, "$@" stands for the tool with the given words. The line can add more arguments after it.
     private async Task<ToolRun> RunAsync(string line, params string[] words)
     {
-        using var process = ToolProcess.StartInShell($"export MEMBERSHIP_ENDPOINTS={cluster.EndPoints} MEMBERSHIP_TOKEN_FILE={cluster.TokenFile}; {line}", words);
+        using var process = ToolProcess.StartInShell(
+            $"export MEMBERSHIP_ENDPOINTS={cluster.EndPoints} MEMBERSHIP_TOKEN_FILE={cluster.TokenFile}; {line}", words);
         return await ToolProcess.EndAsync(process, words);
     }
 }

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Membership.EndToEnd.Front;
 
-/// <summary>Three replicas, the front as a process, and a stand-in for the old registry.</summary>
+/// <summary>A cluster, the front as a process, and a stand-in for the old registry.</summary>
 internal sealed class FrontScene : IAsyncDisposable
 {
     private const string ClusterId = "front";
@@ -18,7 +18,7 @@ internal sealed class FrontScene : IAsyncDisposable
 
     private FrontScene(bool areProcesses)
     {
-        _replicas = new("a", "b", "c") { AreProcesses = areProcesses };
+        _replicas = areProcesses ? new("a", "b", "c") { AreProcesses = true } : new("a");
         Old = new(_endPoints[1]);
         Cluster = _replicas.Connect(ClusterId);
     }
@@ -30,7 +30,7 @@ internal sealed class FrontScene : IAsyncDisposable
 
     /// <summary>Starts everything.</summary>
     /// <param name="more">More settings of the front.</param>
-    /// <param name="areProcesses">Whether the replicas are processes, which the test can kill.</param>
+    /// <param name="areProcesses">True for three processes, of which the test can kill one; false for one replica within this process.</param>
     public static async Task<FrontScene> StartAsync(string[]? more = null, bool areProcesses = false)
     {
         var scene = new FrontScene(areProcesses);

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Membership.EndToEnd.Front;
 
-/// <summary>The front of samples/PilotFront, between clients of the Pilot registry, three replicas and the old registry.</summary>
+/// <summary>The front of samples/PilotFront, between clients of the Pilot registry, a cluster and the old registry.</summary>
 [Trait("Category", "Slow")]
 public sealed class FrontTests
 {

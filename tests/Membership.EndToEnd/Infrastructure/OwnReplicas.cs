@@ -26,8 +26,8 @@ internal sealed class OwnReplicas : IAsyncDisposable
 
     public IEnumerable<string> Ids => _ports.Keys;
 
-    /// <summary>Whether each replica has its own process. Only such replicas can be killed.</summary>
-    public bool AreProcesses { get; init; }
+    /// <summary>Whether a replica gets its own process at its next start. Only such replicas can be killed.</summary>
+    public bool AreProcesses { get; set; }
 
     /// <summary>Environment variables for all processes.</summary>
     public IReadOnlyDictionary<string, string>? Variables { get; init; }
@@ -141,6 +141,6 @@ internal sealed class OwnReplicas : IAsyncDisposable
         await using var client = Connect("any", id);
         var status = client.GetStatusAsync();
         if (await Task.WhenAny(status, _running[id].Exit) != status) throw new InvalidOperationException($"Replica {id} has ended.\n{Logs}");
-        return (await status).Require();
+        return await status is Done<StatusAnswer> done ? done.Answer : throw new TimeoutException($"Replica {id} does not answer.\n{Logs}");
     }
 }

@@ -1,3 +1,4 @@
+using Membership.EndToEnd.Infrastructure;
 using Membership.Registry;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -10,8 +11,9 @@ using static Microsoft.Playwright.Assertions;
 namespace Membership.EndToEnd.Page;
 
 /// <summary>The page within a web application.</summary>
+[Collection(PageBrowser.Name)]
 [Trait("Category", "Slow")]
-public sealed class EmbeddedPageTests(PageBrowser browser) : IClassFixture<PageBrowser>
+public sealed class EmbeddedPageTests(PageBrowser browser)
 {
     private const string Token = "open-sesame-42";
 
@@ -27,6 +29,7 @@ public sealed class EmbeddedPageTests(PageBrowser browser) : IClassFixture<PageB
         builder.Services.AddMembershipReplica(options =>
         {
             (options.ClusterId, options.ReplicaId, options.DataFolder, options.Bootstrap) = ("embedded", "a", Path.Combine(folder, "data"), true);
+            HostedReplica.Shrink(options);
             options.Replicas.Add(new("a", ports.Raft, ports.Peer));
         });
         await using (var web = builder.Build())

@@ -7,8 +7,9 @@ using static Microsoft.Playwright.Assertions;
 namespace Membership.EndToEnd.Page;
 
 /// <summary>The page during the failure of a replica.</summary>
+[Collection(PageBrowser.Name)]
 [Trait("Category", "Slow")]
-public sealed class LeaderDeathTests(ProcessCluster cluster, PageBrowser browser) : IClassFixture<ProcessCluster>, IClassFixture<PageBrowser>
+public sealed class LeaderDeathTests(ProcessCluster cluster, PageBrowser browser) : IClassFixture<ProcessCluster>
 {
     private const string Name = "gateways-west";
 

@@ -4,9 +4,11 @@ using Xunit;
 
 namespace Membership.EndToEnd.Page;
 
-/// <summary>A headless browser that the tests of a class share. It is not started when no browser is installed.</summary>
+/// <summary>A headless browser that all tests of the page share. It is not started when no browser is installed.</summary>
 public sealed class PageBrowser : IAsyncLifetime
 {
+    internal const string Name = "a browser";
+
     /// <summary>The time limit for a page to show a change. It is long enough for a busy machine.</summary>
     internal const float PatienceMs = 90_000;
 
@@ -53,6 +55,9 @@ public sealed class PageBrowser : IAsyncLifetime
         return Path.Combine(folder, name);
     }
 }
+
+[CollectionDefinition(PageBrowser.Name)]
+public sealed class PageBrowserDefinition : ICollectionFixture<PageBrowser>;
 
 /// <summary>An open page and its errors.</summary>
 internal sealed class OpenedPage : IAsyncDisposable

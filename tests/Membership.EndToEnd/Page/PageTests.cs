@@ -9,8 +9,9 @@ using static Microsoft.Playwright.Assertions;
 namespace Membership.EndToEnd.Page;
 
 /// <summary>The operator's page in a browser.</summary>
+[Collection(PageBrowser.Name)]
 [Trait("Category", "Slow")]
-public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : IClassFixture<RunningCluster>, IClassFixture<PageBrowser>
+public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : IClassFixture<RunningCluster>
 {
     private const string Markup = "<script>document.title = 'run'</script><img src=x onerror=\"document.title = 'run'\">";
 

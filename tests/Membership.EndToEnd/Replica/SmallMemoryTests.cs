@@ -26,6 +26,7 @@ public sealed class SmallMemoryTests
             Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:X}" },
         };
         replicas.StartAll("small", "--bootstrap");
+        await replicas.AgreeAsync();
         var documents = new Dictionary<NetworkId, string>();
         await using (var client = replicas.Connect("small"))
         {
@@ -43,6 +44,7 @@ public sealed class SmallMemoryTests
         Assert.True(Directory.GetFiles(Path.Combine(replicas.DataOf("a"), "log"), "*.log").Length > 2);
         await replicas.KillAsync("a");
         replicas.StartAll("small");
+        await replicas.AgreeAsync();
         await using var reader = replicas.Connect("small");
         foreach (var (network, document) in documents) Assert.Equal(document, (await reader.GetExprPolicyAsync(network)).Require().Document);
     }

@@ -48,13 +48,14 @@ public sealed class ConsistencyTests
     public async Task Status_and_watch_respect_the_consistency(string type)
     {
         await using var host = await ReplicaHost.StartAsync();
-        var client = host.Client();
+        var time = new FakeTimeProvider(host.Time.GetUtcNow());
+        var client = host.ClientAt(time);
         var revision = (await client.AdminAsync("register_node", ("public_key", TestNode.NewKey().PublicKey.ToString()))).Revision;
         Task<Answer> AskAsync(params (string, object?)[] freshness) =>
             client.AdminAsync(type, [.. freshness, ("from_revision", 1), ("max", 1), ("wait_ms", 0)]);
         foreach (var consistency in new[] { "linearizable", "leader", "stale" })
             Assert.Equal(revision, Ok(await AskAsync(("consistency", consistency))).Revision);
-        Refused(Code.Unavailable, await AskAsync(("consistency", "stale"), ("min_revision", revision + 1)));
+        Refused(Code.Unavailable, await time.RunUntilAsync(AskAsync(("consistency", "stale"), ("min_revision", revision + 1)), TimeSpan.FromSeconds(1)));
         await host.Replica.StopAsync();
         Refused(Code.Unavailable, await AskAsync(("consistency", "linearizable")));
         Refused(Code.NotLeader, await AskAsync(("consistency", "leader")));
