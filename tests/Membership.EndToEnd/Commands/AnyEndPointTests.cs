@@ -32,6 +32,8 @@ public sealed class AnyEndPointTests
         await Tool.RunUntilOkAsync(() => Tool.RunAsync(["cluster", "remove", "c", "--yes", .. through]));
         await Tool.RunUntilOkAsync(() => Tool.RunAsync(["cluster", "add", "d", $"{replicas.PortsOf("d").Raft}", $"{replicas.PortsOf("d").Peer}", .. through]));
 
+        await replicas.StopAsync("c");
+        await replicas.AgreeAsync();
         await using var client = replicas.Connect("any", "a");
         (await client.ListNetworksAsync()).Require();
         await replicas.StopAsync("a");

@@ -7,9 +7,12 @@ namespace Membership.EndToEnd.Commands;
 /// <summary>Commands that report on the replicas. An election can begin at any time, so the tests wait for a healthy report.</summary>
 public sealed class StatusTests(RunningCluster cluster) : IClassFixture<RunningCluster>
 {
+    // The tool waits this long for a replica when another one has answered.
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
+
     [Fact]
     [RunsCommand("status")]
-    public async Task Status()
+    public Task Status() => Promptly.CheckAsync(AnswerLimit, async () =>
     {
         var table = (await Tool.RunAsync("status", "--endpoints", cluster.EndPoints)).Succeeded().Rows();
         Assert.Equal(["endpoint", "replica", "leader", "term", "commit", "applied", "revision", "lag_ms", "problem", "cause"], table[0]);
@@ -21,7 +24,7 @@ public sealed class StatusTests(RunningCluster cluster) : IClassFixture<RunningC
         Assert.Equal(RunningCluster.ClusterId, replicas[0].GetProperty("cluster").GetString());
         Assert.Equal("unavailable", replicas[3].GetProperty("problem").GetString());
         Assert.Equal($"nothing listens at {closed}", replicas[3].GetProperty("cause").GetString());
-    }
+    });
 
     [Fact]
     [RunsCommand("peers")]
@@ -47,13 +50,14 @@ public sealed class StatusTests(RunningCluster cluster) : IClassFixture<RunningC
         Assert.True(document.GetProperty("healthy").GetBoolean());
         var names = document.GetProperty("checks").EnumerateArray().Select(check => check.GetProperty("check").GetString()!).ToHashSet();
         Assert.Superset(
-            new HashSet<string> { "answers", "one_cluster", "knows_leader", "one_leader", "takes_part", "is_well", "same_digest", "clock", "cluster_time" }, names);
+            new HashSet<string> { "answers", "one_cluster", "knows_leader", "one_leader", "takes_part", "is_well", "same_digest", "clock", "cluster_time" },
+            names);
         Assert.Contains((await Tool.RunUntilOkAsync(() => cluster.RunAsync("health"))).Succeeded().Rows(), row => row is ["takes_part", "c", "yes", "-"]);
 
         using var closed = new ClosedPort();
         var bad = await Tool.RunAsync("health", "--endpoints", $"{cluster.EndPoints},{closed}", "-o", "json");
         bad.Failed(ExitCode.Unhealthy, "unhealthy");
         Assert.Contains("\"healthy\": false", bad.Output, StringComparison.Ordinal);
-        (await Tool.RunAsync("health", "--endpoints", $"{closed}", "--timeout", "1s")).Failed(ExitCode.Unavailable, "unavailable");
+        (await Tool.RunAsync("health", "--endpoints", $"{closed}", "--timeout", "200ms")).Failed(ExitCode.Unavailable, "unavailable");
     }
 }

@@ -9,8 +9,6 @@ namespace Membership.EndToEnd.Infrastructure;
 /// <summary>A client of the Pilot registry. It sends a type, fields and at most one short signature, and waits for each answer.</summary>
 internal sealed class StockClient : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
-
     private readonly TcpClient _tcp = new() { NoDelay = true };
 
     public static async Task<StockClient> ConnectAsync(IPEndPoint registry)
@@ -24,7 +22,18 @@ internal sealed class StockClient : IDisposable
     /// <param name="request">An object whose properties are the fields of the request.</param>
     public async Task<JsonElement> SendAsync(object request)
     {
-        using var limit = new CancellationTokenSource(Limit);
+        // These refusals have no effect. They occur during an election.
+        var answer = await Wait.ForAsync(
+            () => AskAsync(request), one => !one.TryGetProperty("code", out var code) || code.GetString() is not ("unavailable" or "not_leader"), "a leader");
+        Assert.False(answer.TryGetProperty("error", out _), $"{JsonSerializer.Serialize(request)}\n{answer}");
+        return answer;
+    }
+
+    public void Dispose() => _tcp.Dispose();
+
+    private async Task<JsonElement> AskAsync(object request)
+    {
+        using var limit = new CancellationTokenSource(Wait.Limit);
         var stream = _tcp.GetStream();
         var body = JsonSerializer.SerializeToUtf8Bytes(request);
         var length = new byte[sizeof(int)];
@@ -33,10 +42,6 @@ internal sealed class StockClient : IDisposable
         await stream.ReadExactlyAsync(length, limit.Token);
         body = new byte[BinaryPrimitives.ReadInt32BigEndian(length)];
         await stream.ReadExactlyAsync(body, limit.Token);
-        var answer = JsonSerializer.Deserialize<JsonElement>(body);
-        Assert.False(answer.TryGetProperty("error", out _), $"{JsonSerializer.Serialize(request)}\n{answer}");
-        return answer;
+        return JsonSerializer.Deserialize<JsonElement>(body);
     }
-
-    public void Dispose() => _tcp.Dispose();
 }

@@ -22,9 +22,9 @@ public sealed class HttpTests(RunningCluster cluster) : IDisposable
     {
         var node = await cluster.RegisterAsync();
         var name = RunningCluster.NewName();
-        var (status, made) = await AskAsync("a", "create_network", new { node_id = node.Id.Value, name });
+        var (status, made) = await ServedAsync("a", "create_network", new { node_id = node.Id.Value, name });
         Assert.Equal((HttpStatusCode.OK, "create_network_ok"), (status, made.GetProperty("type").GetString()));
-        (status, var seen) = await AskAsync("b", "get_network", new { network_id = made.GetProperty("network_id").GetInt32() });
+        (status, var seen) = await ServedAsync("b", "get_network", new { network_id = made.GetProperty("network_id").GetInt32() });
         Assert.Equal((HttpStatusCode.OK, name), (status, seen.GetProperty("name").GetString()));
     }
 
@@ -58,7 +58,12 @@ public sealed class HttpTests(RunningCluster cluster) : IDisposable
         Assert.StartsWith($"{named}:", refused.Message, StringComparison.Ordinal);
     }
 
-    private async Task<(HttpStatusCode Status, JsonElement Answer)> AskAsync(string replica, string command, object fields, params (string Name, string Value)[] headers)
+    // Repeats a request that is refused during an election.
+    private Task<(HttpStatusCode Status, JsonElement Answer)> ServedAsync(string replica, string command, object fields) =>
+        Wait.ForAsync(() => AskAsync(replica, command, fields), one => one.Status != HttpStatusCode.ServiceUnavailable, "a leader");
+
+    private async Task<(HttpStatusCode Status, JsonElement Answer)> AskAsync(
+        string replica, string command, object fields, params (string Name, string Value)[] headers)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(cluster.HttpOf(replica), command)) { Content = JsonContent.Create(fields) };
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", RunningCluster.AdminToken);
