@@ -32,6 +32,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
     private readonly bool _pilot;
     private ReplicaProcess? _victim;
     private string _killed = "";
+    private volatile bool _isDisposed;
 
     private ClusterDemo(string folder, bool pilot)
     {
@@ -70,6 +71,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _isDisposed = true;
         await _clients.DisposeAsync();
         await Task.WhenAll(_replicas.Values.Select(replica => replica.DisposeAsync().AsTask()));
     }
@@ -185,6 +187,8 @@ internal sealed class ClusterDemo : IAsyncDisposable
 
     private void Start(string id, string folder, bool bootstrap)
     {
+        // After Ctrl+C or a failure, the steps continue while the demo stops its replicas.
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         List<string> arguments =
         [
             "--id", id, "--cluster", ClusterId, "--replicas", ReplicaPorts.List(_ports), "--data", folder,
