@@ -19,6 +19,9 @@ internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrad
     /// <summary>True when the leader has to write such an entry.</summary>
     public bool AreDue => upgrade.IsDue(store.Summary) || checkpoints.IsDue(store.Summary);
 
+    /// <summary>Completes when an upgrade may have become due; null when the state has the newest version.</summary>
+    public Task? NextUpgradeCheck => upgrade.NextCheck;
+
     /// <summary>Writes the next entry. Returns false when no entry is due. The leader must have applied all earlier entries.</summary>
     public bool TryWrite(IBufferWriter<byte> output)
     {
@@ -43,10 +46,14 @@ internal sealed class VersionUpgrade(
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private readonly HashSet<string> _withOtherKey = [];
     private volatile TaskCompletionSource _leading = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile uint _target;
 
     /// <summary>The state version to which the cluster can upgrade, because every voter supports it; 0 when no such version is known.</summary>
     public uint Target => _target;
+
+    /// <summary>Completes after the next answers of the voters; null when the state has the newest version.</summary>
+    public Task? NextCheck => store.Summary.Version < limits.NewestStateVersion ? _checked.Task : null;
 
     /// <summary>True when <see cref="Target"/> is newer than the version of the state.</summary>
     public bool IsDue(StateSummary state) => _target > state.Version;
@@ -79,6 +86,7 @@ internal sealed class VersionUpgrade(
         var target = isReady ? statuses.Select(status => status.NewestStateVersion).Append(limits.NewestStateVersion).Min() : 0;
         if (target > store.Summary.Version && target != _target) logger.VersionKnown(target);
         _target = target;
+        Interlocked.Exchange(ref _checked, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 
     private bool HasOurKey(PeerStatus status) => status.PeerKeyId == peerKeyId;

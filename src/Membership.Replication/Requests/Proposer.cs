@@ -163,11 +163,14 @@ internal sealed class Proposer
     private async ValueTask<bool> WaitForWorkAsync(CancellationToken end)
     {
         var since = _time.GetTimestamp();
+        var check = _own.NextUpgradeCheck;
         while (_queue.IsEmpty && !_isClosed && !_own.AreDue && !IsTimeFarBehind && _time.GetElapsedTime(since) < EntryPeriod)
         {
             end.ThrowIfCancellationRequested();
             if (_arrival.IsCompleted) _arrival = _queue.WaitAsync(CancellationToken.None).AsTask();
-            await _arrival.WaitAsync(EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod, _time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var work = check is null ? _arrival : Task.WhenAny(_arrival, check);
+            await work.WaitAsync(EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod, _time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            check = _own.NextUpgradeCheck;
         }
 
         end.ThrowIfCancellationRequested();

@@ -22,6 +22,9 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
         var fault = await removed.Fault.WaitAsync(Wait.Limit);
         Assert.Equal((ReplicaFaultKind.Removed, "removed"), (fault.Kind, fault.Code));
         Assert.Equal(ReplicaRole.Stopped, removed.Status.Role);
+
+        // A change that begins while the replica is still stopping has an unknown outcome. It ends when the replica has stopped.
+        Assert.True((await removed.RegisterAsync()).Code is Code.Unavailable or Code.OutcomeUnknown);
         Assert.Equal(Code.Unavailable, (await removed.RegisterAsync()).Code);
         await Assert.ThrowsAsync<ReplicaUnavailableException>(() => removed.ReadAsync());
         Assert.True((await leader.RegisterAsync()).IsOk);

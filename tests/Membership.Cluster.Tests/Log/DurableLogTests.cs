@@ -55,7 +55,7 @@ public sealed class DurableLogTests : IDisposable
         await log.AssertTermsAsync(1, 1);
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task A_request_whose_connection_breaks_changes_nothing()
     {
         await using var log = Logs.Durable(folder["log"], machine);
@@ -70,7 +70,7 @@ public sealed class DurableLogTests : IDisposable
         await afterKill.AssertTermsAsync(2, 3, 3);
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task Stock_log_loses_entries_after_a_broken_request()
     {
         await using var log = Logs.Stock(folder["log"], machine);
@@ -86,7 +86,7 @@ public sealed class DurableLogTests : IDisposable
         await afterKill.AssertTermsAsync(2, 2, 2, 2);
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task The_next_request_waits_for_a_cancelled_write()
     {
         await using var log = Logs.Durable(folder["log"], machine);
@@ -143,7 +143,7 @@ public sealed class DurableLogTests : IDisposable
         Assert.Equal(["mine"], machine.Payloads);
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task A_replaced_tail_is_kept_when_this_node_commits_it_as_leader()
     {
         await using var log = Logs.Durable(folder["log"], machine);
@@ -351,7 +351,7 @@ public sealed class DurableLogTests : IDisposable
         Assert.Equal(new EntryId(21, 2), restarted.ReadLastEntry());
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task The_log_restarts_after_an_installed_snapshot_even_after_a_kill()
     {
         await using var log = Small(folder["log"], machine);

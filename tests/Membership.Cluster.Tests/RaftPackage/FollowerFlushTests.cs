@@ -12,7 +12,7 @@ public sealed class FollowerFlushTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task Stock_follower_acknowledges_before_fsync()
     {
         await using var log = Logs.Stock(folder["log"], machine);
@@ -25,7 +25,7 @@ public sealed class FollowerFlushTests : IDisposable
         machine.Stall.Release();
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task Durable_follower_acknowledges_after_fsync()
     {
         await using var log = Logs.Durable(folder["log"], machine);
@@ -46,7 +46,7 @@ public sealed class FollowerFlushTests : IDisposable
     }
 
     [Trait("Category", "Slow")]
-    [Theory]
+    [TheoryNeeding(Needs.Unix)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Only_the_durable_log_waits_for_the_followers_disks(bool durable)

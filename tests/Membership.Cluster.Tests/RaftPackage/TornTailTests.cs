@@ -25,7 +25,7 @@ public sealed class TornTailTests : IDisposable
         Assert.Equal(IntegrityHashAlgorithm.None, defaults.HashAlgorithm);
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task Shared_memory_can_leave_terms_that_decrease_after_a_kill()
     {
         await using var log = Logs.Stock(folder["log"], machine, MemoryManagementStrategy.SharedMemory);
@@ -39,7 +39,7 @@ public sealed class TornTailTests : IDisposable
         machine.Stall.Release();
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task Private_memory_leaves_one_moment_in_which_a_kill_does_the_same()
     {
         await using var log = Logs.Stock(folder["log"], machine);
@@ -56,7 +56,7 @@ public sealed class TornTailTests : IDisposable
     }
 
     /// <summary>The durable log overwrites nothing. It writes the new entries behind the replaced ones.</summary>
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task Durable_log_keeps_the_old_entries_when_a_kill_interrupts_their_replacement()
     {
         await using var log = Logs.Durable(folder["log"], machine);
@@ -76,7 +76,7 @@ public sealed class TornTailTests : IDisposable
         await afterKill.AssertTermsAsync(2, 2, 2, 2, 3, 3, 3);
     }
 
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task Durable_log_keeps_an_acknowledged_replacement()
     {
         await using var log = Logs.Durable(folder["log"], machine);

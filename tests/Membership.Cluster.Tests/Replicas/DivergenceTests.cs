@@ -122,9 +122,11 @@ public sealed class DivergenceTests(ITestOutputHelper output)
         await group.AgreeAsync(leader.Status.Revision);
         await wrong.CorruptAsync(with: 7);
 
-        // Other replicas offer no snapshot while their own states are in doubt. The test causes the doubt itself.
+        // The test causes the doubt itself. The cut keeps the replica from fetching a snapshot before the others have stopped.
+        group.Links.Isolate(id, Traffic.Peers);
         wrong.Engine.Quarantine.Confirm(new(DivergenceStage.Diverged, wrong.Engine.Store.Current.AppliedIndex, wrong.Status.Digest, leader.Status.Digest));
-        await Task.WhenAll(others.Select(group.StopAsync));
+        await Task.WhenAll(others.Select(group.KillAsync));
+        group.Links.Mend();
         await Wait.UntilAsync(() => wrong.Status.Divergence is { Stage: DivergenceStage.Diverged, Obstacle: not null }, "the obstacle to be named");
         await AssertServesNothingAsync(wrong);
 
@@ -251,10 +253,15 @@ public sealed class DivergenceTests(ITestOutputHelper output)
         Assert.Throws<ReplicaUnavailableException>(() => replica.ReadEvents(1, 1, _ => true));
         await Assert.ThrowsAsync<ReplicaUnavailableException>(async () => await replica.WatchAsync(0).GetAsyncEnumerator().MoveNextAsync());
         Assert.Contains("diverged", (await replica.ClusterStatusAsync()).Single(report => report.Address.Id == replica.Status.ReplicaId).Health);
-        var health = await replica.CheckReadyAsync();
+
+        // Each later checkpoint replaces the report, so the health is read while the report stays the same.
+        var (divergence, health) = await Wait.ForAsync(
+            async () => (Divergence: replica.Status.Divergence!, Health: await replica.CheckReadyAsync()),
+            seen => seen.Divergence == replica.Status.Divergence,
+            "a stable report");
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
-        Assert.StartsWith($"not_fenced: {replica.Status.Divergence!.Message}", health.Description, StringComparison.Ordinal);
-        Assert.Contains(replica.Status.Divergence.Own.ToString(), health.Description, StringComparison.Ordinal);
+        Assert.StartsWith($"not_fenced: {divergence.Message}", health.Description, StringComparison.Ordinal);
+        Assert.Contains(divergence.Own.ToString(), health.Description, StringComparison.Ordinal);
     }
 
     private static async Task AssertHoldsAsync(IEnumerable<MembershipReplica> replicas, List<NodeId> nodes)

@@ -28,6 +28,16 @@ public sealed class InjectedClockTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task The_state_version_of_a_new_cluster_rises_without_a_timer()
+    {
+        await using var group = new ReplicaGroup(output, 1, Real.Timeouts);
+        await using var replica = new MembershipReplica(group.OptionsOf("r1"), group.Log.For("r1"), _time);
+        await replica.StartAsync();
+        await Wait.UntilAsync(() => replica.Status.StateVersion > 1, "the state version");
+        Assert.Equal(replica.Status.NewestStateVersion, replica.Status.StateVersion);
+    }
+
+    [Fact]
     public async Task The_time_limit_of_requests_passes_on_the_injected_clock()
     {
         await using var group = new ReplicaGroup(output, 3);
@@ -38,7 +48,7 @@ public sealed class InjectedClockTests(ITestOutputHelper output)
 
         // The limit is a minute, and this wait lets it pass in far less real time.
         var began = _time.GetTimestamp();
-        await _time.AdvanceUntilAsync(Task.WhenAll(change, read), step: TimeSpan.FromSeconds(1), limit: options.RequestLimit / 2);
+        await _time.RunUntilEndedAsync(Task.WhenAll(change, read), step: TimeSpan.FromSeconds(1)).WaitAsync(options.RequestLimit / 2);
         Assert.True(_time.GetElapsedTime(began) >= options.RequestLimit);
         Assert.False((await change).IsOk);
         await Assert.ThrowsAsync<ReplicaUnavailableException>(() => read);

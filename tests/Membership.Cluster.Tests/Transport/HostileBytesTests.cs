@@ -211,7 +211,7 @@ public sealed class HostileBytesTests
     private async Task ClosesInTimeAsync(Socket socket, string what)
     {
         var closing = ClosesAsync(socket, what);
-        await _time.AdvanceUntilAsync(closing, step: TimeSpan.FromSeconds(1));
+        await _time.RunUntilEndedAsync(closing, step: TimeSpan.FromSeconds(1));
         await closing;
     }
 

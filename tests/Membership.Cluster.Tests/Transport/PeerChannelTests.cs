@@ -142,7 +142,7 @@ public sealed class PeerChannelTests
         await using var client = new PeerClient(silent.Address, PeerPair.ClientIdentity, time: time);
         var result = client.ForwardAsync(PeerPair.Batch(1), PeerPair.Deadline);
         await silent.Called.WaitAsync(Wait.Limit);
-        await time.AdvanceUntilAsync(result, step: PeerPair.Deadline);
+        await time.RunUntilEndedAsync(result, step: PeerPair.Deadline);
         Assert.Equal(ForwardVerdict.Unknown, (await result).Verdict);
         await silent.Closed.WaitAsync(Wait.Limit);
     }

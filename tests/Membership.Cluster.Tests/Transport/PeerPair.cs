@@ -18,7 +18,7 @@ internal sealed class PeerPair : IAsyncDisposable
 
     public PeerPair(PeerOptions? options = null, ReplicaTls? tls = null, IPEndPoint? endPoint = null, PeerIdentity? identity = null, TimeProvider? time = null)
     {
-        _options = options ?? new() { CallTimeout = Deadline };
+        _options = (options ?? new() { CallTimeout = Deadline }) with { ConnectTimeout = Deadline };
         _identity = identity ?? ServerIdentity;
         Server = new(endPoint ?? new(IPAddress.Loopback, 0), _identity, Service, tls, options, ServerLog, time);
         Server.Start();

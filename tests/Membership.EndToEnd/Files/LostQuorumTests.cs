@@ -4,7 +4,6 @@ using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Protocol.Signing;
 using Membership.Queries;
-using Membership.Registry.Tests.Hostile;
 using Membership.Replication.Offline;
 using Xunit;
 using Xunit.Abstractions;
@@ -23,7 +22,7 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
     [RunsCommand("recover")]
     public async Task Survivor_keeps_its_state_and_grows_to_three_replicas()
     {
-        var seed = HostileRuns.Seed;
+        var seed = Seed.Value;
         output.WriteLine($"seed {seed}; replay: MEMBERSHIP_SEED={seed} dotnet test tests/Membership.EndToEnd --filter {nameof(LostQuorumTests)}");
         await using var replicas = new OwnReplicas("a", "b", "c") { AreProcesses = true };
         replicas.StartAll("old", "--bootstrap", "--snapshot-bytes", "65536");

@@ -133,7 +133,7 @@ public sealed class FramingTests
     [Fact]
     public async Task Random_bytes_do_not_disturb_other_clients()
     {
-        var seed = Hostile.HostileRuns.Seed;
+        var seed = Seed.Value;
         await using var server = await TestServer.StartAsync();
         using var good = await server.ConnectAsync();
         for (var i = 0; i < 200; i++)

@@ -89,7 +89,7 @@ public sealed class LaggingReplicaTests(SharedReplica shared)
     private async Task JudgeAsync(Request request, MembershipState behind, Code refusal, Actor actor)
     {
         var options = new RegistryOptions { LegacySignatures = true, AdminTokens = { AdminToken } };
-        var authenticator = new Authenticator(_host.Replica, options, new(options, _host.Secret, NullLogger.Instance));
+        var authenticator = new Authenticator(_host.Replica, options, new(options, _host.Secret, TimeProvider.System, NullLogger.Instance));
         var unsure = authenticator.Identify(request, new(behind), isConfirmed: false);
         Assert.Equal((refusal, true, false), (unsure.Code, unsure.DependsOnState, unsure.IsProven));
         Assert.Equal(Identity.Proven(actor), await authenticator.IdentifyConfirmedAsync(request, CancellationToken.None));

@@ -15,10 +15,10 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
     private readonly RegistryClient _stock = shared.Host.Client(RegistryOptions.PilotCompatible());
 
     [Difference("Most changes of the last 5 s are lost in a crash, and standbys lack rules and expression policies")]
-    [FactNeeding("cp")]
+    [FactNeeding(Needs.Unix)]
     public async Task A_crash_right_after_an_answer_loses_nothing()
     {
-        var host = await ReplicaHost.StartAsync();
+        await using var host = await ReplicaHost.StartAsync();
         var client = host.Client();
         var (owner, guest) = (await client.RegisterAsync(), await client.RegisterAsync());
         var rules = System.Text.Json.JsonDocument.Parse(Rules).RootElement;
@@ -34,9 +34,9 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
         Ok(await client.SignedAsync(guest, "rename_network", ("network_id", net), ("name", "kept")));
         var revision = host.Replica.State.Revision;
 
-        await using var after = await host.CrashAsync();
-        client = after.Client();
-        Assert.Equal(revision, after.Replica.State.Revision);
+        await host.CrashAsync();
+        client = host.Client();
+        Assert.Equal(revision, host.Replica.State.Revision);
         var network = Ok(await client.AdminAsync("get_network", ("network_id", net))).Fields;
         Assert.Equal(
             ("kept", 9, "invite", true, 3),

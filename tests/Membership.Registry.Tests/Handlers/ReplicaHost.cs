@@ -1,81 +1,54 @@
-using System.Diagnostics;
 using Membership.Protocol.Tokens;
 using Membership.Replication;
-using ThreeNodeCluster;
 
 namespace Membership.Registry.Tests.Handlers;
 
-/// <summary>A cluster of one replica with its own data folder.</summary>
+/// <summary>A test cluster of one replica, with handlers for it.</summary>
 internal sealed class ReplicaHost : IAsyncDisposable
 {
-    private const int CopiesMax = 10;
-
     public const string ClusterId = "alpha";
 
-    private readonly MembershipReplicaOptions _options;
+    private const string Id = "r1";
 
-    private ReplicaHost(MembershipReplica replica, MembershipReplicaOptions options, string folder, ShiftedTime time, LogLines log)
+    private readonly ReplicaGroup _group;
+
+    private ReplicaHost(ShiftedTime time, Action<MembershipReplicaOptions>? configure)
     {
-        _options = options;
-        Replica = replica;
-        Folder = folder;
-        Time = time;
-        Log = log;
+        _group = new(null, 1, clusterId: ClusterId) { PeerKey = null, Loggers = Log, Configure = configure };
+        _group.Clocks[Id] = time;
     }
 
-    public MembershipReplica Replica { get; }
+    public MembershipReplica Replica => _group[Id];
 
-    public string Folder { get; }
+    /// <summary>The data folder.</summary>
+    public string Folder => _group.FolderOf(Id);
 
-    public ShiftedTime Time { get; }
+    public ShiftedTime Time => _group.Clocks[Id];
 
-    public LogLines Log { get; }
+    public LogLines Log { get; } = new();
 
     public ClusterSecret Secret { get; } = new([.. Enumerable.Range(1, ClusterSecret.Bytes).Select(i => (byte)i)]);
 
-    public static Task<ReplicaHost> StartAsync(
-        ShiftedTime? time = null, Limits? limits = null, Action<MembershipReplicaOptions>? configure = null)
+    public static async Task<ReplicaHost> StartAsync(ShiftedTime? time = null, Limits? limits = null, Action<MembershipReplicaOptions>? configure = null)
     {
-        var folder = Directory.CreateTempSubdirectory("membership-registry-").FullName;
-        var ports = LoopbackPorts.Take(2);
-        var options = OptionsIn(folder);
-        options.Bootstrap = true;
-        options.Limits = limits ?? options.Limits;
-        options.Replicas.Add(new("r1", ports[0], ports[1]));
-        configure?.Invoke(options);
-        return StartAsync(options, folder, time ?? new());
-    }
-
-    /// <summary>Restarts the cluster from a copy of its present files, as after a crash. This replica is stopped.</summary>
-    public async Task<ReplicaHost> CrashAsync()
-    {
-        var copy = await CopyAsync();
-        await DisposeAsync();
-        var options = OptionsIn(copy);
-        options.Limits = _options.Limits;
-        options.Replicas.Add(_options.Replicas[0]);
-
-        // A process that another test starts has copies of all sockets for a moment.
-        await Wait.UntilAsync(() => LoopbackPorts.IsFree(options.RaftListen.Port) && LoopbackPorts.IsFree(options.PeerListen.Port), "the replica's ports");
-        return await StartAsync(options, copy, Time);
-    }
-
-    // The program cp ignores the locks that the replica holds on its files. It fails when a file is renamed during the copy. The copy then has files of
-    // different times, so it is made again.
-    private async Task<string> CopyAsync()
-    {
-        var problem = "";
-        for (var attempt = 0; attempt < CopiesMax; attempt++)
+        var host = new ReplicaHost(time ?? new(), options =>
         {
-            var copy = Directory.CreateTempSubdirectory("membership-registry-").FullName;
-            using var copying = Process.Start(new ProcessStartInfo("cp", ["-r", Path.Combine(Folder, "data"), copy]) { RedirectStandardError = true })!;
-            problem = await copying.StandardError.ReadToEndAsync();
-            await copying.WaitForExitAsync();
-            if (copying.ExitCode == 0) return copy;
-            Directory.Delete(copy, recursive: true);
-        }
+            options.Limits = limits ?? options.Limits;
+            configure?.Invoke(options);
+        });
+        await (await host._group.StartAsync(Id)).ReadAsync();
+        return host;
+    }
 
-        throw new InvalidOperationException($"The folder cannot be copied: {problem}");
+    /// <summary>Restarts the replica from a copy of its present files, as after a crash.</summary>
+    public async Task CrashAsync()
+    {
+        using var images = new TestFolder();
+        var image = images.Image(Folder);
+        await _group.StopAsync(Id);
+        _group.Wipe(Id);
+        Directory.Move(image, Folder);
+        await (await _group.StartAsync(Id, bootstrap: false)).ReadAsync();
     }
 
     /// <summary>Creates handlers with the given options. Without admin tokens they accept <see cref="RegistryClient.AdminToken"/>.</summary>
@@ -96,32 +69,8 @@ internal sealed class ReplicaHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (Replica.Fault.IsCompleted) throw new InvalidOperationException($"The replica has stopped: {await Replica.Fault}\n{Log.Text}");
-        await Replica.DisposeAsync();
+        await _group.DisposeAsync();
         Secret.Dispose();
-        Directory.Delete(Folder, recursive: true);
-    }
-
-    private static MembershipReplicaOptions OptionsIn(string folder) => new()
-    {
-        ClusterId = ClusterId,
-        ReplicaId = "r1",
-        DataFolder = Path.Combine(folder, "data"),
-
-        // Other tests use the same disk, so a slow disk must not count as failed. These long timeouts do not delay the start, because a single voter does
-        // not wait for an election.
-        ElectionTimeoutMinMs = 1_000,
-        ElectionTimeoutMaxMs = 10_000,
-        FoundingPauseMs = 0,
-        SegmentBytes = 1 << 20,
-    };
-
-    private static async Task<ReplicaHost> StartAsync(MembershipReplicaOptions options, string folder, ShiftedTime time)
-    {
-        var log = new LogLines();
-        var replica = new MembershipReplica(options, log, time);
-        await replica.StartAsync();
-        await replica.ReadAsync();
-        return new(replica, options, folder, time, log);
     }
 
     private sealed class Logger(LogLines lines) : Microsoft.Extensions.Logging.Logger<RegistryHandlers>(lines);

@@ -87,7 +87,7 @@ public sealed class WatchBoundTests
     private static async Task<(int Count, ulong Next, bool IsGone)> AskAsync(ReplicaHost host, int from)
     {
         var options = new RegistryOptions { AdminTokens = { AdminToken } };
-        var authenticator = new Authenticator(host.Replica, options, new(options, host.Secret, NullLogger.Instance));
+        var authenticator = new Authenticator(host.Replica, options, new(options, host.Secret, TimeProvider.System, NullLogger.Instance));
         var handler = new WatchHandler(host.Replica, options, new(host.Replica, options, authenticator, host.Time), authenticator, host.Time);
         Assert.True(new RequestParser().TryParse(Encoding.UTF8.GetBytes(Request(from)), out var request, out _));
         using var writer = new AnswerWriter(bytesMax: 1024);

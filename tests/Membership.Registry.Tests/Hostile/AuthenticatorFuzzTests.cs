@@ -18,7 +18,7 @@ namespace Membership.Registry.Tests.Hostile;
 /// </summary>
 public sealed class AuthenticatorFuzzTests : IDisposable
 {
-    private static readonly int Runs = HostileRuns.FromEnvironment("MEMBERSHIP_AUTH_RUNS", 40_000);
+    private static readonly int Runs = Seed.Number("MEMBERSHIP_AUTH_RUNS") ?? 40_000;
 
     // The codes that are possible before a handler checks more than the credential: command specification, sections 5, 7 and 8.
     private static readonly Code[] Codes =
@@ -30,7 +30,7 @@ public sealed class AuthenticatorFuzzTests : IDisposable
 
     private readonly ITestOutputHelper _output;
     private readonly FakeTimeProvider _time = new(DateTimeOffset.FromUnixTimeSeconds(1_763_900_000));
-    private readonly Random _random = new(HostileRuns.Seed);
+    private readonly Random _random = new(Seed.Value);
     private readonly RequestParser _parser = new(takesStockWords: true);
     private readonly SignedThings _things = new();
     private readonly RegistryOptions _stock = RegistryOptions.PilotCompatible();
@@ -67,11 +67,11 @@ public sealed class AuthenticatorFuzzTests : IDisposable
             catch (Exception e)
             {
                 throw new InvalidOperationException(
-                    string.Create(CultureInfo.InvariantCulture, $"MEMBERSHIP_SEED={HostileRuns.Seed}, run {run}: {Encoding.UTF8.GetString(bytes)}"), e);
+                    string.Create(CultureInfo.InvariantCulture, $"MEMBERSHIP_SEED={Seed.Value}, run {run}: {Encoding.UTF8.GetString(bytes)}"), e);
             }
         }
 
-        _output.WriteLine($"MEMBERSHIP_SEED={HostileRuns.Seed}: {string.Join(", ", _seen.OrderBy(p => p.Key).Select(p => $"{p.Key} {p.Value}"))}");
+        _output.WriteLine($"MEMBERSHIP_SEED={Seed.Value}: {string.Join(", ", _seen.OrderBy(p => p.Key).Select(p => $"{p.Key} {p.Value}"))}");
         Assert.All(Codes, code => Assert.True(_seen.ContainsKey($"{code}"), $"never {code}"));
         Assert.All(
             new[] { ActorKind.Admin, ActorKind.NetworkAdmin, ActorKind.Node, ActorKind.Key },
@@ -104,7 +104,7 @@ public sealed class AuthenticatorFuzzTests : IDisposable
     private Identity Identify(Request request, RegistryOptions options, RequestSource source)
     {
         var replica = new MembershipReplica(new());
-        var authenticator = new Authenticator(replica, options, new(options, _things.World.Secret, NullLogger.Instance));
+        var authenticator = new Authenticator(replica, options, new(options, _things.World.Secret, TimeProvider.System, NullLogger.Instance));
         if (authenticator.CheckRequiredCredential(request, source) is var shown and not Code.Ok) return Identity.Refused(shown);
         var identity = authenticator.Identify(request, new(_things.World.Present), isConfirmed: true);
         return request is { Command: Query, Claims: { } claims } && identity.Code == Code.Ok

@@ -18,8 +18,7 @@ namespace Membership.Registry.Tests.Hostile;
 /// </summary>
 public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
 {
-    private static readonly int Runs = HostileRuns.FromEnvironment("MEMBERSHIP_WIRE_RUNS", 200_000);
-    private static readonly int Seed = HostileRuns.Seed;
+    private static readonly int Runs = Seed.Number("MEMBERSHIP_WIRE_RUNS") ?? 200_000;
 
     private static readonly MembershipState Founded = MembershipState.Founded("alpha");
     private readonly RequestParser _parser = new(takesStockWords: true);
@@ -41,7 +40,7 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
 
     private void JudgeChangedRequests(int runs)
     {
-        var random = new Random(Seed);
+        var random = new Random(Seed.Value);
         var mutator = new JsonMutator(random);
         var samples = Samples().ToArray();
         var codes = new Dictionary<Code, int>();
@@ -60,11 +59,11 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
             catch (Exception e)
             {
                 throw new InvalidOperationException(
-                    string.Create(CultureInfo.InvariantCulture, $"MEMBERSHIP_SEED={Seed}, run {run}: {Convert.ToHexString(bytes)}"), e);
+                    string.Create(CultureInfo.InvariantCulture, $"MEMBERSHIP_SEED={Seed.Value}, run {run}: {Convert.ToHexString(bytes)}"), e);
             }
         }
 
-        output.WriteLine($"MEMBERSHIP_SEED={Seed}: {string.Join(", ", codes.Select(pair => $"{pair.Key} {pair.Value}"))}");
+        output.WriteLine($"MEMBERSHIP_SEED={Seed.Value}: {string.Join(", ", codes.Select(pair => $"{pair.Key} {pair.Value}"))}");
         Code[] all = [Code.Ok, Code.InvalidJson, Code.UnknownCommand, Code.InvalidArgument, Code.Backbone];
         Assert.All(all, code => Assert.True(codes.GetValueOrDefault(code) > 0, $"never {code}"));
     }
@@ -72,7 +71,7 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void Any_bytes_are_a_valid_answer_or_none()
     {
-        var random = new Random(Seed);
+        var random = new Random(Seed.Value);
         var mutator = new JsonMutator(random);
         byte[][] samples =
         [

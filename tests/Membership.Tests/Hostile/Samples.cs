@@ -10,7 +10,7 @@ internal sealed record Sample(MembershipState State, byte[] Snapshot, IReadOnlyL
     /// <summary>The number of damaged inputs of all hostile tests together.</summary>
     public const string InputsVariable = "MEMBERSHIP_HOSTILE_INPUTS";
 
-    public static int Inputs => Properties.Seed.Number(InputsVariable) ?? 20_000;
+    public static int Inputs => TestSupport.Seed.Number(InputsVariable) ?? 20_000;
 
     public static List<Sample> Of(int seed, int count, int operations) => [.. Logs.Sample(seed, count, operations).Select(Of)];
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Membership.Replication;
 using Membership.Replication.Storage;
+using Microsoft.Extensions.Logging;
 using ThreeNodeCluster;
 using Xunit;
 using Xunit.Abstractions;
@@ -46,6 +47,9 @@ internal sealed class ReplicaGroup : IAsyncDisposable
     }
 
     public TestLog Log { get; }
+
+    /// <summary>Receives the log of all replicas instead of <see cref="Log"/>.</summary>
+    public ILoggerFactory? Loggers { get; init; }
 
     public Real Real { get; }
 
@@ -122,7 +126,7 @@ internal sealed class ReplicaGroup : IAsyncDisposable
     /// <summary>Starts one replica, without waiting for others. A sole voter is a whole cluster, so the method waits for its state version.</summary>
     public async Task<MembershipReplica> StartAsync(string id, bool bootstrap = true)
     {
-        var replica = new MembershipReplica(_optionsOf[id] = OptionsOf(id, bootstrap), Log.For(id), Clocks[id]);
+        var replica = new MembershipReplica(_optionsOf[id] = OptionsOf(id, bootstrap), Loggers ?? Log.For(id), Clocks[id]);
         await replica.StartAsync();
         Assert.True(_running.TryAdd(id, replica));
         if (replica.Engine.Cluster is { IsVoter: true, Members.Count: 1 })
@@ -148,6 +152,10 @@ internal sealed class ReplicaGroup : IAsyncDisposable
     {
         await _running[id].StopAsync();
         _running.TryRemove(id, out _);
+
+        // A process that another test starts has copies of all sockets for a moment.
+        int[] ports = Real.HasFlag(Real.Sockets) ? [_optionsOf[id].RaftListen.Port, _optionsOf[id].PeerListen.Port] : [];
+        await Wait.UntilAsync(() => ports.All(LoopbackPorts.IsFree), "the replica's ports to be free");
     }
 
     /// <summary>Stops a replica without a hand-over. Unlike a killed process, the replica completes its writes.</summary>

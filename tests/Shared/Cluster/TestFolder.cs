@@ -1,33 +1,70 @@
-using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
 
 namespace Membership.TestSupport;
 
 /// <summary>A temporary folder for one test. <see cref="Image"/> copies a folder as a kill would leave it.</summary>
 internal sealed class TestFolder : IDisposable
 {
-    private const int AttemptsMax = 5;
-    private int images;
+    private const int AttemptsMax = 10;
+    private int _images;
 
-    public TestFolder() => Path = Directory.CreateTempSubdirectory("membership-").FullName;
-
-    public string Path { get; }
+    public string Path { get; } = Directory.CreateTempSubdirectory("membership-").FullName;
 
     public string this[string name] => System.IO.Path.Combine(Path, name);
 
-    /// <summary>Copies a folder as it is now, including locked files.</summary>
+    /// <summary>Copies a folder as it is now. On Unix, this includes locked files.</summary>
     public string Image(string source)
     {
-        // Files may be renamed or deleted during the copy. Then the copy is repeated.
         for (var attempt = 1; ; attempt++)
         {
-            var target = this[$"image-{++images}"];
-            using var copy = Process.Start("cp", ["-r", "--sparse=always", source, target]);
-            if (copy.WaitForExit(TimeSpan.FromSeconds(20)) && copy.ExitCode == 0)
+            var target = this[$"image-{++_images}"];
+            try
+            {
+                Copy(new(source), target);
                 return target;
-            if (attempt == AttemptsMax)
-                throw new IOException($"cp from {source} failed.");
+            }
+            catch (IOException) when (attempt < AttemptsMax)
+            {
+                // A file was renamed or deleted during the copy.
+            }
         }
     }
 
     public void Dispose() => Directory.Delete(Path, recursive: true);
+
+    private static void Copy(DirectoryInfo source, string target)
+    {
+        Directory.CreateDirectory(target);
+        foreach (var entry in source.GetFileSystemInfos())
+        {
+            var copy = System.IO.Path.Combine(target, entry.Name);
+            if (entry is DirectoryInfo folder) Copy(folder, copy);
+            else CopyFile(entry.FullName, copy);
+        }
+    }
+
+    // Log files are mostly zeros, which the copy leaves as holes.
+    private static void CopyFile(string source, string target)
+    {
+        using var from = OpenDespiteLocks(source);
+        using var to = File.OpenHandle(target, FileMode.CreateNew, FileAccess.Write);
+        var (block, offset) = (new byte[64 << 10], 0L);
+        for (int count; (count = RandomAccess.Read(from, block, offset)) > 0; offset += count)
+        {
+            if (block.AsSpan(0, count).ContainsAnyExcept((byte)0)) RandomAccess.Write(to, block.AsSpan(0, count), offset);
+        }
+
+        RandomAccess.SetLength(to, offset);
+    }
+
+    // Locks on Unix are advisory, but .NET respects them.
+    private static SafeFileHandle OpenDespiteLocks(string file) =>
+        OperatingSystem.IsWindows() ? File.OpenHandle(file, share: FileShare.ReadWrite | FileShare.Delete)
+        : Open(Encoding.UTF8.GetBytes($"{file}\0"), flags: 0) is >= 0 and var descriptor ? new(descriptor, ownsHandle: true)
+        : throw new IOException($"{file}: {Marshal.GetLastPInvokeErrorMessage()}");
+
+    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
+    private static extern int Open(byte[] path, int flags);
 }

@@ -1,0 +1,39 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Membership.State;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Membership.Tests.Properties;
+
+/// <summary>Three whole replicas on a network in memory.</summary>
+public sealed class ClusterProperties(ITestOutputHelper output) : SeededProperties(output)
+{
+    [SeededProperty(3, cost: 40)]
+    public Property Every_replica_has_one_owner_for_each_network_through_kills_cuts_and_snapshots() => ThroughFaults(
+        Histories.OfRoles,
+        Rules.NetworksWithMembersHaveOneOwner,
+        ("a network gets another owner", step => step.Emitted<Events.OwnerChanged>().Any() || step.Had<TransferOwnership>(Code.Ok)));
+
+    [SeededProperty(3, cost: 40)]
+    public Property Every_replica_keeps_the_limits_of_inboxes_through_kills_cuts_and_snapshots() => ThroughFaults(
+        Histories.OfInboxes,
+        Rules.InboxesAreWithinTheirLimits,
+        ("the 101st invite is refused", step => step.Had<InviteToNetwork>(Code.InboxFull)));
+
+    // The cluster must also give the same outcomes as a state machine without faults. So no change is lost or applied twice.
+    private Property ThroughFaults(Arbitrary<History> histories, Action<MembershipState> rule, (string Name, Func<Step, bool> IsAt) hardCase) => Prop.ForAll(
+        FaultyHistory.Of(histories),
+        faulty =>
+        {
+            var run = new ClusterRun(faulty, rule);
+            Verify(
+                () => Task.Run(run.RunAsync).GetAwaiter().GetResult(),
+                () =>
+                [
+                    (hardCase.Name, faulty.History.Steps.Count(hardCase.IsAt)),
+                    ("another replica takes over as the leader", run.Failovers),
+                    ("a replica installs a snapshot", run.Installs),
+                ]);
+        });
+}
