@@ -1,4 +1,4 @@
-using System.Security.Cryptography;
+using System.IO.Hashing;
 using Membership.Cluster.Tests.Replicas;
 using Membership.Cluster.Tests.Support;
 using Membership.State;
@@ -72,7 +72,7 @@ internal sealed class StoppedReplica : IDisposable
     /// <summary>Returns every file and folder below a folder, with a hash of each file's content.</summary>
     public static IReadOnlyDictionary<string, string> ContentOf(string folder) => Directory
         .EnumerateFileSystemEntries(folder, "*", SearchOption.AllDirectories)
-        .ToDictionary(path => Path.GetRelativePath(folder, path), path => Directory.Exists(path) ? "" : Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path))));
+        .ToDictionary(path => Path.GetRelativePath(folder, path), path => Directory.Exists(path) ? "" : Convert.ToHexString(XxHash128.Hash(File.ReadAllBytes(path))));
 
     public void Dispose() => _folder.Dispose();
 }

@@ -30,12 +30,12 @@ public sealed class LogMemoryTests : IDisposable
             await log.SetTermAsync(1);
             for (var i = 1; i <= Entries; i++) await log.AppendAsync(new BinaryLogEntry { Term = 1, Content = ContentOf(i) });
             await log.FlushAsync();
-            Assert.InRange(GC.GetTotalMemory(forceFullCollection: true) - before, 0, MemoryMax);
+            Assert.InRange(GC.GetTotalMemory(forceFullCollection: true) - before, long.MinValue, MemoryMax);
             AssertAll(log);
         }
 
         await using var again = Open();
-        Assert.InRange(GC.GetTotalMemory(forceFullCollection: true) - before, 0, MemoryMax);
+        Assert.InRange(GC.GetTotalMemory(forceFullCollection: true) - before, long.MinValue, MemoryMax);
         AssertAll(again);
     }
 

@@ -14,11 +14,11 @@ using Xunit;
 namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>The sample replica as a process, with a Prometheus endpoint and a collector.</summary>
+[Trait("Category", "Slow")]
 public sealed class SampleTelemetryTests
 {
     private static readonly TimeSpan limit = TimeSpan.FromSeconds(60);
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task The_sample_serves_metrics_and_health_and_sends_telemetry()
     {

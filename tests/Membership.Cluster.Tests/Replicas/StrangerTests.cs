@@ -64,7 +64,9 @@ public sealed class StrangerTests(ITestOutputHelper output)
         await socket.ConnectAsync((IPEndPoint)group.AddressOf("r1").RaftEndPoint);
         await Preamble.ConnectAsync(socket.GetStream(), PreambleProtocol.Raft, new("alpha", "web", 1), "r1", TimeSpan.FromSeconds(10), TimeProvider.System, default);
         Assert.Equal(0, await socket.GetStream().ReadAsync(new byte[1]));
-        Assert.Contains(group.Log.Lines, line => line.Contains("alpha/web#1 takes no part", StringComparison.Ordinal));
+
+        // The replica closes the connection before it logs the reason.
+        await Wait.UntilAsync(() => group.Log.Lines.Any(line => line.Contains("alpha/web#1 takes no part", StringComparison.Ordinal)), "the reason in the log");
     }
 
     private static PeerClient Connect(ReplicaGroup group, string id) =>

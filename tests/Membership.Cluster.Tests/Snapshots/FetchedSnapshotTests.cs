@@ -48,8 +48,11 @@ public sealed class FetchedSnapshotTests
         await using var installer = new SnapshotInstaller(transfer, _ => sources, TimeProvider.System, NullLogger.Instance);
         Assert.False(await installer.PrepareAsync(pointer));
 
+        // The failed fetch may still be under way. The call that sees its end is the only one that leaves the installer idle.
         sources = [new(sender)];
-        while (!await installer.PrepareAsync(pointer)) Assert.True(installer.IsBusy);
+        var idle = 0;
+        while (!await installer.PrepareAsync(pointer)) idle += installer.IsBusy ? 0 : 1;
+        Assert.InRange(idle, 0, 1);
         Assert.Equal(20, (await installer.GetFetchedAsync(pointer)).State.AppliedIndex);
     }
 

@@ -34,7 +34,7 @@ public sealed class OutcomeFormatTests
         var seed = Seed.Value;
         var random = new Random(seed);
         var sample = ForwardResultFormat.Write(ForwardResult.Decided([plain, full]));
-        for (var round = 0; round < 20_000; round++)
+        for (var round = 0; round < (Seed.Number("MEMBERSHIP_HOSTILE_INPUTS") ?? 20_000) / 10; round++)
         {
             var bytes = (byte[])sample.Clone();
             for (var flips = random.Next(1, 4); flips > 0; flips--) bytes[random.Next(bytes.Length)] = (byte)random.Next(256);

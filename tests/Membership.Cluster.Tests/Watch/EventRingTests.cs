@@ -1,9 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
-using FsCheck.Xunit;
 using Membership.Events;
 using Membership.Replication;
 using Membership.Replication.Watch;
+using Membership.Tests.Properties;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Watch;
@@ -12,8 +12,7 @@ public sealed class EventRingTests
 {
     private const ulong RevisionMax = 2_000;
 
-    [Trait("Category", "Slow")]
-    [Property(MaxTest = 300, Arbitrary = [typeof(Steps)])]
+    [SeededProperty(300, Arbitrary = [typeof(Steps)])]
     public void Any_sequence_of_steps_gives_each_event_once_in_order_or_reports_its_loss(PositiveInt eventsMax, Step[] steps)
     {
         var model = new RingModel(1 + eventsMax.Get % 24);

@@ -12,7 +12,7 @@ internal sealed class SeededPropertyAttribute : PropertyAttribute
     public const ulong Gamma = 0x9E3779B97F4A7C15;
 
     /// <param name="cases">The number of cases, unless MEMBERSHIP_CASES is set.</param>
-    /// <param name="cost">How many of MEMBERSHIP_CASES one case counts as. A property with a cost runs at least its own number of cases.</param>
+    /// <param name="cost">MEMBERSHIP_CASES is divided by this number. A property with a cost runs at least its own number of cases.</param>
     public SeededPropertyAttribute(int cases = 100, int cost = 1)
     {
         MaxTest = cost > 1 ? Math.Max(cases, Seed.Cases / cost ?? 0) : Seed.Cases ?? cases;

@@ -12,10 +12,10 @@ internal sealed class ClusterRun(FaultyHistory faulty, Action<MembershipState> r
     private string? _victim;
     private bool _isKilled;
 
-    /// <summary>How often another replica became the leader after a fault of the leader.</summary>
+    /// <summary>The number of new leaders after faults of the leader.</summary>
     public int Failovers { get; private set; }
 
-    /// <summary>How often a replica installed a snapshot.</summary>
+    /// <summary>The number of snapshots that replicas have installed.</summary>
     public int Installs { get; private set; }
 
     public async Task RunAsync()

@@ -4,7 +4,7 @@ using Membership.State;
 
 namespace Membership.Tests.Properties;
 
-/// <summary>What happens to a replica. A fault lasts until the next one begins, so a majority always works.</summary>
+/// <summary>The faults of a replica. A fault lasts until the next one begins, so a majority always works.</summary>
 internal enum FaultKind
 {
     KillLeader,
