@@ -15,6 +15,9 @@ internal sealed record EndPointStatus(ReplicaEndPoint EndPoint, StatusAnswer? St
     // The first time limit for one replica. A busy replica gets more time, as long as no other replica has responded.
     private static readonly TimeSpan FirstLimit = TimeSpan.FromSeconds(3);
 
+    // Timers use a coarser clock than the stopwatch, so a time limit can end slightly early.
+    private static readonly TimeSpan TimerError = TimeSpan.FromMilliseconds(50);
+
     /// <summary>The reason why the replica could not be used; null when only the error code is known.</summary>
     public ConnectionFailure? Failure { get; init; }
 
@@ -56,7 +59,7 @@ internal sealed record EndPointStatus(ReplicaEndPoint EndPoint, StatusAnswer? St
             // An attempt that ended early has a lasting cause, so waiting longer does not help. A busy replica still accepts connections, so a refused
             // connection means that the replica does not run.
             var isAway = report.Failure is { Fault: ConnectionFault.Refused or ConnectionFault.UnknownHost };
-            var endedEarly = since.Elapsed - began < limit;
+            var endedEarly = since.Elapsed - began < limit - TimerError;
             if (isLast || isAway || endedEarly || answered.Task.IsCompleted || since.Elapsed >= registry.Limit) return report;
         }
     }
