@@ -22,7 +22,7 @@ internal sealed partial class ReplicaEngine
     {
         OpenPeerServer();
         var handshake = new RaftHandshake(_self, _options.Tls, _directory.FindIdByRaftEndPoint, _time);
-        var listeners = new RaftListenerFactory(_options.Network, _options.RaftListen, handshake, _time, _loggers);
+        var listeners = new RaftListenerFactory(_options.Peers.Network, _options.RaftListen, handshake, _time, _loggers);
         await new ClusterBootstrap(_folder, _options, _directory, listeners, _logger).CompleteAsync(_self.Incarnation, token);
         OpenLog(OpenStateMachine(out var snapshotTransfer));
         handshake.Called = _log.RequireOwnCluster;
@@ -35,7 +35,7 @@ internal sealed partial class ReplicaEngine
 
     private void OpenPeerServer()
     {
-        var server = new PeerServer(_options.PeerListen, _self, _service, _options.Tls, _peerOptions, _loggers.CreateLogger<PeerServer>(), _time);
+        var server = new PeerServer(_options.PeerListen, _self, _service, _options.Tls, _options.Peers, _loggers.CreateLogger<PeerServer>(), _time);
         Close(server.DisposeAsync);
         server.Start();
     }
@@ -95,7 +95,8 @@ internal sealed partial class ReplicaEngine
             Elections?.OnAsked();
         };
         Close(ballot.Dispose);
-        var connections = new RaftConnectionFactory(_options.Network, handshake, to => _cluster.IsGone(to), _options.RequestTimeout, ballot, _time, _loggers);
+        var connections = new RaftConnectionFactory(
+            _options.Peers.Network, handshake, to => _cluster.IsGone(to), _options.RequestTimeout, ballot, _time, _loggers);
         Close(connections.DisposeAsync);
         var configuration = new RaftCluster.CustomTransportConfiguration(
             _options.Self.RaftEndPoint, listeners, connections)

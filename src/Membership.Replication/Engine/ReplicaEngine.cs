@@ -32,7 +32,6 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
     private readonly DataFolder _folder;
     private readonly PeerIdentity _self;
     private readonly ReplicaDirectory _directory;
-    private readonly PeerOptions _peerOptions;
     private readonly PeerSet _peers;
     private readonly PeerService _service;
     private readonly string _sender;
@@ -75,9 +74,8 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
         {
             Proof = options.PeerKey.IsEmpty ? null : new(options.PeerKey, () => Store.Summary.Version >= PeerProof.SinceStateVersion),
         };
-        _peerOptions = new() { Network = options.Network };
         _directory = new(options.Self, options.Replicas, folder.ReplicasFile, _logger, time);
-        _peers = new(_directory, options.Tls, _self, _peerOptions, time, loggers);
+        _peers = new(_directory, options.Tls, _self, options.Peers, time, loggers);
         _service = new(_self, time);
         Close(_stopped.Dispose);
         Close(Quarantine.Dispose);

@@ -126,8 +126,8 @@ public sealed class MembershipReplicaOptions
     /// <summary>The number of committed but unapplied entries above which the replica reports that it is not ready: 1 or more.</summary>
     public int ReadyLagMax { get; set; } = 1_024;
 
-    /// <summary>The network between replicas. Tests use one in memory.</summary>
-    internal IReplicaNetwork Network { get; set; } = TcpNetwork.Instance;
+    /// <summary>The network between replicas, and the limits of the peer channel. Tests use a network in memory, and longer limits.</summary>
+    internal PeerOptions Peers { get; set; } = new();
 
     /// <summary>The usual size of a file of the log, in bytes. Tests use small files, because a new file is filled with zeros.</summary>
     internal int SegmentBytes { get; set; } = LogSegment.UsualBytes;

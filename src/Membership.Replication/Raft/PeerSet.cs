@@ -29,19 +29,19 @@ internal sealed class PeerSet(
     /// <summary>Returns the connection that asks a replica for its term.</summary>
     public TermClient? FindTerm(string? replicaId) => ChannelTo(replicaId)?.Term;
 
-    /// <summary>Asks all replicas at the same time, and waits for up to one second. The result contains only the answers that arrived.</summary>
+    /// <summary>Asks all replicas at the same time, and waits for <see cref="PeerOptions.AnswerTimeout"/>. The result has the answers that arrived.</summary>
     public Task<IReadOnlyList<T>> AskAllAsync<T>(Func<PeerClient, CancellationToken, Task<T>> ask, CancellationToken token) =>
         AskAllAsync(static _ => true, ask, token);
 
     /// <summary>
-    /// Asks the chosen replicas at the same time, and waits for up to one second or the given limit. The result contains only the answers that arrived. The
+    /// Asks the chosen replicas at the same time, and waits for the usual time or the given limit. The result contains only the answers that arrived. The
     /// method returns early when <paramref name="isEnough"/> returns true for these answers.
     /// </summary>
     public async Task<IReadOnlyList<T>> AskAllAsync<T>(
         Func<string, bool> isChosen, Func<PeerClient, CancellationToken, Task<T>> ask, CancellationToken token,
         Func<IReadOnlyList<T>, bool>? isEnough = null, TimeSpan? answerMax = null)
     {
-        using var limit = new TimeLimit(answerMax ?? TimeSpan.FromSeconds(1), time, token);
+        using var limit = new TimeLimit(answerMax ?? options.AnswerTimeout, time, token);
         var answers = new List<T>();
         var questions = All.Where(peer => isChosen(peer.Address.ReplicaId)).Select(peer => TryAskAsync(peer, ask, limit.Token)).ToArray();
         await foreach (var question in Task.WhenEach(questions))

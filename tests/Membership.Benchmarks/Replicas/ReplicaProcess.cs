@@ -32,7 +32,7 @@ internal static class ReplicaProcess
         var options = plan.ToOptions();
         options.SecretId = secret.Id;
         var links = new CuttableNetwork(options.Replicas);
-        if (plan.CanBeCut) options.Network = links;
+        if (plan.CanBeCut) options.Peers = new() { Network = links };
         await using var replica = new MembershipReplica(options, loggers);
         await replica.StartAsync();
         await using var server = Serve(replica, secret, plan, loggers);

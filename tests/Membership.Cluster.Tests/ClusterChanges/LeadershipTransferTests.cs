@@ -43,6 +43,7 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
     }
 
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     [Fact]
     public async Task A_transfer_under_load_loses_nothing_and_needs_no_election_timeout()
     {

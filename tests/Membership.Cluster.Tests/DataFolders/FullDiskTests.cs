@@ -1,6 +1,7 @@
 using Membership.Cluster.Tests.Replicas;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
+using Membership.Replication.Storage;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
 using Xunit.Abstractions;
@@ -18,7 +19,10 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     public async Task A_first_start_without_room_reports_it_and_the_next_start_continues()
     {
         using var disk = SmallDisk.Mount(megabytes: 64);
-        await using var group = new ReplicaGroup(output, 1) { Configure = options => options.DataFolder = Path.Combine(disk.Folder, "r1") };
+        await using var group = new ReplicaGroup(output, 1)
+        {
+            Configure = options => (options.DataFolder, options.SegmentBytes) = (Path.Combine(disk.Folder, "r1"), LogSegment.UsualBytes),
+        };
 
         // The root folder of the disk counts as a file.
         var files = 1;
@@ -42,7 +46,10 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     public async Task A_read_only_file_system_needs_only_an_operator()
     {
         using var disk = SmallDisk.Mount(megabytes: 64);
-        await using var group = new ReplicaGroup(output, 1) { Configure = options => options.DataFolder = Path.Combine(disk.Folder, "r1") };
+        await using var group = new ReplicaGroup(output, 1)
+        {
+            Configure = options => (options.DataFolder, options.SegmentBytes) = (Path.Combine(disk.Folder, "r1"), LogSegment.UsualBytes),
+        };
         for (var nodes = 1; nodes <= 2; nodes++)
         {
             disk.Change("ro");
@@ -63,7 +70,10 @@ public sealed class FullDiskTests(ITestOutputHelper output)
     {
         // Enough for the current log file and the one created in advance.
         using var disk = SmallDisk.Mount(megabytes: 34);
-        await using var group = new ReplicaGroup(output, 1) { Configure = options => options.DataFolder = Path.Combine(disk.Folder, "r1") };
+        await using var group = new ReplicaGroup(output, 1)
+        {
+            Configure = options => (options.DataFolder, options.SegmentBytes) = (Path.Combine(disk.Folder, "r1"), LogSegment.UsualBytes),
+        };
         var replica = await group.StartAsync("r1");
         await group.LeaderAsync();
         await Wait.UntilAsync(() => Directory.GetFiles(disk.Folder, "*.log", SearchOption.AllDirectories).Length == 2, "the next file of the log");
@@ -94,7 +104,8 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         using var disk = SmallDisk.Mount(megabytes: 40);
         await using var group = new ReplicaGroup(output, 1)
         {
-            Configure = options => (options.DataFolder, options.SnapshotBytes) = (Path.Combine(disk.Folder, "r1"), 256 << 10),
+            Configure = options =>
+                (options.DataFolder, options.SegmentBytes, options.SnapshotBytes) = (Path.Combine(disk.Folder, "r1"), LogSegment.UsualBytes, 256 << 10),
         };
         var replica = await group.StartAsync("r1");
         await group.LeaderAsync();

@@ -6,6 +6,7 @@ namespace Membership.Cluster.Tests.Faults;
 
 /// <summary>Random combinations of faults on real processes: a short run with a fixed seed. <c>tests/nightly.sh</c> makes long runs.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class FaultHarnessTests(ITestOutputHelper output)
 {
     private const int Seed = 1;

@@ -13,6 +13,7 @@ namespace Membership.Cluster.Tests.Processes;
 /// </summary>
 /// <remarks>The tests check only lower time bounds: a busy machine can be late, but never early.</remarks>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class DurableAnswerTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Hold = TimeSpan.FromMilliseconds(700);

@@ -7,6 +7,7 @@ namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>A replica process whose disk cannot store a vote.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class FailedVoteTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);

@@ -15,6 +15,7 @@ namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>The sample replica as a process, with a Prometheus endpoint and a collector.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class SampleTelemetryTests
 {
     private static readonly TimeSpan limit = TimeSpan.FromSeconds(60);

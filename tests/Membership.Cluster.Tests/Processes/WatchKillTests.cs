@@ -8,6 +8,7 @@ namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>A client watches three processes whose leader is killed repeatedly.</summary>
 [Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
 public sealed class WatchKillTests(ITestOutputHelper output) : IDisposable
 {
     private const string ClusterId = "watch-kills";

@@ -6,7 +6,8 @@ using Xunit;
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>The leader commits the median of the answers that it received, not the median of all voters.</summary>
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
+[Collection(Alone.Name)]
 public sealed class CommitMajorityTests
 {
     private const int BacklogMebibytes = 120;

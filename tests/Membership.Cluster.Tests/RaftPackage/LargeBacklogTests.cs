@@ -10,7 +10,8 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>The leader sends everything that a follower lacks in one request.</summary>
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
+[Collection(Alone.Name)]
 public sealed class LargeBacklogTests(ITestOutputHelper output)
 {
     private const int BacklogMebibytes = 100;

@@ -15,7 +15,8 @@ namespace Membership.Cluster.Tests.RaftPackage;
 /// <summary>The settings of one node of a <see cref="TestCluster"/>.</summary>
 internal sealed record ClusterSetup
 {
-    public Func<string, ListStateMachine, IPersistentState> Log { get; init; } = Logs.Durable;
+    public Func<string, ListStateMachine, IPersistentState> Log { get; init; } =
+        (folder, machine) => DurableLog.Open(folder, machine, beforeWrite: machine.Stall.HoldWriter);
 
     public int LowerElectionTimeout { get; init; } = 500;
 

@@ -155,5 +155,13 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
 
     private static SetExprPolicy Document(int bytes) => new(new(1), new byte[bytes]);
 
-    private ReplicaGroup Group(Action<MembershipReplicaOptions>? configure = null) => new(output, 3, Real.Timeouts) { Configure = configure };
+    private ReplicaGroup Group(Action<MembershipReplicaOptions>? configure = null) => new(output, 3, Real.Timeouts)
+    {
+        Configure = options =>
+        {
+            // An entry that is larger than a log file would have to wait for a new file.
+            options.SegmentBytes = 8 << 20;
+            configure?.Invoke(options);
+        },
+    };
 }

@@ -61,6 +61,7 @@ public sealed class LinkTests(ITestOutputHelper output)
         }
     }
 
+    [Trait("Category", "Heavy")]
     [Fact]
     public async Task Under_load_and_repeated_cuts_each_acknowledged_change_is_applied_once()
     {

@@ -109,6 +109,7 @@ public sealed class OneReplicaTests(ITestOutputHelper output)
     }
 
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     [Fact]
     public async Task The_status_names_the_index_of_its_digest()
     {

@@ -17,6 +17,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
     public async Task Timeouts_grow_until_a_leader_is_elected_and_shrink_when_answers_are_fast_again()
     {
         await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
+        group.Links.ConnectsAtOnce = true;
         group.Links.Delay(TimeSpan.FromMilliseconds(350), Traffic.Raft);
         group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (600, 1_200);
         await group.StartAllAsync();
@@ -57,6 +58,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
         group.Configure = options => options.HandOverLimitMs = 0;
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
+        group.Links.ConnectsAtOnce = true;
         group.Links.Delay(TimeSpan.FromMilliseconds(700), Traffic.Peers);
         await group.StopAsync(leader.Status.ReplicaId);
         Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);

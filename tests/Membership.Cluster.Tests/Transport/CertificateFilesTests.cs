@@ -33,6 +33,7 @@ public sealed class CertificateFilesTests : IDisposable
     }
 
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     [Fact]
     public void All_common_file_forms_are_read()
     {

@@ -118,6 +118,7 @@ public sealed class EventRingTests
     }
 
     [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     [Theory]
     [InlineData(1)]
     [InlineData(1_024)]
@@ -132,8 +133,8 @@ public sealed class EventRingTests
             var last = revision + 7;
             var oldest = last - Math.Min(last, (ulong)eventsMax) + 1;
             Assert.Equal(oldest, ring.OldestRevision);
-            Assert.Equal(
-                Revisions(oldest, last + 1).Select(held => SampleEvents.Event(held, 0)), ring.Read(oldest, eventsMax, _ => true).Events);
+            var expected = Revisions(oldest, last + 1).Select(held => SampleEvents.Event(held, 0));
+            Assert.True(expected.SequenceEqual(ring.Read(oldest, eventsMax, _ => true).Events), $"Other events are held at revision {last}.");
         }
     }
 

@@ -48,7 +48,7 @@ public sealed class AuthenticatorFuzzTests : IDisposable
     [Fact]
     public void A_changed_credential_never_authenticates_another_actor() => JudgeChangedCredentials(4_000);
 
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [Fact]
     public void A_changed_credential_never_authenticates_another_actor_in_many_runs() => JudgeChangedCredentials(Runs);
 

@@ -34,7 +34,7 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void Any_bytes_are_a_request_or_a_fault() => JudgeChangedRequests(10_000);
 
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [Fact]
     public void Any_bytes_are_a_request_or_a_fault_in_many_runs() => JudgeChangedRequests(Runs);
 

@@ -10,6 +10,7 @@ namespace Membership.TestSupport;
 internal sealed class Elector : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
 
     // The patience with an election that may be under way. It is a number of looks, so that it grows on a busy machine.
     private const int LooksMax = 200;
@@ -30,6 +31,7 @@ internal sealed class Elector : IAsyncDisposable
     {
         (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs, options.HeartbeatThreshold) = (300_000, 300_001, 50.0 / 300_000);
         (options.RequestTimeoutMs, options.HandOverLimitMs, options.RequestLimitMs) = (5_000, 10_000, 60_000);
+        options.Peers = new() { AnswerTimeout = AnswerMax, CallTimeout = AnswerMax, ConnectTimeout = AnswerMax };
     }
 
     public async ValueTask DisposeAsync()

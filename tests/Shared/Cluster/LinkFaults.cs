@@ -28,6 +28,9 @@ internal sealed class LinkFaults
     private volatile ImmutableList<(Func<Link, bool> Applies, TimeSpan Time)> _delays = [];
     private volatile TaskCompletionSource _mended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>True when the delays stand for busy machines, not for distance. The system of a busy machine still accepts a connection at once.</summary>
+    public bool ConnectsAtOnce { get; set; }
+
     /// <summary>Holds the bytes of one direction back. Neither end sees an error.</summary>
     public void Cut(string from, string to, Traffic traffic = Traffic.All) => Cut(link => link.From == from && link.To == to && traffic.HasFlag(link.Traffic));
 

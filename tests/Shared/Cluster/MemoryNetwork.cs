@@ -37,7 +37,7 @@ internal sealed class MemoryNetwork
             var link = new Link(replica, known.Replica, known.Traffic);
             foreach (var direction in new[] { link, link.Back })
             {
-                await Task.Delay(network.Links.DelayOf(direction), token);
+                if (!network.Links.ConnectsAtOnce) await Task.Delay(network.Links.DelayOf(direction), token);
                 await network.Links.PassAsync(direction, token);
             }
 

@@ -104,7 +104,7 @@ internal sealed class ReplicaGroup : IAsyncDisposable
         foreach (var address in _listOf.GetValueOrDefault(id) ?? [.. _addresses]) options.Replicas.Add(address);
         Configure?.Invoke(options);
         var raft = options.Replicas.FirstOrDefault(replica => replica.Id == id)?.RaftEndPoint as IPEndPoint;
-        if (!Real.HasFlag(Real.Sockets)) options.Network = Network.For(id, raft?.Port ?? 0);
+        if (!Real.HasFlag(Real.Sockets)) options.Peers = options.Peers with { Network = Network.For(id, raft?.Port ?? 0) };
         return options;
     }
 

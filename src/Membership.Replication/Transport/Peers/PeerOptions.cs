@@ -20,6 +20,9 @@ internal sealed record PeerOptions
     /// </summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>The time for which a question to all peers waits for their answers.</summary>
+    public TimeSpan AnswerTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// The time for which a client still waits for an answer after the deadline of a forwarded batch. After this time it closes the connection.
     /// </summary>
