@@ -125,7 +125,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         try
         {
             if (!isFresh) await replica.ConfirmForClientAsync(end.Token);
-            while (replica.Revision < minRevision) await Task.Delay(WaitStep, time, end.Token);
+            while (replica.Revision < minRevision) await time.PauseAsync(WaitStep, end.Token);
         }
         catch (OperationCanceledException e) when (!token.IsCancellationRequested)
         {

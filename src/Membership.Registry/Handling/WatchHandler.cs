@@ -89,7 +89,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
         if (watch.Consistency == Consistency.Linearizable) await replica.ConfirmForClientAsync(token);
         var revision = replica.Revision;
         while (replica.ReadEvents(revision, 1, _ => false) is { OldestRevision: null } page && page.NextRevision <= revision)
-            await Task.Delay(WaitStep, time, token);
+            await time.PauseAsync(WaitStep, token);
         return revision;
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Membership.Registry.Throttling;
+using Membership.Replication;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
@@ -118,10 +119,10 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
     private async Task SweepAsync()
     {
         var shortest = _services.Options.IdleTimeout < _services.Options.StallTimeout ? _services.Options.IdleTimeout : _services.Options.StallTimeout;
-        using var timer = new PeriodicTimer(shortest / 4 < SweepPeriodMax ? shortest / 4 : SweepPeriodMax, _services.Time);
+        var ticker = new Ticker(shortest / 4 < SweepPeriodMax ? shortest / 4 : SweepPeriodMax, _services.Time);
         try
         {
-            while (await timer.WaitForNextTickAsync(_stop.Token)) Sweep();
+            while (await ticker.NextAsync(_stop.Token)) Sweep();
         }
         catch (OperationCanceledException)
         {

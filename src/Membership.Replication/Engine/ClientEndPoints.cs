@@ -24,12 +24,12 @@ internal sealed class ClientEndPoints(ReplicaDirectory directory, PeerSet peers,
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period, time);
+        var ticker = new Ticker(Period, time);
         do
         {
             foreach (var status in await peers.AskAllAsync(id => !directory.IsFormer(id), (peer, token) => peer.GetStatusAsync(token), stop)) Update(status);
         }
-        while (await timer.WaitForNextTickAsync(stop));
+        while (await ticker.NextAsync(stop));
     }
 
     // A replica without a vote does not serve clients.

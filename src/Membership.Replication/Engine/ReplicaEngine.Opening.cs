@@ -154,14 +154,13 @@ internal sealed partial class ReplicaEngine
         var upgrade = new VersionUpgrade(_cluster, _peers, Store, _options.Limits, IsVoter, _self.Proof?.KeyId, _time, _logger);
         var own = new LeaderEntries(Store, upgrade, Checkpoints);
         var pacing = new EntryPacing(_time);
-        var retryDelay = new SharedRetryDelay(_time);
         Leadership = new(
             _cluster, _log, (epoch, clock) => new(_cluster, epoch, clock, own, pacing, _options, _time, _meter), MayLeadAsync,
             OnLeadershipChanged, _time, _logger);
         var witness = new TermWitness(() => Leadership.Current?.Term, () => Term, OtherVoters, AskTermAsync);
-        Reads = new(_cluster, witness, pacing, _log, _peers, () => LeaderId, _leaderTracker, Quarantine, retryDelay, _options, _time, _stopped.Token);
+        Reads = new(_cluster, witness, pacing, _log, _peers, () => LeaderId, _leaderTracker, Quarantine, _options, _time, _stopped.Token);
         var forwarder = new LeaderForwarder(_peers, () => LeaderId, _leaderTracker, _options.ForwardLimit);
-        Proposals = new(Leadership, forwarder, _leaderTracker, Quarantine, retryDelay, _options.Limits, _options.RequestLimit, _time, _stopped.Token);
+        Proposals = new(Leadership, forwarder, _leaderTracker, Quarantine, _options.Limits, _options.RequestLimit, _time, _stopped.Token);
         Close(Proposals.Dispose);
 
         // The clocks are compared once before the first leadership, so that a leader with a wrong clock proposes nothing.
@@ -184,9 +183,7 @@ internal sealed partial class ReplicaEngine
         void OnLeadershipChanged()
         {
             _leaderTracker.Refresh();
-            if (Leadership.Current is null) return;
-            retryDelay.End();
-            upgrade.OnLeading();
+            if (Leadership.Current is not null) upgrade.OnLeading();
         }
     }
 
@@ -229,7 +226,7 @@ internal sealed partial class ReplicaEngine
             var statuses = await AskPeersAsync(token);
             if (IsAnyAlive(statuses)) return true;
             if (!statuses.Any(status => status.IsClosed) || _time.GetElapsedTime(began) > StartingMax) return false;
-            await Task.Delay(StartingPause, _time, token);
+            await _time.PauseAsync(StartingPause, token);
         }
     }
 

@@ -203,7 +203,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
     public async Task GiveLeadershipAwayAsync(CancellationToken token)
     {
         if (Changes is null || !_cluster.IsLeading || _cluster.Members.Count == 1 || _options.HandOverLimit == TimeSpan.Zero) return;
-        using var limit = new TimeLimit(_options.HandOverLimit, _time, token);
+        using var limit = new TimeLimit(_options.HandOverLimit, ReplicaCluster.Clock, token);
         try
         {
             await Changes.RunAsync(ClusterChange.Transfer(null), limit.Token);
@@ -224,7 +224,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
             while (!closing.IsCompleted)
             {
                 var write = WriteInProgress;
-                await ((Task)closing).WaitAsync(ClosingMax, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await ((Task)closing).WaitAsync(ClosingMax, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!closing.IsCompleted && write is not null && write == WriteInProgress) throw new TimeoutException("The disk does not answer.");
             }
 

@@ -70,7 +70,7 @@ internal sealed class ChangeRouter(
                     throw new ClusterChangeException((Code)answer.Code, answer.Message ?? "");
             }
 
-            await Task.Delay(Pause, time, end);
+            await time.PauseAsync(Pause, end);
         }
     }
 

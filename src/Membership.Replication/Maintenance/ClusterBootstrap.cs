@@ -106,7 +106,7 @@ internal sealed class JointBootstrap(
                 logger.WaitsToFound(silent);
                 logged = silent;
             }
-            await Task.Delay(_silent is null ? PauseBesideCluster : Pause, time, stop);
+            await time.PauseAsync(_silent is null ? PauseBesideCluster : Pause, stop);
         }
 
         _silent = null;

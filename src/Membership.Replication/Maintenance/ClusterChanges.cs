@@ -87,7 +87,7 @@ internal sealed class ClusterChanges(
         // The package updates its list of voters a moment later. Until then leadership could go to the removed replica, so this method waits.
         var since = time.GetTimestamp();
         while (cluster.IsLeading && cluster.Members.Any(member => member.EndPoint.Equals(replica.RaftEndPoint)) && time.GetElapsedTime(since) < SilenceMax)
-            await Task.Delay(PauseUntilCounted, time, stop);
+            await time.PauseAsync(PauseUntilCounted, stop);
     }
 
     private async Task AddAsync(ReplicaAddress replica, CancellationToken abandoned)
@@ -126,7 +126,7 @@ internal sealed class ClusterChanges(
         {
             if ((await configuration.ReadVotersAsync(stop)).Contains(replica.RaftEndPoint)) break;
             appendBehindSnapshot();
-            await Task.Delay(PauseBetweenTries, time, abandoned);
+            await time.PauseAsync(PauseBetweenTries, abandoned);
         }
 
         logger.AddedReplica(replica.Id);
@@ -153,7 +153,7 @@ internal sealed class ClusterChanges(
                 // The next call may succeed.
             }
 
-            await Task.Delay(PauseBetweenTries / 10, time, abandoned);
+            await time.PauseAsync(PauseBetweenTries / 10, abandoned);
         }
 
         logger.AddedIsSilent(replicaId);

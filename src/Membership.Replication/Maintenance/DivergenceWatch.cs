@@ -25,8 +25,8 @@ internal sealed class DivergenceWatch(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period, time);
-        while (await timer.WaitForNextTickAsync(stop))
+        var ticker = new Ticker(Period, time);
+        while (await ticker.NextAsync(stop))
         {
             if (quarantine.Current is { Stage: not DivergenceStage.Comparing })
             {

@@ -67,7 +67,7 @@ internal sealed class LeadershipTransfer(
         using var limit = new TimeLimit(WaitMax, time, token);
         try
         {
-            while ((await next.GetStatusAsync(limit.Token)).LastIndex < log.LastEntryIndex) await Task.Delay(Pause, time, limit.Token);
+            while ((await next.GetStatusAsync(limit.Token)).LastIndex < log.LastEntryIndex) await time.PauseAsync(Pause, limit.Token);
         }
         catch (Exception e) when (e is PeerUnavailableException || (e is OperationCanceledException && !token.IsCancellationRequested))
         {
@@ -85,15 +85,15 @@ internal sealed class LeadershipTransfer(
 
         // The hand-over waits only a short time for the answer of the third voter. The third vote is not needed, because this replica and the successor are
         // a majority.
-        await Task.WhenAny(telling, Task.Delay(_tellMax, time));
+        await Task.WhenAny(telling, time.PauseAsync(_tellMax));
         if (!await cluster.StepDownAsync(CancellationToken.None)) throw new ReplicaUnavailableException("Leadership was lost before the hand-over.");
         elections.AllowImmediateVote();
-        using var limit = new CancellationTokenSource(WaitMax, time);
+        using var limit = new CancellationTokenSource(WaitMax, ReplicaCluster.Clock);
         try
         {
             if (!await next.HandOverAsync(notice, limit.Token)) throw new ReplicaUnavailableException(
                 $"'{name}' cannot stand for election: check which replica leads.");
-            while (cluster.LeaderEndPoint is not { } leader || directory.FindIdByRaftEndPoint(leader) != name) await Task.Delay(Pause, time, limit.Token);
+            while (cluster.LeaderEndPoint is not { } leader || directory.FindIdByRaftEndPoint(leader) != name) await time.PauseAsync(Pause, limit.Token);
             logger.GaveLeadership(name);
         }
         catch (Exception e) when (e is PeerUnavailableException or OperationCanceledException)

@@ -17,8 +17,8 @@ internal sealed class ReplicaGossip(ReplicaCluster cluster, ConfigurationStorage
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period, time);
-        while (await timer.WaitForNextTickAsync(stop))
+        var ticker = new Ticker(Period, time);
+        while (await ticker.NextAsync(stop))
         {
             if (cluster.IsLeading) await TellAsync(stop);
         }
@@ -62,8 +62,8 @@ internal sealed class ConfigurationCatchUp(
 {
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(options.ElectionTimeoutMaxMs), time);
-        while (await timer.WaitForNextTickAsync(stop))
+        var ticker = new Ticker(TimeSpan.FromMilliseconds(options.ElectionTimeoutMaxMs), time);
+        while (await ticker.NextAsync(stop))
         {
             if (cluster.PresentLeader is null) await AskAsync(stop);
         }

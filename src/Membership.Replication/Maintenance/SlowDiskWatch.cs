@@ -31,10 +31,10 @@ internal sealed class SlowDiskWatch(
     /// <summary>Checks the write in progress until the token is cancelled or a fault ends the replica.</summary>
     public async Task WatchAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(_period, time);
+        var ticker = new Ticker(_period, time);
         var looksMax = Math.Max(PauseLooks, TimeSpan.FromMilliseconds(options.DiskWaitLimitMs) / _period);
         long? write = null;
-        while (await timer.WaitForNextTickAsync(stop))
+        while (await ticker.NextAsync(stop))
         {
             var before = write;
             write = log.WriteInProgress;
@@ -57,9 +57,9 @@ internal sealed class SlowDiskWatch(
     /// <remarks>This loop is separate from <see cref="WatchAsync"/>, because stepping down can block while the Raft package waits for the disk.</remarks>
     public async Task KeepFromLeadingAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(_period, time);
+        var ticker = new Ticker(_period, time);
         var isBarred = false;
-        while (await timer.WaitForNextTickAsync(stop))
+        while (await ticker.NextAsync(stop))
         {
             var isPaused = Pause is not null;
             if (isPaused) await eligibility.RefuseAsync(IneligibilityReason.Disk, stop);

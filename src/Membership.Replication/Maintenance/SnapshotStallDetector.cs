@@ -19,8 +19,8 @@ internal sealed class SnapshotStallDetector(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period, time);
-        while (await timer.WaitForNextTickAsync(stop))
+        var ticker = new Ticker(Period, time);
+        while (await ticker.NextAsync(stop))
         {
             if (!cluster.IsLeading)
             {

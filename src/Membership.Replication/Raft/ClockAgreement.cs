@@ -50,8 +50,8 @@ internal sealed class ClockAgreement(
     /// <summary>Compares until the token is cancelled, and keeps a replica with a wrong clock from leading.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period, time);
-        while (await timer.WaitForNextTickAsync(stop))
+        var ticker = new Ticker(Period, time);
+        while (await ticker.NextAsync(stop))
         {
             await CompareAsync(stop);
             if (_hasSkew) await eligibility.RefuseAsync(IneligibilityReason.Clock, stop);

@@ -130,7 +130,7 @@ internal sealed class ElectionWatch(ReplicaCluster cluster, TimeProvider time)
     /// <exception cref="UnreachableException">This replica can no longer take part in elections.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period, time);
-        while (await timer.WaitForNextTickAsync(stop)) _ = cluster.LeadershipToken;
+        var ticker = new Ticker(Period, time);
+        while (await ticker.NextAsync(stop)) _ = cluster.LeadershipToken;
     }
 }

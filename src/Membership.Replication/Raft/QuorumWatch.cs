@@ -27,9 +27,9 @@ internal sealed class QuorumWatch(ReplicaCluster cluster, FollowerAnswers answer
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period, time);
+        var ticker = new Ticker(Period, time);
         var looks = 0;
-        while (await timer.WaitForNextTickAsync(stop))
+        while (await ticker.NextAsync(stop))
         {
             looks = !HasMajority() && cluster.IsLeading ? looks + 1 : 0;
             if (looks < _looksMin) continue;

@@ -121,10 +121,10 @@ internal sealed class StretchWatch(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period, time);
+        var ticker = new Ticker(Period, time);
         var rule = new StretchRule(options);
         var last = time.GetTimestamp();
-        while (await timer.WaitForNextTickAsync(stop))
+        while (await ticker.NextAsync(stop))
         {
             var now = time.GetTimestamp();
             rule.Look(time.GetElapsedTime(last, now), cluster.PresentLeader is not null || IsSpectator, cluster.Silence);

@@ -65,7 +65,7 @@ internal sealed class VersionUpgrade(
     {
         while (true)
         {
-            await _leading.Task.WaitAsync(Period, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await time.PauseUntilAsync(_leading.Task, Period, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             stop.ThrowIfCancellationRequested();
             if (_leading.Task.IsCompleted) _leading = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -63,7 +63,7 @@ internal sealed class LeadershipLoop(
             try
             {
                 await WaitWhileHeldAsync(stop);
-                await LeadAsync(await LeadershipEpoch.EnterAsync(cluster, log, stop), stop);
+                await LeadAsync(await LeadershipEpoch.EnterAsync(cluster, log, time, stop), stop);
             }
             catch (Exception e) when (e is not UnreachableException)
             {
@@ -71,7 +71,7 @@ internal sealed class LeadershipLoop(
                 if (stop.IsCancellationRequested) return;
                 if (e is not (OperationCanceledException or NotLeaderException or QuorumUnreachableException))
                     logger.EntryFailed(e);
-                await Task.Delay(PauseAfterFailure, time, CancellationToken.None);
+                await time.PauseAsync(PauseAfterFailure, CancellationToken.None);
             }
         }
     }
@@ -139,7 +139,7 @@ internal sealed record LeadershipEpoch(long Term, CancellationToken Token)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Waits until this replica leads and its first entry is committed.</summary>
-    public static async Task<LeadershipEpoch> EnterAsync(ReplicaCluster cluster, DurableLog log, CancellationToken token)
+    public static async Task<LeadershipEpoch> EnterAsync(ReplicaCluster cluster, DurableLog log, TimeProvider time, CancellationToken token)
     {
         while (true)
         {
@@ -147,7 +147,7 @@ internal sealed record LeadershipEpoch(long Term, CancellationToken Token)
             var leadership = cluster.Leadership;
             if (leadership.IsCancellationRequested)
             {
-                await Task.Delay(Pause, ReplicaCluster.Clock, token);
+                await time.PauseAsync(Pause, token);
                 continue;
             }
 

@@ -30,7 +30,8 @@ internal sealed class ProposalDeadlines : IDisposable
         _limit = limit;
         _time = time;
         _stopped = stopped;
-        _timer = time.CreateTimer(static self => ((ProposalDeadlines)self!).Sweep(), this, Period, Period);
+        _timer = time.CreateTimer(static self => ((ProposalDeadlines)self!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer.Change(Period, Timeout.InfiniteTimeSpan);
         _stopRegistration = stopped.UnsafeRegister(static self => ((ProposalDeadlines)self!).Sweep(), this);
     }
 
@@ -66,6 +67,13 @@ internal sealed class ProposalDeadlines : IDisposable
     {
         _stopRegistration.Dispose();
         _timer.Dispose();
+    }
+
+    // The timer is not periodic, see Ticker.
+    private void OnTimer()
+    {
+        Sweep();
+        _timer.Change(Period, Timeout.InfiniteTimeSpan);
     }
 
     private void Sweep()

@@ -7,10 +7,11 @@ namespace Membership.Replication.Requests;
 /// Sends proposals to the leader, which can be this replica. Retries under the same request id until there is an outcome or the time limit has passed.
 /// </summary>
 internal sealed class ProposalRouter(
-    LeadershipLoop leadership, LeaderForwarder forwarder, LeaderTracker leaderTracker, StateQuarantine quarantine, SharedRetryDelay retryDelay, Limits limits,
-    TimeSpan limit, TimeProvider time, CancellationToken stopped)
+    LeadershipLoop leadership, LeaderForwarder forwarder, LeaderTracker leaderTracker, StateQuarantine quarantine, Limits limits, TimeSpan limit,
+    TimeProvider time, CancellationToken stopped)
     : IDisposable
 {
+    private readonly SharedRetryDelay _retryDelay = new(time);
     private readonly ProposalDeadlines _deadlines = new(limit, time, stopped);
 
     /// <summary>Sends the first attempt of a call. The call is answered at once when no entry can hold it or when the replica has stopped.</summary>
@@ -61,15 +62,10 @@ internal sealed class ProposalRouter(
         using var end = new TimeLimit(deadline.Left, time, token, stopped);
         try
         {
-            for (var isFirst = true; ; isFirst = false)
+            while (true)
             {
                 isSent = false;
-                var pause = retryDelay.WaitAsync(end.Token);
-
-                // A leadership of this replica ends the pause. It may have begun between the first attempt and the pause.
-                var hasBegunToLead = isFirst && answer.Code == Code.NotLeader && leadership.Current is not null;
-                if (!hasBegunToLead) await pause;
-                end.Token.ThrowIfCancellationRequested();
+                await _retryDelay.WaitAsync(end.Token);
                 if (first.CanGoElsewhere && leaderTracker.HasNoLeader) return new(mayHaveHappened ? Code.OutcomeUnknown : Code.Unavailable, 0);
 
                 // The retry keeps the activity of the first attempt. The current activity may belong to another caller, because all proposals of a lane are

@@ -169,7 +169,7 @@ internal sealed class Proposer
             end.ThrowIfCancellationRequested();
             if (_arrival.IsCompleted) _arrival = _queue.WaitAsync(CancellationToken.None).AsTask();
             var work = check is null ? _arrival : Task.WhenAny(_arrival, check);
-            await work.WaitAsync(EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod, _time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _time.PauseUntilAsync(work, EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             check = _own.NextUpgradeCheck;
         }
 

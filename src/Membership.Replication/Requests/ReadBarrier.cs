@@ -43,7 +43,6 @@ internal sealed class ReadBarrier
         Func<string?> leader,
         LeaderTracker leaderTracker,
         StateQuarantine quarantine,
-        SharedRetryDelay retryDelay,
         MembershipReplicaOptions options,
         TimeProvider time,
         CancellationToken stopped)
@@ -56,7 +55,7 @@ internal sealed class ReadBarrier
         _leaderTracker = leaderTracker;
         _quarantine = quarantine;
         _limit = options.RequestLimit;
-        _retryDelay = retryDelay;
+        _retryDelay = new(time);
         _time = time;
         _stopped = stopped;
         _confirm = new(ConfirmIndexAsync, _limit, time, stopped) { Answered = pacing.OnReads };
@@ -180,13 +179,10 @@ internal sealed class ReadBarrier
     private async Task<long> AskAgainAsync(bool canGoElsewhere, Deadline deadline, CancellationToken token)
     {
         using var end = new TimeLimit(deadline.Left, _time, token, _stopped);
-        for (var isFirst = true; ; isFirst = false)
+        while (true)
         {
             if (canGoElsewhere && _leaderTracker.HasNoLeader) throw new ReplicaUnavailableException("This replica knows no leader: ask another one.");
-            var pause = _retryDelay.WaitAsync(end.Token);
-
-            // A leadership of this replica ends the pause. It may have begun between the first attempt and the pause.
-            if (!isFirst || !_cluster.IsLeading) await pause;
+            await _retryDelay.WaitAsync(end.Token);
             if (await AskAsync(end.Token) is { } index) return index;
         }
     }

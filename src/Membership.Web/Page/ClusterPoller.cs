@@ -22,7 +22,7 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, Tim
     {
         get
         {
-            var age = time.GetElapsedTime(Interlocked.Read(ref _lastPoll));
+            var age = TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _lastPoll));
             if (age >= Period && Interlocked.Exchange(ref _isPolling, 1) == 0)
             {
                 if (age >= ForgottenAfter) _latest = null;
@@ -37,7 +37,7 @@ internal sealed partial class ClusterPoller(Lazy<MembershipReplica> replica, Tim
     {
         try
         {
-            Interlocked.Exchange(ref _lastPoll, time.GetTimestamp());
+            Interlocked.Exchange(ref _lastPoll, TimeProvider.System.GetTimestamp());
             var reports = await replica.Value.ClusterStatusAsync();
             _latest = ClusterView.Of(replica.Value, reports, _digests.Compare(reports), time.GetUtcNow().ToUnixTimeMilliseconds());
         }

@@ -29,7 +29,7 @@ internal sealed class OperatorsPage : IDisposable
         _lifetime.ApplicationStopped.Register(Dispose);
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         _queries = new(replica, time);
-        _feed = new(replica, new(replica, time, loggers.CreateLogger<ClusterPoller>()), time);
+        _feed = new(replica, new(replica, time, loggers.CreateLogger<ClusterPoller>()));
     }
 
     public void Dispose() => _access.Dispose();

@@ -15,7 +15,7 @@ namespace Membership.Web.Page;
 /// <see cref="MembershipReplica.WatchAsync"/> replaces discarded events by the whole present state, which may have millions of members. A page itself requests
 /// the records that it shows, so this class only reports that events were skipped.
 /// </remarks>
-internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pulse, TimeProvider time)
+internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pulse)
 {
     private const int EventsMax = 100;
 
@@ -38,7 +38,9 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
         ulong? lastSeen, Func<bool> hasAccess, CancellationToken stopping, [EnumeratorCancellation] CancellationToken token)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stopping, token);
-        using var timer = new PeriodicTimer(Interval, time);
+
+        // A person reads the page, so it is refreshed in real time.
+        using var timer = new PeriodicTimer(Interval, TimeProvider.System);
         ClusterView? shown = null;
         var from = FirstRevision(lastSeen);
         do

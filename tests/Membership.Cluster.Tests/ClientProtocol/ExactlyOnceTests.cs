@@ -42,7 +42,8 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output)
 
         // As the leader, the replica decides with the sessions from the snapshot.
         await replicas.AgreeAsync(replicas.Running.Max(replica => replica.Status.Revision));
-        await Wait.UntilAcceptedAsync(() => back.TransferLeadershipAsync(away), e => e is ClusterChangeException or ReplicaUnavailableException, "the replica to lead");
+        await Wait.UntilAcceptedAsync(
+            () => back.TransferLeadershipAsync(away), e => e is ClusterChangeException or ReplicaUnavailableException, "the replica to lead");
         await Wait.UntilAsync(() => back.Status.Role == ReplicaRole.Leader, "the replica to lead");
         await story.AssertSameAsync(group, back);
         await replicas.AgreeAsync(back.Status.Revision);

@@ -25,16 +25,16 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
     private ulong _revision;
     private string _digest = "";
 
-    /// <summary>The formats of the archived folders.</summary>
-    public static TheoryData<int> Formats => [1, 2];
+    /// <summary>The archives. The last one is from commit 7e156d51, and has state version 3.</summary>
+    public static TheoryData<string> Archives => ["format-1", "format-2", "format-2-state-3"];
 
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [MemberData(nameof(Formats))]
-    public async Task Replicas_continue_as_a_cluster_with_the_same_state(int format)
+    [MemberData(nameof(Archives))]
+    public async Task Replicas_continue_as_a_cluster_with_the_same_state(string name)
     {
-        await UnpackAsync(format);
+        await UnpackAsync(name);
         await using var group = new ReplicaGroup(output, 0, clusterId: "fixture") { PeerKey = null };
         foreach (var id in Ids) group.Add(AddressOf(id));
         group.Configure = options => (options.DataFolder, options.SecretId) = (_folder[options.ReplicaId], "first");
@@ -60,10 +60,10 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(Formats))]
-    public async Task Offline_reading_changes_neither_the_folders_nor_the_backup(int format)
+    [MemberData(nameof(Archives))]
+    public async Task Offline_reading_changes_neither_the_folders_nor_the_backup(string name)
     {
-        await UnpackAsync(format);
+        await UnpackAsync(name);
         var before = StoppedReplica.ContentOf(_folder.Path);
         foreach (var id in Ids)
         {
@@ -83,9 +83,9 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
 
     private static IPEndPoint EndPointAt(int port, string id) => new(IPAddress.Loopback, port + id[1] - '0');
 
-    private async Task UnpackAsync(int format)
+    private async Task UnpackAsync(string name)
     {
-        await using var file = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "DataFolders", "data", $"format-{format}.tar.br"));
+        await using var file = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "DataFolders", "data", $"{name}.tar.br"));
         await using var archive = new BrotliStream(file, CompressionMode.Decompress);
         await TarFile.ExtractToDirectoryAsync(archive, _folder.Path, overwriteFiles: false);
         var expected = (await File.ReadAllTextAsync(_folder["expected"])).Split(' ');

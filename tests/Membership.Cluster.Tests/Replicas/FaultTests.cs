@@ -65,7 +65,8 @@ public sealed class FaultTests(ITestOutputHelper output)
         var leader = await group.LeaderAsync();
         using var limit = new CancellationTokenSource(Wait.Limit);
         await leader.RemoveReplicaAsync(id, limit.Token);
-        await Wait.UntilAcceptedAsync(() => leader.AddReplicaAsync(group.AddressOf(id), limit.Token), e => e is ClusterChangeException, "the change before to be applied");
+        await Wait.UntilAcceptedAsync(
+            () => leader.AddReplicaAsync(group.AddressOf(id), limit.Token), e => e is ClusterChangeException, "the change before to be applied");
         await Wait.UntilAsync(() => back.Status.Role == ReplicaRole.Follower, "the replica to have a vote again");
         await group.AgreeAsync(3_000);
     }

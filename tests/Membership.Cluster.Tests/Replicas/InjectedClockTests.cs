@@ -1,4 +1,5 @@
 using Membership.Cluster.Tests.Support;
+using Membership.Cluster.Tests.Watch;
 using Membership.Replication;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -28,13 +29,39 @@ public sealed class InjectedClockTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task The_state_version_of_a_new_cluster_rises_without_a_timer()
+    public async Task The_state_version_of_a_new_cluster_rises_while_the_clock_stands_still()
     {
         await using var group = new ReplicaGroup(output, 1, Real.Timeouts);
         await using var replica = new MembershipReplica(group.OptionsOf("r1"), group.Log.For("r1"), _time);
         await replica.StartAsync();
         await Wait.UntilAsync(() => replica.Status.StateVersion > 1, "the state version");
         Assert.Equal(replica.Status.NewestStateVersion, replica.Status.StateVersion);
+    }
+
+    [Fact]
+    public async Task A_test_can_skip_a_month_to_let_an_invite_expire()
+    {
+        await using var group = new ReplicaGroup(output, 1, Real.Timeouts);
+        await using var replica = new MembershipReplica(group.OptionsOf("r1"), group.Log.For("r1"), _time);
+        await replica.StartAsync();
+        var (owner, guest) = (await replica.NodeAsync(), await replica.NodeAsync());
+        var network = await replica.NetworkAsync(owner, "club");
+        await replica.ChangeAsync(new InviteToNetwork(network, owner, guest));
+
+        await Task.Run(() => _time.Advance(TimeSpan.FromDays(31))).WaitAsync(Wait.Limit);
+        Assert.Equal(Code.InviteNotFound, (await replica.ProposeAsync(new RespondInvite(guest, network, true), Actor.ForNode(guest))).Code);
+    }
+
+    [Fact]
+    public async Task A_replica_with_a_fault_can_be_disposed_while_its_clock_stands_still()
+    {
+        await using var group = new ReplicaGroup(output, 1, Real.Timeouts);
+        var replica = new MembershipReplica(group.OptionsOf("r1"), group.Log.For("r1"), _time);
+        await replica.StartAsync();
+        Assert.True((await replica.RegisterAsync()).IsOk);
+        replica.Engine.Fault.Raise(new(ReplicaFaultKind.DiskFull, "There is no room."));
+        await Wait.UntilAsync(() => replica.Engine.Leadership.Current is null, "the leadership to end");
+        await replica.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
     }
 
     [Fact]

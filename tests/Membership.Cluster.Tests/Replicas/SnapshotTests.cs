@@ -81,7 +81,8 @@ public sealed class SnapshotTests(ITestOutputHelper output)
 
         using var limit = new CancellationTokenSource(Wait.Limit);
         await leader.RemoveReplicaAsync(wiped, limit.Token);
-        await Wait.UntilAcceptedAsync(() => leader.AddReplicaAsync(group.AddressOf(wiped), limit.Token), e => e is ClusterChangeException, "the change before to be applied");
+        await Wait.UntilAcceptedAsync(
+            () => leader.AddReplicaAsync(group.AddressOf(wiped), limit.Token), e => e is ClusterChangeException, "the change before to be applied");
         await Wait.UntilAsync(() => replica.Status.Role == ReplicaRole.Follower, "the added replica to follow");
         await group.AgreeAsync(leader.Status.Revision);
 

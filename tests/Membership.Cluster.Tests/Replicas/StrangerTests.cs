@@ -62,7 +62,8 @@ public sealed class StrangerTests(ITestOutputHelper output)
         await group.LeaderAsync();
         using var socket = new TcpClient();
         await socket.ConnectAsync((IPEndPoint)group.AddressOf("r1").RaftEndPoint);
-        await Preamble.ConnectAsync(socket.GetStream(), PreambleProtocol.Raft, new("alpha", "web", 1), "r1", TimeSpan.FromSeconds(10), TimeProvider.System, default);
+        await Preamble.ConnectAsync(
+            socket.GetStream(), PreambleProtocol.Raft, new("alpha", "web", 1), "r1", TimeSpan.FromSeconds(10), TimeProvider.System, default);
         Assert.Equal(0, await socket.GetStream().ReadAsync(new byte[1]));
 
         // The replica closes the connection before it logs the reason.

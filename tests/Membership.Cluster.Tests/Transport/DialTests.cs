@@ -160,7 +160,8 @@ public sealed class DialTests
         Assert.True(connection.IsDisposed);
     }
 
-    private PeerConnector NewDial(TimeSpan? limit = null, TimeSpan? patience = null) => new(Connect, limit ?? ample, patience ?? ample, IsClosed, TimeProvider.System);
+    private PeerConnector NewDial(TimeSpan? limit = null, TimeSpan? patience = null) =>
+        new(Connect, limit ?? ample, patience ?? ample, IsClosed, TimeProvider.System);
 
     private static bool IsClosed(ConnectionContext connection) => connection.ConnectionClosed.IsCancellationRequested;
 

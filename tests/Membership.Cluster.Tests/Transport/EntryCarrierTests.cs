@@ -62,7 +62,8 @@ public sealed class EntryCarrierTests
         var gone = new OlderPeer();
         await gone.DisposeAsync();
         await using var client = new PeerClient(gone.Address, PeerPair.ClientIdentity);
-        var (carrier, way) = (new FollowerTransfer(_ => client, () => 3, TimeProvider.System), new FollowerLink(link.EndPoint, TimeSpan.FromSeconds(1), TimeProvider.System));
+        var carrier = new FollowerTransfer(_ => client, () => 3, TimeProvider.System);
+        var way = new FollowerLink(link.EndPoint, TimeSpan.FromSeconds(1), TimeProvider.System);
         Assert.Equal(TransferStatus.InProgress, carrier.OfferSnapshot(way, snapshot));
         await Wait.UntilAsync(() => carrier.OfferSnapshot(way, snapshot) == TransferStatus.NotSupported, "the leader to give the peer port up");
     }

@@ -19,7 +19,6 @@ public sealed class ConsistencyTests
 
         var waiting = client.SendAsync(Fields("list_networks", ("consistency", "stale"), ("min_revision", revision + 1)));
         await host.Client().RegisterAsync();
-        time.Advance(TimeSpan.FromSeconds(0.1));
         Assert.Equal(revision + 1, Ok(await waiting.WaitAsync(Wait.Limit)).Revision);
 
         waiting = client.SendAsync(Fields("list_networks", ("consistency", "stale"), ("min_revision", revision + 2)));

@@ -41,9 +41,6 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
     // The resolution of a timer. A shorter pause is not possible.
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(1);
 
-    // The pauses between consumers leave processor time to other work, so they pass in real time.
-    private static readonly TimeProvider ProcessorClock = TimeProvider.System;
-
     // Each pause wakes two threads. So shorter pauses are added up until they reach this length.
     private static readonly TimeSpan ServicePauseMin = TimeSpan.FromMilliseconds(8);
 
@@ -94,7 +91,7 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
                     }
                 }
 
-                if (ReserveTurn(from, max) is var wait && wait >= PauseMin) await Task.Delay(wait, time, token);
+                if (ReserveTurn(from, max) is var wait && wait >= PauseMin) await time.PauseAsync(wait, token);
                 var held = ring.Read(from, max, filter);
                 if (held.OldestRevision is not null || !held.Events.IsEmpty || end.IsCancellationRequested) return new(held);
 
@@ -180,7 +177,7 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
 
                 // The consumers that were served last get time to start their next wait. Without this time, they would have to read the next events from
                 // the ring.
-                await Task.Delay(PauseFor(count, _credit > 0) / ReturnPart, ProcessorClock, stop);
+                await time.PauseAsync(PauseFor(count, _credit > 0) / ReturnPart, stop);
             }
         }
         catch (Exception e)
@@ -203,7 +200,7 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
                 pause += PauseFor(some, TryTakeCredit(some)) - time.GetElapsedTime(begun);
                 if (pause < -ServicePauseMin) pause = -ServicePauseMin;
                 if (pause < ServicePauseMin) continue;
-                await Task.Delay(pause, ProcessorClock, stop);
+                await time.PauseAsync(pause, stop);
                 pause = TimeSpan.Zero;
             }
 

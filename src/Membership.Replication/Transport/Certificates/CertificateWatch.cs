@@ -45,12 +45,12 @@ internal sealed class CertificateWatch(TimeProvider time, ILogger logger)
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(Period, time);
+        var ticker = new Ticker(Period, time);
         do
         {
             foreach (var watched in _watched) Check(watched);
         }
-        while (await timer.WaitForNextTickAsync(stop));
+        while (await ticker.NextAsync(stop));
     }
 
     private void Check(Watched watched)

@@ -23,7 +23,7 @@ internal static class Accepting
             {
                 // The pause limits the number of log lines.
                 logger.CannotAcceptPeers(e, listener.EndPoint);
-                await Task.Delay(Pause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await time.PauseAsync(Pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or SocketException)
             {

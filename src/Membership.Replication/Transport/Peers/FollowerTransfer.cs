@@ -23,7 +23,7 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
     {
         var key = new TransferKey(term(), new(entry.Index, entry.Term), IsSnapshot: false);
         var transfer = GetOrStart(to, key, peer => SendAsync(peer, to, entry, key));
-        await Task.WhenAny(transfer.Result, Task.Delay(to.WaitMax, time));
+        await Task.WhenAny(transfer.Result, time.PauseAsync(to.WaitMax));
         return StatusOf(to, transfer);
     }
 

@@ -74,8 +74,8 @@ internal sealed class RaftConnectionFactory(
         }
     }
 
-    // The time limit for opening a connection is one request timeout. If the link has lost the first packet, the next election opens a new connection, which sends a
-    // new packet at once. With a longer limit, that election would wait until the operating system repeats the lost packet.
+    // The time limit for opening a connection is one request timeout. If the link has lost the first packet, the next election opens a new one,
+    // which sends a new packet at once. With a longer limit, that election would wait until the operating system repeats the lost packet.
     private async ValueTask<INetworkConnection> OpenAsync(EndPoint to, CancellationToken token)
     {
         using var limit = new TimeLimit(requestTimeout, time, token);
