@@ -63,6 +63,8 @@ public sealed class CutOffLeaderTests(ITestOutputHelper output)
         Assert.Equal("unavailable", CodeOf(await reader.ReceiveAsync()));
         Assert.False(waiting.IsCompleted);
 
+        // After a split vote, the others have no leader yet, and refuse clients, too.
+        await Wait.UntilAsync(() => other.Status.Leader is { } leader && leader != old.Status.ReplicaId, "another leader");
         using var elsewhere = await group.ConnectAsync(other);
         Assert.Equal("register_node_ok", (await elsewhere.AskAsync(request)).GetProperty("type").GetString());
         replicas.Links.Mend();
