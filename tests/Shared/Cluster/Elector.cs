@@ -57,8 +57,8 @@ internal sealed class Elector : IAsyncDisposable
                 continue;
             }
 
-            // The first attempt follows a start, a stop or a cut at once.
-            var isDue = attempts == 0 && situation != before;
+            // The first attempt follows a start, a stop or a cut at once. But a replica that has just won must get time to commit its first entry.
+            var isDue = attempts == 0 && situation != before && !candidates.Any(voter => voter.Cluster.Leader is { IsRemote: false });
             if (!isDue && ++looks < LooksMax) continue;
             looks = 0;
 
