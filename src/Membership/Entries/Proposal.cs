@@ -23,7 +23,10 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
     /// </summary>
     public ulong? Settled { get; init; }
 
-    /// <summary>The time of the signature, in Unix seconds; null for a request without a timed signature.</summary>
+    /// <summary>
+    /// The time at which the request was made, in Unix seconds; null when it is not known. A request with a time is rejected two minutes later, so it cannot
+    /// take effect again after its session has ended.
+    /// </summary>
     public long? IssuedAt { get; init; }
 
     /// <summary>
@@ -31,7 +34,13 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
     /// fault immediately.
     /// </summary>
     public ShapeFault? CheckShape() =>
-        Settled >= RequestId.Sequence ? new(Code.InvalidArgument, "settled") : Mutation.CheckShape();
+        Settled >= RequestId.Sequence ? new(Code.InvalidArgument, "settled")
+        : HasUnusedToken ? new(Code.InvalidArgument, "token")
+        : Mutation.CheckShape();
+
+    // The caller expects that the token protects the network. Logs of earlier releases hold such mutations, so the state machine still applies them.
+    private bool HasUnusedToken =>
+        Mutation is CreateNetwork { JoinRule: JoinRule.Open, JoinToken: not null } or SetJoinRule { JoinRule: JoinRule.Open, Token: not null };
 
     // Each thread reuses one buffer, so that encoding a proposal does not allocate a new one.
     [ThreadStatic]

@@ -8,7 +8,7 @@ namespace Membership;
 public sealed record Limits
 {
     /// <summary>The value of <see cref="State.MembershipState.NewestVersion"/>.</summary>
-    internal const uint KnownStateVersion = 3;
+    internal const uint KnownStateVersion = 4;
 
     /// <summary>The limits that every existing state version uses.</summary>
     public static Limits Production { get; } = new();
@@ -57,6 +57,9 @@ public sealed record Limits
 
     /// <summary>The lifetime of an invite, in ms: 30 days. An invite expires when its age exceeds this value.</summary>
     public long InviteTtlMs { get; init; } = 30L * 24 * 3600 * 1000;
+
+    /// <summary>The maximum number of former keys of one node, since state version 4. A further rotation releases the oldest key.</summary>
+    public int FormerKeysMax { get; init; } = 32;
 
     /// <summary>The maximum number of live invites for one target.</summary>
     public int InboxMax { get; init; } = 100;

@@ -7,7 +7,7 @@ namespace Membership;
 /// The state stores this verifier instead of a token: a random salt, and a keyed hash over the salt and the token. The replica computes the verifier before
 /// it proposes the mutation, so the state machine never receives a token.
 /// </summary>
-/// <param name="Salt">16 random bytes.</param>
+/// <param name="Salt">The salt.</param>
 /// <param name="Mac">The BLAKE2b-256 of the salt and the token's UTF-8 bytes, keyed with the cluster's secret.</param>
 /// <remarks>Source: command specification, section 5, tokens.</remarks>
 public readonly record struct TokenVerifier(Salt Salt, TokenMac Mac);
@@ -22,13 +22,19 @@ public readonly record struct VersionedVerifier(ulong Version, TokenVerifier Ver
 /// <param name="Mac">The keyed hash over that salt and the given token.</param>
 public sealed record TokenProof(ulong Version, TokenMac Mac);
 
-/// <summary>16 random bytes, so that equal tokens have different verifiers.</summary>
+/// <summary>16 bytes that make equal tokens have different verifiers. They also name the cluster secret.</summary>
 /// <param name="High">The first 8 bytes, big-endian.</param>
 /// <param name="Low">The last 8 bytes, big-endian.</param>
 public readonly record struct Salt(ulong High, ulong Low)
 {
     /// <summary>The length in bytes.</summary>
     public const int Length = 16;
+
+    // The second four bytes of a salt whose first four bytes are the start of the secret's id.
+    internal const uint SecretMark = 0x73656372;
+
+    /// <summary>The first 8 hex digits of the id of the secret with which the verifier was made; null for a verifier of version 0.1.0.</summary>
+    public string? SecretIdStart() => (uint)High == SecretMark ? ((uint)(High >> 32)).ToString("x8", null) : null;
 
     /// <summary>Creates a salt from its 16 bytes.</summary>
     /// <exception cref="ArgumentException">The span does not have exactly 16 bytes.</exception>

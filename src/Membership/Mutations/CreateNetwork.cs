@@ -18,7 +18,7 @@ public sealed record CreateNetwork : Mutation
     /// </summary>
     public JoinRule JoinRule { get; init; } = JoinRule.Open;
 
-    /// <summary>The verifier of the join token; ignored unless the rule is <see cref="JoinRule.Token"/>.</summary>
+    /// <summary>The verifier of the join token; needed for the rule <see cref="JoinRule.Token"/>. A replica refuses it for an open network.</summary>
     public TokenVerifier? JoinToken { get; init; }
 
     /// <summary>The verifier of the network's admin token; null when there is none.</summary>

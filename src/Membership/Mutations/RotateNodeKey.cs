@@ -16,6 +16,9 @@ namespace Membership;
 /// </param>
 public sealed record RotateNodeKey(NodeId Node, PublicKey PublicKey, Code Verdict = Code.Ok) : Mutation
 {
+    // Earlier state versions keep every former key.
+    private const uint BoundedSinceVersion = 4;
+
     /// <inheritdoc/>
     public override MutationKind Kind => MutationKind.RotateNodeKey;
 
@@ -49,6 +52,7 @@ public sealed record RotateNodeKey(NodeId Node, PublicKey PublicKey, Code Verdic
         if (c.State.TryGetKeyHolder(PublicKey, out _)) return Code.KeyInUse;
 
         c.State.AddFormerKey(Node, node.KeyVersion, node.PublicKey);
+        if (c.State.Header.StateVersion >= BoundedSinceVersion) c.State.RemoveFormerKeys(Node, before: node.KeyVersion + 1L - c.Limits.FormerKeysMax);
         var rotated = node with { PublicKey = PublicKey, KeyVersion = node.KeyVersion + 1 };
         c.State.PutNode(Node, rotated);
         c.Results = new(Node: Node, Number: rotated.KeyVersion);

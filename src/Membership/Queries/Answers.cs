@@ -63,7 +63,11 @@ public sealed record NodeAnswer(
     bool TaskExec,
     long RegisteredAt,
     ImmutableArray<NetworkId> Networks,
-    string? ExternalId);
+    string? ExternalId)
+{
+    /// <summary>For admins: the former keys that the state keeps, the newest first. Empty for other callers.</summary>
+    public ImmutableArray<PublicKey> FormerKeys { get; init; } = [];
+}
 
 /// <summary>The role of a member.</summary>
 /// <param name="Network">The network.</param>

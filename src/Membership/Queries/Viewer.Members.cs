@@ -113,7 +113,10 @@ public sealed partial class Viewer
             node.TaskExec,
             node.RegisteredAt,
             VisibleNetworksOf(id),
-            IsAdmin || Is(id) ? node.ExternalId : null));
+            IsAdmin || Is(id) ? node.ExternalId : null)
+        {
+            FormerKeys = IsAdmin ? [.. new CredentialRecords(_state).FormerKeys(id, _state.Limits.FormerKeysMax).Select(former => former.Key)] : [],
+        });
     }
 
     /// <summary><c>list_nodes</c> for the backbone: returns all nodes ordered by id. Requires an admin.</summary>

@@ -195,16 +195,22 @@ internal sealed partial class Draft
         Tables.KeyHolders = Tables.KeyHolders.Set(key, new(id, version), _mark);
     }
 
-    /// <summary>Removes the record of a node and releases its current and former keys.</summary>
-    public void RemoveNode(NodeId id, Node node)
+    /// <summary>Releases the former keys of a node whose versions are lower than the given one.</summary>
+    public void RemoveFormerKeys(NodeId id, long before)
     {
         foreach (var (key, former) in Tables.FormerKeys.CopyRange(Ranges.FormerKeys(id)))
         {
+            if (key.Version >= before) return;
             Subtract(_hasher.Hash(key, former));
             Tables.FormerKeys = Tables.FormerKeys.Remove(key, _mark);
             Tables.KeyHolders = Tables.KeyHolders.Remove(former, _mark);
         }
+    }
 
+    /// <summary>Removes the record of a node and releases its current and former keys.</summary>
+    public void RemoveNode(NodeId id, Node node)
+    {
+        RemoveFormerKeys(id, before: long.MaxValue);
         Subtract(_hasher.Hash(id, node));
         Tables.Nodes = Tables.Nodes.Remove(id, _mark);
         Tables.KeyHolders = Tables.KeyHolders.Remove(node.PublicKey, _mark);

@@ -102,6 +102,21 @@ public sealed class MembershipState
         return new(Tables, Header with { ClusterId = clusterId, TimeFloor = 0 }, RecordSum, Limits, AppliedIndex, AppliedTerm);
     }
 
+    /// <summary>Returns the same state, whose next nodes and networks get higher ids. A restore skips the ids that may have been issued after its backup.</summary>
+    /// <param name="nodes">The number of node ids to skip. At most half of the remaining ids are skipped.</param>
+    /// <param name="networks">The number of network ids to skip. They are issued only when no other id is free.</param>
+    /// <exception cref="InvalidOperationException">An entry is being applied to the state in place.</exception>
+    public MembershipState WithSkippedIds(uint nodes, ushort networks)
+    {
+        if (!TryMarkShared()) throw new InvalidOperationException("An entry is being applied to the state.");
+        var header = Header with
+        {
+            LastNodeId = Header.LastNodeId + Math.Min(nodes, (uint.MaxValue - Header.LastNodeId) / 2),
+            LastNetworkId = (ushort)Math.Min(Header.LastNetworkId + networks, Limits.MaxNetworkId),
+        };
+        return new(Tables, header, RecordSum, Limits, AppliedIndex, AppliedTerm);
+    }
+
     /// <summary>Returns the state of a new cluster before its first entry.</summary>
     /// <param name="clusterId">1 to 64 characters of <c>a-z 0-9 -</c>.</param>
     /// <param name="limits">The limits; null for <see cref="Limits.Production"/>, which every replica must use.</param>

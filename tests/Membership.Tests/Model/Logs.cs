@@ -26,6 +26,7 @@ internal static class Logs
         {
             MaxNodes = 12,
             MaxNetworkId = 4,
+            FormerKeysMax = 1,
             InboxMax = inbox,
             InvitesByInviterMax = sent,
             SweepMax = sweep,

@@ -55,6 +55,7 @@ internal sealed partial class MembershipModel
         if (Nodes.Any(held => held.Key == m.PublicKey || held.FormerKeys.Contains(m.PublicKey))) return Code.KeyInUse;
 
         node.FormerKeys.Add(node.Key);
+        while (Version >= 4 && node.FormerKeys.Count > Limits.FormerKeysMax) node.FormerKeys.RemoveAt(0);
         node.Key = m.PublicKey;
         node.KeyVersion++;
         _results = new(Node: m.Node, Number: node.KeyVersion);

@@ -42,17 +42,17 @@ public sealed class CodeTextTests
         expr_policy_invalid: invalid, required
         name_invalid: invalid, required, too long
         name_reserved: cannot
-        name_taken: already
+        name_taken: already exists
         join_rule_invalid: invalid
         token_required: required
-        join_token_invalid: invalid
+        join_token_invalid: invalid token
         invite_only: required
         already_member: already
-        network_full: cannot
+        network_full: cannot, limit
         id_space_exhausted: cannot
         cannot_disable: cannot
         cannot_leave: cannot
-        policy_invalid: invalid, too long
+        policy_invalid: invalid, too long, too many
         max_members_below_count: cannot
         too_many_preassignments: too many
         invalid_role: invalid
@@ -60,11 +60,11 @@ public sealed class CodeTextTests
         cannot_kick_admin: cannot
         cannot_change_owner: cannot
         already_admin: already
-        already_plain_member: already
+        already_plain_member: already a member
         already_owner: already
         too_many_tags: too many
         tag_invalid: invalid
-        self_invite: cannot
+        self_invite: cannot invite yourself
         not_invite_network: cannot
         inbox_full: too many
         too_many_invites: too many

@@ -25,6 +25,7 @@ public sealed class LimitsTests
             RulesCycleNsMin = 60_000_000_000,
             ExprPolicyBytesMax = 65_536,
             InviteTtlMs = 2_592_000_000,
+            FormerKeysMax = 32,
             InboxMax = 100,
             InvitesByInviterMax = 10_000,
             SweepMax = 64,

@@ -6,6 +6,8 @@ namespace Membership.Mutations;
 /// <remarks>Source: command specification, section 1.</remarks>
 internal static class NetworkIds
 {
+    private const uint SkippedSinceVersion = 4;
+
     /// <summary>Assigns an id. Returns false and changes nothing when all ids are in use.</summary>
     public static bool TryTake(MutationContext c, out NetworkId id)
     {
@@ -15,16 +17,25 @@ internal static class NetworkIds
             return true;
         }
 
-        if (!TryFindFreed(c.State.Tables, out var freed))
-        {
-            id = default;
-            return false;
-        }
+        if (!TryFindFreed(c.State.Tables, out var freed)) return TryFindSkipped(c, out id);
 
         id = freed.Value;
         c.State.RemoveMembersOf(id, int.MaxValue);
         c.State.RemoveFreedId(freed.Key, id);
         return true;
+    }
+
+    // Finds an id that a restore has skipped. Such an id belongs neither to a network nor to the freed ids.
+    private static bool TryFindSkipped(MutationContext c, out NetworkId id)
+    {
+        var hasSkipped = c.State.Header.StateVersion >= SkippedSinceVersion && c.State.Tables.Networks.Count < c.Limits.MaxNetworkId;
+        for (var number = 1; hasSkipped && number <= c.Limits.MaxNetworkId; number++)
+        {
+            if (!c.State.Tables.Networks.ContainsKey(id = new((ushort)number))) return true;
+        }
+
+        id = default;
+        return false;
     }
 
     // Prefers the id of a deleted network whose members were all removed. If there is no such id, the caller must first remove the members of the deleted
