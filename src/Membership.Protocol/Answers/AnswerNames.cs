@@ -8,6 +8,7 @@ internal static class AnswerNames
 {
     public const string Error = "error";
     public const string Code = "code";
+    public const string Detail = "detail";
     public const string Field = "field";
     public const string Reason = "reason";
     public const string Leader = "leader";

@@ -54,7 +54,7 @@ public sealed partial class AnswerWriter
     public bool WriteEvents(Request request, ulong revision, WatchAnswer answer)
     {
         ArgumentNullException.ThrowIfNull(answer);
-        Begin(request, revision);
+        BeginPage(request, revision);
         if (answer.OldestRevision is { } oldest)
         {
             _json.WriteBoolean("gone", true);
@@ -93,13 +93,16 @@ public sealed partial class AnswerWriter
     /// <returns>False when the answer was too large for a frame and was replaced by the error <see cref="Code.AnswerTooLarge"/>.</returns>
     internal bool WriteEvents(Request request, ulong revision, ReadOnlyMemory<byte> events, ulong nextRevision, bool isFollowed)
     {
-        Begin(request, revision);
+        BeginPage(request, revision);
         _json.WritePropertyName("events");
         _json.WriteRawValue(events.Span, skipInputValidation: true);
         _json.WriteNumber("next_revision", nextRevision);
         if (isFollowed) _json.WriteBoolean(AnswerNames.More, true);
         return End();
     }
+
+    /// <summary>The cluster that pages of events name; null for none.</summary>
+    internal string? Cluster { get; set; }
 
     /// <summary>Writes the answer to <c>status</c>.</summary>
     public void WriteStatus(Request request, StatusAnswer status)
@@ -249,6 +252,12 @@ public sealed partial class AnswerWriter
                 _json.WriteEndArray();
                 break;
         }
+    }
+
+    private void BeginPage(Request request, ulong revision)
+    {
+        Begin(request, revision);
+        if (Cluster is not null) _json.WriteString(FieldNames.Cluster, Cluster);
     }
 }
 

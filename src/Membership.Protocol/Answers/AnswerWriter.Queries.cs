@@ -137,6 +137,7 @@ public sealed partial class AnswerWriter
         WriteSeconds("registered_at", node.RegisteredAt);
         WriteList("networks", node.Networks, network => _json.WriteNumberValue(network.Value));
         if (node.ExternalId is { } externalId) _json.WriteString(FieldNames.ExternalId, externalId);
+        if (!node.FormerKeys.IsEmpty) WriteList("former_keys", node.FormerKeys, key => _json.WriteStringValue(key.ToString()));
         End();
     }
 

@@ -106,6 +106,7 @@ public sealed partial class AnswerWriter : IDisposable
         _json.WriteString(AnswerNames.Code, error.Code.ToName());
         if (error.Code == Code.Unavailable && LacksVote?.Invoke() is true) _json.WriteString(AnswerNames.Reason, NoVote);
         if (error.Field is { } field) _json.WriteString(AnswerNames.Field, field);
+        if (error.Detail is { } detail) _json.WriteString(AnswerNames.Detail, detail);
         if (error.RequestId is { } id) _json.WriteString(FieldNames.RequestId, id.ToString());
         if (error.Leader is { } leader) _json.WriteString(AnswerNames.Leader, leader);
         if (error.OldestRevision is { } oldest) _json.WriteNumber(AnswerNames.Oldest, oldest);

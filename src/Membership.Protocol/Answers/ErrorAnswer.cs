@@ -25,10 +25,17 @@ public sealed record ErrorAnswer(Code Code)
     public long? SnapshotIndex { get; init; }
 
     /// <summary>The sentence that describes the error.</summary>
-    public string Text => Code == Code.InvalidArgument && Field is not null
-        ? $"{Code.ToText()}: {Field} is missing (required) or wrong"
-        : Code.ToText();
+    public string Text => this switch
+    {
+        { Detail: not null } => $"{Code.ToText()}: {Detail}",
+        { Code: Code.InvalidArgument, Field: not null } => $"{Code.ToText()}: {Field} is missing (required) or wrong",
+        _ => Code.ToText(),
+    };
+
+    /// <summary>Says more than the code can, such as the replica that keeps a change of the cluster from happening.</summary>
+    internal string? Detail { get; init; }
 
     /// <summary>Returns the answer to an invalid request.</summary>
-    public static ErrorAnswer From(RequestFault fault) => new(fault.Code) { Field = fault.Field };
+    public static ErrorAnswer From(RequestFault fault) =>
+        new(fault.Code) { Field = fault.Field, Detail = fault.Problem is { } problem ? $"{fault.Field} {problem}" : null };
 }

@@ -24,6 +24,9 @@ internal sealed class FieldSchema() : RequestFields(Nothing)
 
     private readonly OrderedDictionary<string, (bool IsRequired, List<JsonObject> Kinds)> _fields = new(StringComparer.Ordinal);
 
+    /// <summary>The names of the fields.</summary>
+    public IEnumerable<string> Names => _fields.Keys;
+
     /// <summary>Returns the schema.</summary>
     public JsonObject ToJson()
     {
@@ -107,7 +110,7 @@ internal sealed class FieldSchema() : RequestFields(Nothing)
 
     public override ImmutableArray<uint> Numbers(string name, int keptMax) => List<uint>(name, NumberUpTo(uint.MaxValue));
 
-    public override ImmutableArray<T> Objects<T>(string name, Func<RequestFields, T> read)
+    public override ImmutableArray<T> Objects<T>(string name, KnownKeys keys, Func<RequestFields, T> read)
     {
         var item = new FieldSchema();
         read(item);

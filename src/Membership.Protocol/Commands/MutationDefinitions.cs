@@ -31,7 +31,8 @@ internal static class MutationDefinitions
         new MutationDefinition<CreateNetwork>("create_network", Credential.Admin, CommandOrder.Pipelined,
             read: ReadCreateNetwork,
             answer: (m, a) => a.Write(FieldNames.NetworkId, a.Results.Network).Write(FieldNames.Name, m.Name)
-                .Write(FieldNames.Enterprise, m.Enterprise).WriteIfTrue(AnswerNames.Managed, m.Rules is not null)),
+                .Write(FieldNames.JoinRule, m.JoinRule.ToText()).Write(FieldNames.Enterprise, m.Enterprise)
+                .WriteIfTrue(AnswerNames.Managed, m.Rules is not null)),
         new MutationDefinition<DeleteNetwork>("delete_network", Credential.Any, CommandOrder.Pipelined,
             read: f => new DeleteNetwork(f.MutatedNetwork(), f.OptionalNode()),
             answer: (m, a) => a.Write(FieldNames.NetworkId, m.Network),
@@ -57,7 +58,7 @@ internal static class MutationDefinitions
             read: ReadSetExprPolicy,
             answer: (m, a) => a.Write(FieldNames.NetworkId, m.Network).WriteIfTrue("cleared", m.Document.IsEmpty)),
         new MutationDefinition<SetRbacPreassignments>("set_rbac_preassignments", Credential.Admin, CommandOrder.Pipelined,
-            read: f => new SetRbacPreassignments(f.MutatedNetwork(), f.Objects("roles", ReadPreAssignment)),
+            read: f => new SetRbacPreassignments(f.MutatedNetwork(), f.Objects("roles", PreAssignmentKeys, ReadPreAssignment)),
             answer: (m, a) => a.Write(FieldNames.NetworkId, m.Network).Write("count", a.Results.Number)),
         new MutationDefinition<JoinNetwork>("join_network", Credential.Any, CommandOrder.ChecksJoinToken,
             read: ReadJoinNetwork,

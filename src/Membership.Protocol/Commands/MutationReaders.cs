@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Json;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
 
@@ -11,6 +12,12 @@ internal static class MutationReaders
 {
     // The parser keeps at most this number of items from a list. The mutation rejects a list of this length, so further items are not needed.
     private const int ItemsKeptMax = 1000;
+
+    /// <summary>The problem of a request whose join token would protect nothing.</summary>
+    public static FieldProblem UnusedToken { get; } = new(FieldNames.Token, "has no effect in an open network: set join_rule to token, or send no token");
+
+    /// <summary>The keys of an item of <c>set_rbac_preassignments</c>.</summary>
+    public static KnownKeys PreAssignmentKeys { get; } = new([FieldNames.ExternalId, "role"]);
 
     public static ParsedMutation<RegisterNode> ReadRegisterNode(RequestFields f)
     {
@@ -64,7 +71,7 @@ internal static class MutationReaders
         var creator = f.Node();
         var name = f.Text(FieldNames.Name);
         var rule = string.IsNullOrEmpty(f.OptionalText(FieldNames.JoinRule)) ? JoinRule.Open : f.Rule();
-        var joinToken = f.OptionalToken(FieldNames.Token);
+        var joinToken = ReadJoinToken(f, rule);
         var adminToken = f.OptionalToken(FieldNames.NetworkAdminToken);
         var enterprise = f.OptionalFlag(FieldNames.Enterprise);
         var (rules, rulesVerdict) = PolicyDocuments.ReadRules(f);
@@ -97,7 +104,7 @@ internal static class MutationReaders
     {
         var network = f.MutatedNetwork();
         var rule = f.Rule();
-        var token = f.OptionalToken(FieldNames.Token);
+        var token = ReadJoinToken(f, rule);
         var mutation = new SetJoinRule(network, rule, Token: null, f.OptionalNode());
         return new(mutation)
         {
@@ -179,6 +186,13 @@ internal static class MutationReaders
         "member" => Role.Member,
         _ => Role.None,
     });
+
+    private static string? ReadJoinToken(RequestFields f, JoinRule rule)
+    {
+        var token = f.OptionalToken(FieldNames.Token);
+        if (token is not null && rule == JoinRule.Open) f.RefuseIfStrict(UnusedToken);
+        return token;
+    }
 
     private static ParsedMutation<RegisterNode> Register(PublicKey key, string? externalId)
     {

@@ -180,7 +180,11 @@ internal static class QueryDefinitions
         var from = f.Number("from_revision", ulong.MaxValue);
         var (network, node) = (f.OptionalNetwork(), f.OptionalAnyNode());
         var actions = f.IsAbsent("actions") ? [] : f.Texts("actions");
-        return new(from, network, node, actions, f.Count("max"), (int)f.Number("wait_ms", WaitMsMax)) { IsFollowed = f.OptionalFlag("follow") };
+        return new(from, network, node, actions, f.Count("max"), (int)f.Number("wait_ms", WaitMsMax))
+        {
+            IsFollowed = f.OptionalFlag("follow"),
+            HistoryOf = f.OptionalText("history_of"),
+        };
     }
 
     private static SnapshotRead ReadSnapshotRead(RequestFields f)

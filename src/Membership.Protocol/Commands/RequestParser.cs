@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
@@ -25,11 +26,25 @@ public sealed class RequestParser
     private static readonly FrozenDictionary<string, CommandDefinition> StockCommands = ByName(
         [.. Commands.Values, .. MutationDefinitions.StockRows, .. QueryDefinitions.StockRows]);
 
+    private static readonly string[] SharedFields =
+        [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, FieldNames.EndPoints, FieldNames.Signer, FieldNames.Cluster, FieldNames.IssuedAt];
+
+    private static readonly ConcurrentDictionary<CommandDefinition, KnownKeys> Keys = [];
+
     private readonly FrozenDictionary<string, CommandDefinition> _commands;
+    private readonly bool _isLenient;
 
     /// <summary>Creates a parser for the commands of the specification.</summary>
     /// <param name="takesStockWords">True to also accept the commands that only stock clients of the Pilot Protocol send, such as <c>register</c>.</param>
-    public RequestParser(bool takesStockWords = false) => _commands = takesStockWords ? StockCommands : Commands;
+    public RequestParser(bool takesStockWords = false)
+        : this(takesStockWords ? StockCommands : Commands, isLenient: takesStockWords)
+    {
+    }
+
+    private RequestParser(FrozenDictionary<string, CommandDefinition> commands, bool isLenient) => (_commands, _isLenient) = (commands, isLenient);
+
+    /// <summary>A parser of the same commands for an endpoint that stock clients do not use. See <see cref="RequestFields.IsLenient"/>.</summary>
+    internal RequestParser Strict => field ??= new(_commands, isLenient: false);
 
     /// <summary>The names of all commands, except those that only stock clients send.</summary>
     public static IReadOnlyCollection<string> Types => Commands.Keys;
@@ -67,7 +82,7 @@ public sealed class RequestParser
             return false;
         }
 
-        return JsonObject.TryParse(envelope.Payload, out var payload) && TryReadSigned(envelope, payload, call, out request, out fault);
+        return JsonObject.TryParse(envelope.Payload, out var payload) && TryReadSigned(envelope, payload, call, IsInAnyOrder(parsed, call), out request, out fault);
     }
 
     // The call number is outside the signed payload, because it serves only to match the answer to the request.
@@ -80,14 +95,25 @@ public sealed class RequestParser
         return true;
     }
 
+    private static bool IsInAnyOrder(JsonObject parsed, ulong? call) => call is not null && parsed[FieldNames.AnyOrder].Token == JsonTokenType.True;
+
+    private static RequestFields FieldsOf(JsonObject json, CommandDefinition definition, bool isLenient)
+    {
+        var fields = new RequestFields(json) { IsLenient = isLenient };
+        fields.RefuseIfStrict(Keys.GetOrAdd(definition, static command => new(SchemaOf(command).Names.Concat(SharedFields))).FindMisspelt(json));
+        return fields;
+    }
+
     private bool TryReadPlain(
         ReadOnlyMemory<byte> json, JsonObject parsed, ulong? call, [NotNullWhen(true)] out Request? request, out RequestFault fault)
     {
         request = null;
         if (!TryFindCommand(parsed, out var definition, out fault)) return false;
-        var f = new RequestFields(parsed);
+        // Stock clients send no request id.
+        var f = FieldsOf(parsed, definition, _isLenient && parsed[FieldNames.RequestId].IsAbsent);
         var command = definition.Parse(f);
         var (id, settled) = ReadIdentity(f);
+        var issuedAt = id is null ? null : ReadIssuedAt(f, command);
         var (adminToken, signature) = ReadCredentials(f);
         if (HasFault(f, ref fault)) return false;
         var content = RequestContent.Plain(json, parsed.RangeOf(FieldNames.AdminToken), parsed.RangeOf(FieldNames.Signature));
@@ -97,6 +123,8 @@ public sealed class RequestParser
             WantsEndPoints = f.IsTrue(FieldNames.EndPoints),
             RequestId = id,
             Settled = settled,
+            IsInAnyOrder = IsInAnyOrder(parsed, call),
+            IssuedAt = issuedAt,
             AdminToken = adminToken,
             LegacySignature = signature,
         };
@@ -104,11 +132,11 @@ public sealed class RequestParser
     }
 
     private bool TryReadSigned(
-        SignedEnvelope envelope, JsonObject payload, ulong? call, [NotNullWhen(true)] out Request? request, out RequestFault fault)
+        SignedEnvelope envelope, JsonObject payload, ulong? call, bool isInAnyOrder, [NotNullWhen(true)] out Request? request, out RequestFault fault)
     {
         request = null;
         if (!TryFindCommand(payload, out var definition, out fault)) return false;
-        var f = new RequestFields(payload);
+        var f = FieldsOf(payload, definition, isLenient: false);
         var command = definition.Parse(f);
         var claims = ReadClaims(f, command, envelope);
         var (id, settled) = ReadIdentity(f);
@@ -121,6 +149,8 @@ public sealed class RequestParser
             WantsEndPoints = f.IsTrue(FieldNames.EndPoints),
             RequestId = id,
             Settled = settled,
+            IsInAnyOrder = isInAnyOrder,
+            IssuedAt = claims.IssuedAt,
             Claims = claims,
         };
         return true;
@@ -142,6 +172,12 @@ public sealed class RequestParser
         var issuedAt = Math.Min(f.Number(FieldNames.IssuedAt, ulong.MaxValue), IssuedAtMax);
         return new(signer, cluster, (long)issuedAt, envelope);
     }
+
+    // The correction of cluster time must work while cluster time is wrong, and a repetition of it changes nothing.
+    private static long? ReadIssuedAt(RequestFields f, Command command) =>
+        command is MutationCommand { Mutation: not CorrectClusterTime } && f.OptionalNumber(FieldNames.IssuedAt, ulong.MaxValue) is { } time
+            ? (long)Math.Min(time, IssuedAtMax)
+            : null;
 
     private static (string? AdminToken, string? Signature) ReadCredentials(RequestFields f) =>
         (f.IsAbsent(FieldNames.AdminToken) ? null : f.Token(FieldNames.AdminToken), f.OptionalText(FieldNames.Signature));
@@ -176,8 +212,9 @@ public sealed class RequestParser
     private static FieldSchema SchemaOf(CommandDefinition command)
     {
         var fields = new FieldSchema();
-        command.Parse(fields);
+        var parsed = command.Parse(fields);
         ReadIdentity(fields);
+        ReadIssuedAt(fields, parsed);
         ReadCredentials(fields);
         return fields;
     }

@@ -35,6 +35,13 @@ internal sealed class JsonObject
     /// <summary>The bytes of the object.</summary>
     public ReadOnlyMemory<byte> Raw => _json;
 
+    /// <summary>The number of fields.</summary>
+    public int Count => _count;
+
+    /// <summary>Returns the UTF-8 bytes of a field's key.</summary>
+    public ReadOnlySpan<byte> KeyAt(int place) =>
+        new JsonValue(JsonTokenType.String, _json.Slice(_fields[place].KeyStart, _fields[place].KeyLength + 2)).ToUtf8();
+
     /// <summary>Reads an object.</summary>
     /// <param name="json">The object as UTF-8.</param>
     /// <param name="parsed">The object; null when the method returns false.</param>

@@ -9,6 +9,9 @@ namespace Membership.Protocol.Json;
 /// <remarks>Source: command specification, section 1. Unknown keys are ignored.</remarks>
 internal static class RulesJson
 {
+    /// <summary>The keys of the rules.</summary>
+    public static KnownKeys Keys { get; } = new(["links", "cycle", "prune", "fill", "prune_by", "fill_how", "grace"]);
+
     /// <summary>Reads and checks the rules.</summary>
     /// <param name="utf8">The rules as UTF-8 JSON, at most 16 KiB.</param>
     /// <param name="rules">The rules.</param>
@@ -16,20 +19,32 @@ internal static class RulesJson
     public static bool TryParse(ReadOnlyMemory<byte> utf8, [NotNullWhen(true)] out RuleSet? rules)
     {
         rules = null;
-        if (utf8.Length > Limits.Production.RulesBytesMax || !JsonObject.TryParse(utf8, out var json)) return false;
-        if (!json["links"].TryGetNumber(uint.MaxValue, out var links) || links == 0) return false;
-        if (!TryReadDuration(json["cycle"], out var cycle) || cycle.Nanoseconds < Limits.Production.RulesCycleNsMin) return false;
-        if (!TryReadShare(json["prune"], links, out var prune) || !TryReadShare(json["fill"], links, out var fill)) return false;
-        if (!TryReadPruneBy(json["prune_by"], out var pruneBy) || !TryReadFillHow(json["fill_how"], out var fillHow)) return false;
+        return utf8.Length <= Limits.Production.RulesBytesMax && JsonObject.TryParse(utf8, out var json) && Read(json, out rules) is null;
+    }
+
+    /// <summary>Reads and checks the rules. Returns the first wrong field; null when the rules are valid.</summary>
+    public static FieldProblem? Read(JsonObject json, out RuleSet? rules)
+    {
+        const string share = "must be a whole number from 0 to the value of links";
+        rules = null;
+        if (!json["links"].TryGetNumber(uint.MaxValue, out var links) || links == 0) return new("links", "must be a whole number, 1 or more");
+        if (!TryReadDuration(json["cycle"], out var cycle) || cycle.Nanoseconds < Limits.Production.RulesCycleNsMin)
+            return new("cycle", "must be a duration of a minute or more in the units h, m and s, such as \"24h\"");
+        if (!TryReadShare(json["prune"], links, out var prune)) return new("prune", share);
+        if (!TryReadShare(json["fill"], links, out var fill)) return new("fill", share);
+        if (!TryReadPruneBy(json["prune_by"], out var pruneBy)) return new("prune_by", "must be \"score\", \"age\" or \"activity\"");
+        if (!TryReadFillHow(json["fill_how"], out var fillHow)) return new("fill_how", "must be \"random\"");
+
         RuleDuration? grace = null;
         if (!json["grace"].IsAbsent)
         {
-            if (!TryReadDuration(json["grace"], out var given) || given.Nanoseconds < 0) return false;
+            if (!TryReadDuration(json["grace"], out var given) || given.Nanoseconds < 0)
+                return new("grace", "must be a duration in the units h, m and s, such as \"1h30m\"");
             grace = given;
         }
 
         rules = new((uint)links, cycle, prune, fill, pruneBy, fillHow, grace);
-        return true;
+        return null;
     }
 
     /// <summary>Writes the rules as a JSON object.</summary>

@@ -15,8 +15,8 @@ internal abstract class CommandDefinition(string name, CommandOrder order)
 
 /// <summary>Determines which requests of one connection may run at the same time.</summary>
 /// <remarks>
-/// The results of requests without a call number are the same as if the client had waited for each answer before it sent the next request. A request with a
-/// call number needs no order, so only <see cref="Exclusive"/> and <see cref="Waiting"/> apply to it.
+/// The results of requests without a call number are the same as if the client had waited for each answer before it sent the next request. A query with a
+/// call number needs no order, and neither does a mutation with <c>any_order</c>. Only <see cref="Exclusive"/> and <see cref="Waiting"/> apply to these.
 /// </remarks>
 internal enum CommandOrder
 {

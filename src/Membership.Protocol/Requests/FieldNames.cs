@@ -5,6 +5,7 @@ internal static class FieldNames
 {
     public const string Type = "type";
     public const string Call = "call";
+    public const string AnyOrder = "any_order";
     public const string EndPoints = "endpoints";
     public const string RequestId = "request_id";
     public const string Settled = "settled";

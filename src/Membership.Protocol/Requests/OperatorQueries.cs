@@ -66,6 +66,9 @@ public sealed record Watch(
     /// <summary>True when the replica sends further pages without waiting for further requests.</summary>
     public bool IsFollowed { get; init; }
 
+    /// <summary>The cluster that <see cref="FromRevision"/> comes from; empty when the client asks for it; null when the client does not care.</summary>
+    public string? HistoryOf { get; init; }
+
     /// <inheritdoc/>
     public override NetworkId? Network => Id;
 }

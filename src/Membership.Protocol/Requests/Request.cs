@@ -30,6 +30,12 @@ public sealed class Request
     /// </summary>
     public ulong? Call { get; internal init; }
 
+    /// <summary>True when a numbered mutation may take effect before earlier mutations of its connection.</summary>
+    internal bool IsInAnyOrder { get; init; }
+
+    /// <summary>The time at which the client made the request, in Unix seconds; null when the request does not say.</summary>
+    internal long? IssuedAt { get; init; }
+
     /// <summary>The row of the command in the table of mutations or of queries.</summary>
     internal CommandDefinition Definition { get; }
 
@@ -82,6 +88,9 @@ public readonly record struct RequestFault(Code Code, string? Field = null)
     /// True when the connection must be closed after the error. This is necessary after invalid JSON, because the bytes that follow cannot be trusted.
     /// </summary>
     public bool EndsConnection => Code == Code.InvalidJson;
+
+    /// <summary>Explains what is wrong with <see cref="Field"/>; null for the usual text.</summary>
+    internal string? Problem { get; init; }
 
     internal static RequestFault Argument(string field) => new(Code.InvalidArgument, field);
 }

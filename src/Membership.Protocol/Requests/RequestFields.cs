@@ -22,6 +22,15 @@ internal class RequestFields(JsonObject json)
     /// </summary>
     public RequestFault? Fault => _fault ?? (_namesBackbone ? new RequestFault(Code.Backbone) : null);
 
+    /// <summary>True when the request may come from a stock client. Such a request may have misspelt fields, and a join token for an open network.</summary>
+    public bool IsLenient { get; init; }
+
+    /// <summary>Reports an invalid field with an explanation, unless the request is lenient. Null reports nothing.</summary>
+    public void RefuseIfStrict(FieldProblem? problem)
+    {
+        if (problem is not null && !IsLenient) _fault ??= RequestFault.Argument(problem.Field) with { Problem = problem.Problem };
+    }
+
     /// <summary>Reports an invalid field.</summary>
     public virtual void Refuse(string name) => _fault ??= RequestFault.Argument(name);
 
@@ -160,12 +169,13 @@ internal class RequestFields(JsonObject json)
     }
 
     /// <summary>Reads a list of objects. Calls <paramref name="read"/> for each object to read its fields.</summary>
-    public virtual ImmutableArray<T> Objects<T>(string name, Func<RequestFields, T> read)
+    public virtual ImmutableArray<T> Objects<T>(string name, KnownKeys keys, Func<RequestFields, T> read)
     {
         var objects = ImmutableArray.CreateBuilder<T>();
         List(name, item =>
         {
             if (item.Token != JsonTokenType.StartObject || !JsonObject.TryParse(item.Raw, out var parsed)) return false;
+            RefuseIfStrict(keys.FindMisspelt(parsed) is { } wrong ? wrong with { Field = $"{name}.{wrong.Field}" } : null);
             var fields = new RequestFields(parsed);
             objects.Add(read(fields));
             return fields.Fault is null;

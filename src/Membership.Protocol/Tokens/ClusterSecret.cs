@@ -71,6 +71,10 @@ public sealed class ClusterSecret : IDisposable
     {
         Span<byte> salt = stackalloc byte[Salt.Length];
         RandomNumberGenerator.Fill(salt);
+
+        // A restore finds out by this mark whether it was given the right secret.
+        Convert.FromHexString(Id.AsSpan(0, 2 * sizeof(uint)), salt, out _, out _);
+        BinaryPrimitives.WriteUInt32BigEndian(salt[sizeof(uint)..], Salt.SecretMark);
         if (TokenStrength.IsWeak(token)) BinaryPrimitives.WriteUInt32BigEndian(salt[^sizeof(uint)..], WeakMark);
         return MakeVerifier(token, Salt.FromBytes(salt));
     }
