@@ -90,7 +90,11 @@ internal sealed class PeerService(PeerIdentity self, TimeProvider time) : IPeerS
         using var end = new TimeLimit(AnswerLimit, time, cancellationToken);
         try
         {
-            return new(await engine.Reads.TryConfirmIndexAsync(end.Token));
+            // The follower must apply the confirmed entries, so it must know that they are committed.
+            engine.Commits.Send();
+            var index = await engine.Reads.TryConfirmIndexAsync(end.Token);
+            engine.Commits.Send();
+            return new(index);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

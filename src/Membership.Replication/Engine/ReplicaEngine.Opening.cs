@@ -21,6 +21,7 @@ internal sealed partial class ReplicaEngine
     private async Task OpenAsync(CancellationToken token)
     {
         OpenPeerServer();
+        WatchNames();
         var handshake = new RaftHandshake(_self, _options.Tls, _directory.FindIdByRaftEndPoint, _time);
         var listeners = new RaftListenerFactory(_options.Peers.Network, _options.RaftListen, handshake, _time, _loggers);
         await new ClusterBootstrap(_folder, _options, _directory, listeners, _logger).CompleteAsync(_self.Incarnation, token);
@@ -38,6 +39,18 @@ internal sealed partial class ReplicaEngine
         var server = new PeerServer(_options.PeerListen, _self, _service, _options.Tls, _options.Peers, _loggers.CreateLogger<PeerServer>(), _time);
         Close(server.DisposeAsync);
         server.Start();
+    }
+
+    private void WatchNames()
+    {
+        var lines = new LogThrottle(LogThrottle.ConnectionPause, _time);
+        HostConnector.Shared.Troubled += Log;
+        Close(() => HostConnector.Shared.Troubled -= Log);
+
+        void Log(string host, string problem)
+        {
+            if (lines.IsDue(host)) _logger.NameServerFails(host, problem);
+        }
     }
 
     // The state machine is opened before the log, because the log's constructor already applies entries. The log starts from the published snapshot.
@@ -96,7 +109,7 @@ internal sealed partial class ReplicaEngine
         };
         Close(ballot.Dispose);
         var connections = new RaftConnectionFactory(
-            _options.Peers.Network, handshake, to => _cluster.IsGone(to), _options.RequestTimeout, ballot, _time, _loggers);
+            _options.Peers.Network, handshake, to => _cluster.IsGone(to), () => _cluster.RequestTimeout, ballot, _time, _loggers);
         Close(connections.DisposeAsync);
         var configuration = new RaftCluster.CustomTransportConfiguration(
             _options.Self.RaftEndPoint, listeners, connections)
@@ -154,8 +167,9 @@ internal sealed partial class ReplicaEngine
         var upgrade = new VersionUpgrade(_cluster, _peers, Store, _options.Limits, IsVoter, _self.Proof?.KeyId, _time, _logger);
         var own = new LeaderEntries(Store, upgrade, Checkpoints);
         var pacing = new EntryPacing(_time);
+        Commits = new(_cluster, _log);
         Leadership = new(
-            _cluster, _log, (epoch, clock) => new(_cluster, epoch, clock, own, pacing, _options, _time, _meter), MayLeadAsync,
+            _cluster, _log, (epoch, clock) => new(_cluster, epoch, clock, own, pacing, Commits, _options, _time, _meter), MayLeadAsync,
             OnLeadershipChanged, _time, _logger);
         var witness = new TermWitness(() => Leadership.Current?.Term, () => Term, OtherVoters, AskTermAsync);
         Reads = new(_cluster, witness, pacing, _log, _peers, () => LeaderId, _leaderTracker, Quarantine, _options, _time, _stopped.Token);
@@ -170,6 +184,7 @@ internal sealed partial class ReplicaEngine
         Run(new QuorumWatch(_cluster, followers, _options, _time, _logger).RunAsync);
         Run(NewDivergenceWatch(snapshotTransfer).RunAsync);
         Run(new SnapshotStallDetector(_cluster, _log, _peers, IsVoter, _time, _logger).RunAsync);
+        OpenRepair();
         OpenChanges();
         Run(Leadership.RunAsync);
         Run(new ReplicaGossip(_cluster, _configuration, _directory, _peers, _time).RunAsync);
@@ -185,6 +200,14 @@ internal sealed partial class ReplicaEngine
             _leaderTracker.Refresh();
             if (Leadership.Current is not null) upgrade.OnLeading();
         }
+    }
+
+    private void OpenRepair()
+    {
+        var repair = new FileRepair(Snapshots, () => Quarantine.IsActive || Fault.Current is not null ? null : Store.Current, Checkpoints.Request, _time, _logger);
+        Snapshots.Doubted = repair.Verify;
+        _log.EntryUnreadable = repair.OnUnreadableEntry;
+        Run(repair.RunAsync);
     }
 
     private void OpenChanges()

@@ -23,6 +23,7 @@ internal static class ReplicaGauges
     {
         meter.CreateObservableGauge("membership.raft.term", () => engine.Progress.Term, "{term}", "The current term; it rises with each election.");
         meter.CreateObservableGauge("membership.raft.leader", () => engine.Progress.IsLeading ? 1 : 0, "1", "1 while this replica leads, else 0.");
+        meter.CreateObservableGauge("membership.raft.has_leader", () => engine.HasLeader ? 1 : 0, "1", "1 while this replica knows a leader, else 0.");
         meter.CreateObservableGauge("membership.log.last_index", () => engine.Progress.LastIndex, "{entry}", "The last index of the log.");
         meter.CreateObservableGauge("membership.log.commit_index", () => engine.Progress.CommitIndex, "{entry}", "The last index known to be committed.");
         meter.CreateObservableGauge("membership.apply.index", () => engine.Progress.AppliedIndex, "{entry}", "The last index applied.");

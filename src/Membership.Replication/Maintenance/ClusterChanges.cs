@@ -34,6 +34,9 @@ internal sealed class ClusterChanges(
     // The longest wait for a replica that does not answer, or for the package to update its list of voters.
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(5);
 
+    // A replica learns of its vote a moment after it has applied the list of voters. After this time without a vote, it is known to have lost its folder.
+    private static readonly TimeSpan UntilVoterMax = TimeSpan.FromSeconds(1.5);
+
     private static readonly TimeSpan AddingMax = TimeSpan.FromDays(1);
 
     private readonly SingleChange _running = new();
@@ -74,13 +77,13 @@ internal sealed class ClusterChanges(
         // Another replica may have taken over this address, so the id must match, too.
         if (!voters.Contains(replica.RaftEndPoint) || directory.FindIdByRaftEndPoint(replica.RaftEndPoint) != replica.Id) return;
         if (voters.Count == 1) throw new ClusterChangeException(Code.LastVoter, "The last voter cannot be removed.");
+        await RequireLastChangeAppliedAsync(voters, voters.Where(voter => !voter.Equals(replica.RaftEndPoint)).ToHashSet());
         if (replica.Id == directory.Self.Id)
         {
             await transfer.RunAsync(null, stop);
             throw new ReplicaUnavailableException("The leader does not remove itself. It has handed leadership over: ask the next leader.");
         }
 
-        await RequireLastChangeAppliedAsync(voters, voters.Where(voter => !voter.Equals(replica.RaftEndPoint)).ToHashSet());
         if (!await cluster.RemoveMemberAsync(replica.RaftEndPoint, stop)) throw new ReplicaUnavailableException($"'{replica.Id}' was not removed: try again.");
         logger.RemovedReplica(replica.Id);
 
@@ -93,7 +96,12 @@ internal sealed class ClusterChanges(
     private async Task AddAsync(ReplicaAddress replica, CancellationToken abandoned)
     {
         var voters = await configuration.ReadVotersAsync(stop);
-        if (IsVoter(replica, voters)) return;
+        if (IsVoter(replica, voters))
+        {
+            if (replica.Id != directory.Self.Id) await WaitUntilItKnowsAsync(replica.Id, silenceMax: TimeSpan.Zero, abandoned);
+            return;
+        }
+
         if (voters.Count >= VotersMax) throw new ClusterChangeException(Code.TooManyVoters, $"There are {VotersMax} voters already: remove one first.");
 
         // The new replica counts as if it had applied the previous change, because it receives the whole log before it receives its vote. The replica
@@ -130,33 +138,41 @@ internal sealed class ClusterChanges(
         }
 
         logger.AddedReplica(replica.Id);
-        await WaitUntilItKnowsAsync(replica.Id, abandoned);
+        if (!await WaitUntilItKnowsAsync(replica.Id, SilenceMax, abandoned)) logger.AddedIsSilent(replica.Id);
     }
 
     // The new replica counts as a voter as soon as the entry with the new voters is committed. But it votes only after it has applied that entry. So the
     // change is done only when the new replica reports that it is a voter. A replica that stops meanwhile keeps its vote and learns of it after its
-    // restart.
-    private async Task WaitUntilItKnowsAsync(string replicaId, CancellationToken abandoned)
+    // restart. Returns false when the replica is silent.
+    private async Task<bool> WaitUntilItKnowsAsync(string replicaId, TimeSpan silenceMax, CancellationToken abandoned)
     {
+        var version = await configuration.ReadVersionAsync(stop);
         var lastAnswer = time.GetTimestamp();
-        while (time.GetElapsedTime(lastAnswer) < SilenceMax)
+        Deadline? known = null;
+        while (true)
         {
             if (!cluster.IsLeading) throw new ReplicaUnavailableException(
                 $"'{replicaId}' has its vote, and leadership was lost before it knew: check which replica leads.");
             try
             {
-                if (peers.Find(replicaId) is not { } peer || (await peer.GetStatusAsync(abandoned)).IsVoter) return;
+                if (peers.Find(replicaId) is not { } peer || await peer.GetStatusAsync(abandoned) is not { IsVoter: false } status) return true;
+                if (status.IsClosed && silenceMax == TimeSpan.Zero) return false;
                 lastAnswer = time.GetTimestamp();
+                if (!status.IsClosed && status.AppliedIndex >= version) known ??= Deadline.After(UntilVoterMax, TimeProvider.System);
+                if (known is { IsOver: true })
+                    throw new ClusterChangeException(Code.ReplicaInUse, $"'{replicaId}' is listed as a voter, but has lost its vote: remove it first.");
+            }
+            catch (PeerUnavailableException) when (time.GetElapsedTime(lastAnswer) < silenceMax)
+            {
+                // The next call may succeed.
             }
             catch (PeerUnavailableException)
             {
-                // The next call may succeed.
+                return false;
             }
 
             await time.PauseAsync(PauseBetweenTries / 10, abandoned);
         }
-
-        logger.AddedIsSilent(replicaId);
     }
 
     // Returns whether this replica already has a vote, so that the request is a repeated one. The same id at another address, or another id at the same
@@ -174,13 +190,19 @@ internal sealed class ClusterChanges(
     {
         var version = await configuration.ReadVersionAsync(stop);
         var statuses = await peers.AskAllAsync((peer, t) => peer.GetStatusAsync(t), stop);
-        var applied = statuses.Where(status => status is { Fault: null, IsClosed: false } && status.ConfigurationIndex >= version)
-            .Select(status => directory.Find(status.ReplicaId)?.RaftEndPoint).ToHashSet();
+        var running = statuses.Where(status => status is { Fault: null, IsClosed: false }).ToList();
+        var applied = EndPointsOf(running.Where(status => status.IsVoter && status.ConfigurationIndex >= version));
         applied.Add(directory.Self.RaftEndPoint);
         applied.Add(added);
-        if (IsMajority(applied, before) && IsMajority(applied, after)) return;
-        throw new ClusterChangeException(
-            Code.NotCaughtUp, "Too few replicas answer that they have applied the last change of the cluster. Wait until they do.");
+
+        // A replica without a vote cannot act on an older list of voters. So it does not endanger the change, but the new voters cannot rely on it.
+        var harmless = EndPointsOf(running.Where(status => !status.IsVoter)).Union(applied).ToHashSet();
+        var missing = !IsMajority(applied, after) ? after.Except(applied) : !IsMajority(harmless, before) ? before.Except(harmless) : null;
+        if (missing is null) return;
+        var obstacles = Obstacles.Describe(missing.Select(voter => directory.FindIdByRaftEndPoint(voter!) ?? $"{voter}"), statuses);
+        throw new ClusterChangeException(Code.NotCaughtUp, $"The change would leave no majority: {obstacles}.");
+
+        HashSet<EndPoint?> EndPointsOf(IEnumerable<PeerStatus> some) => [.. some.Select(status => directory.Find(status.ReplicaId)?.RaftEndPoint)];
     }
 
     private async Task AdmitAsync(ReplicaAddress replica, CancellationToken token)

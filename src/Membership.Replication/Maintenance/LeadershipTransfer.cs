@@ -54,13 +54,14 @@ internal sealed class LeadershipTransfer(
             answers => answers.Any(status => CanLead(status) && status.LastIndex >= committed));
         return peers.Find(statuses.Where(CanLead).MaxBy(status => status.LastIndex)?.ReplicaId)
             ?? throw new ClusterChangeException(
-                Code.ReplicaNotReady, "The replica does not answer, has stopped, or its clock or state is wrong: it cannot lead.");
+                Code.ReplicaNotReady, $"No successor can lead: {Obstacles.Describe(successor is null ? voters.OfType<string>() : [successor], statuses)}.");
     }
 
     private HashSet<string?> OtherVoters() => cluster.Members.Where(member => member.IsRemote).Select(member => directory.FindIdByRaftEndPoint(member.EndPoint))
         .ToHashSet();
 
-    private static bool CanLead(PeerStatus status) => status is { Fault: null, IsClosed: false, HasClockSkew: false, HasDiverged: false, IsDiskPaused: false };
+    private static bool CanLead(PeerStatus status) =>
+        status is { IsVoter: true, Fault: null, IsClosed: false, HasClockSkew: false, HasDiverged: false, IsDiskPaused: false };
 
     private async Task CatchUpAsync(PeerClient next, CancellationToken token)
     {

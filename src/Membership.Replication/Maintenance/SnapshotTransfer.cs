@@ -19,6 +19,9 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
     // transferred.
     private static readonly TimeSpan ChunkTimeMax = TimeSpan.FromSeconds(1);
 
+    // The time that the sender of a damaged file gets to replace it, before the whole file is fetched again.
+    private static readonly TimeSpan PauseAfterDamage = TimeSpan.FromMilliseconds(500);
+
     private readonly ILogger _logger = logger ?? NullLogger.Instance;
     private readonly SemaphoreSlim _fetching = new(1, 1);
     private int _chunkBytes = PeerCallHandler.ChunkBytesMax;
@@ -84,6 +87,7 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
                 return alone;
         }
 
+        await time.PauseAsync(PauseAfterDamage, cancellationToken);
         throw new SnapshotTransferException($"No peer has a complete and valid copy of snapshot {pointer.Hash}.");
     }
 

@@ -33,6 +33,7 @@ public sealed class OfflineException : Exception
         OfflineProblem.NewerFormat => "newer_format",
         OfflineProblem.RevisionGone => "revision_gone",
         OfflineProblem.RevisionAhead => "revision_ahead",
+        OfflineProblem.OtherSecret => "other_secret",
         _ => "io_failed",
     };
 
@@ -118,4 +119,7 @@ public enum OfflineProblem
 
     /// <summary><c>io_failed</c>: a file cannot be read or written. The message contains the reason.</summary>
     IoFailed,
+
+    /// <summary><c>other_secret</c>: the tokens of the state need another cluster secret.</summary>
+    OtherSecret,
 }

@@ -28,8 +28,16 @@ public static class Recovery
     /// either the folder is unchanged, or another call with the same arguments finishes the recovery.
     /// </exception>
     public static Task<RecoveredFolder> RunAsync(
-        string folder, string clusterId, IReadOnlyList<ReplicaAddress>? replicas = null, IProgress<double>? progress = null, CancellationToken token = default)
+        string folder, string clusterId, IReadOnlyList<ReplicaAddress>? replicas = null, IProgress<double>? progress = null,
+        CancellationToken token = default) =>
+        RunAsync(folder, clusterId, replicas, new RestoreOptions(), progress, token);
+
+    /// <summary>Converts the data folder as the other overload does, with options for the secret and for the skipped ids.</summary>
+    /// <inheritdoc cref="RunAsync(string, string, IReadOnlyList{ReplicaAddress}, IProgress{double}, CancellationToken)" path="/exception"/>
+    public static Task<RecoveredFolder> RunAsync(
+        string folder, string clusterId, IReadOnlyList<ReplicaAddress>? replicas, RestoreOptions options, IProgress<double>? progress, CancellationToken token)
     {
+        ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(folder);
         return OfflineException.GuardAsync(async () =>
         {
@@ -53,7 +61,7 @@ public static class Recovery
             var cluster = new NewCluster(clusterId, survivor.ReplicaId, replicas ?? [AddressOf(survivor)], survivor.SecretId);
             var term = Math.Max(survivor.Log.Term, survivor.Replay.State.AppliedTerm);
             var aside = string.Create(CultureInfo.InvariantCulture, $"{FormerPrefix}{replica.Incarnation:x16}");
-            var founded = await SeededDataFolder.InstallAsync(layout, survivor.Replay.State, term, cluster, aside, token);
+            var founded = await SeededDataFolder.InstallAsync(layout, options.Prepare(survivor.Replay.State, cluster), term, cluster, aside, token);
             return new RecoveredFolder(survivor, founded);
         });
     }

@@ -3,7 +3,7 @@ using Membership.State;
 
 namespace Membership.Replication.Offline;
 
-/// <summary>Creates a new cluster from a backup.</summary>
+/// <summary>Creates a new cluster from a backup. <see cref="RestoreOptions"/> describes the ids that it skips.</summary>
 public static class Restore
 {
     /// <summary>
@@ -20,12 +20,19 @@ public static class Restore
     /// <param name="token">Cancels the operation and leaves the folder unchanged.</param>
     /// <exception cref="ArgumentException">A value of the cluster is invalid.</exception>
     /// <exception cref="OfflineException">
+    /// <see cref="OfflineProblem.OtherSecret"/>,
     /// <see cref="OfflineProblem.FolderNotEmpty"/>, <see cref="OfflineProblem.FolderLocked"/>, <see cref="OfflineProblem.FolderEmpty"/> when the backup
     /// contains no applied entry, or <see cref="OfflineProblem.IoFailed"/>. After a failure, either the folder is unchanged, or another call with the same
     /// arguments finishes the restore.
     /// </exception>
-    public static Task<FoundedFolder> IntoAsync(Backup backup, string folder, NewCluster cluster, CancellationToken token = default)
+    public static Task<FoundedFolder> IntoAsync(Backup backup, string folder, NewCluster cluster, CancellationToken token = default) =>
+        IntoAsync(backup, folder, cluster, new RestoreOptions(), token);
+
+    /// <summary>Creates the data folder as the other overload does, with options for the secret and for the skipped ids.</summary>
+    /// <inheritdoc cref="IntoAsync(Backup, string, NewCluster, CancellationToken)" path="/exception"/>
+    public static Task<FoundedFolder> IntoAsync(Backup backup, string folder, NewCluster cluster, RestoreOptions options, CancellationToken token)
     {
+        ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(backup);
         ArgumentNullException.ThrowIfNull(folder);
         ArgumentNullException.ThrowIfNull(cluster);
@@ -33,11 +40,12 @@ public static class Restore
         {
             var layout = new DataFolderLayout(Path.GetFullPath(folder));
             cluster.ToOptions(layout.Path);
+            var state = options.Prepare(backup.State, cluster);
             using var held = DataFolder.Lock(layout);
             var exchange = new FolderExchange(layout);
             if (exchange.IsUnfinished) return FoundedFolder.Describe(layout, exchange.Complete(), cluster.ClusterId, cluster.ReplicaId);
             if (!layout.IsEmpty) throw new OfflineException(OfflineProblem.FolderNotEmpty, $"'{layout.Path}' holds a replica's files.");
-            return await SeededDataFolder.InstallAsync(layout, backup.State, backup.State.AppliedTerm, cluster, "former", token);
+            return await SeededDataFolder.InstallAsync(layout, state, state.AppliedTerm, cluster, "former", token);
         });
     }
 }

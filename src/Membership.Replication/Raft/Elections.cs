@@ -82,10 +82,18 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Election
         }
     }
 
-    private Task<bool> StandAsync(HandOverNotice notice, CancellationToken token)
+    private async Task<bool> StandAsync(HandOverNotice notice, CancellationToken token)
     {
         logger.StandsForElection(notice.Term);
-        return StandAsync(token);
+        try
+        {
+            return await StandAsync(token);
+        }
+        catch (ObjectDisposedException)
+        {
+            // This replica is stopping, too.
+            return false;
+        }
     }
 
     private async Task EndLaterAsync(int suspension)

@@ -103,6 +103,21 @@ internal sealed class ReplicaCluster : RaftCluster
     public bool IsGone(EndPoint member) =>
         Members.Any(other => other.IsRemote && other.Status == ClusterMemberStatus.Unavailable && other.EndPoint.Equals(member));
 
+    /// <summary>Sends a request to every follower now, and waits for the answers. Returns false when the leadership has ended.</summary>
+    /// <remarks>A read can wait for the same round. If this call were cancelled, the package would end the wait of that read without a majority.</remarks>
+    public async Task<bool> ForceRoundAsync()
+    {
+        try
+        {
+            await ForceReplicationAsync(CancellationToken.None);
+            return true;
+        }
+        catch (Exception e) when (e is NotLeaderException or OperationCanceledException or ObjectDisposedException or UnreachableException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Gives up leadership. Returns false when this replica does not lead.</summary>
     public async Task<bool> StepDownAsync(CancellationToken token) => await ResignAsync(token);
 
@@ -131,17 +146,12 @@ internal sealed class ReplicaCluster : RaftCluster
     private static extern ref TimeSpan RequestTimeoutOf(RaftClusterMember member);
 
     // In its first replication rounds, a new leader finds out which entries each follower has. This method starts these rounds at once, because each of
-    // them would otherwise wait for the next heartbeat. A read can wait for the same round. If this call were cancelled, the package would end the wait of
-    // that read without a majority. So this call must not be cancelled.
+    // them would otherwise wait for the next heartbeat.
     private async Task ForceFirstRoundsAsync()
     {
-        try
+        for (var round = 0; round < FirstRoundsMax && !IsLeading; round++)
         {
-            for (var round = 0; round < FirstRoundsMax && !IsLeading; round++) await ForceReplicationAsync(CancellationToken.None);
-        }
-        catch (Exception e) when (e is NotLeaderException or OperationCanceledException or ObjectDisposedException)
-        {
-            // The leadership ended before the rounds did.
+            if (!await ForceRoundAsync()) return;
         }
     }
 

@@ -27,10 +27,14 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     // makes it unlikely that two replicas stand for election at the same moment.
     private const int AnswersPerTimeout = 5;
 
+    // The factor grows by at most this number in one step, because two answer times may both come from a process that has just started.
+    private const int StepMax = 4;
+
     // While the process is paused, it does not observe the other replicas. So at most this time counts between two observations.
     private static readonly TimeSpan LookMax = TimeSpan.FromSeconds(1);
 
     private TimeSpan? _firstAnswerTime;
+    private int _forSlowAnswers = 1;
     private TimeSpan _without;
     private TimeSpan _with;
     private TimeSpan _longestSilence;
@@ -40,6 +44,9 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
 
     /// <summary>True when elections have failed for so long that the timeouts must grow.</summary>
     public bool IsTooShort => Stretch < Max && _without >= FailingMin;
+
+    /// <summary>True when slow answers have raised the factor, and there is no leader. Fast answers can then lower it: see <see cref="OnProbed"/>.</summary>
+    public bool MayShrinkWithoutLeader => _forSlowAnswers > 1 && Stretch > 1 && _with == TimeSpan.Zero;
 
     private TimeSpan LongestTimeout => TimeSpan.FromMilliseconds((double)Stretch * options.ElectionTimeoutMaxMs);
 
@@ -68,6 +75,7 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
         if (_with >= LeaderHoldMin * LongestTimeout || _with >= CalmMin) Reset();
         if (_with < CalmMin) return;
         while (Stretch > 1 && _longestSilence <= SilenceMax(Stretch / 2)) Stretch /= 2;
+        _forSlowAnswers = Math.Min(_forSlowAnswers, Stretch);
         _with = TimeSpan.Zero;
         _longestSilence = TimeSpan.Zero;
     }
@@ -88,9 +96,21 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
         }
 
         if (first < answerTime) answerTime = first;
-        do Stretch *= 2;
-        while (Stretch < Max && Stretch * options.ElectionTimeoutMinMs < AnswersPerTimeout * answerTime.TotalMilliseconds);
+        var needed = StretchFor(answerTime);
+        Stretch = Math.Min(Math.Clamp(needed, 2 * Stretch, StepMax * Stretch), Max);
+        _forSlowAnswers = Math.Min(needed, Stretch);
         Reset();
+    }
+
+    /// <summary>
+    /// Halves the factor if the answers are faster than those that raised it. A factor that grew despite fast answers stays, because elections fail for
+    /// another reason, such as a slow disk.
+    /// </summary>
+    public void OnProbed(TimeSpan answerTime)
+    {
+        if (!MayShrinkWithoutLeader || StretchFor(answerTime) >= _forSlowAnswers) return;
+        _forSlowAnswers /= 2;
+        Stretch /= 2;
     }
 
     /// <summary>Lets one more election timeout pass before <see cref="IsTooShort"/> is true again.</summary>
@@ -105,16 +125,24 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
         _firstAnswerTime = null;
     }
 
+    private int StretchFor(TimeSpan answerTime)
+    {
+        var stretch = 1;
+        while (stretch < Max && stretch * options.ElectionTimeoutMinMs < AnswersPerTimeout * answerTime.TotalMilliseconds) stretch *= 2;
+        return stretch;
+    }
+
     // The longest silence of the leader at which the timeouts may shrink to this factor. It lies halfway between the heartbeat interval and the shortest
     // timeout.
     private TimeSpan SilenceMax(int stretch) => TimeSpan.FromMilliseconds(options.ElectionTimeoutMinMs * (options.HeartbeatThreshold + stretch) / 2);
 }
 
-/// <summary>Lets the timeouts of Raft grow while elections fail, and shrink after one leader has led for a while.</summary>
+/// <summary>Lets the timeouts of Raft grow while elections fail, and shrink when answers come in time again.</summary>
 internal sealed class StretchWatch(
     ReplicaCluster cluster, Elections elections, PeerSet peers, Func<string, bool> isVoter, MembershipReplicaOptions options, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ProbePause = TimeSpan.FromSeconds(1);
 
     /// <summary>The longest wait for an answer. A machine that needs longer cannot take part in the cluster.</summary>
     public static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
@@ -124,14 +152,16 @@ internal sealed class StretchWatch(
         var ticker = new Ticker(Period, time);
         var rule = new StretchRule(options);
         var last = time.GetTimestamp();
+        var probe = default(Deadline);
         while (await ticker.NextAsync(stop))
         {
             var now = time.GetTimestamp();
             rule.Look(time.GetElapsedTime(last, now), cluster.PresentLeader is not null || IsSpectator, cluster.Silence);
             last = now;
-            if (rule.IsTooShort)
+            if (rule.IsTooShort || (rule.MayShrinkWithoutLeader && probe.IsOver))
             {
                 await AskAsync(rule, stop);
+                probe = Deadline.After(ProbePause, time);
                 last = time.GetTimestamp();
             }
 
@@ -154,6 +184,7 @@ internal sealed class StretchWatch(
         var asked = time.GetTimestamp();
         var answers = await peers.AskAllAsync(isVoter, (peer, t) => peer.GetStatusAsync(t), token, answers => answers.Count >= others, AnswerMax);
         if (answers.Count < others) rule.Reset();
+        else if (!rule.IsTooShort) rule.OnProbed(time.GetElapsedTime(asked));
         else if (cluster.PresentLeader is not null || answers.Any(answer => answer.Leader is not null)) rule.Wait();
         else rule.OnAnswered(time.GetElapsedTime(asked));
     }

@@ -13,7 +13,8 @@ namespace Membership.Replication.Requests;
 /// </remarks>
 /// <param name="lengthMax">The greatest number of waiting proposals.</param>
 /// <param name="limits">The size limits of an entry.</param>
-internal sealed class FairQueue(int lengthMax, Limits limits)
+/// <param name="bytesMax">The size at which the queue takes no further proposal.</param>
+internal sealed class FairQueue(int lengthMax, Limits limits, long bytesMax = long.MaxValue)
 {
     // The greatest number of proposals that a network adds in one turn. The number is small compared to the capacity of an entry, so that many networks get
     // a part of each entry. It is large enough to keep the cost of changing turns low.
@@ -141,6 +142,7 @@ internal sealed class FairQueue(int lengthMax, Limits limits)
 
     private bool TryTakeRoom(PendingProposal proposal, PendingProposal head, ref NetworkId? network)
     {
+        if (Volatile.Read(ref _bytes) >= bytesMax) return false;
         var length = Interlocked.Increment(ref _length);
         if (length <= lengthMax && (length <= lengthMax / 2 || lengthMax < 4 || TryTakeShare(proposal, network ??= Proposal.NetworkOf(head.Encoded))))
         {

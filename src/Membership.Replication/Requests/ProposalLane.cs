@@ -21,6 +21,9 @@ public sealed class ProposalLane
     private static readonly Outcome Refused = new(Code.Overloaded, 0);
     private static readonly Outcome SentAway = new(Code.Unavailable, 0);
 
+    // A client's proposal that has waited for this time is refused. The replica was probably paused, and the client has used another replica.
+    private static readonly TimeSpan ClientWaitMax = TimeSpan.FromSeconds(40);
+
     private readonly ProposalRouter _router;
     private readonly OwnSessions _sessions;
     private readonly Lock _sync = new();
@@ -89,7 +92,7 @@ public sealed class ProposalLane
     {
         var encoded = proposal.Encode();
         if (!_router.Fits(encoded)) return Task.FromResult(new Outcome(Code.InvalidArgument, 0));
-        var place = new Place(encoded, IsOfClient) { CanGoElsewhere = canGoElsewhere };
+        var place = new Place(encoded, IsOfClient) { CanGoElsewhere = canGoElsewhere, Expiry = IsOfClient ? _router.After(ClientWaitMax) : null };
         place.GiveUpWith(token);
         lock (_sync)
         {
@@ -116,7 +119,8 @@ public sealed class ProposalLane
         {
             try
             {
-                await SeeThroughAsync(group);
+                if (group[0].Expiry is { IsOver: true }) Refuse(SentAway, group);
+                else await SeeThroughAsync(group);
             }
             catch (Exception e)
             {
@@ -184,13 +188,13 @@ public sealed class ProposalLane
         from = to;
     }
 
-    private void Refuse(in Outcome refusal)
+    private void Refuse(in Outcome refusal, params Place[] taken)
     {
         Place[] refused;
         lock (_sync)
         {
             _refusal = refusal;
-            refused = [.. _waiting];
+            refused = [.. taken, .. _waiting];
             _waiting.Clear();
         }
 
@@ -208,6 +212,8 @@ public sealed class ProposalLane
         public Activity? Origin { get; } = MembershipTelemetry.CurrentActivity;
 
         public bool CanGoElsewhere { get; init; }
+
+        public Deadline? Expiry { get; init; }
 
         /// <summary>The outcome, kept here until the caller receives it.</summary>
         public Outcome Outcome { get; set; }

@@ -28,6 +28,9 @@ internal sealed class ProposalRouter(
         Dispatch(call);
     }
 
+    /// <summary>Returns the moment that lies the given time ahead on the replica's clock.</summary>
+    public Deadline After(TimeSpan wait) => Deadline.After(wait, time);
+
     /// <summary>Returns whether a log entry can hold the proposal.</summary>
     public bool Fits(ReadOnlyMemory<byte> encoded) => EntryFormat.Fits(1, encoded.Length, limits);
 

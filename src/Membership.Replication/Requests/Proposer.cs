@@ -37,26 +37,28 @@ internal sealed class Proposer
     private readonly List<ReadOnlyMemory<byte>> _mutations = [];
     private readonly LeaderEntries _own;
     private readonly EntryPacing _pacing;
+    private readonly CommitNotice _notice;
     private readonly TimeProvider _time;
     private readonly ReplicaMeter _meter;
     private Task _arrival = Task.CompletedTask;
     private volatile bool _isClosed;
 
     public Proposer(
-        ReplicaCluster cluster, LeadershipEpoch epoch, EpochClock clock, LeaderEntries own, EntryPacing pacing, MembershipReplicaOptions options,
-        TimeProvider time, ReplicaMeter meter)
+        ReplicaCluster cluster, LeadershipEpoch epoch, EpochClock clock, LeaderEntries own, EntryPacing pacing, CommitNotice notice,
+        MembershipReplicaOptions options, TimeProvider time, ReplicaMeter meter)
     {
         _cluster = cluster;
         _epoch = epoch;
         _clock = clock;
         _own = own;
         _pacing = pacing;
+        _notice = notice;
         _time = time;
         _meter = meter;
         _limits = options.Limits;
         _clockEntryPeriod = TimeSpan.FromMilliseconds(options.ClockEntryPeriodMs);
         _idlePeriod = _clockEntryPeriod < IdlePeriodMax ? _clockEntryPeriod : IdlePeriodMax;
-        _queue = new(options.QueueLengthMax, options.Limits);
+        _queue = new(options.QueueLengthMax, options.Limits, ProcessResources.QueueBytesMax);
     }
 
     /// <summary>The term of the leadership.</summary>
@@ -169,7 +171,9 @@ internal sealed class Proposer
             end.ThrowIfCancellationRequested();
             if (_arrival.IsCompleted) _arrival = _queue.WaitAsync(CancellationToken.None).AsTask();
             var work = check is null ? _arrival : Task.WhenAny(_arrival, check);
-            await _time.PauseUntilAsync(work, EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var pause = _notice.IsDue ? CommitNotice.Delay : EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod;
+            await _time.PauseUntilAsync(work, pause, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_queue.IsEmpty) _notice.Send();
             check = _own.NextUpgradeCheck;
         }
 

@@ -11,7 +11,7 @@ internal sealed class LogThrottle(TimeSpan pause, TimeProvider time)
     /// <summary>The pause for messages about refused connections. A refused replica tries again several times a second.</summary>
     public static readonly TimeSpan ConnectionPause = TimeSpan.FromMinutes(1);
 
-    // The maximum number of messages that are remembered. Unknown programs can cause any number of different messages.
+    // The maximum number of different messages within one pause. Unknown programs can cause any number of different messages.
     private const int LinesMax = 1000;
 
     private readonly ConcurrentDictionary<string, long> _loggedAt = new(StringComparer.Ordinal);
@@ -21,7 +21,16 @@ internal sealed class LogThrottle(TimeSpan pause, TimeProvider time)
     {
         var now = time.GetTimestamp();
         if (_loggedAt.TryGetValue(line, out var last) && time.GetElapsedTime(last, now) < pause) return false;
-        if (_loggedAt.Count >= LinesMax) _loggedAt.Clear();
+        if (_loggedAt.Count >= LinesMax)
+        {
+            foreach (var (old, at) in _loggedAt)
+            {
+                if (time.GetElapsedTime(at, now) >= pause) _loggedAt.TryRemove(old, out _);
+            }
+
+            if (_loggedAt.Count >= LinesMax) return false;
+        }
+
         _loggedAt[line] = now;
         return true;
     }

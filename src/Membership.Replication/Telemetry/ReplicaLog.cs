@@ -135,6 +135,13 @@ internal static partial class ReplicaLog
     [LoggerMessage(137, LogLevel.Error, "{Problem} The files were moved to {Aside}; the replica waits to be removed and added.")]
     public static partial void SetAside(this ILogger logger, string problem, string aside);
 
+    [OperatorAction("Check the disk. The replica replaces the file by itself.")]
+    [LoggerMessage(138, LogLevel.Error, "A file of the data folder is damaged: {Problem}")]
+    public static partial void FileDamaged(this ILogger logger, string problem);
+
+    [LoggerMessage(139, LogLevel.Information, "A new snapshot at index {Index} has replaced the damaged file.")]
+    public static partial void FileReplaced(this ILogger logger, long index);
+
     // Diverged states.
 
     /// <summary>The replicas compare their states. This one serves nothing until a majority agrees.</summary>
@@ -197,6 +204,10 @@ internal static partial class ReplicaLog
     public static partial void SnapshotHasRoom(this ILogger logger);
 
     /// <summary>A supervisor starts the program again only after exit code 75.</summary>
+    [OperatorAction("Repair the disk. Until then, transfer leadership to another replica.")]
+    [LoggerMessage(156, LogLevel.Error, "A damaged file cannot be replaced: {Problem}")]
+    public static partial void FileNotReplaced(this ILogger logger, string problem);
+
     [OperatorAction("Follow the message.")]
     [LoggerMessage(158, LogLevel.Critical, "The program ends with exit code {Code}: {Message}")]
     public static partial void CannotRun(this ILogger logger, int code, string message);
@@ -267,6 +278,10 @@ internal static partial class ReplicaLog
     [LoggerMessage(171, LogLevel.Debug, "A connection from {RemoteEndPoint} ended before it was known who it is from.")]
     public static partial void RaftConnectionGone(this ILogger logger, EndPoint? remoteEndPoint);
 
+    [OperatorAction("Repair the name server. Until then, a replica that moves to another address is found late or not at all.")]
+    [LoggerMessage(172, LogLevel.Warning, "The look-up of {Host} is slow or fails, so its last known addresses are used: {Problem}.")]
+    public static partial void NameServerFails(this ILogger logger, string host, string problem);
+
     // Certificates, including those for clients.
 
     /// <summary>New connections use the new certificates. Open connections continue.</summary>
@@ -325,7 +340,6 @@ internal static partial class ReplicaLog
     public static partial void TimeoutsGrow(this ILogger logger, int times);
 
     /// <summary>The load has fallen.</summary>
-    [LoggerMessage(201, LogLevel.Information,
-        "One leader holds and answers come in time: the replicas now wait {Times} times as long as usual for one another.")]
+    [LoggerMessage(201, LogLevel.Information, "Answers come in time: the replicas now wait {Times} times as long as usual for one another.")]
     public static partial void TimeoutsShrink(this ILogger logger, int times);
 }

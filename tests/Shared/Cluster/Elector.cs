@@ -26,7 +26,7 @@ internal sealed class Elector : IAsyncDisposable
         _watching = Task.Run(WatchAsync);
     }
 
-    /// <summary>Sets timeouts that do not end during a test. Heartbeats stay frequent, because they tell followers what is committed.</summary>
+    /// <summary>Sets timeouts that do not end during a test. Heartbeats stay frequent, so that a follower that returns catches up soon.</summary>
     public static void SwitchTimersOff(MembershipReplicaOptions options)
     {
         (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs, options.HeartbeatThreshold) = (300_000, 300_001, 50.0 / 300_000);

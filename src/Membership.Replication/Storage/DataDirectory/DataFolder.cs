@@ -65,12 +65,13 @@ internal sealed class DataFolder : IDisposable
         {
             folder.CheckFinished();
             folder.Meta = folder.ReadMeta();
-            if (folder.Meta is { } kept && folder.HasNeverVoted && secretId is not null) folder.Meta = kept with { SecretId = secretId };
+            var takesSecret = secretId is not null && (folder.Meta is { SecretId: null } || folder.HasNeverVoted);
+            if (takesSecret) folder.Meta = folder.Meta! with { SecretId = secretId };
             if (folder.Meta is { } meta) Check(meta, clusterId, replicaId, secretId, layout.Path);
             else folder.CheckEmpty();
             folder.CheckLog();
             folder.CheckNotRemoved();
-            folder.UpgradeFormat();
+            folder.UpgradeFormat(takesSecret);
             return folder;
         }
         catch
@@ -166,7 +167,8 @@ internal sealed class DataFolder : IDisposable
             throw new DataFolderException(
                 DataFolderProblem.OtherSecret,
                 path,
-                $"it was created with the cluster secret '{meta.SecretId}', but the replica has '{secretId}'.");
+                $"it was created with the cluster secret '{meta.SecretId}', but the replica has {(secretId is null ? "none" : $"'{secretId}'")}. "
+                + "Start it with the former secret file. To change the secret, restore a backup with --new-secret.");
         }
     }
 
@@ -175,9 +177,9 @@ internal sealed class DataFolder : IDisposable
 
     // Writes the number of the current format. Older versions refuse a folder with this number, because they would misread files with a checksum. Then flushes
     // the folder, because a process that was killed may have renamed files without flushing the folder.
-    private void UpgradeFormat()
+    private void UpgradeFormat(bool hasChanged)
     {
-        if (Meta is { Format: < FolderMeta.Newest } || HasNeverVoted) WriteMeta(Meta! with { Format = FolderMeta.Newest });
+        if (Meta is { Format: < FolderMeta.Newest } || hasChanged) WriteMeta(Meta! with { Format = FolderMeta.Newest });
         DurableFile.FlushFolder(Path);
     }
 

@@ -161,6 +161,13 @@ internal static class DataSync
         else if (ErrorOf(FlushData, file) is var error and not 0) throw FailureOf(error);
     }
 
+    /// <summary>Completes a write to a file that was opened for writing through. On macOS, such a write can stay in the cache of the drive.</summary>
+    /// <inheritdoc cref="Flush" path="/exception"/>
+    public static void FlushWrittenThrough(SafeFileHandle file)
+    {
+        if (OperatingSystem.IsMacOS()) RandomAccess.FlushToDisk(file);
+    }
+
     /// <summary>Writes a file, or all names in a folder, to the disk.</summary>
     /// <inheritdoc cref="Flush" path="/exception"/>
     public static void FlushAll(SafeFileHandle file)

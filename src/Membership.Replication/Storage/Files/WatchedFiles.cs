@@ -82,8 +82,7 @@ internal sealed class WatchedFiles<T>
     // Follow links: a mounted secret is often a link to its newest version.
     private FileVersion[] ReadVersions() => [.. _paths.Select(path =>
     {
-        var file = new FileInfo(path);
-        if (file.ResolveLinkTarget(returnFinalTarget: true) is FileInfo target) file = target;
+        var file = new FileInfo(RealPath.Of(path));
         return new FileVersion(file.FullName, file.LastWriteTimeUtc, file.Length);
     })];
 

@@ -19,6 +19,9 @@ internal sealed partial class DurableLog
     /// <summary>Sends large entries to followers before the Raft requests that refer to them; null to send entries only in Raft requests.</summary>
     public IFollowerTransfer? Transfer { get; set; }
 
+    /// <summary>Called with the index and the problem when an entry for a follower cannot be read from its file.</summary>
+    public Action<long, string>? EntryUnreadable { get; set; }
+
     private ValueTask<Result<ReplicationStatus>> SendAsync(
         ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>> follower, long startIndex, long endIndex, CancellationToken token)
     {
@@ -26,11 +29,31 @@ internal sealed partial class DurableLog
         link.OnRequest(startIndex);
         var entries = Read(startIndex, endIndex, follower, link.RequestBytesMax, out var snapshot);
         if (snapshot is not null) return SendSnapshotAsync(follower, link, snapshot, token);
+        entries = ReadableOf(entries);
         var bytes = 0L;
         foreach (var entry in entries) bytes += entry.Payload.Length;
         return bytes <= FollowerLink.RequestBytesMin / 2
             ? follower.ReadAsync<LogEntry, LogEntry[]>(entries, null, token)
             : SendMeasuredAsync(follower, link, entries, bytes, token);
+    }
+
+    // Older entries are read from their file. The package would take a failed read for a follower that is down, and would send it no more heartbeats.
+    private LogEntry[] ReadableOf(LogEntry[] entries)
+    {
+        for (var i = 0; i < entries.Length; i++)
+        {
+            try
+            {
+                _ = entries[i].Payload.Span;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                EntryUnreadable?.Invoke(entries[i].Index, e.Message);
+                return entries[..i];
+            }
+        }
+
+        return entries;
     }
 
     private async ValueTask<Result<ReplicationStatus>> SendMeasuredAsync(

@@ -67,6 +67,7 @@ internal sealed class VoteFile : IDisposable
         try
         {
             RandomAccess.Write(file, CheckedFile.Seal(vote.ToBytes()), 0);
+            DataSync.FlushWrittenThrough(file);
             return new(file, vote);
         }
         catch
@@ -108,6 +109,7 @@ internal sealed class VoteFile : IDisposable
         try
         {
             await RandomAccess.WriteAsync(_file, CheckedFile.Seal(vote.ToBytes()), 0, CancellationToken.None);
+            DataSync.FlushWrittenThrough(_file);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -110,6 +110,21 @@ internal sealed partial class SnapshotStore
         SnapshotHash hash, long offset, int length, CancellationToken cancellationToken = default)
     {
         if (Lease(hash) is not { } file) return null;
+        var isWhole = false;
+        try
+        {
+            var bytes = await ReadAsync(file, offset, length, cancellationToken);
+            isWhole = bytes.Length == Math.Clamp(file.Length - offset, 0, length);
+            return bytes;
+        }
+        finally
+        {
+            if (offset == 0 || !isWhole) Doubted?.Invoke(file);
+        }
+    }
+
+    private static async ValueTask<ReadOnlyMemory<byte>> ReadAsync(SnapshotFile file, long offset, int length, CancellationToken cancellationToken)
+    {
         using var handle = File.OpenHandle(file.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         var bytes = new byte[Math.Clamp(file.Length - offset, 0, length)];
         var read = 0;

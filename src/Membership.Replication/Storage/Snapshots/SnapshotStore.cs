@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using Membership.Replication.Maintenance;
 using Membership.Replication.Telemetry;
@@ -100,11 +101,12 @@ internal sealed partial class SnapshotStore : IDisposable
     /// <exception cref="UnsupportedFormatException">
     /// The newest file is valid, but was written by a newer version of the library. Older files are not tried. Use the newer version of the library.
     /// </exception>
-    /// <exception cref="IOException">A damaged file cannot be renamed.</exception>
+    /// <exception cref="IOException">A damaged file cannot be renamed, or a needed file cannot be read. Its state may be intact.</exception>
     public SnapshotLoad LoadNewest()
     {
         var faults = ImmutableArray.CreateBuilder<SnapshotFault>();
         LoadedSnapshot? loaded = null;
+        Exception? unreadable = null;
         foreach (var file in _files.Reverse())
         {
             if (file.Index < _mark.Index)
@@ -128,10 +130,12 @@ internal sealed partial class SnapshotStore : IDisposable
             {
                 // The file may be valid. Leave it in place for the next start.
                 faults.Add(new(file.Path, e.Message));
+                unreadable ??= e;
                 Untrack(file);
             }
         }
 
+        if (loaded is null && _mark.Index > 0 && unreadable is not null) ExceptionDispatchInfo.Throw(unreadable);
         if (loaded is null && _mark.Index > 0 && faults.Count == 0)
             faults.Add(new(Path.Combine(_folder, SnapshotFile.PatternOf(_mark.Index)), "it is missing"));
 
@@ -320,62 +324,15 @@ internal sealed partial class SnapshotStore : IDisposable
         }
     }
 
-    // After a crash, the log must continue from a file that still exists. So raise the mark first, then publish, then delete.
-    private void ApplyRetention(ImmutableArray<SnapshotFile> files)
-    {
-        files = files.Sort(static (left, right) => left.Index.CompareTo(right.Index));
-        var heads = KeepPublishedWhileRead(SelectCurrent(files), files);
-        if (heads.Published is { } published) _mark.Raise(published.Index);
-        ImmutableArray<SnapshotFile> kept;
-        lock (_sync)
-        {
-            kept = SelectKept(files, heads);
-            _files = kept;
-            _current = heads;
-        }
-
-        foreach (var file in files.Except(kept))
-        {
-            _logger.SnapshotNeedless(file.Path);
-            File.Delete(file.Path);
-        }
-    }
-
-    // Keeps the published file while a peer reads it. A newer file would make the peer start again, and a slow peer would never finish.
-    private CurrentFiles KeepPublishedWhileRead(CurrentFiles next, ImmutableArray<SnapshotFile> files)
-    {
-        var present = _current.Published;
-        if (present == next.Published) return next;
-        var holds = present is not null && next.Published is not null && present.Index >= _mark.Index && files.Contains(present);
-        lock (_sync) holds = holds && _heldPublications < HeldPublicationsMax && _leases.IsLeased(present!.Hash);
-        _heldPublications = holds ? _heldPublications + 1 : 0;
-        return holds ? next with { Published = present } : next;
-    }
-
-    private CurrentFiles SelectCurrent(ImmutableArray<SnapshotFile> files)
-    {
-        if (files.IsEmpty || files[^1].Index < _mark.Index) return new(null, null);
-        var newest = files[^1];
-        var reachable = files.Length > 1 && files[^2].Index >= _mark.Index ? files[^2] : null;
-        return new(newest, reachable ?? (_mark.Index > 0 ? newest : null));
-    }
-
-    private ImmutableArray<SnapshotFile> SelectKept(ImmutableArray<SnapshotFile> files, CurrentFiles heads)
-    {
-        bool IsHead(SnapshotFile file) => file == heads.Newest || file == heads.Published;
-        var leased = FilesBeingRead(files.Where(file => !IsHead(file))).ToArray();
-        foreach (var file in files.Where(file => !IsHead(file)).Except(leased)) _leases.Remove(file.Hash);
-        return [.. files.Where(file => IsHead(file) || leased.Contains(file))];
-    }
-
-    // Returns the files that are being read. If they exceed the limit, returns only those that were read most recently.
-    private IEnumerable<SnapshotFile> FilesBeingRead(IEnumerable<SnapshotFile> files) =>
-        files.Where(file => _leases.IsLeased(file.Hash)).OrderBy(file => _leases.LastRead(file.Hash)).TakeLast(KeptWhileReadMax);
-
     private void RenameDamaged(SnapshotFile file, string reason)
     {
         _logger.SnapshotBad(file.Path, reason);
         Untrack(file);
+        MoveAside(file);
+    }
+
+    private void MoveAside(SnapshotFile file)
+    {
         DurableFile.Rename(file.Path, file.Path + BadExtension);
         var kept = Directory.EnumerateFiles(_folder, "*" + BadExtension).OrderDescending(StringComparer.Ordinal);
         foreach (var old in kept.Skip(BadKept).ToArray()) File.Delete(old);

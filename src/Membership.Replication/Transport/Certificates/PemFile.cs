@@ -48,7 +48,8 @@ internal static class PemFile
             return (joined, certificates);
         }
 
-        throw new CryptographicException($"The private key in '{keyFile}' is damaged, or does not belong to the certificate in '{certificateFile}'.");
+        throw new CryptographicException(
+            $"The private key in '{keyFile}' is damaged, or does not belong to the certificate in '{certificateFile}'. It must be an RSA or ECDSA key.");
     }
 
     private static X509Certificate2? TryJoin(X509Certificate2 certificate, string key)

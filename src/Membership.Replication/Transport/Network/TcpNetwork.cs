@@ -57,11 +57,11 @@ internal sealed class TcpNetwork : IReplicaNetwork
     /// <inheritdoc/>
     public async ValueTask<INetworkConnection> ConnectAsync(EndPoint to, CancellationToken token)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        var (host, port) = to is DnsEndPoint named ? (named.Host, named.Port) : ($"{((IPEndPoint)to).Address}", ((IPEndPoint)to).Port);
+        var socket = await HostConnector.Shared.ConnectAsync(host, port, token);
         try
         {
             Configure(socket);
-            await socket.ConnectAsync(to, token);
             return new TcpConnection(socket, isAccepted: false);
         }
         catch

@@ -15,6 +15,7 @@ namespace Membership.Replication.Transport;
 /// until they have lasted for <see cref="RepeatPause"/>. After that, one warning of each kind is logged in each such period. So a normal restart causes no
 /// warnings.
 /// </item>
+/// <item>Under load, the slower follower is often some requests behind. The warning about it becomes a debug message.</item>
 /// </list>
 /// </remarks>
 internal sealed class PackageLoggers(ILoggerFactory inner, TimeProvider clock) : ILoggerFactory
@@ -32,6 +33,7 @@ internal sealed class PackageLoggers(ILoggerFactory inner, TimeProvider clock) :
     internal const int StandsForElection = 74002;
 
     /// <summary>The time for which a repeated message is suppressed.</summary>
+    internal const string SlowMember = "DotNext.Net.Cluster.SlowMember";
     internal static readonly TimeSpan RepeatPause = TimeSpan.FromSeconds(10);
 
     // There is one entry for elections, one for each kind of warning, and one for each member that was ever down. So the number of entries grows only with
@@ -71,6 +73,7 @@ internal sealed class PackageLoggers(ILoggerFactory inner, TimeProvider clock) :
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             if (exception is SnapshotNotReadyException) return;
+            if (eventId.Name == SlowMember) logLevel = LogLevel.Debug;
             var isDue = eventId.Id switch
             {
                 StandsForElection => owner.IsDue("election", isFirstDue: true),

@@ -11,12 +11,12 @@ namespace Membership.Replication.Transport;
 /// <param name="network">The network between replicas.</param>
 /// <param name="handshake">Verifies the other end.</param>
 /// <param name="isGone">Returns whether the last request to an address failed.</param>
-/// <param name="requestTimeout">The timeout of a Raft request. It includes the time to connect.</param>
+/// <param name="requestTimeout">Returns the present timeout of a Raft request. It includes the time to connect.</param>
 /// <param name="ballot">Records the votes that are requested and granted.</param>
 /// <param name="time">The clock.</param>
 /// <param name="loggers">Reports addresses where another program listens.</param>
 internal sealed class RaftConnectionFactory(
-    IReplicaNetwork network, RaftHandshake handshake, Func<EndPoint, bool> isGone, TimeSpan requestTimeout, Ballot ballot, TimeProvider time,
+    IReplicaNetwork network, RaftHandshake handshake, Func<EndPoint, bool> isGone, Func<TimeSpan> requestTimeout, Ballot ballot, TimeProvider time,
     ILoggerFactory loggers)
     : IConnectionFactory, IAsyncDisposable
 {
@@ -36,8 +36,8 @@ internal sealed class RaftConnectionFactory(
 
         // On a busy machine, the handshake may take longer than the request timeout. In that case a later request uses the connection.
         var connector = _connectors.GetOrAdd(
-            endpoint, to => new(token => ConnectAndVerifyAsync(to, token), limit: requestTimeout + RaftHandshake.Limit,
-                patience: requestTimeout / PatiencePart, isClosed: connection => ((RaftConnection)connection).IsClosed, time));
+            endpoint, to => new(token => ConnectAndVerifyAsync(to, token), limit: requestTimeout() + RaftHandshake.Limit,
+                patience: requestTimeout() / PatiencePart, isClosed: connection => ((RaftConnection)connection).IsClosed, time));
         var connection = await ballot.ConnectAsync(TakeAsync, cancellationToken);
         BallotTransport.Observe(connection, endpoint, ballot, ReopenIfClosedAsync);
         return connection;
@@ -78,7 +78,7 @@ internal sealed class RaftConnectionFactory(
     // which sends a new packet at once. With a longer limit, that election would wait until the operating system repeats the lost packet.
     private async ValueTask<INetworkConnection> OpenAsync(EndPoint to, CancellationToken token)
     {
-        using var limit = new TimeLimit(requestTimeout, time, token);
+        using var limit = new TimeLimit(requestTimeout(), time, token);
         return await network.ConnectAsync(to, limit.Token);
     }
 }

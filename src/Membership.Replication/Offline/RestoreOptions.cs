@@ -1,0 +1,37 @@
+using Membership.State;
+
+namespace Membership.Replication.Offline;
+
+/// <summary>Decides how a restore or a recovery changes the state. All first replicas of the new cluster need the same options.</summary>
+public sealed record RestoreOptions
+{
+    /// <summary>The default of <see cref="SkippedNodeIds"/>.</summary>
+    public const uint UsuallySkippedNodeIds = 1_000_000;
+
+    /// <summary>The default of <see cref="SkippedNetworkIds"/>.</summary>
+    public const ushort UsuallySkippedNetworkIds = 1_000;
+
+    /// <summary>
+    /// The number of node ids to skip, because the lost cluster may have issued them. Null skips <see cref="UsuallySkippedNodeIds"/>, or none for an imported
+    /// registry.
+    /// </summary>
+    public uint? SkippedNodeIds { get; init; }
+
+    /// <summary>The number of network ids to skip. Null skips <see cref="UsuallySkippedNetworkIds"/>, or none for an imported registry.</summary>
+    public ushort? SkippedNetworkIds { get; init; }
+
+    /// <summary>True to accept a secret other than that of the state. All join tokens and admin tokens of networks then become invalid.</summary>
+    public bool IsSecretNew { get; init; }
+
+    /// <summary>Checks the secret, and returns the state with which the new cluster starts.</summary>
+    /// <exception cref="OfflineException">The tokens of the state need another secret.</exception>
+    internal MembershipState Prepare(MembershipState state, NewCluster cluster)
+    {
+        if (!IsSecretNew && cluster.SecretId is { } given && NeededSecret.Of(state) is { IdStart: { } needed } secret && !secret.Accepts(given))
+            throw new OfflineException(OfflineProblem.OtherSecret, $"The tokens of the state need the secret {needed}…, but the new cluster has {given}.");
+
+        // A recovery has skipped the ids already when its other replicas are restored. An imported state comes from no request, and lacks no change.
+        var isComplete = state.ClusterId == cluster.ClusterId || state is { AppliedIndex: 1, Counts.Sessions: 0 };
+        return state.WithSkippedIds(SkippedNodeIds ?? (isComplete ? 0 : UsuallySkippedNodeIds), SkippedNetworkIds ?? (isComplete ? default : UsuallySkippedNetworkIds));
+    }
+}
