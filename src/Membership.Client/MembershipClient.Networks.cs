@@ -11,10 +11,11 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<CreatedNetwork>> CreateNetworkAsync(NewNetwork network, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(network);
+        if (network is { JoinRule: JoinRule.Open, JoinToken.Length: > 0 }) return RefuseUnusedToken<CreatedNetwork>();
         return MutateAsync(
             "create_network",
             network.Write,
-            a => new CreatedNetwork(a.Network(), a.Text("name"), a.Flag("enterprise"), a.Flag("managed")),
+            a => new CreatedNetwork(a.Network(), a.Text("name"), a.Flag("enterprise"), a.Flag("managed")) { JoinRule = network.JoinRule },
             cancel);
     }
 
@@ -52,17 +53,21 @@ public sealed partial class MembershipClient
     /// <summary>Sets the join rule of a network. Allowed for its owner and registry admins.</summary>
     /// <param name="network">The network.</param>
     /// <param name="rule">The rule.</param>
-    /// <param name="token">A new join token, 1 to 256 UTF-8 bytes. Required when the rule changes to <see cref="JoinRule.Token"/>.</param>
+    /// <param name="token">A new join token, 1 to 256 UTF-8 bytes. Required when the rule changes to <see cref="JoinRule.Token"/>, refused with an open rule.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>token_required</c>, <c>enterprise_required</c>.
     /// </returns>
     public Task<ClientOutcome<NetworkJoinRule>> SetJoinRuleAsync(
-        NetworkId network, JoinRule rule, string? token = null, CancellationToken cancel = default) => MutateAsync(
-        "set_join_rule",
-        f => f.Write("network_id", network).Write("join_rule", rule.ToText()).Write("token", token),
-        a => new NetworkJoinRule(a.Network(), a.JoinRule("join_rule")),
-        cancel);
+        NetworkId network, JoinRule rule, string? token = null, CancellationToken cancel = default)
+    {
+        if (rule == JoinRule.Open && !string.IsNullOrEmpty(token)) return RefuseUnusedToken<NetworkJoinRule>();
+        return MutateAsync(
+            "set_join_rule",
+            f => f.Write("network_id", network).Write("join_rule", rule.ToText()).Write("token", token),
+            a => new NetworkJoinRule(a.Network(), a.JoinRule("join_rule")),
+            cancel);
+    }
 
     /// <summary>Sets or removes a network's admin token. Allowed for its owner and registry admins.</summary>
     /// <param name="network">The network.</param>

@@ -80,5 +80,11 @@ public sealed partial class MembershipClient
         a.Flag("task_exec"),
         a.Seconds("registered_at"),
         [.. a.UInt16s("networks").Select(id => new NetworkId(id))],
-        a.OptionalText("external_id"));
+        a.OptionalText("external_id"))
+    {
+        FormerKeys = a.Document("former_keys") is null ? [] : [.. a.Texts("former_keys").Select(ReadKey)],
+    };
+
+    private static PublicKey ReadKey(string text) =>
+        PublicKey.TryParse(text, out var key) ? key : throw new InvalidDataException("The answer has an invalid former key.");
 }

@@ -7,7 +7,7 @@ public sealed partial class MembershipClient
     /// <summary>
     /// Returns all events that the client can see, and then waits for new events. The method returns each event once, in order. If the replicas no longer
     /// have some of the events, the method returns one <see cref="PresentState"/> instead of them, followed by the later events. So the caller always knows
-    /// the current state.
+    /// the current state. The same happens when the registry is restored from a backup.
     /// </summary>
     /// <remarks>
     /// A watch has its own connection, because it would delay other requests on a shared one. If its replica fails, the watch continues at another replica
@@ -28,6 +28,7 @@ public sealed partial class MembershipClient
         ulong fromRevision, WatchFilter? filter = null, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         filter ??= new();
+        filter = filter with { HistoryOf = filter.HistoryOf ?? "" };
         var limit = _options.AnswerLimit + filter.Wait;
         using var replicas = new ReplicaSelector(_options with { ConnectionsPerReplica = 1 }, _learned, limit);
         var sender = new RequestSender(replicas, _options);
@@ -47,11 +48,12 @@ public sealed partial class MembershipClient
                 (page, following) = await BeginAsync(sender, filter, fromRevision, cancel);
             }
 
+            if (page.Cluster is { } cluster && cluster != filter.HistoryOf) filter = filter with { HistoryOf = cluster };
             if (page.OldestRevision is { } oldest)
             {
                 var present = await ReadPresentAsync(sender, filter, oldest, cancel);
                 fromRevision = present.NextRevision;
-                yield return present;
+                yield return present with { Cluster = page.Cluster };
             }
             else
             {
@@ -91,10 +93,11 @@ public sealed partial class MembershipClient
 
     private static WatchPage ReadWatch(AnswerReader a)
     {
-        if (a.Flag("gone")) return new([], a.Number("oldest"), a.Number("oldest"));
+        var cluster = a.OptionalText("cluster");
+        if (a.Flag("gone")) return new([], a.Number("oldest"), a.Number("oldest")) { Cluster = cluster };
         var events = a.List("events", ReadEvent);
-        var items = events.Select((happened, i) => happened with { NextRevision = NextAfter(happened, events.ElementAtOrDefault(i + 1)) });
-        return new([.. items], a.Number("next_revision"), null);
+        var items = events.Select((happened, i) => happened with { NextRevision = NextAfter(happened, events.ElementAtOrDefault(i + 1)), Cluster = cluster });
+        return new([.. items], a.Number("next_revision"), null) { Cluster = cluster };
     }
 
     private static ulong NextAfter(WatchedEvent happened, WatchedEvent? next) =>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Frames;
 using Membership.Protocol.Requests;
 
@@ -10,7 +11,11 @@ namespace Membership.Client;
 /// bytes and request id, until a replica returns the outcome or the <see cref="MembershipClientOptions.RequestLimit"/> has passed.
 /// </summary>
 /// <remarks>
-/// <para>Thread-safe. The registry can process parallel requests in any order. Connections are opened when they are needed.</para>
+/// <para>
+/// Thread-safe. Mutations take effect in the order of their calls, even without waiting for answers. A mutation that must be sent again, after a broken
+/// connection or a refusal such as <c>rate_limited</c>, may take effect after later ones. Queries may overtake mutations. Connections are opened when they
+/// are needed.
+/// </para>
 /// <para>
 /// May I retry? After <see cref="Done{T}"/>, a retry is not necessary. After <see cref="Rejected{T}"/>, you may retry, because the request changed nothing.
 /// If <see cref="Rejected{T}.MayRetry"/> is false, correct the cause first. After <see cref="Unknown{T}"/>, retry only by <see cref="RepeatAsync"/>, or read
@@ -36,6 +41,7 @@ public sealed partial class MembershipClient : IAsyncDisposable
     private readonly LearnedReplicas _learned;
     private readonly ReplicaSelector _replicas;
     private readonly ClientSession _session;
+    private readonly ClockDoubt _clockDoubt;
     private readonly RequestSender _sender;
     private readonly TimeSpan _limit;
     private readonly bool _ownsConnections;
@@ -55,7 +61,9 @@ public sealed partial class MembershipClient : IAsyncDisposable
         _ownsConnections = true;
         _learned = new(options);
         _replicas = new(options, _learned, options.AnswerLimit);
-        _session = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), options.OutcomesKept);
+        var keepsOrder = options is { AnyOrder: false, ConnectionsPerReplica: 1 };
+        _session = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), options.OutcomesKept, keepsOrder);
+        _clockDoubt = new(options.TimeProvider);
         _sender = new(_replicas, options);
     }
 
@@ -65,6 +73,7 @@ public sealed partial class MembershipClient : IAsyncDisposable
         _learned = of._learned;
         _replicas = of._replicas;
         _session = of._session;
+        _clockDoubt = of._clockDoubt;
         _sender = of._sender;
         Identity = identity;
         _limit = limit;
@@ -103,9 +112,9 @@ public sealed partial class MembershipClient : IAsyncDisposable
     /// <param name="outcome">The outcome of one of the last <see cref="MembershipClientOptions.OutcomesKept"/> mutations.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>
-    /// The outcome, or <see cref="Unknown{T}"/> when the replicas no longer have it. A mutation with a token does not contain its time of issue, so the
-    /// replicas cannot reject it as too old. When such a mutation is older than <see cref="MembershipClientOptions.RepeatLimit"/>, the method therefore sends
-    /// nothing and returns <see cref="Unknown{T}"/>.
+    /// The outcome, or <see cref="Unknown{T}"/> when the replicas no longer have it. Replicas of version 0.1.0 cannot reject a mutation with a token
+    /// as too old. When such a mutation is older than <see cref="MembershipClientOptions.RepeatLimit"/>, the method therefore sends nothing and returns
+    /// <see cref="Unknown{T}"/>.
     /// </returns>
     /// <exception cref="ArgumentException">The outcome belongs to a query, or to a mutation of another client.</exception>
     public async Task<ClientOutcome<T>> RepeatAsync<T>(ClientOutcome<T> outcome, CancellationToken cancel = default)
@@ -136,18 +145,32 @@ public sealed partial class MembershipClient : IAsyncDisposable
     private async Task<ClientOutcome<T>> MutateAsync<T>(
         string type, Action<RequestWriter> write, Func<AnswerReader, T> read, CancellationToken cancel)
     {
-        var stamp = await _session.BeginAsync(cancel);
-        try
+        var omitsTime = _clockDoubt.IsActive;
+        while (true)
         {
-            var request = Seal(new(type, write), stamp);
-            var result = await _sender.SendAsync(() => request, mayHaveHappened: false, LimitOf(request), cancel);
-            return ToOutcome(result, read, new(request, read));
-        }
-        finally
-        {
-            _session.End(stamp.Id);
+            var stamp = await _session.BeginAsync(cancel) with { OmitsTime = omitsTime };
+            try
+            {
+                var request = Seal(new(type, write), stamp);
+                var result = await _sender.SendAsync(() => request, mayHaveHappened: false, LimitOf(request), cancel);
+                if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
+                    return ToOutcome(result, read, new(request, read));
+
+                // Every copy of the request was answered without an effect, so a new request is safe.
+                _clockDoubt.Begin();
+                omitsTime = true;
+            }
+            finally
+            {
+                _session.End(stamp.Id);
+                stamp.Turn?.Pass();
+            }
         }
     }
+
+    // Replicas of version 0.1.0 would drop the token and leave the network open, so the client does not send such a request.
+    private static Task<ClientOutcome<T>> RefuseUnusedToken<T>() => Task.FromResult<ClientOutcome<T>>(new Rejected<T>(
+        Rejection.From(Code.InvalidArgument) with { Field = FieldNames.Token, Detail = $"{MutationReaders.UnusedToken}" }, sent: null));
 
     private async Task<ClientOutcome<T>> AskAsync<T>(
         RequestSender sender, WireCommand command, Func<AnswerReader, T> read, TimeSpan limit, CancellationToken cancel, bool isAboutReplica = false)

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Membership.Client;
 
-/// <summary>Options for TLS 1.3 connections to the replicas. The client always checks the certificates of the replicas.</summary>
+/// <summary>Options for TLS 1.2 and 1.3 connections to the replicas. The client always checks the certificates of the replicas.</summary>
 public sealed record ClientTls
 {
     /// <summary>The trusted certificate authorities. If null (default), the client trusts the authorities of the operating system.</summary>
@@ -19,7 +19,7 @@ public sealed record ClientTls
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = ServerName ?? host,
-            EnabledSslProtocols = SslProtocols.Tls13,
+            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         };
         if (Authorities is null) return options;
         options.CertificateChainPolicy = new()

@@ -66,7 +66,8 @@ public sealed record ConnectionFailure(ReplicaEndPoint Replica, ConnectionFault 
     internal static ConnectionFailure Of(ReplicaEndPoint replica, SocketException problem) => problem.SocketErrorCode switch
     {
         SocketError.ConnectionRefused => Of(replica, ConnectionFault.Refused),
-        SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain => Of(replica, ConnectionFault.UnknownHost),
+        SocketError.HostNotFound or SocketError.NoData => Of(replica, ConnectionFault.UnknownHost),
+        SocketError.TryAgain => new(replica, ConnectionFault.UnknownHost, $"the name {replica.Host} does not resolve: no name server answers"),
         SocketError.TimedOut => Of(replica, ConnectionFault.Timeout),
         _ => new(replica, ConnectionFault.Unreachable, $"{replica} cannot be reached ({problem.Message})"),
     };

@@ -66,13 +66,14 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     public static async Task<OpenResult> OpenAsync(
         ReplicaEndPoint replica, ClientTls? tls, TimeSpan answerLimit, TimeProvider time, CancellationToken timeout)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket? socket = null;
         var handshake = tls is null ? null : new TlsHandshake(replica, tls);
         Stream? stream = null;
         ConnectionFailure failure;
         try
         {
-            await socket.ConnectAsync(replica.Host, replica.Port, timeout);
+            socket = await HostConnector.Shared.ConnectAsync(replica.Host, replica.Port, timeout);
+            socket.NoDelay = true;
             stream = new NetworkStream(socket, ownsSocket: true);
             if (handshake is not null)
             {
@@ -99,7 +100,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
         }
 
         if (stream is not null) await stream.DisposeAsync();
-        socket.Dispose();
+        socket?.Dispose();
         return new(null, failure);
     }
 
@@ -164,6 +165,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
         if (isFirst && isOneOfSeveral) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         else if (isFirst) _ = WriteAsync(request.Frame);
         deadline.WaitFor(pending);
+        request.Turn?.Pass();
         return pending.Task;
     }
 

@@ -23,10 +23,16 @@ public sealed record MembershipClientOptions
     public bool AllowPlaintextTokens { get; init; }
 
     /// <summary>
-    /// The number of connections to each replica, 1 to 64, default 1. A replica processes the mutations of one connection in groups, one group after another.
-    /// So a client with many parallel mutations is faster with more connections.
+    /// The number of connections to each replica, 1 to 64, default 1. With more than one, mutations take effect in any order, as with
+    /// <see cref="AnyOrder"/>.
     /// </summary>
     public int ConnectionsPerReplica { get; init; } = 1;
+
+    /// <summary>
+    /// Whether mutations that run at the same time may take effect in any order. Default false: they take effect in the order of their calls. Set it when
+    /// many independent callers share the client, because their mutations then do not wait for one another.
+    /// </summary>
+    public bool AnyOrder { get; init; }
 
     /// <summary>
     /// The time limit for a request with all its attempts, default 30 s. A mutation of more than 64 KiB gets 4 s more for each MB. The maximum for a mutation
@@ -58,7 +64,7 @@ public sealed record MembershipClientOptions
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// The maximum time during which the client sends a mutation again: 120 s after the first attempt. The replicas reject older signed mutations, and keep
+    /// The maximum time during which the client sends a mutation again: 120 s after the first attempt. The replicas reject older mutations, and keep
     /// all outcomes for 180 s. So no mutation can take effect twice.
     /// </summary>
     public static TimeSpan RepeatLimit => TimeSpan.FromSeconds(120);

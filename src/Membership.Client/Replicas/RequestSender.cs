@@ -29,8 +29,14 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         for (var attempts = 1; !deadline.IsOver; attempts++)
         {
             if (attempts > 1) Interlocked.Increment(ref _retryCount);
-            var replica = isAboutReplica ? replicas.Single : replicas.Current;
             var request = next();
+            if (request.Turn is { Earlier: { IsCompleted: false } earlier })
+            {
+                await earlier.WaitAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (!earlier.IsCompleted) break;
+            }
+
+            var replica = isAboutReplica ? replicas.Single : replicas.Current;
             var link = replica.Next();
             Attempt attempt;
             try

@@ -81,7 +81,7 @@ public abstract class ClientIdentity
                 json => json.ToArray());
             var content = new ArrayBufferWriter<byte>();
             SignedEnvelope.Sign(payload, node, key).WriteTo(content);
-            return new(command.Type, stamp?.Id, content.WrittenSpan) { IsSigned = true, SealedAt = time.GetTimestamp() };
+            return new(command.Type, stamp, content.WrittenSpan) { IsSigned = true, SealedAt = time.GetTimestamp() };
         }
     }
 
@@ -94,7 +94,8 @@ public abstract class ClientIdentity
             fields => fields
                 .Write(FieldNames.RequestId, stamp?.Id.ToString())
                 .Write(FieldNames.Settled, stamp?.Settled?.ToString("x16", null))
+                .Write(FieldNames.IssuedAt, stamp is { OmitsTime: false } ? (ulong)time.GetUtcNow().ToUnixTimeSeconds() : null)
                 .Write(FieldNames.AdminToken, token),
-            json => new SealedRequest(command.Type, stamp?.Id, json.Span) { ShowsToken = token is not null, SealedAt = time.GetTimestamp() });
+            json => new SealedRequest(command.Type, stamp, json.Span) { ShowsToken = token is not null, SealedAt = time.GetTimestamp() });
     }
 }

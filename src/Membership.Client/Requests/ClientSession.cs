@@ -7,7 +7,7 @@ namespace Membership.Client;
 /// This is correct, because a request that is settled for all identities together is also settled for its own identity. See section 5 of the command
 /// specification. Thread-safe.
 /// </remarks>
-internal sealed class ClientSession(ulong client, int outcomesKept)
+internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOrder = false)
 {
     /// <summary>
     /// The maximum distance from the oldest open request to the newest. The replicas keep at most 1024 outcomes of requests that are not settled.
@@ -16,26 +16,32 @@ internal sealed class ClientSession(ulong client, int outcomesKept)
 
     private readonly Lock _gate = new();
     private readonly SortedSet<ulong> _open = [];
+    private readonly Queue<TaskCompletionSource<RequestStamp>> _waiting = [];
     private ulong _last;
-    private TaskCompletionSource? _ended;
+    private SendTurn? _lastTurn;
 
     /// <summary>The part that all request ids of this client have in common.</summary>
     public ulong Client => client;
 
-    /// <summary>Begins a mutation. Waits while the distance from the oldest open request is <see cref="WindowMax"/>.</summary>
+    private bool HasRoom => _open.Count == 0 || _last + 1 - _open.Min < WindowMax;
+
+    /// <summary>
+    /// Begins a mutation. Waits while the distance from the oldest open request is <see cref="WindowMax"/>. Callers get their ids in the order of their calls.
+    /// </summary>
     public async ValueTask<RequestStamp> BeginAsync(CancellationToken cancel)
     {
-        while (true)
+        TaskCompletionSource<RequestStamp> waiter;
+        lock (_gate)
         {
-            Task ended;
-            lock (_gate)
-            {
-                if (_open.Count == 0 || _last + 1 - _open.Min < WindowMax) return Begin();
-                ended = (_ended ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-            }
-
-            await ended.WaitAsync(cancel);
+            if (_waiting.Count == 0 && HasRoom) return Begin();
+            _waiting.Enqueue(waiter = new(TaskCreationOptions.RunContinuationsAsynchronously));
         }
+
+        await using var giveUp = cancel.Register(() =>
+        {
+            lock (_gate) waiter.TrySetCanceled(cancel);
+        });
+        return await waiter.Task;
     }
 
     /// <summary>Marks an old request as open again before it is repeated.</summary>
@@ -50,8 +56,10 @@ internal sealed class ClientSession(ulong client, int outcomesKept)
         lock (_gate)
         {
             _open.Remove(id.Sequence);
-            _ended?.SetResult();
-            _ended = null;
+            while (HasRoom && _waiting.TryDequeue(out var waiter))
+            {
+                if (!waiter.Task.IsCompleted) waiter.SetResult(Begin());
+            }
         }
     }
 
@@ -61,11 +69,19 @@ internal sealed class ClientSession(ulong client, int outcomesKept)
         _open.Add(sequence);
         var oldestKept = sequence - Math.Min(sequence - 1, (ulong)outcomesKept);
         var settled = Math.Min(_open.Min, oldestKept) - 1;
-        return new(new(client, sequence), settled > 0 ? settled : null);
+        if (keepsOrder) _lastTurn = new(_lastTurn?.Passed ?? Task.CompletedTask);
+        return new(new(client, sequence), settled > 0 ? settled : null) { Turn = _lastTurn };
     }
 }
 
 /// <summary>The id of a mutation, and the requests that were settled when it began.</summary>
 /// <param name="Id">The request id.</param>
 /// <param name="Settled">The sequence number of the last settled request; null when no request is settled.</param>
-internal readonly record struct RequestStamp(RequestId Id, ulong? Settled);
+internal readonly record struct RequestStamp(RequestId Id, ulong? Settled)
+{
+    /// <summary>The place of the mutation among those of its client; null when they may take effect in any order.</summary>
+    public SendTurn? Turn { get; init; }
+
+    /// <summary>True when a mutation with a token must not contain its time of issue.</summary>
+    public bool OmitsTime { get; init; }
+}

@@ -19,15 +19,16 @@ internal sealed class SealedRequest
     private static long _lastCall;
 
     /// <param name="type">The name of the command.</param>
-    /// <param name="id">The request id; null for a query.</param>
+    /// <param name="stamp">The id and the turn of a mutation; null for a query.</param>
     /// <param name="content">The JSON of the request.</param>
     /// <exception cref="ArgumentException">The content is too long for a frame.</exception>
-    public SealedRequest(string type, RequestId? id, ReadOnlySpan<byte> content)
+    public SealedRequest(string type, RequestStamp? stamp, ReadOnlySpan<byte> content)
     {
         Type = type;
-        Id = id;
+        Id = stamp?.Id;
+        Turn = stamp?.Turn;
         Call = (ulong)Interlocked.Increment(ref _lastCall);
-        Frame = type == Watch ? Protocol.Frames.Frame.Of(content, []) : FrameOf(content, Call);
+        Frame = type == Watch ? Protocol.Frames.Frame.Of(content, []) : FrameOf(content, Call, isInAnyOrder: stamp is { Turn: null });
     }
 
     /// <summary>The name of the command. The type of a successful answer is this name, followed by <c>_ok</c>.</summary>
@@ -35,6 +36,9 @@ internal sealed class SealedRequest
 
     /// <summary>The request id; null for a query.</summary>
     public RequestId? Id { get; }
+
+    /// <summary>The place of a mutation among those of its client; null for a request that needs no order.</summary>
+    public SendTurn? Turn { get; }
 
     /// <summary>The number of the request, which the answer repeats. So the replica can answer the requests of a connection in any order.</summary>
     public ulong Call { get; }
@@ -63,17 +67,18 @@ internal sealed class SealedRequest
     /// <summary>True when the request contains a token in plain text.</summary>
     public bool ShowsToken { get; init; }
 
-    /// <summary>True when the request contains its time of issue, so that the replicas reject it when it is too old.</summary>
+    /// <summary>True for a signed request. Replicas of every release reject it when it is too old.</summary>
     public bool IsSigned { get; init; }
 
     /// <summary>The time when the bytes were created, as a timestamp of the client's clock.</summary>
     public long SealedAt { get; init; }
 
     // Inserts the number of the request as the last field of the JSON object.
-    private static byte[] FrameOf(ReadOnlySpan<byte> content, ulong call)
+    private static byte[] FrameOf(ReadOnlySpan<byte> content, ulong call, bool isInAnyOrder)
     {
-        Span<byte> field = stackalloc byte[32];
-        Utf8.TryWrite(field, $",\"{FieldNames.Call}\":{call}}}", out var length);
+        Span<byte> field = stackalloc byte[64];
+        var order = isInAnyOrder ? $",\"{FieldNames.AnyOrder}\":true" : "";
+        Utf8.TryWrite(field, $"{order},\"{FieldNames.Call}\":{call}}}", out var length);
         return Protocol.Frames.Frame.Of(content[..^1], field[..length]);
     }
 }

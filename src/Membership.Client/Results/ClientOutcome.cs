@@ -66,6 +66,9 @@ public sealed class Rejected<T> : ClientOutcome<T>
     /// <summary>With <see cref="Membership.Code.InvalidArgument"/>: the invalid field. Otherwise null.</summary>
     public string? Field => Reason.Field;
 
+    /// <summary>An explanation for people, such as the replica that keeps a change of the cluster from happening; null for none.</summary>
+    public string? Detail => Reason.Detail;
+
     /// <summary>
     /// True when no replica could serve the request within the time limit. The code is then <c>not_leader</c>, <c>unavailable</c>, <c>overloaded</c> or
     /// <c>rate_limited</c>. The same request can be sent again.

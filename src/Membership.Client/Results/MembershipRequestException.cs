@@ -15,6 +15,7 @@ public sealed class MembershipRequestException : Exception
         Code = reason.Code;
         CodeName = reason.CodeName;
         Field = reason.Field;
+        Detail = reason.Detail;
         MayRetry = reason.MayRetry;
         Failures = reason.Failures;
         RequestId = requestId;
@@ -28,6 +29,9 @@ public sealed class MembershipRequestException : Exception
 
     /// <summary>With <see cref="Membership.Code.InvalidArgument"/>: the invalid field. Otherwise null.</summary>
     public string? Field { get; }
+
+    /// <inheritdoc cref="Rejected{T}.Detail"/>
+    public string? Detail { get; }
 
     /// <summary>True when nothing happened and the same request can be sent again. False for an unknown outcome.</summary>
     public bool MayRetry { get; }
@@ -45,8 +49,11 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
     /// <summary>The replicas that could not be used, each with its last failure.</summary>
     public IReadOnlyList<ConnectionFailure> Failures { get; init; } = [];
 
+    /// <summary>The explanation that the replica has added to the code; null for none.</summary>
+    public string? Detail { get; init; }
+
     /// <summary>Details in addition to the code; null for none.</summary>
-    public string? Details => Failures.Count > 0 ? string.Join("; ", Failures) : Field;
+    public string? Details => Failures.Count > 0 ? string.Join("; ", Failures) : Detail?.TrimEnd('.') ?? Field;
 
     public bool MayRetry => Code is Membership.Code.NotLeader or Membership.Code.Unavailable
         or Membership.Code.Overloaded or Membership.Code.RateLimited;
@@ -58,7 +65,7 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
     /// </remarks>
     public bool IsOutcome => Code is >= Membership.Code.NotAuthorized and < Membership.Code.NotLeader;
 
-    public static Rejection From(Answer answer) => new(answer.Code, answer.CodeName, answer.Field);
+    public static Rejection From(Answer answer) => new(answer.Code, answer.CodeName, answer.Field) { Detail = answer.Text(AnswerNames.Detail) };
 
     public static Rejection From(Code code) => new(code, code.ToName(), null);
 }

@@ -5,7 +5,11 @@ namespace Membership.Client;
 /// <param name="Name">The network's name.</param>
 /// <param name="Enterprise">The enterprise flag.</param>
 /// <param name="Managed">True when the network has rules.</param>
-public sealed record CreatedNetwork(NetworkId Network, string Name, bool Enterprise, bool Managed);
+public sealed record CreatedNetwork(NetworkId Network, string Name, bool Enterprise, bool Managed)
+{
+    /// <summary>The join rule.</summary>
+    public JoinRule JoinRule { get; init; } = JoinRule.Open;
+}
 
 /// <summary>The name of a network.</summary>
 /// <param name="Network">The network.</param>

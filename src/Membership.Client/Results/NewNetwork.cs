@@ -12,7 +12,7 @@ public sealed record NewNetwork
     /// <summary>The join rule, default <see cref="JoinRule.Open"/>.</summary>
     public JoinRule JoinRule { get; init; } = JoinRule.Open;
 
-    /// <summary>The join token for <see cref="JoinRule.Token"/>, 1 to 256 UTF-8 bytes. Ignored for other join rules.</summary>
+    /// <summary>The join token for <see cref="JoinRule.Token"/>, 1 to 256 UTF-8 bytes. With an open network, it is refused as <c>invalid_argument</c>.</summary>
     public string? JoinToken { get; init; }
 
     /// <summary>The network's admin token, 1 to 256 UTF-8 bytes; null for none.</summary>

@@ -37,4 +37,8 @@ public sealed record NodeInfo(
     bool TaskExec,
     DateTimeOffset RegisteredAt,
     ImmutableArray<NetworkId> Networks,
-    string? ExternalId);
+    string? ExternalId)
+{
+    /// <summary>For admins: the former keys that the registry keeps, the newest first. Empty for other callers.</summary>
+    public ImmutableArray<PublicKey> FormerKeys { get; init; } = [];
+}

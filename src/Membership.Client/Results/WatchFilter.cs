@@ -20,6 +20,12 @@ public sealed record WatchFilter
     /// <summary>The time that a replica waits for an event before it sends an empty page, up to 30 s; default 30 s.</summary>
     public TimeSpan Wait { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// The cluster that the first revision comes from: <see cref="WatchItem.Cluster"/> of the last item of an earlier watch. If the registry was restored since
+    /// then, the watch begins with the <see cref="PresentState"/>. Null (default) for the present cluster.
+    /// </summary>
+    public string? HistoryOf { get; init; }
+
     internal WireCommand ToCommand(ulong fromRevision, bool isFollowed = false) => new("watch", fields => fields
         .Write("from_revision", fromRevision)
         .Write("network_id", Network)
@@ -27,5 +33,6 @@ public sealed record WatchFilter
         .Write("actions", Actions.Count > 0 ? Actions : null)
         .Write("max", (ulong)Max)
         .Write("wait_ms", (ulong)Wait.TotalMilliseconds)
+        .Write("history_of", HistoryOf)
         .Write("follow", isFollowed ? true : (bool?)null));
 }

@@ -15,6 +15,12 @@ public abstract record WatchItem
     /// interruption between these events, all of them are delivered again.
     /// </remarks>
     public ulong NextRevision { get; internal init; }
+
+    /// <summary>
+    /// The cluster that the revisions belong to. Store it with <see cref="NextRevision"/>, for <see cref="WatchFilter.HistoryOf"/>. A restored registry is
+    /// another cluster. Null with replicas of version 0.1.0.
+    /// </summary>
+    public string? Cluster { get; internal init; }
 }
 
 /// <summary>An event.</summary>
@@ -39,8 +45,8 @@ public sealed record WatchedEvent(
 }
 
 /// <summary>
-/// Replaces events that the replica no longer has. This item contains the whole state at one revision, so discard what you knew before. The events after that
-/// revision follow.
+/// Replaces events that the replica no longer has, or the history that a restore has discarded. This item contains the whole state at one revision, so
+/// discard what you knew before. The events after that revision follow.
 /// </summary>
 /// <param name="OldestRevision">The oldest revision whose events the replica has.</param>
 /// <param name="Revision">The revision of this state.</param>
@@ -59,4 +65,8 @@ public sealed record PresentNetwork(NetworkInfo Network, ImmutableArray<MemberIn
 /// <param name="Events">The events in order, always with all events of a revision. Empty when no event happened in time.</param>
 /// <param name="NextRevision">The revision from which to continue.</param>
 /// <param name="OldestRevision">The oldest revision whose events the replica has; null unless the requested events are gone.</param>
-internal sealed record WatchPage(ImmutableArray<WatchedEvent> Events, ulong NextRevision, ulong? OldestRevision);
+internal sealed record WatchPage(ImmutableArray<WatchedEvent> Events, ulong NextRevision, ulong? OldestRevision)
+{
+    /// <summary>The cluster of the replica; null when the replica does not name it.</summary>
+    public string? Cluster { get; init; }
+}

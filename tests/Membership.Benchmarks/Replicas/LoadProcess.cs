@@ -30,7 +30,8 @@ internal static class LoadProcess
 
     private static MembershipClient Connect(int port)
     {
-        var options = new MembershipClientOptions { Cluster = ReplicaPlan.ClusterId, Replicas = [new("127.0.0.1", port)] };
+        // The callers are independent, like those of etcd's client, whose concurrent requests have no order either.
+        var options = new MembershipClientOptions { Cluster = ReplicaPlan.ClusterId, Replicas = [new("127.0.0.1", port)], AnyOrder = true };
         return new(options, ClientIdentity.AdminToken(ReplicaPlan.AdminToken));
     }
 }

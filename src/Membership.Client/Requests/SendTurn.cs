@@ -1,0 +1,24 @@
+namespace Membership.Client;
+
+/// <summary>
+/// The place of a mutation among the mutations of a client. A mutation is written to a connection only after all earlier ones were written or have ended.
+/// </summary>
+/// <param name="earlier">Completes when all earlier mutations have passed their turns.</param>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class SendTurn(Task earlier)
+{
+    private readonly TaskCompletionSource _passed = new();
+
+    /// <summary>Completes when this mutation may be written.</summary>
+    public Task Earlier => earlier;
+
+    /// <summary>Completes when the next mutation may be written.</summary>
+    public Task Passed => _passed.Task;
+
+    /// <summary>Reports that the mutation was written or has ended. The next mutation may continue on this thread, so the caller must hold no lock.</summary>
+    public void Pass()
+    {
+        if (earlier.IsCompleted) _passed.TrySetResult();
+        else earlier.ContinueWith(_ => _passed.TrySetResult(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+    }
+}
