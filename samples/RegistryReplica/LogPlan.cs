@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
 
 namespace RegistryReplica;
 
@@ -34,6 +35,9 @@ internal sealed record LogPlan(LogLevel? Level, bool IsJson, IConfiguration Sect
         var least = Level > LogLevel.Warning ? Level.Value : LogLevel.Warning;
         logging.AddFilter("Microsoft", least).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None).AddConfiguration(Section);
         if (Level is { } level) logging.AddFilter(category: null, level);
+
+        // When the reader of the output stalls, lines are dropped and counted. Otherwise each request that logs would hang.
+        logging.AddConsole(console => console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite);
         if (IsJson) logging.AddJsonConsole(console => (console.TimestampFormat, console.UseUtcTimestamp) = (Time, true));
         else logging.AddSimpleConsole(console => (console.TimestampFormat, console.UseUtcTimestamp, console.SingleLine) = (Time + " ", true, true));
     }

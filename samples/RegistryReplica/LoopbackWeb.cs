@@ -10,6 +10,8 @@ namespace RegistryReplica;
 /// <summary>Separate web servers for services on this machine. Each has its own port and is independent of the others.</summary>
 internal static class LoopbackWeb
 {
+    private const int ReceiveBytesMax = 64 * 1024;
+
     /// <summary>Reads a port from a setting.</summary>
     /// <exception cref="FormatException">The text is not a port.</exception>
     public static int ReadPort(string setting, string text) =>
@@ -23,10 +25,12 @@ internal static class LoopbackWeb
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.Services.AddRouting().AddSingleton(loggers);
         add(builder.Services);
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+
+        // The kernel keeps further bytes of a request until the registry counts them.
+        builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.MaxReadBufferSize = ReceiveBytesMax).ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Listen(IPAddress.Loopback, port);
+            kestrel.Listen(IPAddress.Loopback, port, listen => listen.UseMembershipLimits());
         });
         return builder.Build();
     }

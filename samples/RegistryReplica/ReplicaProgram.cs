@@ -14,6 +14,9 @@ namespace RegistryReplica;
 /// <summary>Runs one replica until it is stopped or fails permanently.</summary>
 internal static class ReplicaProgram
 {
+    // Probes and scrapers need few connections. The limit keeps this port from using up the open files.
+    private const int MetricsConnectionsMax = 64;
+
     /// <summary>Runs the replica and returns the exit code.</summary>
     /// <param name="args">The command line.</param>
     /// <param name="adapt">Changes the services; tests replace the clock and the disk.</param>
@@ -54,6 +57,9 @@ internal static class ReplicaProgram
         foreach (var open in SecretFiles.FindOpen(plan.Settings)) log.LogWarning("{Problem}", open);
         if (plan.AdminTokens?.Tokens.Any(TokenStrength.IsWeak) is true) log.LogWarning("An admin token is easy to guess. Create a better one with 'openssl rand -base64 24'.");
 
+        if (plan.AdminTokens?.Tokens.Any(token => token.Contains(" #", StringComparison.Ordinal) || token.Contains("\t#", StringComparison.Ordinal)) is true)
+            log.LogWarning("An admin token contains a space and '#'. The whole line is the token: write a comment on a line of its own.");
+
         // Scripts wait for this line, so its text must not change.
         log.LogInformation("Replica {Replica} of cluster {Cluster} is up, its data in {Folder}.", options.ReplicaId, options.ClusterId, options.DataFolder);
         if (plan.Telemetry.Metrics is { } metrics) log.LogInformation("Metrics are at http://{EndPoint}/metrics.", metrics);
@@ -77,7 +83,11 @@ internal static class ReplicaProgram
         AddTo(web, plan);
         adapt?.Invoke(web.Services);
         web.Services.AddRouting();
-        web.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(metrics));
+        web.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            kestrel.Limits.MaxConcurrentConnections = MetricsConnectionsMax;
+            kestrel.Listen(metrics);
+        });
         var application = web.Build();
         TelemetryPlan.Map(application);
         return application;

@@ -9,15 +9,18 @@ using Microsoft.Extensions.Logging;
 namespace RegistryReplica.Page;
 
 /// <summary>Serves the operator's page.</summary>
-internal sealed class PageServer(MembershipReplica replica, PagePlan plan, ILoggerFactory loggers) : IHostedService, IAsyncDisposable
+internal sealed class PageServer(MembershipReplica replica, PagePlan plan, ILoggerFactory loggers, RegistryServer? registry = null) : IHostedService, IAsyncDisposable
 {
     private WebApplication? _web;
 
     /// <exception cref="IOException">The port is in use.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        _web = LoopbackWeb.Build(
-            plan.Port, loggers, services => services.AddSingleton(replica).Configure<RegistryOptions>(options => options.AdminTokensFile = plan.Tokens));
+        _web = LoopbackWeb.Build(plan.Port, loggers, services =>
+        {
+            services.AddSingleton(replica).Configure<RegistryOptions>(options => options.AdminTokensFile = plan.Tokens);
+            if (registry is not null) services.AddSingleton(registry);
+        });
         _web.Use(HostCheck.AdmitAsync);
 
         // Without tokens everyone may read the page, because a proxy on this machine may require its own login.

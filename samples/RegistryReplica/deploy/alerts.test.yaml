@@ -7,8 +7,8 @@ tests:
     input_series:
       - { series: 'up{job="membership",instance="a:9464"}', values: "0x10" }
       - { series: 'up{job="membership",instance="b:9464"}', values: "1x10" }
-      - { series: 'membership_raft_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="b"}', values: "1x10" }
-      - { series: 'membership_raft_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="c"}', values: "0x10" }
+      - { series: 'membership_raft_has_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="b"}', values: "1x10" }
+      - { series: 'membership_raft_has_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="c"}', values: "1x10" }
     alert_rule_test:
       - eval_time: 5m
         alertname: MembershipReplicaDown
@@ -22,9 +22,9 @@ tests:
   - name: nobody leads one of two clusters
     interval: 1m
     input_series:
-      - { series: 'membership_raft_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="a"}', values: "1 0x10" }
-      - { series: 'membership_raft_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="b"}', values: "0x11" }
-      - { series: 'membership_raft_leader{otel_scope_membership_cluster_id="other",otel_scope_membership_replica_id="a"}', values: "1x11" }
+      - { series: 'membership_raft_has_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="a"}', values: "1 0x10" }
+      - { series: 'membership_raft_has_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="b"}', values: "0x11" }
+      - { series: 'membership_raft_has_leader{otel_scope_membership_cluster_id="other",otel_scope_membership_replica_id="a"}', values: "1x11" }
     alert_rule_test:
       - { eval_time: 1m, alertname: MembershipNoLeader, exp_alerts: [] }
       - eval_time: 5m
@@ -64,7 +64,7 @@ tests:
     interval: 1m
     input_series:
       - { series: 'up{job="membership",instance="a:9464"}', values: "1x30" }
-      - { series: 'membership_raft_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="a"}', values: "1x30" }
+      - { series: 'membership_raft_has_leader{otel_scope_membership_cluster_id="ops",otel_scope_membership_replica_id="a"}', values: "1x30" }
       - { series: 'membership_fenced{otel_scope_membership_replica_id="a"}', values: "0x30" }
       - { series: 'membership_raft_term{otel_scope_membership_replica_id="a"}', values: "1x10 2x19" }
       - { series: 'membership_apply_lag{otel_scope_membership_replica_id="a"}', values: "3x30" }

@@ -11,7 +11,8 @@ groups:
           description: Start the replica, or check the network. A cluster of three needs two running replicas.
 
       - alert: MembershipNoLeader
-        expr: max by (otel_scope_membership_cluster_id) (membership_raft_leader) == 0
+        # Each replica reports whether it knows a leader, so the rule also works in a Prometheus that scrapes only one replica.
+        expr: max by (otel_scope_membership_cluster_id) (membership_raft_has_leader) == 0
         for: 1m
         labels: { severity: critical }
         annotations:

@@ -48,7 +48,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
         }
         catch (ClusterChangeException e)
         {
-            writer.WriteError(new(e.Code));
+            writer.WriteError(new(e.Code) { Detail = e.Message.Length > 0 ? e.Message : null });
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {

@@ -16,6 +16,9 @@ internal sealed class MutationHandler(
     private readonly OutcomeAnswers _answers = new(replica, options);
     private readonly Func<CredentialRecords> _credentials = () => replica.Credentials;
 
+    /// <summary>Watches the process for pauses.</summary>
+    public ProcessPauses Pauses { get; set; } = ProcessPauses.Own;
+
     /// <summary>Writes the answer and returns the caller's identity.</summary>
     /// <exception cref="ReplicaUnavailableException">The state could not be confirmed. Nothing was proposed.</exception>
     public async ValueTask<Identity> HandleAsync(
@@ -29,7 +32,14 @@ internal sealed class MutationHandler(
             identity = await authenticator.IdentifyAsync(request, position: null, token);
         }
 
-        // The outcome of a request with a call number does not affect the other requests of its connection.
+        if (position is not null) await position.Turn;
+        if (MayBeOldCopy(request, identity, source))
+        {
+            source.History!.IsStale = true;
+            throw new ReplicaUnavailableException("The request may have waited during a pause of this process.");
+        }
+
+        // A client that numbers its requests sends again at any time. So a refusal of such a request does not extend to later requests.
         var hasOrder = request.Call is null;
         (NodeId, RequestId)? running = null;
         try
@@ -60,6 +70,7 @@ internal sealed class MutationHandler(
             source.History?.RecordChange(outcome.Revision);
             var isRejected = outcome is { Code: Code.Overloaded or Code.Unavailable or Code.OutcomeUnknown, Revision: 0 };
             if (hasOrder && isRejected) source.History?.StartRejecting();
+            else if (isRejected) lane?.Resume();
             await _answers.WriteAsync(request, command, outcome, actor, writer, token);
             return identity;
         }
@@ -71,6 +82,9 @@ internal sealed class MutationHandler(
 
     /// <summary>Returns true when the request has a legacy signature, which covers neither the request id nor a time.</summary>
     public static bool IsLegacy(Request request, Actor actor) => request.Claims is null && actor.Kind is (ActorKind.Node or ActorKind.Key);
+
+    private bool MayBeOldCopy(Request request, Identity identity, RequestSource source) =>
+        request is { RequestId: not null, IssuedAt: null } && identity.IsProven && source.History is { } history && Pauses.MayHaveDelayed(history.AcceptedAt);
 
     // A request with a network's admin token is not pipelined. If the token is set again before the mutation is applied, even to the same text, the mutation
     // must be proposed a second time. The second proposal would come after later mutations.
@@ -117,7 +131,7 @@ internal sealed class MutationHandler(
         var proposal = new Proposal(id, secret.FingerprintOf(request.Content), actor, mutation)
         {
             Settled = request.Settled,
-            IssuedAt = request.Claims?.IssuedAt,
+            IssuedAt = request.IssuedAt,
         };
         return lane?.ProposeAsync(proposal, token) ?? replica.ProposeAsync(proposal, canGoElsewhere: true, token);
     }

@@ -31,6 +31,7 @@ public sealed partial class RegistryHandlers
     private readonly RequestInstruments _instruments;
     private readonly Func<bool> _lacksVote;
     private readonly ILogger _logger;
+    private readonly LogThrottle _refusals;
 
     /// <summary>Creates the handlers of a replica.</summary>
     /// <param name="replica">
@@ -54,6 +55,7 @@ public sealed partial class RegistryHandlers
         _logger = (ILogger?)logger ?? NullLogger.Instance;
         time ??= TimeProvider.System;
         _instruments = new(replica, time);
+        _refusals = new(LogThrottle.ConnectionPause, time);
         _lacksVote = () => replica.WaitsForVote;
         Parser = new(options.StockWords);
         var tokens = new AdminTokens(options, secret, time, _logger);
@@ -75,6 +77,9 @@ public sealed partial class RegistryHandlers
     /// <summary>Monitors the replica's certificates, including that of the endpoint.</summary>
     internal CertificateWatch Certificates => _replica.Certificates;
 
+    /// <inheritdoc cref="MutationHandler.Pauses"/>
+    internal ProcessPauses Pauses { get => _mutations.Pauses; init => _mutations.Pauses = value; }
+
     /// <summary>Parses requests.</summary>
     internal RequestParser Parser { get; }
 
@@ -94,7 +99,8 @@ public sealed partial class RegistryHandlers
     internal ValueTask<RegistryAnswer> HandleAsync(ReadOnlyMemory<byte> content, RequestSource source, string command, CancellationToken token) =>
         HandleAsync(ReadRequest.Of(content, Parser), source, position: null, command, token);
 
-    private async ValueTask<RegistryAnswer> HandleAsync(
+    /// <summary>Answers a parsed request. If <paramref name="command"/> is given, the request must have this command.</summary>
+    internal async ValueTask<RegistryAnswer> HandleAsync(
         ReadRequest read, RequestSource source, PipelinePosition? position, string? command, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(source);
@@ -128,7 +134,7 @@ public sealed partial class RegistryHandlers
         {
             Refuse(writer, Code.Unavailable);
             code = writer.Code;
-            return new(writer.Take(), CloseAfter: false, HasShownCredential: false) { Code = writer.Code };
+            return new(writer.Take(), CloseAfter: source.History is { IsStale: true }, HasShownCredential: false) { Code = writer.Code };
         }
         finally
         {
@@ -178,7 +184,8 @@ public sealed partial class RegistryHandlers
             _instruments.CountRefused(identity.Code);
         }
 
-        _logger.CredentialRefused(request.Type, source.Address, identity.Code.ToName());
+        if (_logger.IsEnabled(LogLevel.Information) && _refusals.IsDue($"{request.Type} {source.Address} {identity.Code}"))
+            _logger.CredentialRefused(request.Type, source.Address, identity.Code.ToName());
     }
 
     private static Identity Refuse(AnswerWriter writer, Code code)

@@ -22,6 +22,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
     private const int FollowedWaitMinMs = 1_000;
 
     private readonly WatchAnswers _answers = new(replica);
+    private string? _cluster;
 
     /// <summary>Sends all pages except the last one. Writes the last page as the answer, and returns the caller's identity.</summary>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped, or its state is not as fresh as the request demands.</exception>
@@ -34,9 +35,24 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
         var (identity, isAnswered) = await queries.BeginAsync(request, begun with { AtRevision = null }, source, writer, token);
         if (isAnswered) return identity;
 
+        // The answer may be far away, and until then the connection would count as one without a credential.
+        if (identity.IsProven) source.History?.SetAuthenticated();
+
         // With any consistency other than Linearizable, the client must send a request for each page.
         var send = watch is { IsFollowed: true, Consistency: Consistency.Linearizable } ? source.SendPage : null;
         var filter = new WatchFilter { Network = watch.Id, Node = watch.Node, Actions = watch.Actions.ToFrozenSet(StringComparer.Ordinal) };
+        writer.Cluster = _cluster ??= replica.Credentials.ClusterId;
+        if (watch.HistoryOf is { Length: > 0 } former && former != _cluster)
+        {
+            // The registry was restored, so the watcher's revisions belong to another history. The watcher must read the present state.
+            var next = await ConfirmAsync(watch, token) + 1;
+            _answers.Write(request, writer, new(new([], next, next)), isFollowed: false);
+            return identity;
+        }
+
+        // A watcher that asks for the cluster receives the first page at once.
+        var waitMs = watch.WaitMs;
+        if (watch.HistoryOf is "") watch = watch with { WaitMs = 0 };
         using var wait = new PageTimeout(time, token);
         while (true)
         {
@@ -54,7 +70,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
             if (send is null || page.OldestRevision is not null) return identity;
             await send(writer.Take());
             writer.Rest();
-            watch = watch with { FromRevision = page.NextRevision, WaitMs = Math.Max(watch.WaitMs, FollowedWaitMinMs) };
+            watch = watch with { FromRevision = page.NextRevision, WaitMs = Math.Max(waitMs, FollowedWaitMinMs) };
             if (!replica.HasLeader) await ConfirmAsync(watch, token);
         }
     }

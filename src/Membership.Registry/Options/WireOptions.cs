@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Membership.Protocol.Frames;
+using Membership.Replication;
 using Membership.Replication.Certificates;
 
 namespace Membership.Registry.Wire;
@@ -9,6 +10,22 @@ namespace Membership.Registry.Wire;
 /// <remarks>Source of the defaults: command specification, section 7. Immutable.</remarks>
 public sealed record WireOptions
 {
+    /// <summary>Creates options whose default limits follow the memory and the open files that this process may use.</summary>
+    public WireOptions()
+        : this(ProcessResources.Own)
+    {
+    }
+
+    internal WireOptions(ProcessResources process)
+    {
+        // The other files are for the runtime, the data folder and the other replicas.
+        var files = Math.Max(process.OpenFiles / 2, process.OpenFiles - 1024);
+        ConnectionsMax = (int)Math.Clamp(Math.Min(process.HeapBytes / (128 << 10), files), 16, 10_000);
+        ConnectionsPerSourceMax = ConnectionsMax / 2;
+        InFlightPerSourceMax = (int)Math.Clamp(process.HeapBytes / (32 << 10), 1024, 65_536);
+        UnansweredBytesMax = Math.Min(process.BufferBytes, 256L << 20);
+    }
+
     /// <summary>The address to listen on. Port 0 chooses a free port, which <c>RegistryServer.EndPoint</c> returns.</summary>
     public required IPEndPoint EndPoint { get; init; }
 
@@ -21,7 +38,7 @@ public sealed record WireOptions
     public string? ClientAddress { get; init; }
 
     /// <summary>
-    /// The certificate with its private key. The endpoint then accepts only TLS 1.3. Null for no TLS, unless <see cref="CertificateFiles"/> is set.
+    /// The certificate with its private key. The endpoint then accepts only TLS 1.2 and 1.3. Null for no TLS, unless <see cref="CertificateFiles"/> is set.
     /// </summary>
     public X509Certificate2? Certificate { get; init; }
 
@@ -31,20 +48,23 @@ public sealed record WireOptions
     /// <summary>True when the endpoint uses TLS.</summary>
     internal bool HasTls => Certificate is not null || CertificateFiles is not null;
 
-    /// <summary>The largest number of connections, 1 or more. A further client receives <see cref="Code.Overloaded"/> and is disconnected.</summary>
-    public int ConnectionsMax { get; init; } = 10_000;
+    /// <summary>
+    /// The largest number of connections, 1 or more. A further client takes the place of the oldest connection without a credential, if that one is older than
+    /// <see cref="StallTimeout"/>. Otherwise the client receives <see cref="Code.Overloaded"/> and is disconnected.
+    /// </summary>
+    public int ConnectionsMax { get; init; }
 
     /// <summary>
     /// The largest number of connections from one source, 1 or more. A source is an IPv4 address or an IPv6 network of 64 bits. A further client
-    /// receives <see cref="Code.Overloaded"/> and is disconnected.
+    /// is treated as at <see cref="ConnectionsMax"/>.
     /// </summary>
-    public int ConnectionsPerSourceMax { get; init; } = 5_000;
+    public int ConnectionsPerSourceMax { get; init; }
 
     /// <summary>
     /// The largest number of unanswered requests from one source, 1 or more. A request counts until its answer is sent. The answer to a further request is
     /// <see cref="Code.Overloaded"/>.
     /// </summary>
-    public int InFlightPerSourceMax { get; init; } = 65_536;
+    public int InFlightPerSourceMax { get; init; }
 
     /// <summary>
     /// The number of signatures and tokens of one source that may fail in a minute, 1 to 60 million. After more failures, the replica checks only 100 tokens
@@ -59,9 +79,9 @@ public sealed record WireOptions
 
     /// <summary>
     /// The largest memory in bytes for requests and answers of all clients, 1 or more. A frame counts from its first byte until its answer is sent.
-    /// Connections without a valid credential may use half of it.
+    /// Connections without a valid credential may use half of it. Each connection may always have one request and answer of up to 4 KiB.
     /// </summary>
-    public long UnansweredBytesMax { get; init; } = 256L << 20;
+    public long UnansweredBytesMax { get; init; }
 
     /// <summary>The largest frame in bytes on a connection that has shown a valid credential, 1 to <c>Frame.BytesMax</c> (4 MiB).</summary>
     public int FrameBytesMax { get; init; } = Frame.BytesMax;

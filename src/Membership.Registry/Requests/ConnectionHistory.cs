@@ -12,6 +12,12 @@ internal sealed class ConnectionHistory
     private ulong _revision;
     private ProposalLane? _orderedLane;
 
+    /// <summary>The timestamp of the system clock at which the connection was accepted.</summary>
+    public long AcceptedAt { get; } = TimeProvider.System.GetTimestamp();
+
+    /// <summary>True when the connection must be closed after the next answer, because it may hold old requests.</summary>
+    public bool IsStale { get; set; }
+
     /// <summary>True when the connection has shown a valid credential.</summary>
     public bool IsAuthenticated => _isAuthenticated;
 

@@ -12,7 +12,7 @@ namespace Membership.Registry.Telemetry;
 internal static partial class RegistryLog
 {
     /// <summary>A credential was refused.</summary>
-    [OperatorAction("Nothing, if the client is not configured yet. Many refusals from one address are attempts to guess: block the address.")]
+    [OperatorAction("Nothing, if the client is not configured yet. The same line is logged once a minute. `membership.credentials.refused` counts all refusals.")]
     [LoggerMessage(300, LogLevel.Information, "Refused the credential of {Command} from {Address}: {Code}.")]
     public static partial void CredentialRefused(this ILogger logger, string command, IPAddress? address, string code);
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Membership.Protocol.Requests;
+using Membership.Queries;
 using Membership.Replication;
 using Membership.Replication.Telemetry;
 
@@ -11,6 +12,7 @@ namespace Membership.Registry.Telemetry;
 /// <remarks>Source: command specification, section 4. Each replica counts only its own requests. The counts are not part of the state.</remarks>
 internal sealed class RequestInstruments
 {
+    private readonly MembershipReplica _replica;
     private readonly TimeProvider _time;
     private readonly Histogram<double> _duration;
     private readonly Counter<long> _refused;
@@ -19,6 +21,7 @@ internal sealed class RequestInstruments
     /// <summary>Adds the instruments to the replica's meter.</summary>
     public RequestInstruments(MembershipReplica replica, TimeProvider time)
     {
+        _replica = replica;
         _time = time;
         _duration = replica.Meter.Duration(
             "membership.wire.request.duration",
@@ -26,7 +29,7 @@ internal sealed class RequestInstruments
         _refused = replica.Meter.Meter.CreateCounter<long>(
             "membership.credentials.refused", "{credential}", "Invalid signatures and tokens, by `membership.code`. Many of them are attempts to guess.");
         replica.Meter.Meter.CreateObservableCounter(
-            "membership.network.requests", Observe, "{request}", "Answered requests that name a network, by `membership.network.id`.");
+            "membership.network.requests", Observe, "{request}", "Answered requests that name a network, by `membership.network.id`, while it exists.");
     }
 
     /// <summary>Starts the measurement of a request.</summary>
@@ -55,10 +58,26 @@ internal sealed class RequestInstruments
         }
     }
 
-    private IEnumerable<Measurement<long>> Observe()
+    private List<Measurement<long>> Observe()
     {
-        foreach (var (network, box) in _ofNetworks)
-            yield return new(Interlocked.Read(ref box.Count), new KeyValuePair<string, object?>("membership.network.id", (int)network.Value));
+        ForgetDeleted();
+        return [.. _ofNetworks.Select(network => new Measurement<long>(
+            Interlocked.Read(ref network.Value.Count), new KeyValuePair<string, object?>("membership.network.id", (int)network.Key.Value)))];
+    }
+
+    private void ForgetDeleted()
+    {
+        try
+        {
+            foreach (var (network, _) in _ofNetworks)
+            {
+                if (!_replica.Read(network, static (state, id) => new Viewer(state, Actor.Admin()).GetNetwork(id).IsOk)) _ofNetworks.TryRemove(network, out _);
+            }
+        }
+        catch (ReplicaUnavailableException)
+        {
+            // The state is in doubt, so the counters stay.
+        }
     }
 
     /// <summary>The measurement of one request.</summary>

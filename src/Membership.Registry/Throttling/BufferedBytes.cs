@@ -20,11 +20,23 @@ internal sealed class BufferedBytes(long max)
         return false;
     }
 
-    /// <summary>
-    /// Counts an answer. The sum may then exceed the limit, because the answer already exists. While the sum exceeds the limit, no frame is accepted.
-    /// </summary>
+    /// <summary>Counts an answer, unless the sum is above the limit already. So the sum exceeds the limit by at most one answer.</summary>
+    public bool TryAddAnswer(long bytes, bool isAuthenticated)
+    {
+        if (Interlocked.Add(ref _count, bytes) - bytes <= (isAuthenticated ? max : max / 2)) return true;
+        Release(bytes);
+        return false;
+    }
+
+    /// <summary>Counts bytes that cannot be refused.</summary>
     public void Add(long bytes) => Interlocked.Add(ref _count, bytes);
 
     /// <summary>Counts bytes as released.</summary>
     public void Release(long bytes) => Interlocked.Add(ref _count, -bytes);
+}
+
+/// <summary>Counted bytes, which are released by disposal.</summary>
+internal readonly struct HeldBytes(BufferedBytes buffers, long bytes) : IDisposable
+{
+    public void Dispose() => buffers.Release(bytes);
 }

@@ -7,11 +7,14 @@ using Membership.Registry.Wire;
 namespace Membership.Registry.Throttling;
 
 /// <summary>
-/// Limits the use of the endpoint by each source address. An IPv6 host usually has a whole /64 network, so that network counts as one source.
+/// Limits the connections, and the use by each source address. An IPv6 host usually has a whole /64 network, so that network counts as one source.
 /// </summary>
 /// <remarks>Thread-safe. Sources without connections and without recent failures are removed. A request without an address has no limit.</remarks>
 internal sealed class SourceLimits : IDisposable
 {
+    /// <summary>The reason for aborting a connection that had to make room.</summary>
+    public const string Evicted = "The connection has shown no credential, and its place is needed.";
+
     private const int NetworkBytes = 8;
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
@@ -30,14 +33,18 @@ internal sealed class SourceLimits : IDisposable
     private readonly PartitionedRateLimiter<IPAddress> _checks;
     private readonly ConcurrentDictionary<IPAddress, long> _slowed = [];
     private readonly TimeProvider _time;
-    private readonly int _connectionsMax;
+    private readonly WireOptions _options;
+
+    // The connections that have shown no credential, oldest first.
+    private readonly LinkedList<SourceLease> _anonymous = [];
+    private int _connections;
 
     /// <param name="options">The limits.</param>
     /// <param name="time">The clock; null for the system clock.</param>
     public SourceLimits(WireOptions options, TimeProvider? time = null)
     {
         _time = time ?? TimeProvider.System;
-        _connectionsMax = options.ConnectionsPerSourceMax;
+        _options = options;
         RequestsMax = options.InFlightPerSourceMax;
         var failures = new TokenBucketRateLimiterOptions
         {
@@ -61,31 +68,64 @@ internal sealed class SourceLimits : IDisposable
     /// <summary>The largest number of requests of one source at a time.</summary>
     public int RequestsMax { get; }
 
-    /// <summary>Counts a connection. Returns false when its source has too many.</summary>
+    /// <summary>The number of connections.</summary>
+    public int Connections => Volatile.Read(ref _connections);
+
+    /// <summary>
+    /// Counts a connection. When there are too many, the oldest one without a credential makes room, if it is older than the stall timeout. Returns false when
+    /// there is no room.
+    /// </summary>
     /// <param name="address">The client's address.</param>
     /// <param name="lease">Must be disposed when the connection ends. Null without an address.</param>
-    public bool TryConnect(IPAddress? address, out SourceLease? lease)
+    /// <param name="evict">Aborts the connection when it must make room; null when it never must.</param>
+    public bool TryConnect(IPAddress? address, out SourceLease? lease, Action? evict = null)
     {
         lease = null;
         if (address is null) return true;
         var source = NetworkOf(address);
+        SourceLease? victim = null;
         lock (_sync)
         {
             var use = _connected.TryGetValue(source, out var present) ? present : new SourceUse(source);
-            if (use.Connections >= _connectionsMax) return false;
+            var isSourceFull = use.Connections >= _options.ConnectionsPerSourceMax;
+            if (isSourceFull || _connections >= _options.ConnectionsMax)
+            {
+                victim = (isSourceFull ? use.Anonymous : _anonymous).First?.Value;
+                if (victim is null || _time.GetElapsedTime(victim.OpenedAt) < _options.StallTimeout) return false;
+                Disconnect(victim);
+            }
+
+            _connections++;
             use.Connections++;
             _connected[source] = use;
-            lease = new(this, use);
-            return true;
+            lease = new(this, use, _time.GetTimestamp(), evict);
+            if (evict is not null) lease.Places = [_anonymous.AddLast(lease), use.Anonymous.AddLast(lease)];
         }
+
+        victim?.Evict!();
+        return true;
     }
 
-    /// <summary>Counts the end of a connection. A source without connections is removed.</summary>
-    internal void Disconnect(SourceUse use)
+    /// <summary>Protects a connection from eviction.</summary>
+    internal void Keep(SourceLease lease)
     {
         lock (_sync)
         {
-            if (--use.Connections == 0) _connected.Remove(use.Source);
+            foreach (var place in lease.Places ?? []) place.List!.Remove(place);
+            lease.Places = null;
+        }
+    }
+
+    /// <summary>Counts the end of a connection once. A source without connections is removed.</summary>
+    internal void Disconnect(SourceLease lease)
+    {
+        lock (_sync)
+        {
+            if (lease.HasEnded) return;
+            lease.HasEnded = true;
+            Keep(lease);
+            _connections--;
+            if (--lease.Use.Connections == 0) _connected.Remove(lease.Use.Source);
         }
     }
 
@@ -147,42 +187,4 @@ internal sealed class SourceLimits : IDisposable
         bytes.AsSpan(NetworkBytes).Clear();
         return new(bytes);
     }
-}
-
-/// <summary>The share of one connection in the limits of its source. It must be disposed when the connection ends.</summary>
-/// <remarks>Thread-safe.</remarks>
-internal sealed class SourceLease(SourceLimits limits, SourceUse use) : IDisposable
-{
-    /// <summary>Counts a request. Returns false when the source has too many. After true, call <see cref="EndRequest"/> when the answer is sent.</summary>
-    public bool TryBeginRequest() => use.TryBeginRequest(limits.RequestsMax);
-
-    /// <summary>Counts the end of a request.</summary>
-    public void EndRequest() => use.EndRequest();
-
-    public void Dispose() => limits.Disconnect(use);
-}
-
-/// <summary>The present use of one source.</summary>
-/// <param name="source">The source.</param>
-/// <remarks>Any thread can count requests. Only <see cref="SourceLimits"/> counts connections, under its lock.</remarks>
-internal sealed class SourceUse(IPAddress source)
-{
-    private int _requests;
-
-    /// <summary>The source.</summary>
-    public IPAddress Source => source;
-
-    /// <summary>The number of connections.</summary>
-    public int Connections { get; set; }
-
-    /// <summary>Counts a request, unless there are already too many.</summary>
-    public bool TryBeginRequest(int max)
-    {
-        if (Interlocked.Increment(ref _requests) <= max) return true;
-        EndRequest();
-        return false;
-    }
-
-    /// <summary>Counts the end of a request.</summary>
-    public void EndRequest() => Interlocked.Decrement(ref _requests);
 }

@@ -3,31 +3,42 @@ using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Membership.Protocol.Frames;
 using Membership.Registry.Throttling;
+using Microsoft.AspNetCore.Connections;
 
 namespace Membership.Registry.Wire;
 
-/// <summary>Writes the answers of one connection, and detects a client that does not read them.</summary>
+/// <summary>Writes the answers of one connection, and aborts the connection when its client does not read them.</summary>
 /// <param name="output">Receives the answers.</param>
-/// <param name="time">The clock.</param>
-/// <remarks>Only one thread may write at a time. <see cref="IsStalled"/> is thread-safe.</remarks>
-internal sealed class AnswerSender(PipeWriter output, TimeProvider time)
+/// <param name="limits">The clock, and the time for which a client may read nothing.</param>
+/// <param name="abort">Aborts the connection.</param>
+/// <remarks>Only one thread may write at a time.</remarks>
+internal sealed class AnswerSender(PipeWriter output, ClientLimits limits, Action abort)
 {
+    /// <summary>The reason for aborting a connection whose client does not read.</summary>
+    public const string Stalled = "The client takes no answers.";
+
     // A large answer is sent in pieces. Each piece that the transport accepts shows that the client reads.
     private const int PieceBytes = 64 * 1024;
-    private const long NotWaiting = -1;
 
-    private long _waitingSince = NotWaiting;
+    /// <summary>Creates the sender for a connection of the TCP endpoint.</summary>
+    public AnswerSender(ConnectionContext connection, ClientLimits limits)
+        : this(connection.Transport.Output, limits, () => connection.Abort(new ConnectionAbortedException(Stalled)))
+    {
+    }
 
-    /// <summary>Returns true when the client has not read anything for longer than the limit, although an answer was waiting.</summary>
-    public bool IsStalled(TimeSpan limit) =>
-        Interlocked.Read(ref _waitingSince) is var since and not NotWaiting && time.GetElapsedTime(since) > limit;
-
-    /// <summary>Writes an answer. A small answer may stay in memory until <see cref="FlushAsync"/>.</summary>
+    /// <summary>Writes an answer as a frame. A small answer may stay in memory until <see cref="FlushAsync"/>.</summary>
     /// <returns>False when the connection is broken.</returns>
-    public async ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> content)
+    public ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> content)
     {
         BinaryPrimitives.WriteInt32BigEndian(output.GetSpan(Frame.HeaderBytes), content.Length);
         output.Advance(Frame.HeaderBytes);
+        return WriteUnframedAsync(content);
+    }
+
+    /// <summary>Writes bytes without the header of a frame.</summary>
+    /// <returns>False when the connection is broken.</returns>
+    public async ValueTask<bool> WriteUnframedAsync(ReadOnlyMemory<byte> content)
+    {
         while (content.Length > PieceBytes)
         {
             output.Write(content.Span[..PieceBytes]);
@@ -36,23 +47,18 @@ internal sealed class AnswerSender(PipeWriter output, TimeProvider time)
         }
 
         output.Write(content.Span);
-        return output.UnflushedBytes < PieceBytes || await FlushAsync();
+        return !output.CanGetUnflushedBytes || output.UnflushedBytes < PieceBytes || await FlushAsync();
     }
 
     /// <summary>Sends the written answers.</summary>
     /// <returns>False when the connection is broken.</returns>
     public async ValueTask<bool> FlushAsync()
     {
-        Interlocked.Exchange(ref _waitingSince, time.GetTimestamp());
-        try
-        {
-            var flushed = await output.FlushAsync();
-            return !flushed.IsCompleted && !flushed.IsCanceled;
-        }
-        finally
-        {
-            Interlocked.Exchange(ref _waitingSince, NotWaiting);
-        }
+        var flushing = output.FlushAsync();
+        using var stall = flushing.IsCompleted
+            ? null
+            : limits.Time.CreateTimer(static abort => ((Action)abort!)(), abort, limits.StallTimeout, Timeout.InfiniteTimeSpan);
+        return await flushing is { IsCompleted: false, IsCanceled: false };
     }
 }
 

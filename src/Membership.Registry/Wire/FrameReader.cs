@@ -10,14 +10,14 @@ namespace Membership.Registry.Wire;
 
 /// <summary>Reads the frames of one connection, and counts their bytes as soon as they are received.</summary>
 /// <param name="input">The received bytes.</param>
-/// <param name="options">The limits for frames.</param>
-/// <param name="buffers">Limits the memory of all clients.</param>
+/// <param name="limits">The limits for frames and for the memory of all clients.</param>
 /// <param name="history">Shows whether the connection is authenticated. The frames of an authenticated connection may be larger.</param>
+/// <param name="pending">The answers that the connection still has to send.</param>
 /// <param name="socket">
 /// The socket of the connection; null if it has none. The socket may have received bytes that are not in <paramref name="input"/> yet.
 /// </param>
 /// <remarks>Only one thread may read at a time. <see cref="Cancel"/> is thread-safe.</remarks>
-internal sealed class FrameReader(PipeReader input, WireOptions options, BufferedBytes buffers, ConnectionHistory history, Socket? socket) : IDisposable
+internal sealed class FrameReader(PipeReader input, ClientLimits limits, ConnectionHistory history, PendingResponses pending, Socket? socket) : IDisposable
 {
     // The maximum wait for the start of the next read. The read may never start, for example when the client has sent half a frame.
     private static readonly TimeSpan UntilReadingMax = TimeSpan.FromMilliseconds(20);
@@ -31,7 +31,7 @@ internal sealed class FrameReader(PipeReader input, WireOptions options, Buffere
     /// <summary>True when the client started a TLS handshake at an endpoint without TLS.</summary>
     public bool ReceivedTls { get; private set; }
 
-    private int BytesMax => history.IsAuthenticated ? options.FrameBytesMax : options.AnonymousFrameBytesMax;
+    private int BytesMax => limits.RequestBytesMax(history.IsAuthenticated);
 
     /// <summary>Reads the next frame. Its bytes count as buffered until the caller of <see cref="TakeHeldBytes"/> releases them.</summary>
     /// <param name="waitForAnswers">
@@ -59,7 +59,7 @@ internal sealed class FrameReader(PipeReader input, WireOptions options, Buffere
     /// before the read starts. <see cref="WasQuiet"/> would then be false, as if the client had sent the request before it received the rejection. Returns at
     /// once while other answers are pending.
     /// </summary>
-    public async ValueTask WaitUntilReadingAsync(PendingResponses pending)
+    public async ValueTask WaitUntilReadingAsync()
     {
         // This loop occupies a processor, so its limit is real time.
         var end = Deadline.After(UntilReadingMax, TimeProvider.System);
@@ -97,7 +97,7 @@ internal sealed class FrameReader(PipeReader input, WireOptions options, Buffere
     /// <summary>Returns the number of buffered bytes of the last frame. The caller must release them.</summary>
     public long TakeHeldBytes() => Interlocked.Exchange(ref _heldBytes, 0);
 
-    public void Dispose() => buffers.Release(TakeHeldBytes());
+    public void Dispose() => limits.Buffers.Release(TakeHeldBytes());
 
     // The transport reads the next bytes from the socket only after the previous ones are processed. Received bytes can therefore still be in the socket.
     private bool HasMoreInSocket()
@@ -123,7 +123,7 @@ internal sealed class FrameReader(PipeReader input, WireOptions options, Buffere
             case FrameStatus.Invalid:
                 ReceivedTls = IsTls(read);
                 input.AdvanceTo(read.Start, read.End);
-                frame = ReceivedFrame.Refused(ErrorContent.InvalidFrame);
+                frame = ReceivedFrame.Refused(limits.TooLarge);
                 return true;
             case FrameStatus.Complete:
                 frame = TryHold(content.Length) ? ReceivedFrame.Of(content.ToArray()) : ReceivedFrame.Refused(ErrorContent.Overloaded);
@@ -144,7 +144,7 @@ internal sealed class FrameReader(PipeReader input, WireOptions options, Buffere
     private bool TryHold(long bytes)
     {
         if (bytes <= _heldBytes) return true;
-        if (!buffers.TryAdd(bytes - _heldBytes, history.IsAuthenticated))
+        if (!limits.TryHoldRequest(_heldBytes, bytes, history.IsAuthenticated, isOnly: pending.AreAllSent))
         {
             Dispose();
             return false;

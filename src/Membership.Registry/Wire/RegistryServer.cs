@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Membership.Protocol.Requests;
 using Membership.Registry.Telemetry;
-using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Membership.Replication;
 using Membership.Replication.Certificates;
@@ -50,7 +49,8 @@ public sealed class RegistryServer : IAsyncDisposable
     {
         _announce = endPoint => handlers.Replica.ServeClientsAt(endPoint, options.ClientAddress);
         var meter = handlers.Meter.Meter;
-        meter.CreateObservableGauge("membership.wire.connections", () => ConnectionCount, "{connection}", "Connections, including those in a TLS handshake.");
+        meter.CreateObservableGauge(
+            "membership.wire.connections", () => ConnectionCount, "{connection}", "Connections over TCP and HTTP, including those in a TLS handshake.");
         meter.CreateObservableGauge("membership.wire.held", () => BufferedBytes, "By", "Memory of unanswered requests and unsent answers.");
         if (_certificate is { } certificate) handlers.Certificates.Add(() => certificate.StateFor(CertificateState.Clients));
     }
@@ -63,11 +63,10 @@ public sealed class RegistryServer : IAsyncDisposable
         _options = options;
         _certificate = options.CertificateFiles ?? (options.Certificate is { } given ? CertificateFiles.Fixed(given) : null);
         loggers ??= NullLoggerFactory.Instance;
-        var rate = new NodeMutationRate(options.NodeMutationsPerSecond, options.NodeMutationsBurst);
         var logger = loggers.CreateLogger<RegistryServer>();
         time ??= TimeProvider.System;
         var tlsFailures = new TlsFailureLog(new EndpointLoggers(loggers), time, logger);
-        Services = new(parser, handle, options, new(options.UnansweredBytesMax), rate, new(options), time, logger, tlsFailures);
+        Services = new(parser, handle, new(options, time), logger, tlsFailures);
         _endpoint = new(Services);
     }
 
@@ -79,7 +78,7 @@ public sealed class RegistryServer : IAsyncDisposable
     internal WireServices Services { get; }
 
     /// <summary>The number of connections.</summary>
-    internal int ConnectionCount => _endpoint.Count;
+    internal int ConnectionCount => Services.Limits.Sources.Connections;
 
     /// <summary>The number of connections that have ended, but whose last bytes are still being sent.</summary>
     internal int ClosingConnectionCount => _endpoint.ClosingCount;
@@ -148,7 +147,7 @@ public sealed class RegistryServer : IAsyncDisposable
                 OnConnection = _ => new(new SslServerAuthenticationOptions
                 {
                     ServerCertificateContext = certificate.Current.Context,
-                    EnabledSslProtocols = SslProtocols.Tls13,
+                    EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
                 }),
             });
         }

@@ -14,11 +14,14 @@ internal enum RequestOrder
     /// <summary>The request may run at the same time as other queries.</summary>
     Concurrent = 2,
 
-    /// <summary>The request starts as soon as the earlier mutations are proposed.</summary>
+    /// <summary>The mutation starts at once, and is proposed after the earlier mutations.</summary>
     Pipelined = 3,
 
     /// <summary>The request starts at once. The client matches the answer by its call number.</summary>
     Unordered = 4,
+
+    /// <summary>The numbered mutation starts after earlier mutations are answered. Later requests wait for its answer, but earlier queries may still run.</summary>
+    AloneAmongMutations = 5,
 }
 
 /// <summary>Chooses the order of a request by the <see cref="CommandOrder"/> of its command.</summary>
@@ -30,10 +33,10 @@ internal static class RequestOrders
         var order = request.Definition.Order;
         if (order == CommandOrder.Exclusive) return RequestOrder.Exclusive;
         if (order == CommandOrder.Waiting) return RequestOrder.Waiting;
-        if (request.Call is not null) return RequestOrder.Unordered;
+        if (request.Call is not null && (request.IsInAnyOrder || request.Command is not MutationCommand)) return RequestOrder.Unordered;
         if (order == CommandOrder.Concurrent) return RequestOrder.Concurrent;
         var isPipelined = order == CommandOrder.Pipelined
             || (order == CommandOrder.ChecksJoinToken && request.Command is MutationCommand { CarriesToken: false });
-        return isPipelined ? RequestOrder.Pipelined : RequestOrder.Exclusive;
+        return isPipelined ? RequestOrder.Pipelined : request.Call is null ? RequestOrder.Exclusive : RequestOrder.AloneAmongMutations;
     }
 }

@@ -24,7 +24,7 @@ internal static class TlsGate
         }
 
         services.TlsFailures.Log(TlsFailureLog.NoTls);
-        var sender = new AnswerSender(connection.Transport.Output, time);
+        var sender = new AnswerSender(connection, services.Limits);
         if (await sender.WriteAsync(ErrorContent.TlsRequired.Content) && await sender.FlushAsync())
             await FrameReader.DiscardAsync(connection.Transport.Input, WireConnection.DiscardQuiet, WireConnection.DiscardLimit, time);
     }

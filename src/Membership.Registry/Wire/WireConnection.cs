@@ -11,8 +11,7 @@ namespace Membership.Registry.Wire;
 /// <summary>One connection of a client.</summary>
 /// <remarks>
 /// One loop reads frames and starts their requests, in the order that <see cref="RequestOrders"/> determines. Up to three other loops send answers: one in the
-/// order of the requests, one for queries with a call number, and one for mutations with a call number. So a slow mutation does not delay the answer to a
-/// query.
+/// order of the requests, one for queries with a call number, and one for mutations in any order. So a slow mutation does not delay the answer to a query.
 /// </remarks>
 internal sealed class WireConnection : IDisposable
 {
@@ -40,6 +39,7 @@ internal sealed class WireConnection : IDisposable
     private readonly PendingResponses _pending;
     private CancellationTokenSource? _waitEnd;
     private RequestOrder _lastOrder;
+    private PipelinePosition? _lastPosition;
     private bool _isDisposed;
     private bool _closesAfterAnswer;
     private long _lastActive;
@@ -51,10 +51,10 @@ internal sealed class WireConnection : IDisposable
         _lease = lease;
         _services = services;
         _history = source.History ?? new();
-        _frames = new(context.Transport.Input, services.Options, services.Buffers, _history, context.Features.Get<IConnectionSocketFeature>()?.Socket);
-        _sender = new(context.Transport.Output, services.Time);
-        _slots = new(services.Options.InFlightMax);
         _pending = new(services.Options.InFlightMax);
+        _frames = new(context.Transport.Input, services.Limits, _history, _pending, context.Features.Get<IConnectionSocketFeature>()?.Socket);
+        _sender = new(context.Transport.Output, services.Limits, () => Abort(AnswerSender.Stalled));
+        _slots = new(services.Options.InFlightMax);
         _lastActive = services.Time.GetTimestamp();
     }
 
@@ -104,18 +104,10 @@ internal sealed class WireConnection : IDisposable
         }
     }
 
-    /// <summary>Ends the connection when it was idle for too long. Aborts it when the client does not read its answers.</summary>
-    public void CheckTimeouts()
+    /// <summary>Ends the connection when it was idle for too long.</summary>
+    public void EndIfIdle()
     {
-        var options = _services.Options;
-        if (_sender.IsStalled(options.StallTimeout))
-        {
-            Abort("The client takes no answers.");
-            return;
-        }
-
-        var idleTime = _services.Time.GetElapsedTime(Interlocked.Read(ref _lastActive));
-        if (_pending.AreAllSent && idleTime > options.IdleTimeout) End();
+        if (_pending.AreAllSent && _services.Time.GetElapsedTime(Interlocked.Read(ref _lastActive)) > _services.Options.IdleTimeout) End();
     }
 
     public void Dispose()
@@ -207,7 +199,8 @@ internal sealed class WireConnection : IDisposable
                 _ = Start(request, position: null, _broken.Token);
                 return true;
             case RequestOrder.Pipelined:
-                await StartPipelinedAsync(request);
+                _lastPosition = new(_pending, _pending.Position, _lastPosition?.Proposed ?? Task.CompletedTask);
+                _ = Start(request, _lastPosition, _broken.Token);
                 return true;
             case RequestOrder.Waiting:
                 return await RunWaitingAsync(request);
@@ -224,14 +217,6 @@ internal sealed class WireConnection : IDisposable
         // Continue on another thread. The thread that completed the answer may have to notify other watchers.
         var answer = await Start(request, position: null, _waitEnd.Token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         return !answer.CloseAfter;
-    }
-
-    // Returns when the next mutation may start. Usually that is at once, because this mutation is already proposed.
-    private ValueTask StartPipelinedAsync(ReadRequest request)
-    {
-        var position = new PipelinePosition(_pending, _pending.Position);
-        var answer = Start(request, position, _broken.Token);
-        return answer.IsCompleted || position.Proposed.IsCompleted ? default : new(Task.WhenAny(answer, position.Proposed));
     }
 
     private async Task WaitForOrderedAsync()
@@ -288,9 +273,9 @@ internal sealed class WireConnection : IDisposable
         try
         {
             var answer = await _services.Handle(request, _source, position, token);
-            _services.Buffers.Add(answer.Content.Length);
             if (answer.HasShownCredential) _history.SetAuthenticated();
-            return answer;
+            if (answer.HasShownCredential) _lease?.SetAuthenticated();
+            return _services.Limits.HoldAnswer(request, answer, _history.IsAuthenticated);
         }
         catch (Exception e)
         {
@@ -302,6 +287,7 @@ internal sealed class WireConnection : IDisposable
         }
         finally
         {
+            position?.MarkProposed();
             if (number is { } ordered) _pending.Complete(ordered);
         }
     }
@@ -330,7 +316,7 @@ internal sealed class WireConnection : IDisposable
                 // Release this request before the flush, so that its place is free when the client's next request arrives.
                 Release(pending, heldBytes, ref isReleased);
                 isMoreReady = ++inARow < AnswersInARow && queue.TryPeek(out var next) && next.Answer.IsCompleted;
-                if (isWritten && _history.IsRejecting) await _frames.WaitUntilReadingAsync(_pending);
+                if (isWritten && _history.IsRejecting) await _frames.WaitUntilReadingAsync();
                 if (isWritten) await FlushAsync(isMoreReady);
             }
             catch (Exception e)
@@ -356,17 +342,17 @@ internal sealed class WireConnection : IDisposable
     // pages.
     private async ValueTask SendPageAsync(ReadOnlyMemory<byte> page)
     {
+        if (_history.IsAuthenticated) _lease?.SetAuthenticated();
         await _writeLock.WaitAsync(_broken.Token);
-        _services.Buffers.Add(page.Length);
         try
         {
+            using var held = _services.Limits.HoldPage(page, _history.IsAuthenticated);
             if (!await _sender.WriteAsync(page) || !await _sender.FlushAsync()) Break();
             _broken.Token.ThrowIfCancellationRequested();
         }
         finally
         {
             _writeLock.Release();
-            _services.Buffers.Release(page.Length);
         }
     }
 

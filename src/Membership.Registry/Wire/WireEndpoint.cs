@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Membership.Registry.Wire;
 
-/// <summary>Accepts the connections of clients and serves them. Ends idle connections, and aborts those whose client does not read.</summary>
+/// <summary>Accepts the connections of clients and serves them. Ends idle connections.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
 {
@@ -18,7 +18,6 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
     private readonly ConcurrentDictionary<ConnectionContext, long> _closing = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _sweeping;
-    private int _count;
 
     public WireEndpoint(WireServices services)
     {
@@ -26,27 +25,23 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         _sweeping = Task.Run(SweepAsync);
     }
 
-    /// <summary>The number of connections, including those in a TLS handshake.</summary>
-    public int Count => Volatile.Read(ref _count);
-
     /// <summary>The number of connections that have ended, but whose last bytes are still being sent.</summary>
     public int ClosingCount => _closing.Count;
 
     /// <summary>Passes a connection on to TLS and to <see cref="OnConnectedAsync"/>. Refuses it if there are too many connections.</summary>
     public async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        var hasRoom = _services.Sources.TryConnect(AddressOf(connection), out var lease);
+        var hasRoom = _services.Limits.Sources.TryConnect(AddressOf(connection), out var lease, () => connection.Abort(new(SourceLimits.Evicted)));
         connection.Features.Set(lease);
         _services.TlsFailures.SetClient(AddressOf(connection));
         try
         {
-            if (Interlocked.Increment(ref _count) <= _services.Options.ConnectionsMax && hasRoom) await next(connection);
+            if (hasRoom) await next(connection);
             else await RefuseAsync(connection);
         }
         finally
         {
             lease?.Dispose();
-            Interlocked.Decrement(ref _count);
             TrackClosing(connection);
         }
     }
@@ -56,8 +51,8 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(connection);
         var source = new RequestSource(AddressOf(connection), IsEncrypted: connection.Features.Get<ITlsHandshakeFeature>() is not null)
         {
-            MutationRate = _services.Rate,
-            Limits = _services.Sources,
+            MutationRate = _services.Limits.Rate,
+            Limits = _services.Limits.Sources,
             History = new(),
         };
         using var client = new WireConnection(connection, source, connection.Features.Get<SourceLease>(), _services);
@@ -86,11 +81,11 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         await _stop.CancelAsync();
         await _sweeping;
         _stop.Dispose();
-        _services.Rate.Dispose();
-        _services.Sources.Dispose();
+        _services.Limits.Dispose();
     }
 
-    private static IPAddress? AddressOf(ConnectionContext connection)
+    /// <summary>Returns the address of the client.</summary>
+    public static IPAddress? AddressOf(ConnectionContext connection)
     {
         var address = (connection.RemoteEndPoint as IPEndPoint)?.Address;
         return address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address;
@@ -112,7 +107,7 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
             return;
         }
 
-        var sender = new AnswerSender(connection.Transport.Output, _services.Time);
+        var sender = new AnswerSender(connection, _services.Limits);
         if (await sender.WriteAsync(ErrorContent.OverloadedClosing.Content)) await sender.FlushAsync();
     }
 
@@ -131,12 +126,12 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
 
     private void Sweep()
     {
-        foreach (var (connection, _) in _connections) connection.CheckTimeouts();
+        foreach (var (connection, _) in _connections) connection.EndIfIdle();
         foreach (var (closing, since) in _closing)
         {
             if (_services.Time.GetElapsedTime(since) <= _services.Options.StallTimeout) continue;
             _closing.TryRemove(closing, out _);
-            closing.Abort(new ConnectionAbortedException("The client takes no answers."));
+            closing.Abort(new ConnectionAbortedException(AnswerSender.Stalled));
         }
     }
 }

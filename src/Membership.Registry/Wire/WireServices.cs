@@ -20,20 +20,14 @@ internal delegate ValueTask<RegistryAnswer> HandleRequest(
 /// <summary>The services that all connections of an endpoint share.</summary>
 /// <param name="Parser">Parses requests.</param>
 /// <param name="Handle">Answers requests.</param>
-/// <param name="Options">The limits.</param>
-/// <param name="Buffers">Limits the memory of all clients.</param>
-/// <param name="Rate">Limits the mutations of each node.</param>
-/// <param name="Sources">Limits each source address.</param>
-/// <param name="Time">The clock.</param>
+/// <param name="Limits">The limits.</param>
 /// <param name="Logger">Logs failures.</param>
 /// <param name="TlsFailures">Logs failures of TLS.</param>
-internal sealed record WireServices(
-    RequestParser Parser,
-    HandleRequest Handle,
-    WireOptions Options,
-    BufferedBytes Buffers,
-    NodeMutationRate Rate,
-    SourceLimits Sources,
-    TimeProvider Time,
-    ILogger Logger,
-    TlsFailureLog TlsFailures);
+internal sealed record WireServices(RequestParser Parser, HandleRequest Handle, ClientLimits Limits, ILogger Logger, TlsFailureLog TlsFailures)
+{
+    public WireOptions Options => Limits.Options;
+
+    public BufferedBytes Buffers => Limits.Buffers;
+
+    public TimeProvider Time => Limits.Time;
+}

@@ -1,5 +1,7 @@
 using Membership.Protocol.Answers;
 using Membership.Registry;
+using Membership.Registry.Requests;
+using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
@@ -21,91 +23,66 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     public const string Watch = "watch";
 
     private readonly Lazy<RegistryHandlers> _handlers = new(services.GetRequiredService<RegistryHandlers>);
-    private readonly Lazy<WireServices> _wire = new(() => services.GetRequiredService<RegistryServer>().Services);
+    private readonly HttpAdmission _admission = new(services);
     private readonly CancellationToken _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
 
-    public async Task AnswerAsync(HttpContext context)
+    private ClientLimits Limits => _admission.Limits;
+
+    public Task AnswerAsync(HttpContext context) => _admission.ServeAsync(context, ServeAsync);
+
+    private async Task ServeAsync(HttpContext context)
     {
         var command = (string)context.GetRouteValue(Command)!;
-        var address = RequestOrigin.AddressOf(context);
-        if (!_wire.Value.Sources.TryConnect(address, out var lease))
-        {
-            await WriteAsync(context, ErrorContent.Overloaded);
-            return;
-        }
 
         // A watch waits for a long time, so it must end when the application stops.
         using var ends = command == Watch ? CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _stopping) : null;
-        using (lease)
+        var token = ends?.Token ?? context.RequestAborted;
+        var connection = HttpConnectionState.Of(context);
+        var history = new ConnectionHistory { ValidToken = connection.ValidToken };
+        var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps)
         {
-            var source = new RequestSource(address, context.Request.IsHttps)
-            {
-                MutationRate = _wire.Value.Rate,
-                Limits = _wire.Value.Sources,
-                History = new() { ValidToken = ConnectionTokens.Of(context) },
-                SendPage = page => SendPageAsync(context, page),
-            };
-            try
-            {
-                await WriteAsync(context, await HandleAsync(context, command, source, ends?.Token ?? context.RequestAborted));
-                ConnectionTokens.Keep(context, source.History.ValidToken);
-            }
-            catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
-            {
-                // The client has disconnected.
-            }
-            catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-            {
-                if (!context.Response.HasStarted) await WriteAsync(context, Refusal(new(Code.Unavailable)));
-            }
+            MutationRate = Limits.Rate,
+            Limits = Limits.Sources,
+            History = history,
+        };
+        try
+        {
+            using var body = new RequestBody(context.Request, Limits);
+            var shown = RequestBody.ReadToken(context);
+            var refusal = await body.ReadAsync(() => ProveAsync(context, shown, source, token), token);
+            var request = refusal is null ? body.Parse(command, shown, _handlers.Value.Parser.Strict) : default;
+            var answer = refusal ?? await _handlers.Value.HandleAsync(
+                request, source with { SendPage = page => SendPageAsync(context, page, history) }, position: null, command, token);
+            if (answer.HasShownCredential) HttpAdmission.SetAuthenticated(context);
+            connection.ValidToken = history.ValidToken ?? connection.ValidToken;
+            answer = Limits.HoldAnswer(request, answer, answer.HasShownCredential);
+            using (new HeldBytes(Limits.Buffers, answer.Content.Length)) await WriteAsync(context, answer);
         }
-    }
-
-    private async ValueTask<RegistryAnswer> HandleAsync(HttpContext context, string command, RequestSource source, CancellationToken token)
-    {
-        using var body = new RequestBody(context.Request, _wire.Value);
-        var shown = RequestBody.ReadToken(context);
-        if (await body.ReadAsync(() => ProveAsync(shown, source, token), token) is { } fault) return Refusal(fault);
-        return body.TryCompose(command, shown, out var content, out var wrong)
-            ? await _handlers.Value.HandleAsync(content, source, command, token)
-            : Refusal(wrong);
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested && !context.RequestAborted.IsCancellationRequested)
+        {
+            if (!context.Response.HasStarted) await WriteAsync(context, ErrorContent.Of(new(Code.Unavailable)));
+        }
     }
 
     // A large body is accepted only with a valid credential, like a large frame at the registry's own endpoint. So a small request checks the token first.
-    private async ValueTask<bool> ProveAsync(string? shown, RequestSource source, CancellationToken token)
+    private async ValueTask<bool> ProveAsync(HttpContext context, string? shown, RequestSource source, CancellationToken token)
     {
-        if (shown is null) return false;
-        var answer = await _handlers.Value.HandleAsync(RequestBody.ComposeStatus(shown), source with { SendPage = null }, token);
-        return answer.HasShownCredential;
+        if (shown is null || !(await _handlers.Value.HandleAsync(RequestBody.ComposeStatus(shown), source, token)).HasShownCredential) return false;
+        HttpAdmission.SetAuthenticated(context);
+        return true;
     }
 
-    private static RegistryAnswer Refusal(ErrorAnswer error)
+    private static ValueTask WriteAsync(HttpContext context, RegistryAnswer answer)
     {
-        using var writer = new AnswerWriter();
-        writer.WriteError(error);
-        return new(writer.Take(), CloseAfter: false, HasShownCredential: false) { Code = error.Code };
+        if (context.Response.HasStarted) return WriteEventAsync(context, answer.Content);
+        HttpAdmission.Describe(context.Response, answer);
+        return context.Response.Body.WriteAsync(answer.Content, context.RequestAborted);
     }
 
-    private async ValueTask WriteAsync(HttpContext context, RegistryAnswer answer)
+    private async ValueTask SendPageAsync(HttpContext context, ReadOnlyMemory<byte> page, ConnectionHistory history)
     {
-        if (context.Response.HasStarted)
-        {
-            await SendPageAsync(context, answer.Content);
-            return;
-        }
-
-        var response = context.Response;
-        response.StatusCode = answer.Code.ToHttpStatus();
-        response.ContentType = "application/json";
-        response.ContentLength = answer.Content.Length;
-        response.Headers.CacheControl = "no-store";
-        if (response.StatusCode == StatusCodes.Status401Unauthorized) response.Headers.WWWAuthenticate = "Bearer";
-        await SendAsync(context, answer.Content);
-    }
-
-    // Sends a page as one server-sent event, on one line.
-    private async ValueTask SendPageAsync(HttpContext context, ReadOnlyMemory<byte> page)
-    {
+        if (history.IsAuthenticated) HttpAdmission.SetAuthenticated(context);
+        using var held = Limits.HoldPage(page, history.IsAuthenticated);
         if (!context.Response.HasStarted)
         {
             context.Response.ContentType = "text/event-stream";
@@ -113,20 +90,10 @@ internal sealed class CommandEndpoint(IServiceProvider services)
             context.Response.Headers["X-Accel-Buffering"] = "no"; // Without this header, a proxy such as nginx delays events.
         }
 
-        await SendAsync(context, (byte[])[.. "data: "u8, .. page.Span, .. "\n\n"u8]);
+        await WriteEventAsync(context, page);
     }
 
-    private async ValueTask SendAsync(HttpContext context, ReadOnlyMemory<byte> content)
-    {
-        _wire.Value.Buffers.Add(content.Length);
-        try
-        {
-            await context.Response.Body.WriteAsync(content, context.RequestAborted);
-            await context.Response.Body.FlushAsync(context.RequestAborted);
-        }
-        finally
-        {
-            _wire.Value.Buffers.Release(content.Length);
-        }
-    }
+    // Sends a page as one server-sent event, on one line.
+    private static ValueTask WriteEventAsync(HttpContext context, ReadOnlyMemory<byte> page) =>
+        context.Response.Body.WriteAsync((byte[])[.. "data: "u8, .. page.Span, .. "\n\n"u8], context.RequestAborted);
 }

@@ -3,8 +3,10 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Json;
 using Membership.Protocol.Requests;
+using Membership.Registry;
 using Membership.Registry.Wire;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
@@ -13,8 +15,8 @@ namespace Membership.Web.Api;
 
 /// <summary>Reads the body of an HTTP request, and converts it to the content of a frame, the message format of the registry's own endpoint.</summary>
 /// <param name="request">The request.</param>
-/// <param name="wire">The limits of the registry's endpoint.</param>
-internal sealed class RequestBody(HttpRequest request, WireServices wire) : IDisposable
+/// <param name="limits">The limits of the registry's endpoint.</param>
+internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : IDisposable
 {
     private const int PieceBytes = 16 * 1024;
     private const string Scheme = "Bearer ";
@@ -35,55 +37,54 @@ internal sealed class RequestBody(HttpRequest request, WireServices wire) : IDis
     public static byte[] ComposeStatus(string token) =>
         Encoding.UTF8.GetBytes($"{{{Field(FieldNames.Type, "status")},{Field("consistency", "stale")},{Field(FieldNames.AdminToken, token)}}}");
 
-    /// <summary>Reads the whole body.</summary>
+    /// <summary>Reads the whole body. Aborts the connection when the body is not complete within the idle timeout.</summary>
     /// <param name="prove">Returns whether the request has a valid token. The body of such a request may be larger.</param>
     /// <param name="token">Cancels the read.</param>
     /// <returns>Null for a valid body; otherwise the error.</returns>
-    public async ValueTask<ErrorAnswer?> ReadAsync(Func<ValueTask<bool>> prove, CancellationToken token)
+    public async ValueTask<RegistryAnswer?> ReadAsync(Func<ValueTask<bool>> prove, CancellationToken token)
     {
         var piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
-        var (max, isKnown) = (wire.Options.AnonymousFrameBytesMax, false);
+        bool? isProven = null;
         try
         {
+            await using var idle = limits.Time.CreateTimer(_ => request.HttpContext.Abort(), null, limits.IdleTimeout, Timeout.InfiniteTimeSpan);
             while (await request.Body.ReadAsync(piece, token) is var read and > 0)
             {
-                if (_content.Length + read > max && !isKnown && (isKnown = await prove())) max = wire.Options.FrameBytesMax;
-                if (_content.Length + read > max) return new(Code.InvalidFrame);
-                if (!wire.Buffers.TryAdd(read, isKnown)) return new(Code.Overloaded);
-                _held += read;
+                var refusal = TryHold(_held + read, isProven ?? false);
+                if (refusal is not null && isProven is null && (isProven = await prove()).Value) refusal = TryHold(_held + read, isProven: true);
+                if (refusal is not null) return refusal;
                 _content.Write(piece, 0, read);
             }
         }
         catch (BadHttpRequestException e)
         {
             // The body exceeds the server's own limit, or does not have the announced length.
-            return new(e.StatusCode == StatusCodes.Status413PayloadTooLarge ? Code.InvalidFrame : Code.InvalidJson);
+            return e.StatusCode == StatusCodes.Status413PayloadTooLarge ? limits.TooLarge : ErrorContent.Of(new(Code.InvalidJson));
+        }
+        catch (IOException)
+        {
+            // The connection was reset or aborted, so no client reads this error.
+            return ErrorContent.Of(new(Code.InvalidJson));
         }
         finally
         {
             ArrayPool<byte>.Shared.Return(piece, clearArray: true);
         }
 
-        return _content.Length == 0 || request.HasJsonContentType() ? null : new(Code.InvalidArgument) { Field = "Content-Type" };
+        return _content.Length == 0 || request.HasJsonContentType() ? null : ErrorContent.Of(new(Code.InvalidArgument) { Field = "Content-Type" });
     }
 
-    /// <summary>Makes the content of a frame from the body. Adds the command if the body lacks it, and adds the token from the header.</summary>
+    /// <summary>Parses the body as the content of a frame. Adds the command if the body lacks it, and adds the token from the header.</summary>
     /// <remarks>Equal requests have equal contents, so that the registry recognizes a repetition.</remarks>
     /// <param name="command">The command in the address.</param>
     /// <param name="token">The token in the header; null for none.</param>
-    /// <param name="content">The content. A body that is not a JSON object is returned unchanged, and the parser refuses it.</param>
-    /// <param name="fault">The error if the method returns false; otherwise null.</param>
-    public bool TryCompose(string command, string? token, out ReadOnlyMemory<byte> content, [NotNullWhen(false)] out ErrorAnswer? fault)
+    /// <param name="parser">The parser.</param>
+    public ReadRequest Parse(string command, string? token, RequestParser parser)
     {
-        fault = null;
         ReadOnlyMemory<byte> body = _content.Length == 0 ? "{}"u8.ToArray() : _content.GetBuffer().AsMemory(0, (int)_content.Length);
-        content = body;
-        if (!JsonObject.TryParse(body, out var fields)) return true;
+        if (!JsonObject.TryParse(body, out var fields)) return ReadRequest.Of(body, parser);
         if (token is not null && fields.RangeOf(FieldNames.AdminToken) is not null)
-        {
-            fault = new(Code.InvalidArgument) { Field = FieldNames.AdminToken };
-            return false;
-        }
+            return new(body, Request: null, RequestFault.Argument(FieldNames.AdminToken), Call: null);
 
         // An empty last item adds a comma before the fields of the body.
         List<string> added = [];
@@ -91,14 +92,21 @@ internal sealed class RequestBody(HttpRequest request, WireServices wire) : IDis
         if (token is not null) added.Add(Field(FieldNames.AdminToken, token));
         var rest = body.Span[(body.Span.IndexOf((byte)'{') + 1)..];
         if (rest.TrimStart(" \t\r\n"u8)[0] != (byte)'}') added.Add("");
-        content = (byte[])[.. Encoding.UTF8.GetBytes("{" + string.Join(',', added)), .. rest];
-        return true;
+        return ReadRequest.Of((byte[])[.. Encoding.UTF8.GetBytes("{" + string.Join(',', added)), .. rest], parser);
     }
 
     public void Dispose()
     {
-        wire.Buffers.Release(_held);
+        limits.Buffers.Release(_held);
         _content.Dispose();
+    }
+
+    private RegistryAnswer? TryHold(long bytes, bool isProven)
+    {
+        if (bytes > limits.RequestBytesMax(isProven)) return limits.TooLarge;
+        if (!limits.TryHoldRequest(_held, bytes, isProven, isOnly: true)) return ErrorContent.Overloaded;
+        _held = bytes;
+        return null;
     }
 
     private static string Field(string name, string value) => $"\"{name}\":\"{JsonEncodedText.Encode(value)}\"";

@@ -1,4 +1,5 @@
 using Membership.Replication;
+using Membership.Web.Http;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -10,12 +11,13 @@ using HttpResults = Microsoft.AspNetCore.Http.Results;
 namespace Membership.Web.Page;
 
 /// <summary>Serves the page for operators: its files and its data.</summary>
-internal sealed class OperatorsPage : IDisposable
+internal sealed class OperatorsPage
 {
     private const string Folder = "Membership.Web.Page.";
     private static readonly string[] Scripts = ["page.js", "rows.js", "cluster.js", "networks.js", "records.js"];
 
     private readonly IHostApplicationLifetime _lifetime;
+    private readonly HttpAdmission _admission;
     private readonly PageAccess _access;
     private readonly PageQueries _queries;
     private readonly PageFeed _feed;
@@ -25,14 +27,12 @@ internal sealed class OperatorsPage : IDisposable
         var loggers = services.GetRequiredService<ILoggerFactory>();
         var replica = new Lazy<MembershipReplica>(services.GetRequiredService<MembershipReplica>);
         _lifetime = services.GetRequiredService<IHostApplicationLifetime>();
-        _access = new(readers, services, loggers.CreateLogger<PageAccess>());
-        _lifetime.ApplicationStopped.Register(Dispose);
+        _admission = new(services);
+        _access = new(readers, services, _admission, loggers.CreateLogger<PageAccess>());
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         _queries = new(replica, time);
         _feed = new(replica, new(replica, time, loggers.CreateLogger<ClusterPoller>()));
     }
-
-    public void Dispose() => _access.Dispose();
 
     public void Map(RouteGroupBuilder group)
     {
@@ -48,7 +48,9 @@ internal sealed class OperatorsPage : IDisposable
         group.ExcludeFromDescription();
         ((IEndpointConventionBuilder)group).Add(endpoint =>
         {
-            if (endpoint.RequestDelegate is { } serve) endpoint.RequestDelegate = context => _access.CheckAsync(context, allowed => ServeAsync(allowed, serve));
+            if (endpoint.RequestDelegate is not { } serve) return;
+            RequestDelegate checkAndServe = context => _access.CheckAsync(context, allowed => ServeAsync(allowed, serve));
+            endpoint.RequestDelegate = context => _admission.ServeAsync(context, checkAndServe);
         });
     }
 

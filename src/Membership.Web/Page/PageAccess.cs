@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Membership.Registry;
 using Membership.Registry.Throttling;
+using Membership.Replication.Telemetry;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,19 +16,16 @@ namespace Membership.Web.Page;
 /// <summary>Checks who may read the page, and sets the security headers.</summary>
 /// <param name="readers">Determines who may read the page, unless the application has a policy for it.</param>
 /// <param name="services">The application's services. They contain the options of the registry with the admin tokens.</param>
+/// <param name="admission">The limits for wrong tokens.</param>
 /// <param name="logger">Logs refused passwords without their values.</param>
-internal sealed partial class PageAccess(PageReaders readers, IServiceProvider services, ILogger logger) : IDisposable
+internal sealed partial class PageAccess(PageReaders readers, IServiceProvider services, HttpAdmission admission, ILogger logger)
 {
-    private const int WrongPasswordsPerMinute = 100;
-
     // Forbids content from other sites and inline scripts, so that a name that contains markup cannot run a script.
     private const string ContentPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    private readonly SourceLimits _limits = new(new() { EndPoint = new(IPAddress.Loopback, 0), FailedCredentialsPerMinute = WrongPasswordsPerMinute });
+    private readonly LogThrottle _refusals = new(LogThrottle.ConnectionPause, TimeProvider.System);
     private readonly Lazy<RegistryOptions> _options = new(() => services.GetRequiredService<IOptions<RegistryOptions>>().Value);
-
-    public void Dispose() => _limits.Dispose();
 
     public async Task CheckAsync(HttpContext context, RequestDelegate next)
     {
@@ -44,6 +42,7 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
             : await CheckPasswordAsync(context);
         if (result is not { } refusal)
         {
+            HttpAdmission.SetAuthenticated(context);
             await next(context);
             return;
         }
@@ -69,12 +68,12 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
         if (!Tokens.Any()) return new(StatusCodes.Status403Forbidden, "This page asks for an admin token, and the registry has none.");
         var hasPassword = context.Request.Headers.ContainsKey(HeaderNames.Authorization);
         var address = RequestOrigin.AddressOf(context);
-        if (hasPassword) await _limits.WaitToCheckAsync(address, new(1, 1), static () => false, context.RequestAborted);
+        if (hasPassword) await admission.Limits.Sources.WaitToCheckAsync(address, new(1, 1), static () => false, context.RequestAborted);
         if (ShowsToken(context.Request)) return null;
         if (hasPassword)
         {
-            _limits.CountFailure(address);
-            LogRefused(logger, address, context.Connection.RemotePort);
+            admission.Limits.Sources.CountFailure(address);
+            if (_refusals.IsDue($"{address}")) LogRefused(logger, address, context.Connection.RemotePort);
         }
 
         context.Response.Headers.WWWAuthenticate = "Basic realm=\"membership: any name, an admin token as password\", charset=\"UTF-8\"";

@@ -50,10 +50,10 @@ public sealed class MutationAnswerTests : IDisposable
     public void Networks()
     {
         Answers(
-            "{\"type\":\"create_network_ok\",\"revision\":5,\"network_id\":1,\"name\":\"ops\",\"enterprise\":true,\"managed\":true}",
+            "{\"type\":\"create_network_ok\",\"revision\":5,\"network_id\":1,\"name\":\"ops\",\"join_rule\":\"open\",\"enterprise\":true,\"managed\":true}",
             $$"""{"type":"create_network","node_id":1,"name":"ops","enterprise":true,"rules":{{Rules}}}""");
         Answers(
-            "{\"type\":\"create_network_ok\",\"revision\":6,\"network_id\":2,\"name\":\"dev\",\"enterprise\":false}",
+            "{\"type\":\"create_network_ok\",\"revision\":6,\"network_id\":2,\"name\":\"dev\",\"join_rule\":\"open\",\"enterprise\":false}",
             """{"type":"create_network","node_id":1,"name":"dev"}""");
         Answers("{\"type\":\"rename_network_ok\",\"revision\":7,\"network_id\":2,\"name\":\"qa\"}", """{"type":"rename_network","network_id":2,"name":"qa"}""");
         Answers(

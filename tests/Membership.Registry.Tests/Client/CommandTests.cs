@@ -215,7 +215,7 @@ public sealed class CommandTests
         await client.RotateNodeKeyAsync(alice, Clients.Key);
         await client.SetExternalIdAsync(alice, "x@example");
         await client.SetTaskExecAsync(alice, true);
-        await client.CreateNetworkAsync(new() { Creator = alice, Name = "ops", JoinToken = "t", AdminToken = "a" });
+        await client.CreateNetworkAsync(new() { Creator = alice, Name = "ops", JoinRule = JoinRule.Token, JoinToken = "t", AdminToken = "a" });
         await client.DeleteNetworkAsync(ops);
         await client.RenameNetworkAsync(ops, "dev");
         await client.SetNetworkEnterpriseAsync(ops, true);

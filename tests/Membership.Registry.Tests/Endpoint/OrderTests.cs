@@ -91,14 +91,14 @@ public sealed class OrderTests
     }
 
     [Fact]
-    public async Task A_request_with_a_call_number_has_no_order()
+    public async Task Numbered_queries_and_mutations_do_not_wait_for_each_other()
     {
         await using var server = await TestServer.StartAsync();
         using var client = await server.ConnectAsync();
         server.Handlers.Hold("rename_network");
-        await client.SendTogetherAsync(Json.Call(7, Json.Rename(1)), Json.Call(8, Json.Status(2)), Json.ListNetworks(3));
+        await client.SendTogetherAsync(Json.Call(7, Json.Rename(1)), Json.Call(8, Json.Status(2)), Json.Call(6, Json.ListNetworks(3)));
         var answers = new[] { await client.AnswerAsync(), await client.AnswerAsync() }.OrderBy(answer => answer.Revision).ToArray();
-        Assert.Equal([(2ul, 8ul), (3ul, null)], answers.Select(answer => (answer.Revision, answer.Call)));
+        Assert.Equal([(2ul, 8ul), (3ul, 6ul)], answers.Select(answer => (answer.Revision, answer.Call)));
         server.Handlers.Release("rename_network");
         var last = await client.AnswerAsync();
         Assert.Equal((1ul, 7ul), (last.Revision, last.Call));
@@ -108,6 +108,20 @@ public sealed class OrderTests
         Assert.Equal(10ul, (await client.AnswerAsync()).Call);
         server.Handlers.Release("list_networks");
         Assert.Equal(9ul, (await client.AnswerAsync()).Call);
+    }
+
+    [Fact]
+    public async Task A_numbered_mutation_overtakes_an_earlier_one_only_if_it_asks_for_any_order()
+    {
+        await using var server = await TestServer.StartAsync();
+        using var client = await server.ConnectAsync();
+        server.Handlers.Hold("rename_network");
+        const string leave = """{"type":"leave_network","network_id":1,"node_id":1}""";
+        await client.SendTogetherAsync(Json.Call(1, Json.Rename(1)), Json.Call(2, leave), Json.Call(3, $"{leave[..^1]},\"any_order\":true}}"));
+        Assert.Equal(3ul, (await client.AnswerAsync()).Call);
+        Assert.Equal(2, server.Handlers.Begun.Count);
+        server.Handlers.Release("rename_network");
+        Assert.Equal((1ul, 2ul), ((await client.AnswerAsync()).Call, (await client.AnswerAsync()).Call));
     }
 
     [Fact]

@@ -46,6 +46,7 @@ internal sealed class ScriptedHandlers
         Source = source;
         var text = Encoding.UTF8.GetString(read.Content.Span);
         if (read.Request is not { } request) return Refuse(read);
+        if (position is not null) await position.Turn;
         Begun.Enqueue(text);
         RunningMax = Math.Max(RunningMax, Interlocked.Increment(ref _running));
         if (ProposesAtOnce) position?.MarkProposed();

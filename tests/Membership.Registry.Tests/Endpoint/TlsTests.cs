@@ -29,14 +29,16 @@ public sealed class TlsTests : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    [Fact]
-    public async Task Requests_over_TLS_are_marked_as_encrypted()
+    [Theory]
+    [InlineData(SslProtocols.Tls12)]
+    [InlineData(SslProtocols.Tls13)]
+    public async Task Requests_over_TLS_are_marked_as_encrypted(SslProtocols version)
     {
         await using var server = await StartAsync();
         using var tcp = new TcpClient();
         await tcp.ConnectAsync(server.Server.EndPoint);
-        await using var tls = await HandshakeAsync(tcp, SslProtocols.Tls13);
-        Assert.Equal(SslProtocols.Tls13, tls.SslProtocol);
+        await using var tls = await HandshakeAsync(tcp, version);
+        Assert.Equal(version, tls.SslProtocol);
         server.Handlers.Padding = 1_000_000;
         await tls.WriteAsync(RawClient.Frame(Json.Status(1)));
         var header = new byte[4];
@@ -46,12 +48,9 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
-    public async Task Older_TLS_versions_and_plaintext_are_refused()
+    public async Task Plaintext_is_refused()
     {
         await using var server = await StartAsync();
-        using var tcp = new TcpClient();
-        await tcp.ConnectAsync(server.Server.EndPoint);
-        await Assert.ThrowsAnyAsync<Exception>(() => HandshakeAsync(tcp, SslProtocols.Tls12));
         using var plain = await server.ConnectAsync();
         await plain.SendAsync(Json.Status(1));
         await plain.DrainAsync();
@@ -94,9 +93,11 @@ public sealed class TlsTests : IDisposable
         }
 
         using (var silent = new TcpClient()) await silent.ConnectAsync(server.EndPoint);
-        using var old = new TcpClient();
-        await old.ConnectAsync(server.EndPoint);
-        await Assert.ThrowsAnyAsync<Exception>(() => HandshakeAsync(old, SslProtocols.Tls12));
+
+        // A record of TLS 1.0 with an empty greeting.
+        using var old = await RawClient.ConnectAsync(server.EndPoint, null);
+        await old.SendAsync(new byte[] { 0x16, 3, 1, 0, 6, 1, 0, 0, 2, 3, 1 });
+        await old.DrainAsync();
         await Wait.UntilAsync(() => FailuresIn(log).Length >= 2, "two lines in the log");
         Assert.Equal("Information: No TLS with the client at 127.0.0.1: it does not speak TLS, which this endpoint demands.", FailuresIn(log)[0]);
         Assert.Equal(2, FailuresIn(log).Length);

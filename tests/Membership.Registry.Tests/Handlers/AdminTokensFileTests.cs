@@ -29,6 +29,18 @@ public sealed class AdminTokensFileTests : IAsyncLifetime
         await RefusesAsync(client, Code.AdminTokenInvalid, "former", "", "# who has it");
     }
 
+    // A mounted secret looks like this: a relative link in a folder that is itself behind a link.
+    [Fact]
+    public async Task A_file_behind_a_chain_of_links_is_read()
+    {
+        using var folder = new TestFolder();
+        Directory.CreateDirectory(folder["real/mount"]);
+        File.WriteAllText(folder["real/version-1"], "linked");
+        File.CreateSymbolicLink(folder["real/mount/tokens"], "../version-1");
+        Directory.CreateSymbolicLink(folder["settings"], "real/mount");
+        await AcceptsAsync(_host.Client(new() { AdminTokensFile = new(folder["settings/tokens"]) }, ""), "linked");
+    }
+
     [Fact]
     public async Task An_unreadable_file_keeps_the_last_tokens()
     {

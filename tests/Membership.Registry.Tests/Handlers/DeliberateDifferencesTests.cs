@@ -98,7 +98,7 @@ public sealed class DeliberateDifferencesTests(SharedReplica shared)
     [Theory]
     [InlineData("network_id", """{"type":"rename_network","network_id":5.0,"name":"x"}""")]
     [InlineData("network_id", """{"type":"rename_network","network_id":"5","name":"x"}""")]
-    [InlineData("network_id", """{"type":"rename_network","Network_Id":5,"name":"x"}""")]
+    [InlineData("Network_Id", """{"type":"rename_network","Network_Id":5,"name":"x"}""")]
     [InlineData("accept", """{"type":"respond_invite","node_id":5,"network_id":5}""")]
     [InlineData("enterprise", """{"type":"set_network_enterprise","network_id":5}""")]
     [InlineData("tags", """{"type":"set_member_tags","network_id":5,"target_node_id":5}""")]
@@ -122,7 +122,7 @@ public sealed class DeliberateDifferencesTests(SharedReplica shared)
         Assert.Equal("[]", cleared.Fields.GetProperty("tags").GetRawText());
         var misspelt = new { Links = 1, cycle = "1h" };
         (string, object?)[] managed = [("node_id", owner.Id), ("name", $"managed-{net}"), ("rules", misspelt)];
-        Refused(Code.RulesInvalid, await _client.AdminAsync("create_network", managed));
+        Refused(Code.InvalidArgument, await _client.AdminAsync("create_network", managed));
         var empty = new { version = 1, rules = Array.Empty<string>() };
         Refused(Code.ExprPolicyInvalid, await _client.SignedAsync(owner, "set_expr_policy", ("network_id", net), ("expr_policy", empty)));
     }
@@ -139,7 +139,31 @@ public sealed class DeliberateDifferencesTests(SharedReplica shared)
         Refused(Code.NetworkFull, await _client.SignedAsync(late, "join_network", [("node_id", late.Id), .. join]));
     }
 
-    [Difference("An admin can kick an admin")]
+    [Difference("A network that loses its enterprise flag also loses its roles")]
+    [Difference("Later releases show the number of members only to admins")]
+    [Fact]
+    public async Task Roles_outlast_the_enterprise_flag_and_viewers_see_the_number_of_members()
+    {
+        var (net, owner, member) = await NetworkAsync();
+        (string, object?)[] target = [("network_id", net), ("target_node_id", member.Id)];
+        Ok(await _client.SignedAsync(owner, "promote_member", target));
+        Ok(await _client.AdminAsync("set_network_enterprise", ("network_id", net), ("enterprise", false)));
+        Assert.Equal("admin", Ok(await _client.AdminAsync("get_member_role", target)).Text("role"));
+        Assert.Equal(2ul, Ok(await _stock.SendAsync(Fields("get_network", ("network_id", net)))).Number("members"));
+    }
+
+    [Difference("Clients can use a binary protocol (`DialBinary`), and a standby can subscribe to all changes")]
+    [Fact]
+    public async Task There_is_no_binary_protocol_and_no_subscription()
+    {
+        await using var server = await Endpoint.TestServer.StartAsync();
+        using var client = await server.ConnectAsync();
+        await client.SendAsync("PILT\u0001"u8.ToArray());
+        Refused(Code.InvalidFrame, await client.AnswerAsync());
+        Refused(Code.UnknownCommand, await _stock.AdminAsync("subscribe_replication"));
+    }
+
+    [Difference("In early releases, an admin can kick an admin")]
     [Fact]
     public async Task An_admin_of_a_network_cannot_kick_another_admin()
     {

@@ -37,7 +37,7 @@ public sealed class MembershipJsonConverterTests
             """{"address":"1:0001.0000.0007","role":"admin","tags":["web"],"taskExec":false,"joinedAt":5,"publicKey":null,"externalId":null}""",
             new MemberAnswer(new(new(1), new(7)), Role.Admin, ["web"], false, 5));
         AssertJson(
-            $$"""{"id":7,"publicKey":"{{Key}}","keyVersion":1,"taskExec":true,"registeredAt":5,"networks":[1,2],"externalId":null}""",
+            $$"""{"id":7,"publicKey":"{{Key}}","keyVersion":1,"taskExec":true,"registeredAt":5,"networks":[1,2],"externalId":null,"formerKeys":[]}""",
             new NodeAnswer(new(7), Key, 1, true, 5, [new(1), new(2)], null));
         AssertJson(
             """

@@ -21,6 +21,7 @@ internal static class CodeTables
         var metrics = Metrics();
         var ofWire = metrics.Where(row => row[0].StartsWith("`membership.wire", StringComparison.Ordinal)
             || row[0] is "`membership.network.requests`" or "`membership.credentials.refused`").ToArray();
+        var largeProcess = new ProcessResources(HeapBytes: 16L << 30, OpenFiles: 1 << 20);
         string[] metric = ["Name", "Kind", "Unit", "Meaning"];
         string[] log = ["Id", "Level", "Name", "Message", "Action"];
         return
@@ -29,7 +30,7 @@ internal static class CodeTables
             new("Membership.Replication", "metrics", metric, [.. metrics.Except(ofWire)]),
             new("Membership.Replication", "log events", log, LogEvents(typeof(ReplicaLog))),
             Options("Membership.Registry", "options", new RegistryOptions()),
-            Options("Membership.Registry", "options of the endpoint", new WireOptions { EndPoint = new(IPAddress.Loopback, 0) }),
+            Options("Membership.Registry", "options of the endpoint", new WireOptions(largeProcess) { EndPoint = new(IPAddress.Loopback, 0) }),
             new("Membership.Registry", "metrics", metric, ofWire),
             new("Membership.Registry", "log events", log, LogEvents(typeof(RegistryLog))),
             new("Membership.Web", "statuses", ["Status", "Codes"], Statuses()),

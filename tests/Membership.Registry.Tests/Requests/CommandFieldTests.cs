@@ -49,7 +49,9 @@ public sealed class CommandFieldTests
             foreach (var literal in new[] { null, "null" })
             {
                 var request = CommandTable.Request(command, (field.Name, literal));
-                if (field.IsOptional || (field.Kind == "clearable" && literal == "null") || command == "set_network_policy" && field.Name == "max_members")
+                if (command == "create_network" && field.Name == "join_rule")
+                    Assert.Equal("token", Wire.Refuse(request).Field);
+                else if (field.IsOptional || (field.Kind == "clearable" && literal == "null") || command == "set_network_policy" && field.Name == "max_members")
                     Wire.Read(request);
                 else
                     Assert.Equal((request, Wrong(field)), (request, Wire.Refuse(request)));
@@ -88,13 +90,13 @@ public sealed class CommandFieldTests
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void Unknown_fields_are_ignored_and_keys_are_case_sensitive(string command)
+    public void Unknown_fields_are_ignored_and_misspelt_ones_are_refused(string command)
     {
-        Wire.Read(CommandTable.Request(command, ("more", "[{\"deep\":1}]"), ("Node_Id", "true"), ("NETWORK_ID", "-1")));
-        foreach (var field in CommandTable.Commands[command].Where(field => !field.IsOptional && field.Name != "max_members"))
+        Wire.Read(CommandTable.Request(command, ("more", "[{\"deep\":1}]")));
+        foreach (var field in CommandTable.Commands[command])
         {
             var request = CommandTable.Request(command, (field.Name, null), (field.Name.ToUpperInvariant(), field.ValidLiteral));
-            Assert.Equal((request, Wrong(field)), (request, Wire.Refuse(request)));
+            Assert.Equal((request, field.Name.ToUpperInvariant()), (request, Wire.Refuse(request).Field));
         }
     }
 

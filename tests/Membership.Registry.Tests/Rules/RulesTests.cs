@@ -32,7 +32,6 @@ public sealed class RulesTests
     [InlineData("""{"links":"1","cycle":"1m"}""")]
     [InlineData("""{"links":1.0,"cycle":"1m"}""")]
     [InlineData("""{"links":4294967296,"cycle":"1m"}""")]
-    [InlineData("""{"Links":1,"cycle":"1m"}""")]
     [InlineData("""{"links":1}""")]
     [InlineData("""{"links":1,"cycle":60}""")]
     [InlineData("""{"links":1,"cycle":""}""")]

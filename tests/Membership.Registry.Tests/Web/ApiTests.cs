@@ -5,7 +5,6 @@ using System.Text;
 using Membership.Protocol.Answers;
 using Membership.Registry.Tests.Handlers;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.Extensions.DependencyInjection;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 
 namespace Membership.Registry.Tests.Web;
@@ -133,29 +132,6 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
 
             throw new InvalidOperationException("The stream ended.");
         }
-    }
-
-    [Fact]
-    public async Task HTTP_and_the_endpoint_count_failed_credentials_together()
-    {
-        RegistryServer? server = null;
-        await using var application = await ServedApplication.StartAsync(
-            shared.Host,
-            web =>
-            {
-                web.MapMembershipApi();
-                server = web.Services.GetRequiredService<RegistryServer>();
-            },
-            wire: new() { EndPoint = new(IPAddress.Loopback, 0), FailedCredentialsPerMinute = 2 });
-        Assert.True(server!.Services.Sources.MayCheckAtOnce(IPAddress.Loopback));
-        for (var i = 0; i < 4; i++)
-        {
-            using var request = Request("list_networks", "{}", $"guess {i}");
-            using var refused = await application.Http.SendAsync(request);
-            Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
-        }
-
-        Assert.False(server.Services.Sources.MayCheckAtOnce(IPAddress.Loopback));
     }
 
     private async Task<Answer> AskAsync(

@@ -24,6 +24,8 @@ internal sealed class ServedApplication : IAsyncDisposable
 
     public HttpClient Http { get; }
 
+    public IServiceProvider Services => _web.Services;
+
     /// <summary>Starts the application.</summary>
     /// <param name="host">The replica.</param>
     /// <param name="map">Adds the routes.</param>

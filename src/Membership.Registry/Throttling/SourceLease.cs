@@ -1,0 +1,63 @@
+using System.Net;
+
+namespace Membership.Registry.Throttling;
+
+/// <summary>The share of one connection in the limits of its source. It must be disposed when the connection ends.</summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class SourceLease(SourceLimits limits, SourceUse use, long openedAt, Action? evict) : IDisposable
+{
+    public SourceUse Use => use;
+
+    public long OpenedAt => openedAt;
+
+    /// <summary>Aborts the connection when it must make room.</summary>
+    public Action? Evict => evict;
+
+    /// <summary>The places in the lists of connections without a credential. Only <see cref="SourceLimits"/> changes it, under its lock.</summary>
+    public LinkedListNode<SourceLease>[]? Places { get; set; }
+
+    /// <summary>True when the connection no longer counts. Only <see cref="SourceLimits"/> uses it, under its lock.</summary>
+    public bool HasEnded { get; set; }
+
+    /// <summary>Records that the connection has shown a valid credential, so that it never makes room for another one.</summary>
+    public void SetAuthenticated()
+    {
+        if (Places is not null) limits.Keep(this);
+    }
+
+    /// <summary>Counts a request. Returns false when the source has too many. After true, call <see cref="EndRequest"/> when the answer is sent.</summary>
+    public bool TryBeginRequest() => use.TryBeginRequest(limits.RequestsMax);
+
+    /// <summary>Counts the end of a request.</summary>
+    public void EndRequest() => use.EndRequest();
+
+    public void Dispose() => limits.Disconnect(this);
+}
+
+/// <summary>The present use of one source.</summary>
+/// <param name="source">The source.</param>
+/// <remarks>Any thread can count requests. Only <see cref="SourceLimits"/> counts connections, under its lock.</remarks>
+internal sealed class SourceUse(IPAddress source)
+{
+    private int _requests;
+
+    /// <summary>The source.</summary>
+    public IPAddress Source => source;
+
+    /// <summary>The number of connections.</summary>
+    public int Connections { get; set; }
+
+    /// <summary>The connections that have shown no credential, oldest first.</summary>
+    public LinkedList<SourceLease> Anonymous { get; } = [];
+
+    /// <summary>Counts a request, unless there are already too many.</summary>
+    public bool TryBeginRequest(int max)
+    {
+        if (Interlocked.Increment(ref _requests) <= max) return true;
+        EndRequest();
+        return false;
+    }
+
+    /// <summary>Counts the end of a request.</summary>
+    public void EndRequest() => Interlocked.Decrement(ref _requests);
+}

@@ -1,0 +1,28 @@
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+
+namespace Membership.Web.Http;
+
+/// <summary>The facts about an HTTP connection that last longer than one request.</summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class HttpConnectionState
+{
+    private static readonly object Key = new();
+    private int _requests;
+
+    /// <summary>The last valid admin token; null for none. Its checks are not delayed while other clients at the same address guess tokens.</summary>
+    public string? ValidToken { get; set; }
+
+    /// <summary>Returns the state of the request's connection.</summary>
+    public static HttpConnectionState Of(HttpContext context)
+    {
+        if (context.Features.Get<IConnectionItemsFeature>()?.Items is not { } items) return new();
+        lock (items) return (HttpConnectionState)(items.TryGetValue(Key, out var state) ? state! : items[Key] = new HttpConnectionState());
+    }
+
+    /// <summary>Counts a request, and returns the number of running requests. HTTP/2 can have many.</summary>
+    public int BeginRequest() => Interlocked.Increment(ref _requests);
+
+    /// <summary>Counts the end of a request.</summary>
+    public void EndRequest() => Interlocked.Decrement(ref _requests);
+}

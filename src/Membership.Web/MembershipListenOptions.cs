@@ -1,0 +1,35 @@
+using Membership.Registry.Throttling;
+using Membership.Registry.Wire;
+using Membership.Web.Http;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+
+namespace Microsoft.AspNetCore.Hosting;
+
+/// <summary>Applies the registry's limits for connections to a port of the web server.</summary>
+public static class MembershipListenOptions
+{
+    /// <summary>
+    /// Counts every connection to this port towards the registry's limits, even while it has no request. Without this call, only running requests count, and
+    /// idle connections are limited by the web server alone. A connection above the limits is closed.
+    /// </summary>
+    /// <param name="listen">A port that serves the commands or the page. Call this method before <c>UseHttps</c>.</param>
+    /// <returns>The same options.</returns>
+    public static ListenOptions UseMembershipLimits(this ListenOptions listen)
+    {
+        ArgumentNullException.ThrowIfNull(listen);
+        var limits = new Lazy<ClientLimits>(() => HttpAdmission.LimitsOf(listen.ApplicationServices));
+        listen.Use(next => async connection =>
+        {
+            if (!limits.Value.Sources.TryConnect(WireEndpoint.AddressOf(connection), out var lease, () => connection.Abort(new(SourceLimits.Evicted))))
+            {
+                connection.Abort(new ConnectionAbortedException("There are too many connections."));
+                return;
+            }
+
+            connection.Features.Set(lease);
+            using (lease) await next(connection);
+        });
+        return listen;
+    }
+}

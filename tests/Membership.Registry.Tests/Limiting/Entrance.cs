@@ -1,0 +1,76 @@
+using System.Net;
+using System.Text;
+using System.Text.Json.Nodes;
+using Membership.Registry.Tests.Endpoint;
+using Membership.Registry.Tests.Handlers;
+using Membership.Registry.Tests.Web;
+using Membership.Registry.Wire;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Membership.Registry.Tests.Limiting;
+
+/// <summary>One way into a registry, with given limits. It turns a request into the bytes that this way needs.</summary>
+internal sealed class Entrance : IAsyncDisposable
+{
+    public const string Tcp = nameof(RegistryServer);
+    public const string Api = nameof(MembershipApiEndpoints.MapMembershipApi);
+    public const string Page = nameof(MembershipPageEndpoints.MapMembershipPage);
+
+    private Entrance(string name, ServedApplication application) => (Name, Application) = (name, application);
+
+    public string Name { get; }
+
+    public ServedApplication Application { get; }
+
+    public RegistryServer Server => Application.Services.GetRequiredService<RegistryServer>();
+
+    public static async Task<Entrance> StartAsync(string name, ReplicaHost host, WireOptions limits, HttpProtocols protocols = HttpProtocols.Http1) => new(
+        name,
+        await ServedApplication.StartAsync(
+            host,
+            web =>
+            {
+                web.MapMembershipApi();
+                web.MapMembershipPage();
+            },
+            wire: limits,
+            add: services => services.Configure<KestrelServerOptions>(
+                kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits().Protocols = protocols))));
+
+    public Task<EntranceClient> ConnectAsync() =>
+        EntranceClient.ConnectAsync(Name == Tcp ? Server.EndPoint : new(IPAddress.Loopback, Application.Http.BaseAddress!.Port), isHttp: Name != Tcp);
+
+    /// <summary>Returns a request with a small answer.</summary>
+    public byte[] Small(string? token = RegistryClient.AdminToken) => Name == Page ? Get("api/invites", token) : Command("status", "{}", token);
+
+    /// <summary>Returns an admin's request that runs for as long as the test does.</summary>
+    public byte[] Endless() => Name == Page
+        ? Get("api/feed", RegistryClient.AdminToken)
+        : Command("watch", """{"from_revision":1000000000,"max":1,"wait_ms":30000,"follow":true,"history_of":""}""", RegistryClient.AdminToken);
+
+    /// <summary>Returns a request for <c>status</c> of about the given size.</summary>
+    public byte[] Padded(int bytes, string? token) => Command("status", $$"""{"padding":"{{new string('x', bytes)}}"}""", token);
+
+    public byte[] Command(string command, string fields, string? token)
+    {
+        if (Name != Tcp)
+        {
+            var header = token is null ? "" : $"Authorization: Bearer {token}\r\n";
+            return Encoding.UTF8.GetBytes(
+                $"POST /v1/{command} HTTP/1.1\r\nHost: localhost\r\n{header}Content-Type: application/json\r\nContent-Length: {fields.Length}\r\n\r\n{fields}");
+        }
+
+        var request = JsonNode.Parse(fields)!.AsObject();
+        request.TryAdd("type", command);
+        if (token is not null) request["admin_token"] = token;
+        return RawClient.Frame(request.ToJsonString());
+    }
+
+    public static byte[] Get(string path, string? token) => Encoding.UTF8.GetBytes(
+        $"GET /membership/{path} HTTP/1.1\r\nHost: localhost\r\n{(token is null ? "" : $"Authorization: {ServedApplication.Password(token).Value}\r\n")}\r\n");
+
+    public ValueTask DisposeAsync() => Application.DisposeAsync();
+}

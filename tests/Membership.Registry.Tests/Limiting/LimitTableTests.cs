@@ -1,0 +1,227 @@
+using System.Net;
+using System.Reflection;
+using System.Text;
+using Membership.Registry.Tests.Handlers;
+using Membership.Registry.Tests.Readme;
+using Membership.Registry.Wire;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using static Membership.Registry.Tests.Handlers.RegistryClient;
+
+namespace Membership.Registry.Tests.Limiting;
+
+/// <summary>Every limit holds at every entrance. The limits and the entrances come from the code, so a new one fails until it has a row here.</summary>
+[Collection(SharedReplicaCollection.Name)]
+public sealed class LimitTableTests(SharedReplica shared)
+{
+    private static readonly WireOptions Usual = new() { EndPoint = new(IPAddress.Loopback, 0) };
+    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);
+
+    // The page has no request bodies and no mutations.
+    private static readonly string[] NotOfPage =
+    [
+        nameof(Usual.UnansweredBytesMax), nameof(Usual.FrameBytesMax), nameof(Usual.AnonymousFrameBytesMax), nameof(Usual.NodeMutationsPerSecond),
+        nameof(Usual.NodeMutationsBurst), nameof(Usual.IdleTimeout),
+    ];
+
+    private readonly RegistryClient _client = shared.Host.Client();
+
+    public static TheoryData<string> Entrances =>
+    [
+        Entrance.Tcp,
+        .. typeof(MembershipApiEndpoints).Assembly.GetExportedTypes().SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static))
+            .Select(method => method.Name).Where(name => name.StartsWith("Map", StringComparison.Ordinal)).Distinct(),
+    ];
+
+    public static TheoryData<string, string> Table()
+    {
+        var table = new TheoryData<string, string>();
+        foreach (var limit in CodeTables.PropertiesOf(typeof(WireOptions)).Where(option => option.PropertyType.IsValueType))
+        {
+            foreach (string entrance in Entrances)
+            {
+                if (entrance != Entrance.Page || !NotOfPage.Contains(limit.Name)) table.Add(limit.Name, entrance);
+            }
+        }
+
+        return table;
+    }
+
+    [Theory]
+    [MemberData(nameof(Table))]
+    public Task A_limit_holds_at_an_entrance(string limit, string entrance)
+    {
+        Assert.Contains(entrance, new[] { Entrance.Tcp, Entrance.Api, Entrance.Page });
+        return limit switch
+        {
+            nameof(Usual.ConnectionsMax) => TryAsync(entrance, Usual with { ConnectionsMax = 1 }, SecondConnectionIsRefusedAsync),
+            nameof(Usual.ConnectionsPerSourceMax) => TryAsync(entrance, Usual with { ConnectionsPerSourceMax = 1 }, SecondConnectionIsRefusedAsync),
+            nameof(Usual.InFlightPerSourceMax) => TryAsync(entrance, Usual with { InFlightPerSourceMax = 1 }, SecondRequestIsRefusedAsync),
+            nameof(Usual.InFlightMax) => entrance == Entrance.Tcp
+                ? TryAsync(entrance, Usual with { InFlightMax = 1 }, SecondFrameWaitsAsync)
+                : TryAsync(entrance, Usual with { InFlightMax = 1 }, SecondStreamIsRefusedAsync, HttpProtocols.Http2),
+            nameof(Usual.FailedCredentialsPerMinute) => TryAsync(entrance, Usual with { FailedCredentialsPerMinute = 2 }, GuessesAreSlowedAsync),
+            nameof(Usual.UnansweredBytesMax) => TryAsync(entrance, Usual with { UnansweredBytesMax = 20_000 }, StrangersGetHalfOfTheMemoryAsync),
+            nameof(Usual.FrameBytesMax) => TryAsync(
+                entrance, Usual with { FrameBytesMax = 3_000, AnonymousFrameBytesMax = 1_000 }, at => SizeIsLimitedAsync(at, 3_000, AdminToken)),
+            nameof(Usual.AnonymousFrameBytesMax) => TryAsync(entrance, Usual with { AnonymousFrameBytesMax = 1_000 }, at => SizeIsLimitedAsync(at, 1_000, null)),
+            nameof(Usual.NodeMutationsPerSecond) or nameof(Usual.NodeMutationsBurst) =>
+                TryAsync(entrance, Usual with { NodeMutationsPerSecond = 1, NodeMutationsBurst = 3 }, NodeIsSlowedAsync),
+            nameof(Usual.IdleTimeout) => TryAsync(entrance, Usual with { IdleTimeout = Short }, HalfRequestEndsAsync),
+            nameof(Usual.StallTimeout) => TryAsync(entrance, Usual with { StallTimeout = Short }, DeafClientIsDisconnectedAsync),
+            _ => throw new InvalidOperationException($"The limit {limit} has no row."),
+        };
+    }
+
+    [Theory]
+    [MemberData(nameof(Entrances))]
+    public Task A_silent_stranger_makes_room_for_an_admin(string entrance) => TryAsync(entrance, Usual with { ConnectionsMax = 1, StallTimeout = Short }, async at =>
+    {
+        using var stranger = await at.ConnectAsync();
+        await Wait.UntilAsync(() => at.Server.ConnectionCount == 1, "the stranger");
+        await ServesAsync(at);
+        Assert.Null(await stranger.ReceiveAsync());
+    });
+
+    [Theory]
+    [InlineData(192L << 20, 1 << 20, 1_536, 16L << 20)]
+    [InlineData(16L << 30, 1_024, 512, 256L << 20)]
+    [InlineData(16L << 30, 1 << 20, 10_000, 256L << 20)]
+    public void Default_limits_follow_the_heap_and_the_open_files(long heap, long files, int connections, long bytes)
+    {
+        var limits = new WireOptions(new Replication.ProcessResources(heap, files)) { EndPoint = Usual.EndPoint };
+        Assert.Equal((connections, connections / 2, bytes), (limits.ConnectionsMax, limits.ConnectionsPerSourceMax, limits.UnansweredBytesMax));
+    }
+
+    private static async Task SecondConnectionIsRefusedAsync(Entrance at)
+    {
+        using (var first = await at.ConnectAsync())
+        {
+            Assert.Equal(Code.Ok, await first.AskAsync(at.Small()));
+            using var second = await at.ConnectAsync();
+            Assert.True(await second.AskAsync(at.Small()) is null or Code.Overloaded);
+            Assert.Equal(Code.Ok, await first.AskAsync(at.Small()));
+        }
+
+        await ServesAsync(at);
+    }
+
+    private static async Task SecondRequestIsRefusedAsync(Entrance at)
+    {
+        using var first = await at.ConnectAsync();
+        using var second = await at.ConnectAsync();
+        Assert.Equal(Code.Ok, await first.AskAsync(at.Endless()));
+        Assert.Equal(Code.Overloaded, await second.AskAsync(at.Small()));
+    }
+
+    // The first request waits for a revision that never comes. Without the limit, the second one would overtake it.
+    private static async Task SecondFrameWaitsAsync(Entrance at)
+    {
+        using var client = await at.ConnectAsync();
+        await client.SendAsync(at.Command("list_networks", """{"consistency":"stale","min_revision":1000000000,"call":1}""", null));
+        Assert.Equal(Code.Unavailable, await client.AskAsync(at.Command("status", """{"call":2}""", null)));
+        Assert.Equal(Code.Ok, await client.ReceiveAsync());
+    }
+
+    private static async Task SecondStreamIsRefusedAsync(Entrance at)
+    {
+        using var first = await SendAsync();
+        using var second = await SendAsync();
+        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable), (first.StatusCode, second.StatusCode));
+        Assert.NotNull(second.Headers.RetryAfter);
+
+        async Task<HttpResponseMessage> SendAsync()
+        {
+            using var request = at.Name == Entrance.Page ? new HttpRequestMessage(HttpMethod.Get, "/membership/api/feed") : new(HttpMethod.Post, "/v1/watch")
+            {
+                Content = new StringContent(Encoding.UTF8.GetString(at.Endless()).Split("\r\n\r\n")[1], Encoding.UTF8, "application/json"),
+            };
+            (request.Version, request.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
+            request.Headers.Add("Authorization", Web.ServedApplication.Password(AdminToken).Value);
+            return await at.Application.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        }
+    }
+
+    private static async Task GuessesAreSlowedAsync(Entrance at)
+    {
+        using var client = await at.ConnectAsync();
+        Assert.True(at.Server.Services.Limits.Sources.MayCheckAtOnce(IPAddress.Loopback));
+        for (var i = 0; i < 4; i++) Assert.Equal(Code.AdminTokenInvalid, await client.AskAsync(at.Small($"guess {i}")));
+        Assert.False(at.Server.Services.Limits.Sources.MayCheckAtOnce(IPAddress.Loopback));
+        await ServesAsync(at);
+    }
+
+    private static async Task StrangersGetHalfOfTheMemoryAsync(Entrance at)
+    {
+        using var slow = await at.ConnectAsync();
+        await slow.SendAsync(at.Padded(9_900, null).AsMemory(..^20));
+        await Wait.UntilAsync(() => at.Server.BufferedBytes > 9_800, "the start of the request");
+        using var stranger = await at.ConnectAsync();
+        Assert.Equal(Code.Overloaded, await stranger.AskAsync(at.Padded(6_000, null)));
+        using var admin = await at.ConnectAsync();
+        Assert.Equal(Code.Ok, await admin.AskAsync(at.Small()));
+        Assert.Equal(Code.Ok, await admin.AskAsync(at.Padded(6_000, AdminToken)));
+    }
+
+    private static async Task SizeIsLimitedAsync(Entrance at, int bytesMax, string? token)
+    {
+        using var client = await at.ConnectAsync();
+        Assert.Equal(Code.Ok, await client.AskAsync(at.Small(token)));
+        Assert.Equal(Code.Ok, await client.AskAsync(at.Padded(bytesMax - 100, token)));
+        Assert.Equal(Code.InvalidFrame, await client.AskAsync(at.Padded(bytesMax, token)));
+    }
+
+    private static async Task HalfRequestEndsAsync(Entrance at)
+    {
+        using var client = await at.ConnectAsync();
+
+        // The request is large, so that the web server's own minimum rate does not end it.
+        await client.SendAsync(at.Padded(200_000, null).AsMemory(..^1));
+        Assert.Null(await client.ReceiveAsync());
+        await Wait.UntilAsync(() => at.Server is { ConnectionCount: 0, BufferedBytes: 0 }, "its memory to be free");
+    }
+
+    private static Task<Code?> ServesAsync(Entrance at) => Wait.ForAsync(
+        async () =>
+        {
+            using var client = await at.ConnectAsync();
+            return await client.AskAsync(at.Small());
+        },
+        code => code == Code.Ok,
+        "an admin to be served");
+
+    private async Task NodeIsSlowedAsync(Entrance at)
+    {
+        var node = await _client.RegisterAsync();
+        using var client = await at.ConnectAsync();
+        for (var i = 0; i < 3; i++) Assert.Equal(Code.Ok, await ChangeAsync());
+        await Wait.ForAsync(ChangeAsync, code => code == Code.RateLimited, "the burst to be used up");
+        await Wait.ForAsync(ChangeAsync, code => code == Code.Ok, "the next second");
+
+        Task<Code?> ChangeAsync() =>
+            client.AskAsync(at.Command("set_task_exec", Sign(node, _client.Payload(node, "set_task_exec", ("node_id", node.Id), ("enabled", true))), null));
+    }
+
+    private async Task DeafClientIsDisconnectedAsync(Entrance at)
+    {
+        var network = await _client.CreateAsync(await _client.RegisterAsync(), ("expr_policy", new { version = 1, rules = new[] { new string('x', 60_000) } }));
+        var large = at.Name == Entrance.Page ? Entrance.Get("page.js", AdminToken) : at.Command("get_expr_policy", $$"""{"network_id":{{network}}}""", null);
+        using var client = await at.ConnectAsync();
+        await Wait.UntilAsync(() => at.Server.ConnectionCount == 1, "the connection");
+        await Wait.ForAsync(
+            async () =>
+            {
+                await client.SendAsync(Enumerable.Repeat(large, 200).SelectMany(bytes => bytes).ToArray()).WaitAsync(Wait.Limit);
+                return at.Server.ConnectionCount;
+            },
+            count => count == 0,
+            "the connection to be aborted");
+        await Wait.UntilAsync(() => at.Server.BufferedBytes == 0, "its memory to be free");
+    }
+
+    private async Task TryAsync(string entrance, WireOptions limits, Func<Entrance, Task> check, HttpProtocols protocols = HttpProtocols.Http1)
+    {
+        await using var at = await Entrance.StartAsync(entrance, shared.Host, limits, protocols);
+        await check(at);
+    }
+}
