@@ -20,9 +20,16 @@ public static class PilotImport
     {
         ArgumentNullException.ThrowIfNull(stateFile);
         ArgumentNullException.ThrowIfNull(options);
-        var json = StateFileText.Read(stateFile, options.IgnoreChecksum, cancel);
-        var (state, notes) = StateTranslation.Run(StateFileReader.Read(json, cancel), options, ClusterId, cancel);
-        return new(state, notes);
+        try
+        {
+            var json = StateFileText.Read(stateFile, options.IgnoreChecksum, cancel);
+            var (state, notes) = StateTranslation.Run(StateFileReader.Read(json, cancel), options, ClusterId, cancel);
+            return new(state, notes);
+        }
+        catch (OutOfMemoryException)
+        {
+            throw new PilotStateException(PilotStateProblem.TooLarge, "The file does not fit into the memory of this process.");
+        }
     }
 }
 

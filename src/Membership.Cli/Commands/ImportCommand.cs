@@ -7,6 +7,7 @@ using Membership.Cli.Output;
 using Membership.Pilot;
 using Membership.Protocol.Tokens;
 using Membership.Replication.Offline;
+using Membership.Replication.Storage;
 using Membership.Snapshots;
 
 namespace Membership.Cli.Commands;
@@ -70,7 +71,7 @@ internal static class ImportCommand
         if (context.Get(Out) is not { } path || context.Get(SecretFile) is not { } secret)
             throw ToolException.WrongArgument("the backup needs a file and the secret of the new cluster, set --out and --secret-file, or --dry-run");
         string[] inputs = [context.Get(StateFile), secret];
-        if (path != OutputPath.Standard && inputs.Any(input => Path.GetFullPath(input) == Path.GetFullPath(path)))
+        if (path != OutputPath.Standard && inputs.Any(input => RealPath.Of(input) == RealPath.Of(path)))
             throw ToolException.WrongArgument($"the backup would replace {path}, which the import reads, set --out to another file");
         await using var file = await OutputFile.OpenAsync(context, path);
         await ShowAsync(context, file);
@@ -134,7 +135,8 @@ internal static class ImportCommand
     // registry may still run.
     private static void CheckLogOf(string path, CommandContext context)
     {
-        var log = new FileInfo($"{path}.wal");
+        var log = new[] { path, RealPath.Of(path) }
+            .Select(state => new FileInfo(RealPath.Of($"{state}.wal"))).FirstOrDefault(wal => wal.Exists);
         if (log is not { Exists: true, Length: > 0 }) return;
         var problem = $"{log} has changes that are missing in {path}";
         if (!context.Get(DryRun))
@@ -185,7 +187,7 @@ internal static class ImportCommand
             PilotStateProblem.Foreign => ("state_foreign", "use the file that the Pilot registry writes with -store"),
             PilotStateProblem.Newer => ("state_newer", "use a newer version of this tool"),
             PilotStateProblem.ChecksumWrong => ("state_changed", "use another copy, or set --ignore-checksum if the file was edited on purpose"),
-            PilotStateProblem.TooLarge => ("state_too_large", "remove unused nodes or networks in the old registry"),
+            PilotStateProblem.TooLarge => ("state_too_large", "remove unused nodes or networks in the old registry, or use more memory"),
             PilotStateProblem.OwnerInvalid => ("wrong_argument", "correct --owner"),
             PilotStateProblem.KeyInvalid => ("wrong_argument", "correct --key"),
             _ => ("state_damaged", "use another copy, such as one in the folder backups of the old registry"),

@@ -1,12 +1,9 @@
 using System.CommandLine;
-using System.Text;
-using System.Text.Json;
 using Membership.Cli.Connections;
 using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
 using Membership.Cli.Output;
 using Membership.Client;
-using Membership.Protocol.Json;
 
 namespace Membership.Cli.Commands;
 
@@ -109,7 +106,8 @@ internal static class NetworkCommands
         new RegistryCommand(
             "network join-rule", "Sets how nodes can join a network.", [Network, NewJoinRule, .. JoinToken.Options],
             (context, registry) => context.ShowAsync(
-                registry.Client.SetJoinRuleAsync(context.Get(Network), context.Get(NewJoinRule), JoinToken.ReadNew(context), context.Cancel),
+                registry.Client.SetJoinRuleAsync(
+                    context.Get(Network), context.Get(NewJoinRule), ReadJoinToken(context, context.Get(NewJoinRule), "use the rule token"), context.Cancel),
                 changed => new() { { "network_id", changed.Network }, { "join_rule", changed.JoinRule.ToText() } })),
 
         new RegistryCommand(
@@ -141,25 +139,31 @@ internal static class NetworkCommands
 
     private static Task CreateAsync(CommandContext context, RegistryConnection registry)
     {
+        var rule = context.Get(JoinRuleOption) ?? JoinRule.Open;
         var network = new NewNetwork
         {
             Name = context.Get(Name),
             Creator = context.Get(Owner)!.Value,
-            JoinRule = context.Get(JoinRuleOption) ?? JoinRule.Open,
-            JoinToken = JoinToken.ReadNew(context),
+            JoinRule = rule,
+            JoinToken = ReadJoinToken(context, rule, remedy: "set --join-rule token"),
             AdminToken = AdminToken.ReadNew(context),
             Enterprise = context.Get(IsEnterprise),
-            Rules = context.Get(Rules) is { } rules ? ReadRules(rules) : null,
-            ExprPolicy = context.Get(ExprPolicy) is { } document ? ReadJson(document) : null,
+            Rules = context.Get(Rules) is { } rules ? NetworkFiles.ReadRules(rules) : null,
+            ExprPolicy = context.Get(ExprPolicy) is { } document ? NetworkFiles.ReadExprPolicy(document) : null,
         };
         return context.ShowAsync(registry.Client.CreateNetworkAsync(network, context.Cancel), created => new()
         {
             { "network_id", created.Network },
             { "name", created.Name },
+            { "join_rule", created.JoinRule.ToText() },
             { "enterprise", created.Enterprise },
             { "managed", created.Managed },
         });
     }
+
+    private static string? ReadJoinToken(CommandContext context, JoinRule rule, string remedy) => rule == JoinRule.Open && JoinToken.IsGiven(context)
+        ? throw ToolException.WrongArgument($"a join token has no effect in an open network, {remedy} or give no token")
+        : JoinToken.ReadNew(context);
 
     private static Task PolicyAsync(CommandContext context, RegistryConnection registry)
     {
@@ -195,7 +199,7 @@ internal static class NetworkCommands
         }
 
         return context.ShowAsync(
-            registry.Client.SetExprPolicyAsync(network, file is null ? null : ReadJson(file), context.Cancel),
+            registry.Client.SetExprPolicyAsync(network, file is null ? null : NetworkFiles.ReadExprPolicy(file), context.Cancel),
             changed => new() { { "network_id", network }, { "cleared", changed.Cleared } });
     }
 
@@ -205,7 +209,7 @@ internal static class NetworkCommands
         if (context.Get(NewRoles) is { } file)
         {
             return context.ShowAsync(
-                registry.Client.SetRbacPreassignmentsAsync(network, ReadRoles(file), context.Cancel),
+                registry.Client.SetRbacPreassignmentsAsync(network, NetworkFiles.ReadRoles(file, context), context.Cancel),
                 changed => new() { { "network_id", network }, { "count", changed.Count } });
         }
 
@@ -222,44 +226,4 @@ internal static class NetworkCommands
         var ports = words.Select(Parsing.Number<uint>).OfType<uint>().ToList();
         return ports.Count == words.Length ? ports : null;
     }
-
-    private static RuleSet ReadRules(string file) => RulesJson.TryParse(Encoding.UTF8.GetBytes(InputFile.ReadText(file)), out var rules)
-        ? rules
-        : throw ToolException.WrongArgument($"{file} has no valid rules, at least {{\"links\":1,\"cycle\":\"24h\"}} is required");
-
-    // Checks that the file is JSON, and returns its text unchanged.
-    private static string ReadJson(string file)
-    {
-        var text = InputFile.ReadText(file);
-        try
-        {
-            using var document = JsonDocument.Parse(text);
-            return text;
-        }
-        catch (JsonException)
-        {
-            throw ToolException.WrongArgument($"{file} is not JSON, correct it");
-        }
-    }
-
-    private static List<PreAssignment> ReadRoles(string file)
-    {
-        try
-        {
-            using var list = JsonDocument.Parse(InputFile.ReadText(file));
-            return [.. list.RootElement.EnumerateArray().Select(ReadRole)];
-        }
-        catch (Exception e) when (e is JsonException or InvalidOperationException or KeyNotFoundException)
-        {
-            throw ToolException.WrongArgument($"{file} is not a JSON list of {{\"external_id\":…,\"role\":…}}, correct it");
-        }
-    }
-
-    private static PreAssignment ReadRole(JsonElement item) => new(item.GetProperty("external_id").GetString()!, item.GetProperty("role").GetString() switch
-    {
-        "admin" => Role.Admin,
-        "member" => Role.Member,
-        "owner" => Role.Owner,
-        _ => throw new JsonException(),
-    });
 }

@@ -21,7 +21,7 @@ internal static class RecoverCommand
 
     public static ToolCommand Create() => new OfflineCommand(
         "recover", "Creates a new cluster from the surviving replica after a majority was lost (offline). Keeps the old files within the folder.",
-        [Force, NewClusterOptions.Data, NewClusterOptions.ClusterId, Replicas, CommonOptions.Yes],
+        [Force, NewClusterOptions.Data, NewClusterOptions.ClusterId, Replicas, .. NewClusterOptions.OfRestore, CommonOptions.Yes],
         RunAsync);
 
     private static async Task RunAsync(CommandContext context)
@@ -33,7 +33,8 @@ internal static class RecoverCommand
         try
         {
             var recovered = await context.Terminal.WithProgressAsync(
-                "recovering", progress => Recovery.RunAsync(folder, cluster, context.Get(Replicas), progress, context.Cancel));
+                "recovering",
+                progress => Recovery.RunAsync(folder, cluster, context.Get(Replicas), NewClusterOptions.RestoreOptionsOf(context), progress, context.Cancel));
             context.Show(FieldsOf(recovered.Survivor)
                 .With(NewClusterOptions.FieldsOf(recovered.Founded))
                 .With(new() { { "next", NextSteps(recovered.Founded) } }));

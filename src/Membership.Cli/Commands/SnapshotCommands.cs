@@ -23,14 +23,15 @@ internal static class SnapshotCommands
 
     private static readonly Option<string> SecretFile = new("--secret-file")
     {
-        Description = "the secret of the old cluster; without it, all tokens of networks become invalid",
+        Description = "the secret of the old cluster, which the tokens of networks need",
         HelpName = "FILE",
     };
 
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
-            "snapshot save", "Saves a backup of the running cluster and checks it. Registry admins only.", [NewFile, CommonOptions.Yes], SaveAsync),
+            "snapshot save", "Saves a backup of the running cluster and checks it. Registry admins only.",
+            [NewFile, ConnectionOptions.Consistency, CommonOptions.Yes], SaveAsync),
 
         new OfflineCommand(
             "snapshot verify", "Checks a backup: its checksums, its digest and the invariants of its state (offline).", [OfflineCommand.Backup],
@@ -47,13 +48,14 @@ internal static class SnapshotCommands
                 var backup = await ReadAsync(context);
                 context.Show(new Fields { { "file", backup.Path }, { "size", backup.Bytes }, { "sha256", backup.Sha256 } }
                     .With(StateFields.Of(backup.State))
-                    .With(new() { { "records", backup.Header.RecordCount } })
+                    .With(new() { { "records", backup.Header.RecordCount }, { "secret", Describe(NeededSecret.Of(backup.State)) } })
                     .With(StateFields.CountsOf(backup.State)));
             }),
 
         new OfflineCommand(
             "snapshot restore", "Creates a replica of a new cluster from a backup, in an empty folder (offline). Run it once for each replica.",
-            [OfflineCommand.Backup, NewClusterOptions.Data, NewClusterOptions.ClusterId, ReplicaId, Replicas, SecretFile, CommonOptions.Yes],
+            [OfflineCommand.Backup, NewClusterOptions.Data, NewClusterOptions.ClusterId, ReplicaId, Replicas, SecretFile, .. NewClusterOptions.OfRestore,
+                CommonOptions.Yes],
             RestoreAsync),
     ];
 
@@ -66,13 +68,15 @@ internal static class SnapshotCommands
 
         // The backup must contain every change that was acknowledged before this command, but the state of a single replica can be behind. So the replica
         // must reach this revision before the download starts.
-        var revision = await registry.ReadRevisionAsync(context.Cancel);
+        var isStale = context.Get(ConnectionOptions.Consistency) == Consistency.Stale;
+        var revision = await registry.ReadRevisionAsync(context.Cancel, isStale ? Consistency.Stale : Consistency.Linearizable);
         var saved = await context.Terminal.WithProgressAsync(
             $"backup to {file.Path}", progress => SaveFromAnyAsync(registry, file.Content, revision, progress, context.Cancel));
         var size = await file.CompleteAsync(context.Cancel);
         context.Show(new Fields { { "file", file.Path }, { "endpoint", saved.EndPoint } }
             .With(StateFields.Of(saved.State))
-            .With(new() { { "size", size }, { "sha256", saved.Sha256 } }));
+            .With(new() { { "size", size }, { "sha256", saved.Sha256 }, { "possibly_stale", isStale } }));
+        if (isStale) context.Terminal.WriteError($"warning: the backup is the state of {saved.EndPoint} alone, and may lack acknowledged changes");
     }
 
     private static async Task<SavedSnapshot> SaveFromAnyAsync(
@@ -125,7 +129,10 @@ internal static class SnapshotCommands
         try
         {
             var folder = context.Get(NewClusterOptions.Data)!;
-            var restored = await context.Terminal.WithProgressAsync("restoring", _ => Restore.IntoAsync(backup, folder, cluster, context.Cancel));
+            var options = NewClusterOptions.RestoreOptionsOf(context);
+            var restored = await context.Terminal.WithProgressAsync("restoring", _ => Restore.IntoAsync(backup, folder, cluster, options, context.Cancel));
+            if (NeededSecret.Of(backup.State) is { Tokens: > 0 } secret && !options.IsSecretNew && (secret.IdStart is null || cluster.SecretId is null))
+                context.Terminal.WriteError("warning: the secret was not checked, try a join token of a network after the start");
             context.Show(NewClusterOptions.FieldsOf(restored));
         }
         catch (ArgumentException e)
@@ -133,6 +140,8 @@ internal static class SnapshotCommands
             throw NewClusterOptions.Wrong(e);
         }
     }
+
+    private static string Describe(NeededSecret secret) => secret.IdStart ?? (secret.Tokens == 0 ? "any" : "unknown");
 
     private static string? ReadSecretId(string? file)
     {

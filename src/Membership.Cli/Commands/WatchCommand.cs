@@ -12,6 +12,12 @@ internal static class WatchCommand
     private const string Present = "present";
 
     private static readonly Option<ulong?> From = Arguments.Revision("--from-revision", "start with the events of this revision; default is only new events");
+    private static readonly Option<string> HistoryOf = new("--history-of")
+    {
+        Description = "the cluster that --from-revision comes from; after a restore, the watch then starts with the present state",
+        HelpName = "CLUSTER",
+    };
+
     private static readonly Option<IdOrName<NetworkId>> Network = Arguments.NetworkFilter();
     private static readonly Option<IdOrName<NodeId>> About = Arguments.NodeFilter();
 
@@ -29,11 +35,12 @@ internal static class WatchCommand
     };
 
     public static ToolCommand Create() => new RegistryCommand(
-        "watch", "Prints events as they happen, one per line, until Ctrl-C or --count.", [From, Network, About, Actions, Count], RunAsync);
+        "watch", "Prints events as they happen, one per line, until Ctrl-C or --count.", [From, HistoryOf, Network, About, Actions, Count], RunAsync);
 
     private static async Task RunAsync(CommandContext context, RegistryConnection registry)
     {
         var filter = new WatchFilter { Network = context.Get(Network), Node = context.Get(About), Actions = context.Get(Actions) ?? [] };
+        filter = filter with { HistoryOf = context.Get(HistoryOf) };
         var left = context.Get(Count) ?? ulong.MaxValue;
         try
         {
@@ -67,6 +74,7 @@ internal static class WatchCommand
             { "action", happened.Action },
             { "attributes", happened.Attributes },
             { "next_revision", happened.NextRevision },
+            { "cluster", happened.Cluster },
         },
         PresentState present => new()
         {
@@ -76,6 +84,7 @@ internal static class WatchCommand
             { "networks", present.Networks.Select(ToFields) },
             { "inbox", present.Inbox.Select(invite => new Fields { { "network_id", invite.Network }, { "inviter_id", invite.Inviter } }) },
             { "next_revision", present.NextRevision },
+            { "cluster", present.Cluster },
         },
         _ => throw new ArgumentException($"Unknown item {item.GetType().Name}.", nameof(item)),
     };

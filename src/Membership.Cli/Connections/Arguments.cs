@@ -9,6 +9,9 @@ internal static class Arguments
     public static Argument<IdOrName<NetworkId>> Network() => new("NETWORK")
     {
         Description = IdOrName.NetworkForms,
+
+        // Without this name, the help would ask the registry and list the completions.
+        HelpName = "NETWORK",
         CustomParser = Parsing.Of<IdOrName<NetworkId>>(IdOrName.ParseNetwork, IdOrName.NetworkForms),
         CompletionSources = { NameLookup.CompleteNetwork },
     };

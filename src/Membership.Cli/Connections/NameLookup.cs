@@ -62,7 +62,9 @@ internal static class NameLookup
     {
         var network = await registry.Client.FindNetworkAsync(name, registry.ReadOptions, context.Cancel);
         return network?.Network ?? throw new ToolException(
-            ExitCode.Refused, Code.NetworkNotFound.ToName(), $"you can see no network '{name}', {Advice.For(Code.NetworkNotFound)}");
+            ExitCode.Refused,
+            Code.NetworkNotFound.ToName(),
+            $"you can see no network '{name}', {Advice.For(Code.NetworkNotFound)}; to join a closed network, use its id");
     }
 
     private static async Task<NodeId> FindNodeAsync(CommandContext context, RegistryConnection registry, string externalId)

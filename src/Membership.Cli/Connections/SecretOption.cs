@@ -59,7 +59,7 @@ internal sealed class SecretOption(string name, string description, string? vari
     private string ReadFile(CommandContext context, string file)
     {
         if (file == "-") return NotEmpty(context.Terminal.AskSecret(description, context.Cancel), file);
-        return NotEmpty(InputFile.ReadText(file).Split('\n').Select(Terminal.SecretIn).FirstOrDefault(secret => secret is not null) ?? "", file);
+        return NotEmpty(InputFile.LinesOf(InputFile.ReadText(file)).Select(Terminal.SecretIn).FirstOrDefault(secret => secret is not null) ?? "", file);
     }
 
     private static string NotEmpty(string secret, string source) =>

@@ -27,7 +27,7 @@ internal static class RegistryErrors
             { } known => known.ToText().Replace(TryAgain, "", StringComparison.Ordinal),
             null => "refused with a code that this tool does not know",
         };
-        var detail = refused.Field ?? (refused.Failures.Count > 0 ? string.Join("; ", refused.Failures) : null);
+        var detail = refused.Detail?.TrimEnd('.') ?? refused.Field ?? (refused.Failures.Count > 0 ? string.Join("; ", refused.Failures) : null);
         if (detail is not null) message += $" ({detail})";
         return new(refused.MayRetry ? ExitCode.Unavailable : ExitCode.Refused, code, $"{message}, {Advice.For(refused.Code)}");
     }

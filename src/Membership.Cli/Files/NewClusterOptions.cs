@@ -14,6 +14,22 @@ internal static class NewClusterOptions
 {
     private const string ListForm = "a list such as a=10.0.0.1:4711/10.0.0.1:4712,b=…, with the Raft address and the peer address of each replica";
 
+    private static readonly Option<uint?> SkippedNodeIds = new("--skip-node-ids")
+    {
+        Description = $"the node ids that the lost cluster may have issued; default {RestoreOptions.UsuallySkippedNodeIds}, and 0 after an import",
+        HelpName = "N",
+        CustomParser = Parsing.Of<uint?>(word => Parsing.Number<uint>(word), "a number of ids"),
+    };
+
+    private static readonly Option<ushort?> SkippedNetworkIds = new("--skip-network-ids")
+    {
+        Description = $"the network ids that the lost cluster may have issued; default {RestoreOptions.UsuallySkippedNetworkIds}, and 0 after an import",
+        HelpName = "N",
+        CustomParser = Parsing.Of<ushort?>(word => Parsing.Number<ushort>(word), "a number from 0 to 65535"),
+    };
+
+    private static readonly Option<bool> IsSecretNew = new("--new-secret") { Description = "accept another secret; all tokens of networks become invalid" };
+
     public static Option<string> Data { get; } = new("--data") { Description = "the data folder", HelpName = "FOLDER", Required = true };
 
     public static Option<string> ClusterId { get; } = new("--cluster-id")
@@ -29,6 +45,16 @@ internal static class NewClusterOptions
         HelpName = "ID=RAFT/PEER,…",
         Required = required,
         CustomParser = Parsing.Of(ParseList, ListForm),
+    };
+
+    /// <summary>The options that <see cref="RestoreOptionsOf"/> reads.</summary>
+    public static IEnumerable<Option> OfRestore => [SkippedNodeIds, SkippedNetworkIds, IsSecretNew];
+
+    public static RestoreOptions RestoreOptionsOf(CommandContext context) => new()
+    {
+        SkippedNodeIds = context.Get(SkippedNodeIds),
+        SkippedNetworkIds = context.Get(SkippedNetworkIds),
+        IsSecretNew = context.Get(IsSecretNew),
     };
 
     /// <summary>Reads the secret that the replicas of the new cluster share.</summary>

@@ -38,7 +38,7 @@ internal sealed class OfflineCommand(string path, string description, IEnumerabl
     private static ExitCode ExitCodeOf(OfflineProblem problem) => problem switch
     {
         OfflineProblem.FolderDamaged or OfflineProblem.LogDamaged or OfflineProblem.SnapshotDamaged or OfflineProblem.NewerFormat => ExitCode.Corrupt,
-        OfflineProblem.RevisionGone or OfflineProblem.RevisionAhead => ExitCode.WrongArgument,
+        OfflineProblem.RevisionGone or OfflineProblem.RevisionAhead or OfflineProblem.OtherSecret => ExitCode.WrongArgument,
         _ => ExitCode.FileFailed,
     };
 
@@ -55,6 +55,7 @@ internal sealed class OfflineCommand(string path, string description, IEnumerabl
             "use a backup or a replica's folder; 'membership import' makes a backup from the state file of a Pilot registry",
         OfflineProblem.SnapshotDamaged => "use another backup or a replica's folder",
         OfflineProblem.NewerFormat => "use a newer version of this tool",
+        OfflineProblem.OtherSecret => "use the secret file of the old cluster, or set --new-secret to give up all tokens of networks",
         OfflineProblem.RevisionGone => "use a later revision",
         OfflineProblem.RevisionAhead => "use an earlier revision",
         _ => "check that the file exists and that you have access to it",

@@ -1,4 +1,5 @@
 using Membership.Cli.Infrastructure;
+using Membership.Replication.Storage;
 using Microsoft.Win32.SafeHandles;
 
 namespace Membership.Cli.Files;
@@ -79,7 +80,7 @@ internal static class OutputPath
             var folder = DescriptorFolders.FirstOrDefault(folder => next.StartsWith(folder, StringComparison.Ordinal));
             if (folder is not null && Parsing.Number<int>(next[folder.Length..]) is { } descriptor) return File.Exists(next) ? descriptor : null;
             if (new FileInfo(next).LinkTarget is not { } target) break;
-            next = Path.GetFullPath(target, Path.GetDirectoryName(next)!);
+            next = Path.GetFullPath(target, RealPath.Of(Path.GetDirectoryName(next)!));
         }
 
         return null;

@@ -11,7 +11,7 @@ internal static class InputFile
     private const int BytesMax = 4 * 1024 * 1024;
 
     /// <summary>Reads a text file; <c>-</c> is the standard input.</summary>
-    /// <exception cref="ToolException">The file cannot be read, is too long, or is not UTF-8.</exception>
+    /// <exception cref="ToolException">The file cannot be read, is too long, or is not Unicode text.</exception>
     public static string ReadText(string file)
     {
         try
@@ -20,11 +20,27 @@ internal static class InputFile
             var bytes = new byte[BytesMax + 1];
             var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
             if (length > BytesMax) throw ToolException.WrongArgument($"{file} is longer than 4 MiB, use another file");
-            return new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(bytes.AsSpan(0, length)).TrimStart(Terminal.ByteOrderMark);
+            return EncodingOf(bytes.AsSpan(0, length)).GetString(bytes.AsSpan(0, length)).TrimStart(Terminal.ByteOrderMark);
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw ToolException.WrongArgument($"{file} is neither UTF-8 nor UTF-16 text at byte {Math.Max(e.Index, 0) + 1}, save it as UTF-8");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw ToolException.WrongArgument($"{file} cannot be read ({e.Message}), use another file");
         }
     }
+
+    /// <summary>Splits a text at the line ends of every system.</summary>
+    public static string[] LinesOf(string text) => text.Split(["\r\n", "\n", "\r"], StringSplitOptions.None);
+
+    // Windows PowerShell writes UTF-16. Without a byte order mark, the zero byte of the first character shows the encoding.
+    private static Encoding EncodingOf(ReadOnlySpan<byte> bytes) => bytes switch
+    {
+        [0xff, 0xfe, 0, 0, ..] => new UTF32Encoding(bigEndian: false, byteOrderMark: false, throwOnInvalidCharacters: true),
+        [0xff, 0xfe, ..] or [not 0, 0, ..] => new UnicodeEncoding(bigEndian: false, byteOrderMark: false, throwOnInvalidBytes: true),
+        [0xfe, 0xff, ..] or [0, not 0, ..] => new UnicodeEncoding(bigEndian: true, byteOrderMark: false, throwOnInvalidBytes: true),
+        _ => new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true),
+    };
 }

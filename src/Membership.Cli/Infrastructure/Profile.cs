@@ -40,7 +40,8 @@ internal static class Profile
 
     private static Dictionary<string, string?> Read(string file, string profile)
     {
-        var all = ReadAll(file, profile);
+        var lines = InputFile.LinesOf(InputFile.ReadText(file));
+        var all = ReadAll(file, lines, profile);
         if (all.Count == 0) throw Wrong(file, $"the file has no settings, {Form(profile)}");
         var sections = all.Keys.Select(SectionOf).Distinct(StringComparer.OrdinalIgnoreCase).ToList();
         if (sections.Contains(""))
@@ -53,18 +54,25 @@ internal static class Profile
         {
             var line = key[(profile.Length + 1)..];
             var word = WordOf(line);
-            if (word.Length < line.Length) throw Wrong(file, $"'{word}' in [{profile}] has no =, write {word}=value");
+            if (word.Length < line.Length) throw Wrong(At(word), $"'{word}' in [{profile}] has no =, write {word}=value");
             var name = Names.FirstOrDefault(known => known.Equals(word, StringComparison.OrdinalIgnoreCase))
-                ?? throw Wrong(file, $"'{word}' in [{profile}] is not a setting, use these: {string.Join(", ", Names)}");
-            if (!string.IsNullOrEmpty(value)) settings[name] = Paths.Contains(name) ? ToPath(value, file) : value;
+                ?? throw Wrong(At(word), $"'{word}' in [{profile}] is not a setting, use these: {string.Join(", ", Names)}");
+            if (string.IsNullOrEmpty(value)) continue;
+            settings[name] = Paths.Contains(name) ? ToPath(value, file) : value;
         }
 
         return settings;
+
+        string At(string word)
+        {
+            var section = Array.FindIndex(lines, line => line.Trim().StartsWith($"[{profile}]", StringComparison.OrdinalIgnoreCase));
+            return $"{file}, line {Array.FindIndex(lines, section + 1, line => line.TrimStart().StartsWith(word, StringComparison.Ordinal)) + 1}";
+        }
     }
 
-    private static IDictionary<string, string?> ReadAll(string file, string profile)
+    private static IDictionary<string, string?> ReadAll(string file, string[] lines, string profile)
     {
-        var text = InputFile.ReadText(file);
+        var text = string.Join('\n', lines.Select(WithoutComment));
         try
         {
             return IniStreamConfigurationProvider.Read(new MemoryStream(Encoding.UTF8.GetBytes(text)));
@@ -72,9 +80,21 @@ internal static class Profile
         catch (FormatException e)
         {
             // The framework's message can repeat the line, and the line can contain a token. So the error shows only the number of the line.
-            var line = Array.FindIndex(text.Split('\n'), IsWrong) + 1;
+            var line = Array.FindIndex(lines, IsWrong) + 1;
             throw Wrong(file, $"{(line > 0 ? $"line {line} is not a setting" : e.Message.TrimEnd('.'))}, {Form(profile)}");
         }
+    }
+
+    // A comment after a value begins with a space and # or ;. A token and a quoted value may contain these characters, so their lines stay as they are.
+    private static string WithoutComment(string line)
+    {
+        if (line.Split('=')[0].Trim().Equals("MEMBERSHIP_TOKEN", StringComparison.OrdinalIgnoreCase) || line.TrimEnd().EndsWith('"')) return line;
+        for (var i = 1; i < line.Length; i++)
+        {
+            if (line[i] is '#' or ';' && char.IsWhiteSpace(line[i - 1])) return line[..i];
+        }
+
+        return line;
     }
 
     private static string Form(string profile) => $"write [{profile}] and below it lines such as MEMBERSHIP_ENDPOINTS=host:port";

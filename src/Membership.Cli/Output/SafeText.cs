@@ -24,9 +24,10 @@ internal static class SafeText
     }
 
     /// <summary>Returns the JSON with such characters written as <c>\uXXXX</c>. A parser reads the same value.</summary>
-    /// <remarks>In valid JSON these characters occur only within strings, apart from line ends.</remarks>
+    /// <remarks>In valid JSON these characters occur only within strings, apart from tabs and line ends. Carriage returns are dropped.</remarks>
     public static string OfJson(string json)
     {
+        json = json.Replace("\r", "", StringComparison.Ordinal);
         if (json.EnumerateRunes().All(IsHarmlessInJson)) return json;
         var safe = new StringBuilder(json.Length);
         Span<char> units = stackalloc char[2];
@@ -45,7 +46,7 @@ internal static class SafeText
         return safe.ToString();
     }
 
-    private static bool IsHarmlessInJson(Rune rune) => rune.Value == '\n' || IsHarmless(rune);
+    private static bool IsHarmlessInJson(Rune rune) => rune.Value is '\n' or '\t' || IsHarmless(rune);
 
     private static bool IsHarmless(Rune rune) => Rune.GetUnicodeCategory(rune) is not (
         UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);

@@ -27,7 +27,7 @@ internal static class StateFileText
     {
         var json = Trim(ReadAll(file, cancel));
         if (json.IsEmpty) throw new PilotStateException(PilotStateProblem.Truncated, "The file is empty.");
-        if (json.Span[0] != (byte)'{') throw new PilotStateException(PilotStateProblem.Foreign, "The file is not a state file of a Pilot registry: it is not a JSON object.");
+        if (json.Span[0] != (byte)'{') throw NotAnObject();
         if (!Utf8.IsValid(json.Span)) throw new PilotStateException(PilotStateProblem.Damaged, "The file is damaged: it is not UTF-8 text.");
         var fields = ScanFields(json.Span);
         fields.RequireKnownFormat();
@@ -45,9 +45,14 @@ internal static class StateFileText
         var length = file.CanSeek ? file.Length - file.Position : 0;
         if (length > BytesMax) throw TooLarge();
 
+        // The start of the file decides whether the rest is worth its memory.
+        var buffer = new byte[FirstBuffer];
+        var count = file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+        if (count < buffer.Length) return buffer.AsMemory(0, count);
+        if (Trim(buffer).Span is [not (byte)'{', ..]) throw NotAnObject();
+
         // One more byte, so that the end of the file is found without a larger buffer.
-        var buffer = new byte[Math.Max(length + 1, FirstBuffer)];
-        var count = 0;
+        Array.Resize(ref buffer, (int)Math.Max(length + 1, 2 * FirstBuffer));
         while (file.Read(buffer, count, buffer.Length - count) is var read and > 0)
         {
             cancel.ThrowIfCancellationRequested();
@@ -58,6 +63,9 @@ internal static class StateFileText
 
         return buffer.AsMemory(0, count);
     }
+
+    private static PilotStateException NotAnObject() =>
+        new(PilotStateProblem.Foreign, "The file is not a state file of a Pilot registry: it is not a JSON object.");
 
     private static PilotStateException TooLarge() => new(PilotStateProblem.TooLarge, "The file is larger than 2 GB.");
 

@@ -17,7 +17,7 @@ public sealed class NetworkTests(RunningCluster cluster)
         var made = await cluster.RunAsync($"network create {name} --owner {owner.Id}");
         var info = (await cluster.Client.GetNetworkAsync(new(ushort.Parse(made.Value("network_id"), null)))).Require();
         Assert.Equal((name, JoinRule.Open, false), (info.Name, info.JoinRule, info.Enterprise));
-        Assert.Equal("no", made.Value("managed"));
+        Assert.Equal(("open", "no"), (made.Value("join_rule"), made.Value("managed")));
 
         var rules = cluster.Write("""{"links":3,"cycle":"24h"}""");
         var policy = cluster.Write("""{"version":1,"rules":[]}""");
@@ -25,7 +25,7 @@ public sealed class NetworkTests(RunningCluster cluster)
         var document = (await cluster.RunAsync(
             $"network create {name} --owner {owner.Id} --join-rule token --enterprise -o json",
             "--join-token-file", cluster.Write("open-sesame-42\n"), "--rules", rules, "--expr-policy", policy)).Document();
-        Assert.Equal(["network_id", "name", "enterprise", "managed", "revision", "request_id"], document.EnumerateObject().Select(field => field.Name));
+        Assert.Equal(["network_id", "name", "join_rule", "enterprise", "managed", "revision", "request_id"], document.EnumerateObject().Select(field => field.Name));
         Assert.True(document.GetProperty("managed").GetBoolean());
         info = (await cluster.Client.GetNetworkAsync(new(document.GetProperty("network_id").GetUInt16()))).Require();
         Assert.Equal((name, JoinRule.Token, true, true), (info.Name, info.JoinRule, info.Enterprise, info.HasExprPolicy));

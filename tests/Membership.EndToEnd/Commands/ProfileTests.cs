@@ -16,7 +16,7 @@ public sealed partial class ProfileTests(RunningCluster cluster)
     {
         await using var silent = new SilentReplica();
         var settings = Write(
-            $"\uFEFF# clusters of the tests\r\n\r\n[test]\r\nMEMBERSHIP_ENDPOINTS = {cluster.EndPoints}\r\n; as admin\r\nmembership_token_file=tokens\r\n"
+            $"\uFEFF# clusters of the tests\r\n\r\n[test]\r\nMEMBERSHIP_ENDPOINTS = {cluster.EndPoints}\r\n; as admin\r\nmembership_token_file=tokens # of the admins\r\n"
             + $"[silent]\r\nMEMBERSHIP_ENDPOINTS={silent.EndPoint}\r\nMEMBERSHIP_TOKEN=x\r\n");
         File.Copy(cluster.TokenFile, Path.Combine(settings["XDG_CONFIG_HOME"], "membership", "tokens"));
         (await Tool.RunAsync(settings, "--profile", "test", "node", "list")).Succeeded();
@@ -39,7 +39,7 @@ public sealed partial class ProfileTests(RunningCluster cluster)
     }
 
     [Theory]
-    [InlineData("[test]\nMEMBERSHIP_ENDPOINT=127.0.0.1:1\n", "'MEMBERSHIP_ENDPOINT' in [test] is not a setting")]
+    [InlineData("[test]\nMEMBERSHIP_ENDPOINT=127.0.0.1:1\n", "line 2: 'MEMBERSHIP_ENDPOINT' in [test] is not a setting")]
     [InlineData("[production]\nMEMBERSHIP_ENDPOINTS=127.0.0.1:1\n", "there is no profile 'test', use one of these: production")]
     [InlineData("MEMBERSHIP_ENDPOINTS=127.0.0.1:1\n", "'MEMBERSHIP_ENDPOINTS' is above the first profile")]
     [InlineData("[test]\n\nMEMBERSHIP_TOKEN: open-sesame-42\n", "line 3 is not a setting")]

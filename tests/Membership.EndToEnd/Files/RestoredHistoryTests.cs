@@ -1,0 +1,76 @@
+using System.Security.Cryptography;
+using Membership.Cli.Errors;
+using Membership.Client;
+using Membership.EndToEnd.Infrastructure;
+using Xunit;
+
+namespace Membership.EndToEnd.Files;
+
+/// <summary>A restore keeps the tokens valid, issues no id twice, and tells watchers about the other history.</summary>
+[Collection(RunningCluster.Name)]
+public sealed class RestoredHistoryTests(RunningCluster cluster)
+{
+    [Fact]
+    public async Task Another_secret_is_refused_before_anything_is_written()
+    {
+        await cluster.CreateAsync(JoinRule.Token, "sesame");
+        var backup = await SaveAsync();
+        var secret = (await cluster.Client.GetClusterStatusAsync()).Require()[0].SecretId!;
+        Assert.Equal(secret[..8], (await Tool.RunAsync("snapshot", "inspect", backup)).Value("secret"));
+
+        await using var replicas = new OwnReplicas("a");
+        (await RestoreAsync(backup, replicas)).Failed(ExitCode.WrongArgument, "other_secret");
+        Assert.False(Directory.Exists(replicas.DataOf("a")));
+        (await RestoreAsync(backup, replicas, "--new-secret")).Succeeded();
+    }
+
+    [Theory]
+    [InlineData(1_000_000, 1_000)]
+    [InlineData(5, 0, "--skip-node-ids", "5", "--skip-network-ids", "0")]
+    public async Task New_ids_skip_a_margin_and_a_watcher_of_the_old_history_gets_the_present_state(int nodes, int networks, params string[] more)
+    {
+        var (network, node) = await cluster.CreateAsync();
+        var backup = await SaveAsync();
+        await using var replicas = new OwnReplicas("a");
+        (await RestoreAsync(backup, replicas, ["--new-secret", .. more])).Succeeded();
+        replicas.StartAll("new");
+        await using var client = replicas.Connect("new");
+        using var key = Protocol.Signing.NodeKey.FromSeed(RandomNumberGenerator.GetBytes(32));
+        var registered = Assert.IsType<Done<NodeRegistration>>(await client.RegisterNodeAsync(key.PublicKey));
+        Assert.Equal(node.Id.Value + nodes + 1, registered.Answer.Node.Value);
+        var created = (await client.CreateNetworkAsync(new() { Creator = node.Id, Name = "later" })).Require();
+        Assert.Equal(network.Value + networks + 1, created.Network.Value);
+
+        // The old cluster had the same revision, with other events.
+        var first = await client.WatchAsync(registered.Revision, new() { HistoryOf = RunningCluster.ClusterId }).FirstAsync();
+        Assert.Equal("new", Assert.IsType<PresentState>(first).Cluster);
+        Assert.IsType<WatchedEvent>(await client.WatchAsync(registered.Revision, new() { HistoryOf = "new" }).FirstAsync());
+    }
+
+    [Fact]
+    public async Task A_replica_without_a_quorum_gives_a_backup_that_is_marked_as_possibly_stale()
+    {
+        await using var replicas = new OwnReplicas("a", "b", "c");
+        replicas.StartAll("alone", "--bootstrap");
+        await replicas.AgreeAsync();
+        await replicas.StopAsync("b", "c");
+        var file = cluster.NewPath();
+        var saved = await replicas.RunAsync("snapshot", "save", file, "--consistency", "stale", "-o", "json");
+        Assert.Contains("may lack acknowledged changes", saved.Error, StringComparison.Ordinal);
+        Assert.True((saved with { Error = "" }).Document().GetProperty("possibly_stale").GetBoolean());
+        (await Tool.RunAsync("snapshot", "verify", file)).Succeeded();
+    }
+
+    private static Task<ToolRun> RestoreAsync(string backup, OwnReplicas replicas, params string[] more) => Tool.RunAsync(
+    [
+        "snapshot", "restore", backup, "--data", replicas.DataOf("a"), "--cluster-id", "new", "--replica-id", "a", "--replicas", replicas.ListOf("a"),
+        "--secret-file", replicas.SecretFile, .. more,
+    ]);
+
+    private async Task<string> SaveAsync()
+    {
+        var file = cluster.NewPath();
+        (await cluster.RunAsync($"snapshot save {file}")).Succeeded();
+        return file;
+    }
+}
