@@ -50,7 +50,12 @@ internal sealed class FrameLink(PipeReader input, PipeWriter output, int bytesMa
         content = [];
         var reader = new SequenceReader<byte>(buffer);
         if (!reader.TryReadBigEndian(out int length)) return false;
-        if (length < 1 || length > bytesMax) throw new InvalidDataException($"A frame has 1 to {bytesMax} bytes.");
+        if (length < 1 || length > bytesMax)
+        {
+            input.AdvanceTo(buffer.End);
+            throw new InvalidDataException($"A frame has 1 to {bytesMax} bytes.");
+        }
+
         if (reader.Remaining < length) return false;
         content = buffer.Slice(HeaderBytes, length).ToArray();
         buffer = buffer.Slice(HeaderBytes + length);

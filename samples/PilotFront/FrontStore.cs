@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Membership.Protocol.Signing;
 
@@ -19,8 +20,11 @@ internal sealed record FrontState
     /// <summary>The id at the old registry for each network of the cluster.</summary>
     public SortedDictionary<ushort, ushort> Networks { get; init; } = [];
 
-    /// <summary>The versions of the node keys that the old registry has received by <c>rotate_key</c>.</summary>
+    /// <summary>The versions of the node keys at the old registry. A missing node has version 1.</summary>
     public SortedDictionary<uint, uint> KeyVersions { get; init; } = [];
+
+    /// <summary>The differences between the two registries, by their subjects, such as <c>network 7</c>.</summary>
+    public SortedDictionary<string, string> Differences { get; init; } = [];
 }
 
 /// <summary>Keeps <see cref="FrontState"/> in a file of the data folder. Thread-safe.</summary>
@@ -31,8 +35,10 @@ internal sealed class FrontStore
     private readonly FrontState _state;
 
     /// <summary>Reads the file, or creates it at the first start.</summary>
+    /// <param name="folder">The data folder.</param>
+    /// <param name="oldAdminToken">The join token is derived from it, so that a front that has lost its file can still add members to its networks.</param>
     /// <exception cref="IOException">The file is unreadable or damaged.</exception>
-    public FrontStore(string folder)
+    public FrontStore(string folder, string oldAdminToken)
     {
         Directory.CreateDirectory(folder);
         _file = Path.Combine(folder, "front.json");
@@ -49,7 +55,8 @@ internal sealed class FrontStore
             throw new IOException($"'{_file}' is damaged. Delete it: the front then compares both registries again.", e);
         }
 
-        _state = new() { Seed = RandomNumberGenerator.GetBytes(NodeKey.SeedBytes), JoinToken = Convert.ToHexString(RandomNumberGenerator.GetBytes(24)) };
+        var joinToken = HMACSHA256.HashData(Encoding.UTF8.GetBytes(oldAdminToken), "join token of the front"u8);
+        _state = new() { Seed = RandomNumberGenerator.GetBytes(NodeKey.SeedBytes), JoinToken = Convert.ToHexString(joinToken) };
         Change(_ => { });
     }
 

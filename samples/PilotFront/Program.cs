@@ -33,7 +33,7 @@ try
     await using var cluster = new MembershipClient(
         new() { Cluster = settings.Cluster, Replicas = settings.Replicas, Tls = tls }, ClientIdentity.AdminToken(settings.AdminToken));
     await using var relay = new ReplicaRelay(settings.Replicas, tls);
-    var store = new FrontStore(settings.Data);
+    var store = new FrontStore(settings.Data, settings.OldAdminToken);
     using var ids = new NodeIds(cluster, store);
 
     var builder = WebApplication.CreateEmptyBuilder(new());
@@ -41,7 +41,7 @@ try
         .AddFilter("Microsoft", LogLevel.Warning).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
     builder.Services.AddSingleton(settings).AddSingleton(cluster).AddSingleton(relay).AddSingleton(store).AddSingleton(ids).AddSingleton<JoinProofs>();
     builder.Services.AddSingleton<Repetition>().AddHostedService(services => services.GetRequiredService<Repetition>());
-    builder.Services.AddSingleton<Registrations>().AddSingleton<ClientConnections>().AddRouting();
+    builder.Services.AddSingleton<Differences>().AddSingleton<NodeCopies>().AddSingleton<Registrations>().AddSingleton<ClientConnections>().AddRouting();
     builder.Services.AddHealthChecks().AddCheck<Repetition>("old registry");
     builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
     {

@@ -10,14 +10,17 @@ namespace PilotFront;
 internal sealed class Upstream : IAsyncDisposable
 {
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan HandshakeLimit = TimeSpan.FromSeconds(20);
 
+    private readonly ReplicaEndPoint _endPoint;
     private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly FrameLink _frames;
     private bool _isWaiting;
 
-    private Upstream(Socket socket, Stream stream, int answerBytesMax)
+    private Upstream(ReplicaEndPoint endPoint, Socket socket, Stream stream, int answerBytesMax)
     {
+        _endPoint = endPoint;
         _socket = socket;
         _stream = stream;
         _frames = new(PipeReader.Create(stream), PipeWriter.Create(stream), answerBytesMax);
@@ -47,17 +50,18 @@ internal sealed class Upstream : IAsyncDisposable
             Stream stream = new NetworkStream(socket, ownsSocket: true);
             if (tls is not null)
             {
+                limit.CancelAfter(HandshakeLimit);
                 var secure = new SslStream(stream);
                 stream = secure;
                 await secure.AuthenticateAsClientAsync(tls, limit.Token);
             }
 
-            return new(socket, stream, answerBytesMax);
+            return new(endPoint, socket, stream, answerBytesMax);
         }
         catch (Exception e) when (e is not OperationCanceledException || !cancel.IsCancellationRequested)
         {
             socket.Dispose();
-            var reason = e is OperationCanceledException ? $"no answer within {ConnectLimit.TotalSeconds} s" : (e.InnerException ?? e).Message;
+            var reason = e is OperationCanceledException ? "no answer in time" : (e.InnerException ?? e).Message;
             throw new IOException($"{endPoint} cannot be reached: {reason.TrimEnd('.')}.", e);
         }
     }
@@ -72,17 +76,18 @@ internal sealed class Upstream : IAsyncDisposable
         {
             _isWaiting = true;
             await _frames.WriteAsync(request, limit.Token);
-            var answer = await _frames.ReadAsync(limit.Token) ?? throw new IOException("The registry has closed the connection.");
+            var answer = await _frames.ReadAsync(limit.Token)
+                ?? throw new IOException($"{_endPoint} has closed the connection. If this is the old registry, it must run without -tls.");
             _isWaiting = false;
             return answer;
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {
-            throw new IOException($"The registry did not answer within {within.TotalSeconds} s.", e);
+            throw new IOException($"{_endPoint} did not answer within {within.TotalSeconds} s.", e);
         }
         catch (InvalidDataException e)
         {
-            throw new IOException($"The registry sent an invalid answer: {e.Message}", e);
+            throw new IOException($"{_endPoint} sent an invalid answer, or uses TLS: {e.Message}", e);
         }
     }
 

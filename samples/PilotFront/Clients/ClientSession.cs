@@ -12,12 +12,16 @@ namespace PilotFront.Clients;
 
 /// <summary>Answers the requests of one client.</summary>
 internal sealed class ClientSession(
-    FrontSettings settings, ReplicaRelay relay, Registrations registrations, Repetition repetition, JoinProofs proofs, FrontStore store, IPEndPoint client) : IAsyncDisposable
+    FrontSettings settings, ReplicaRelay relay, Registrations registrations, Repetition repetition, JoinProofs proofs, Differences differences, FrontStore store,
+    IPEndPoint client) : IAsyncDisposable
 {
     private static readonly RequestParser Parser = new(takesStockWords: true);
 
-    // The old registry would change memberships without the cluster, or would send more than one answer.
-    private static readonly HashSet<string> Refused = ["provision_network", "directory_sync", "subscribe_replication"];
+    // The old registry would change memberships or keys without the cluster, or would send more than one answer.
+    private static readonly HashSet<string> Refused = ["provision_network", "directory_sync", "subscribe_replication", "recover_identity"];
+
+    // The fields by which requests to the old registry name their sender or their subject.
+    private static readonly string[] NodeFields = ["node_id", "requester_id", "from_node_id"];
 
     private OldRegistry? _old;
 
@@ -64,21 +68,27 @@ internal sealed class ClientSession(
 
     private async Task<byte[]> AnswerAsync(string type, byte[] request, JsonObject fields, CancellationToken cancel)
     {
-        if (Refused.Contains(type)) return ErrorFrame.Write(Code.UnknownCommand, $"{type} cannot be used here: change networks and members one by one, at the cluster");
+        if (Refused.Contains(type)) return ErrorFrame.Write(Code.UnknownCommand, $"{type} cannot be used here: change networks, members and keys one by one, at the cluster");
 
         switch (type)
         {
             case "register":
                 return await registrations.RegisterAsync(request, fields, client, await OldAsync(cancel), cancel);
 
-            // Daemons send this request at each stop. At both registries, they would lose their memberships by it. So the front only lets the node fall silent.
+            // Daemons send this request at each stop. At both registries, they would lose their memberships by it. So the front refuses it, and the node falls silent.
             case "deregister" when fields["admin_token"] is null:
-                return JsonSerializer.SerializeToUtf8Bytes(new JsonObject { ["type"] = "deregister_ok" });
+                return ErrorFrame.Write(Code.AdminRequired, "admin token required: without it the node stays registered, and keeps its memberships");
         }
 
         // The old registry keeps the expiry of keys.
         var isKnown = Parser.TryParse(request, out var parsed, out var fault) || fault.Code != Code.UnknownCommand;
-        if (!isKnown || type == "get_key_info") return await AskOldAsync(type, request, cancel);
+        if (!isKnown || type == "get_key_info")
+        {
+            return NodeFields.Any(name => fields[name] is JsonValue id && id.TryGetValue<double>(out var node) && differences.HasFormerKey(new((uint)node)))
+                ? ErrorFrame.Write(Code.StaleCredential, "the key of the node was replaced, and the directory does not have the new key yet")
+                : await AskOldAsync(type, request, cancel);
+        }
+
         if (parsed?.Type == "watch") return ErrorFrame.Write(Code.UnknownCommand, "watch cannot be used here: connect to a replica");
         var isChange = parsed?.Command is MutationCommand;
         (NetworkId Network, NodeId Node)? joining = (parsed?.Command as MutationCommand)?.Mutation switch

@@ -11,7 +11,8 @@ namespace PilotFront.Clients;
 
 /// <summary>Registers nodes at both registries: first at the cluster, which decides the id, and then at the old registry, which needs the node's address.</summary>
 internal sealed class Registrations(
-    FrontSettings settings, ReplicaRelay relay, MembershipClient cluster, NodeIds ids, Repetition repetition, FrontStore store, ILogger<Registrations> log)
+    FrontSettings settings, ReplicaRelay relay, MembershipClient cluster, NodeIds ids, NodeCopies copies, Repetition repetition, FrontStore store,
+    ILogger<Registrations> log)
 {
     /// <summary>Registers a node, and returns the answer for the client.</summary>
     /// <param name="request">The client's request.</param>
@@ -32,10 +33,10 @@ internal sealed class Registrations(
         }
 
         var node = (await cluster.GetNodeAsync(new(accepted["node_id"]!.GetValue<uint>()), cancel: cancel)).Require();
-        if (node.KeyVersion > 1 && store.Read(state => state.KeyVersions.GetValueOrDefault(node.Node.Value)) != node.KeyVersion)
-            return Refuse(node.Node, "has changed its key in the cluster, and the old registry still has the former key. Deregister the node as an admin, and register it again");
-
         await ids.GiveAsync(old, node.Node, cancel);
+        if (node.KeyVersion > 1 && await copies.CopyKeyAsync(old, node.Node, wakes: true, cancel) is { } problem)
+            return Refuse(node.Node, $"has changed its key in the cluster, and {problem}");
+
         var address = ClientAddress.AddTo(fields, client);
         var registered = OldRegistry.Read(await old.PassAsync(JsonSerializer.SerializeToUtf8Bytes(fields), cancel));
         if (registered["error"] is { } error) return Refuse(node.Node, $"was refused by the old registry: {error}");
@@ -53,21 +54,19 @@ internal sealed class Registrations(
     {
         try
         {
-            var answer = OldRegistry.Read(await old.PassAsync(request, cancel));
-            if (answer["error"] is { } error) throw new IOException($"{error}");
-            var present = (await cluster.GetNodeAsync(node, cancel: cancel)).Require();
-            store.Change(state => state.KeyVersions[node.Value] = present.KeyVersion);
+            await old.PassAsync(request, cancel);
+            await copies.CopyKeyAsync(old, node, wakes: false, cancel);
         }
         catch (IOException e)
         {
-            log.LogError("Node {Node} has a new key in the cluster, but the old registry did not accept the key: {Error}", node, e.Message);
+            log.LogWarning("Node {Node} has a new key in the cluster. The old registry receives it later: {Error}", node, e.Message);
         }
     }
 
     // While a node sleeps, the old registry neither adds it to networks nor changes its properties. It may also have lost them in a crash.
     private async Task CompareNetworksAsync(NodeInfo node, OldRegistry old, CancellationToken cancel)
     {
-        var copy = await Repetition.CopyNodeAsync(old, node, cancel);
+        var copy = await copies.CopyPropertiesAsync(old, node, cancel);
         var present = NetworkIds.OfCluster(copy?["networks"], store);
         var different = node.Networks.Except(present).Concat(present.Except(node.Networks)).Where(network => !network.IsBackbone).ToList();
         if (different.Count > 0) await repetition.CatchUpAsync(different, cancel);

@@ -10,13 +10,16 @@ using Membership.Protocol.Frames;
 namespace PilotFront.Cluster;
 
 /// <summary>
-/// Sends requests of clients to the replicas without changing a byte, because their signatures cover the bytes. Clients share the connections, so that
-/// thousands of idle clients need only a few of them.
+/// Sends requests of clients to the replicas without changing a byte, because their signatures cover the bytes. Clients share a small pool of connections,
+/// and wait for a free one.
 /// </summary>
 /// <param name="replicas">The replicas. Every replica passes changes to the leader.</param>
 /// <param name="tls">The TLS options; null for plain text.</param>
 internal sealed class ReplicaRelay(IReadOnlyList<ReplicaEndPoint> replicas, ClientTls? tls) : IAsyncDisposable
 {
+    // More connections would not be faster, and hundreds of TLS handshakes at once would all time out.
+    private const int PoolSize = 16;
+
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -25,6 +28,7 @@ internal sealed class ReplicaRelay(IReadOnlyList<ReplicaEndPoint> replicas, Clie
     private static readonly HashSet<string?> MayRetry = ["not_leader", "unavailable", "overloaded"];
 
     private readonly ConcurrentBag<Upstream>[] _idle = [.. replicas.Select(_ => new ConcurrentBag<Upstream>())];
+    private readonly SemaphoreSlim _places = new(PoolSize);
     private volatile int _current;
 
     /// <summary>Sends a request, and returns the answer of the first replica that serves.</summary>
@@ -34,6 +38,19 @@ internal sealed class ReplicaRelay(IReadOnlyList<ReplicaEndPoint> replicas, Clie
     /// <returns>The answer. After a lost answer to a change, this is an error with the code <c>outcome_unknown</c>.</returns>
     /// <exception cref="IOException">No replica serves. The request had no effect.</exception>
     public async Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, bool isQuery, CancellationToken cancel)
+    {
+        if (!await _places.WaitAsync(AnswerLimit, cancel)) return ErrorFrame.Write(Code.Overloaded);
+        try
+        {
+            return await AskAnyAsync(request, isQuery, cancel);
+        }
+        finally
+        {
+            _places.Release();
+        }
+    }
+
+    private async Task<byte[]> AskAnyAsync(ReadOnlyMemory<byte> request, bool isQuery, CancellationToken cancel)
     {
         var end = DateTime.UtcNow + RetryLimit;
         for (var attempt = 1; ; attempt++)
@@ -45,7 +62,7 @@ internal sealed class ReplicaRelay(IReadOnlyList<ReplicaEndPoint> replicas, Clie
             {
                 var link = await TakeAsync(at, cancel);
                 isSent = true;
-                refusal = await AskAsync(link, at, request, cancel);
+                refusal = await AskAsync(link, at, request);
                 if (!MayRetry.Contains(CodeOf(refusal))) return refusal;
             }
             catch (IOException) when (isSent && !isQuery)
@@ -66,6 +83,7 @@ internal sealed class ReplicaRelay(IReadOnlyList<ReplicaEndPoint> replicas, Clie
     public async ValueTask DisposeAsync()
     {
         foreach (var link in _idle.SelectMany(links => links)) await link.DisposeAsync();
+        _places.Dispose();
     }
 
     private async Task<Upstream> TakeAsync(int at, CancellationToken cancel)
@@ -79,12 +97,13 @@ internal sealed class ReplicaRelay(IReadOnlyList<ReplicaEndPoint> replicas, Clie
         return await Upstream.OpenAsync(replicas[at], TlsOptions(replicas[at].Host), Frame.BytesMax, cancel);
     }
 
-    private async Task<byte[]> AskAsync(Upstream link, int at, ReadOnlyMemory<byte> request, CancellationToken cancel)
+    private async Task<byte[]> AskAsync(Upstream link, int at, ReadOnlyMemory<byte> request)
     {
         var isWhole = false;
         try
         {
-            var answer = await link.AskAsync(request, AnswerLimit, cancel);
+            // A client that disconnects must not cost the pool a connection.
+            var answer = await link.AskAsync(request, AnswerLimit, CancellationToken.None);
             isWhole = true;
             return answer;
         }
@@ -98,7 +117,7 @@ internal sealed class ReplicaRelay(IReadOnlyList<ReplicaEndPoint> replicas, Clie
     private SslClientAuthenticationOptions? TlsOptions(string host) => tls is null ? null : new()
     {
         TargetHost = host,
-        EnabledSslProtocols = SslProtocols.Tls13,
+        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         CertificateChainPolicy = MakePolicy(tls.Authorities!),
     };
 

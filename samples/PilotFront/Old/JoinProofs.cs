@@ -29,7 +29,7 @@ internal sealed class JoinProofs : IDisposable
 
     public void Remove(NetworkId network, NodeId node) => _proofs.Remove((network, node));
 
-    /// <summary>Returns the proof; null when there is none. Without a proof, the node joins a new copy of the network.</summary>
+    /// <summary>Returns the proof; null when there is none.</summary>
     public JoinProof? Find(NetworkId network, NodeId node) => _proofs.Get<JoinProof>((network, node));
 
     public void Dispose() => _proofs.Dispose();

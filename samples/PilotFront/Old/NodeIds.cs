@@ -12,9 +12,11 @@ namespace PilotFront.Old;
 /// </summary>
 internal sealed class NodeIds(MembershipClient cluster, FrontStore store) : IDisposable
 {
+    /// <summary>The address of a node that the front registers itself.</summary>
+    public const string NoAddress = "0.0.0.0:0";
+
     // More ids than this are not lost in a crash of the old registry.
     private const int MissingIdsMax = 1000;
-    private const string NoAddress = "0.0.0.0:0";
 
     private readonly NodeKey _key = NodeKey.FromSeed(store.Read(state => state.Seed));
     private readonly SemaphoreSlim _turn = new(1);
@@ -38,6 +40,7 @@ internal sealed class NodeIds(MembershipClient cluster, FrontStore store) : IDis
                     : present.Code == Code.NodeNotFound ? NewKey()
                     : present.Require().PublicKey;
                 await PassOnAsync(old, held, key, cancel);
+                if (present is Done<NodeInfo> { Answer.KeyVersion: > 1 and var version }) store.Change(state => state.KeyVersions[held.Value] = version);
             }
         }
         finally

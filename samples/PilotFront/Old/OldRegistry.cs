@@ -26,7 +26,8 @@ internal sealed class OldRegistryException(string message) : Exception(message)
 /// <summary>A network of the old registry.</summary>
 /// <param name="Id">The id.</param>
 /// <param name="Name">The name.</param>
-internal sealed record OldNetwork(ushort Id, string Name);
+/// <param name="IsEnterprise">The enterprise flag.</param>
+internal sealed record OldNetwork(ushort Id, string Name, bool IsEnterprise);
 
 /// <summary>A connection to the old registry. It has one request at a time.</summary>
 /// <param name="link">The connection.</param>
@@ -65,9 +66,24 @@ internal sealed class OldRegistry(Upstream link, string adminToken) : IAsyncDisp
     {
         if (++_requests > RequestsPerSecond * Math.Max(1, Stopwatch.GetElapsedTime(_openedAt).TotalSeconds)) await Task.Delay(Pause, cancel);
         var request = new JsonObject { ["type"] = type, ["admin_token"] = adminToken };
-        foreach (var (name, value) in fields) request[name] = value;
+        foreach (var (name, value) in fields) request[name] = value?.DeepClone();
         var answer = Read(await link.AskAsync(JsonSerializer.SerializeToUtf8Bytes(request), AnswerLimit, cancel));
         return answer["error"] is { } error ? throw new OldRegistryException($"{error}") : answer;
+    }
+
+    /// <summary>Sends a request as <see cref="AskAsync"/> does. Returns null after a success, and otherwise a text with the refusal.</summary>
+    /// <exception cref="IOException">The connection ended.</exception>
+    public async Task<string?> TryAsync(string type, CancellationToken cancel, params IEnumerable<(string Name, JsonNode? Value)> fields)
+    {
+        try
+        {
+            await AskAsync(type, cancel, fields);
+            return null;
+        }
+        catch (OldRegistryException e)
+        {
+            return $"{type} is refused ({e.Message})";
+        }
     }
 
     /// <summary>Reads an answer.</summary>
@@ -90,7 +106,7 @@ internal sealed class OldRegistry(Upstream link, string adminToken) : IAsyncDisp
         .. from network in (await AskAsync("list_networks", cancel))["networks"]!.AsArray()
            let id = network!["id"]!.GetValue<ushort>()
            where id != 0
-           select new OldNetwork(id, network["name"]!.GetValue<string>()),
+           select new OldNetwork(id, network["name"]!.GetValue<string>(), network["enterprise"]?.GetValue<bool>() ?? false),
     ];
 
     /// <summary>Returns the members of a network with their roles, or all live nodes for the backbone. A role is empty if the registry has none.</summary>

@@ -12,26 +12,31 @@ namespace PilotFront.Old;
 /// Repeats the changes of the cluster at the old registry. In each round it reads the events since the last round, and makes the networks and nodes that they
 /// name equal. Repeating a round does no harm, so the same rounds also repair the old registry after a crash of any side.
 /// </summary>
-internal sealed class Repetition(FrontSettings settings, MembershipClient cluster, FrontStore store, JoinProofs proofs, ILogger<Repetition> log)
+internal sealed class Repetition(
+    FrontSettings settings, MembershipClient cluster, FrontStore store, JoinProofs proofs, NodeCopies nodeCopies, Differences differences, ILogger<Repetition> log)
     : BackgroundService, IHealthCheck
 {
     // The old registry writes its file every 5 s. After three times as long, a change is certainly on its disk.
     private static readonly TimeSpan WriteLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
     private const int ComparedPerRound = 50;
-    private static readonly HashSet<string> NodeActions = ["node.deregistered", "identity.external_id_set", "task_exec.changed"];
+    private const int DifferencesShown = 100;
+    private static readonly HashSet<string> NodeActions = ["node.deregistered", "node.key_rotated", "identity.external_id_set", "task_exec.changed"];
 
     private readonly SemaphoreSlim _wake = new(0);
     private readonly Lock _lock = new();
     private readonly HashSet<NetworkId> _asked = [];
     private readonly Queue<NetworkId> _uncompared = [];
+    private readonly Queue<NodeId> _uncomparedNodes = [];
     private TaskCompletionSource<bool> _nextRound = NewRound();
     private volatile string? _problem = "The first round has not ended.";
     private ulong _position;
     private DateTime _equalAt = DateTime.UtcNow;
     private ulong _reached;
     private DateTime _reachedAt;
+    private DateTime _retriedAt;
 
     /// <summary>Checks both registries before the first client connects. At the first start, also makes them agree about ids.</summary>
     /// <exception cref="IOException">The old registry is unreachable.</exception>
@@ -82,26 +87,21 @@ internal sealed class Repetition(FrontSettings settings, MembershipClient cluste
         }
     }
 
-    /// <summary>Gives a live node at the old registry its external id and its task-exec flag.</summary>
-    /// <returns>The node at the old registry; null when it is asleep there.</returns>
-    public static async Task<JsonObject?> CopyNodeAsync(OldRegistry old, NodeInfo node, CancellationToken cancel)
-    {
-        if (await old.FindNodeAsync(node.Node, cancel) is not { } copy) return null;
-        var id = ("node_id", (JsonNode?)node.Node.Value);
-        if ((copy["external_id"]?.GetValue<string>() ?? "") != (node.ExternalId ?? "")) await old.AskAsync("set_external_id", cancel, id, ("external_id", node.ExternalId ?? ""));
-        if ((copy["task_exec"]?.GetValue<bool>() ?? false) != node.TaskExec) await old.AskAsync("set_task_exec", cancel, id, ("enabled", node.TaskExec));
-        return copy;
-    }
-
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
+        var different = differences.All;
         var data = new Dictionary<string, object>
         {
             ["repeated_revision"] = _position,
             ["seconds_behind"] = (long)(DateTime.UtcNow - _equalAt).TotalSeconds,
             ["networks_to_compare"] = _uncompared.Count,
+            ["difference_count"] = different.Count,
+            ["differences"] = different.Take(DifferencesShown).ToList(),
         };
-        return Task.FromResult(_problem is { } problem ? HealthCheckResult.Unhealthy(problem, data: data) : HealthCheckResult.Healthy("The old registry has all changes.", data));
+        return Task.FromResult(
+            _problem is { } problem ? HealthCheckResult.Unhealthy(problem, data: data)
+            : different.Count > 0 ? HealthCheckResult.Degraded("The old registry differs from the cluster.", data: data)
+            : HealthCheckResult.Healthy("The old registry has all changes.", data));
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -162,10 +162,10 @@ internal sealed class Repetition(FrontSettings settings, MembershipClient cluste
                 throw;
             }
 
-            if (_problem is not null) log.LogInformation("The old registry has all changes up to revision {Revision}.", _position);
+            if (_problem is not null) log.LogInformation("The old registry receives changes, and has reached revision {Revision}.", _position);
             _problem = null;
             round.TrySetResult(true);
-            if (_uncompared.Count > 0) continue;
+            if (_uncompared.Count + _uncomparedNodes.Count > 0) continue;
             KeepPosition();
             await _wake.WaitAsync(Idle, cancel);
             while (_wake.Wait(0, CancellationToken.None))
@@ -205,41 +205,56 @@ internal sealed class Repetition(FrontSettings settings, MembershipClient cluste
             all.Remove(NetworkId.Backbone);
             _uncompared.Clear();
             foreach (var network in all) _uncompared.Enqueue(network);
+            _uncomparedNodes.Clear();
+            foreach (var live in (await old.ListNodesAsync(0, cancel)).Keys) _uncomparedNodes.Enqueue(live);
             if (all.Count > 0) log.LogInformation("The front compares all {Count} networks with those of the old registry.", all.Count);
         }
 
         // A comparison of all networks takes several rounds, so that new changes do not wait for its end.
         for (var i = 0; i < ComparedPerRound && _uncompared.TryDequeue(out var network); i++) networks.Add(network);
+        for (var i = 0; i < ComparedPerRound && _uncomparedNodes.TryDequeue(out var node); i++)
+        {
+            // Without an event, it is unknown whether the cluster has deleted a node that it lacks. So such a node stays.
+            if ((await cluster.GetNodeAsync(node, cancel: cancel)).Code != Code.NodeNotFound) nodes.Add(node);
+        }
 
-        foreach (var node in nodes) await CopyNodeAsync(old, node, cancel);
-        OldRegistryException? refusal = null;
+        if (_uncompared.Count == 0 && DateTime.UtcNow - _retriedAt > RetryPause)
+        {
+            _retriedAt = DateTime.UtcNow;
+            foreach (var network in differences.Networks) _uncompared.Enqueue(network);
+            nodes.UnionWith(differences.Nodes.Shuffle().Take(ComparedPerRound));
+        }
+
+        // A refused item is recorded and tried again later, so that it holds up no other item.
         foreach (var network in networks)
         {
             try
             {
-                await copies.CopyAsync(network, cancel);
+                differences.Set(network, await copies.CopyAsync(network, cancel));
             }
             catch (OldRegistryException e)
             {
-                // The other networks must not wait for this one.
-                refusal = new($"network {network}: {e.Message}");
+                differences.Set(network, [e.Message]);
             }
         }
 
-        if (refusal is not null) throw refusal;
-        if (isWhole && copies.FindUnknown() is { Count: > 0 } unknown)
-            log.LogWarning("The cluster does not have these networks of the old registry, whose members can still connect to each other: {Networks}", string.Join(", ", unknown));
+        foreach (var node in nodes)
+        {
+            try
+            {
+                await nodeCopies.CopyAsync(old, node, cancel);
+            }
+            catch (OldRegistryException e)
+            {
+                differences.Set(node, [e.Message]);
+            }
+        }
+
+        if (_uncompared.Count == 0) differences.SetUnknown(copies.FindUnknown());
 
         // Without changes this request finds out whether the old registry still runs.
-        await old.AskAsync("check_trust", cancel);
+        await old.TryAsync("check_trust", cancel);
         (_position, _equalAt) = (position, DateTime.UtcNow);
-    }
-
-    private async Task CopyNodeAsync(OldRegistry old, NodeId node, CancellationToken cancel)
-    {
-        var found = await cluster.GetNodeAsync(node, cancel: cancel);
-        if (found.Code == Code.NodeNotFound) await old.AskAsync("deregister", cancel, ("node_id", node.Value));
-        else await CopyNodeAsync(old, found.Require(), cancel);
     }
 
     private void KeepPosition()

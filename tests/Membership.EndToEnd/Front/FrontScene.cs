@@ -28,6 +28,12 @@ internal sealed class FrontScene : IAsyncDisposable
     /// <summary>An admin's client of the cluster.</summary>
     public MembershipClient Cluster { get; }
 
+    /// <summary>The port at which the first replica serves clients.</summary>
+    public int ClusterPort => _replicas.PortsOf("a").Wire.Port;
+
+    /// <summary>The output of the front.</summary>
+    public string Log => _front!.Log;
+
     /// <summary>Starts everything.</summary>
     /// <param name="more">More settings of the front.</param>
     /// <param name="areProcesses">True for three processes, of which the test can kill one; false for one replica within this process.</param>
@@ -59,7 +65,7 @@ internal sealed class FrontScene : IAsyncDisposable
             ],
             Path.Combine(AppContext.BaseDirectory, "PilotFront"),
             new Dictionary<string, string> { ["PILOT_FRONT_OLD_TOKEN"] = OldRegistryStandIn.AdminToken });
-        await Wait.ForAsync(HealthAsync, health => health.Contains("Healthy", StringComparison.Ordinal), "the front");
+        await Wait.ForAsync(HealthAsync, health => health.Contains("Healthy", StringComparison.Ordinal) || health.Contains("Degraded", StringComparison.Ordinal), "the front");
     }
 
     public async Task KillFrontAsync()
@@ -83,16 +89,8 @@ internal sealed class FrontScene : IAsyncDisposable
         present => present.SequenceEqual(memberships),
         $"the old registry to have {string.Join("; ", memberships)}");
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_front is not null) await _front.DisposeAsync();
-        await Cluster.DisposeAsync();
-        await _replicas.DisposeAsync();
-        await Old.DisposeAsync();
-        _http.Dispose();
-    }
-
-    private async Task<string> HealthAsync()
+    /// <summary>Returns the answer of the health check.</summary>
+    public async Task<string> HealthAsync()
     {
         Assert.False(_front!.HasExited, _front.Log);
         try
@@ -103,5 +101,14 @@ internal sealed class FrontScene : IAsyncDisposable
         {
             return e.Message;
         }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_front is not null) await _front.DisposeAsync();
+        await Cluster.DisposeAsync();
+        await _replicas.DisposeAsync();
+        await Old.DisposeAsync();
+        _http.Dispose();
     }
 }

@@ -1,3 +1,4 @@
+using System.Net.NetworkInformation;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -112,8 +113,8 @@ public sealed class FrontTests
         Assert.Equal(id, await bob.RegisterAsync());
         Assert.Equal($"[0,{dev}]", (await bob.SendAsync("lookup", ("node_id", id)))["networks"]!.ToJsonString());
 
-        // A daemon deregisters when it stops. It keeps its id and its memberships.
-        await bob.SignAsync($"deregister:{id}", "deregister", ("node_id", id));
+        // A daemon deregisters when it stops. The front refuses that, so the node keeps its id and its memberships.
+        Assert.Equal("admin_required", $"{(await bob.SendAsync("deregister", ("node_id", id)))["code"]}");
         Assert.Contains($"dev: {alice.Node} owner, {id} member", scene.Old.Memberships);
         Assert.Equal(id, await bob.RegisterAsync());
         Assert.Equal($"[0,{dev}]", (await bob.SendAsync("lookup", ("node_id", id)))["networks"]!.ToJsonString());
@@ -148,7 +149,7 @@ public sealed class FrontTests
     {
         await using var scene = await FrontScene.StartAsync();
         using var alice = scene.Connect();
-        foreach (var type in new[] { "provision_network", "directory_sync", "subscribe_replication", "watch" })
+        foreach (var type in new[] { "provision_network", "directory_sync", "subscribe_replication", "recover_identity", "watch" })
         {
             var answer = await alice.SendAsync(type, ("from_revision", 0), ("max", 1), ("wait_ms", 0));
             Assert.Equal("unknown_command", answer["code"]!.GetValue<string>());
@@ -161,19 +162,43 @@ public sealed class FrontTests
     }
 
     [Fact]
-    public async Task Member_joins_a_network_whose_older_join_token_the_front_does_not_know()
+    public async Task Refused_changes_delete_nothing_hold_up_no_kick_and_show_in_the_health_check()
     {
         await using var scene = await FrontScene.StartAsync();
         using var alice = scene.Connect();
         using var bob = scene.Connect();
+        using var carol = scene.Connect();
         var ops = await FoundAsync(alice, "ops");
-        scene.Old.Lock();
+        await carol.RegisterAsync();
+        await carol.JoinAsync(ops);
         await bob.RegisterAsync();
+        scene.Old.Refused = ["join_network", "invite_to_network", "set_task_exec"];
+        (await scene.Cluster.SetTaskExecAsync(new(alice.Node), enabled: true)).Require();
         await bob.JoinAsync(ops);
-        Assert.Equal([$"ops: {alice.Node} owner, {bob.Node} member"], scene.Old.Memberships);
+        await ManageAsync(alice, "kick_member", ops, carol);
+        await scene.AgreeAsync($"ops: {alice.Node} owner");
+        Assert.Equal(ops, scene.Old.IdOf("ops"));
+        string[] differences = ["Degraded", $"it lacks the members {bob.Node}", "set_task_exec is refused"];
+        await Wait.ForAsync(scene.HealthAsync, health => differences.All(health.Contains), "the differences");
 
-        // The old registry has a new network with another id, but clients see the id of the cluster.
-        Assert.Equal($"[0,{ops}]", (await alice.SendAsync("lookup", ("node_id", bob.Node)))["networks"]!.ToJsonString());
+        // The front tries again by itself.
+        scene.Old.Refused = [];
+        (await scene.Cluster.SetTaskExecAsync(new(alice.Node), enabled: false)).Require();
+        await bob.RegisterAsync();
+        await scene.AgreeAsync($"ops: {alice.Node} owner, {bob.Node} member");
+        await Wait.ForAsync(scene.HealthAsync, health => health.Contains("Healthy", StringComparison.Ordinal), "the agreement");
+    }
+
+    [Fact]
+    public async Task Many_clients_share_a_few_connections_to_the_cluster()
+    {
+        await using var scene = await FrontScene.StartAsync();
+        var clients = Enumerable.Range(0, 300).Select(_ => scene.Connect()).ToList();
+        var answers = await Task.WhenAll(clients.Select(client => client.SendAsync("list_networks")));
+        Assert.All(answers, answer => Assert.Null(answer["error"]));
+        var connections = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections();
+        Assert.InRange(connections.Count(connection => connection.RemoteEndPoint.Port == scene.ClusterPort && connection.State == TcpState.Established), 1, 20);
+        clients.ForEach(client => client.Dispose());
     }
 
     [Fact]
@@ -184,7 +209,11 @@ public sealed class FrontTests
         var ops = await FoundAsync(before, "ops");
         await scene.KillFrontAsync();
         scene.DeleteFrontData();
+        (await scene.Cluster.SetTaskExecAsync(new(before.Node), enabled: true)).Require();
         await scene.StartFrontAsync();
+
+        // The old registry does not know this command, so the attempt to copy the flag shows as a difference.
+        await Wait.ForAsync(scene.HealthAsync, health => health.Contains($"node {before.Node}: set_task_exec", StringComparison.Ordinal), "the node's comparison");
 
         using var bob = scene.Connect();
         await bob.RegisterAsync();
@@ -225,11 +254,14 @@ public sealed class FrontTests
         Assert.Equal(id, await alice.RegisterAsync());
         Assert.Equal($"[0,{ops}]", (await alice.SendAsync("lookup", ("node_id", id)))["networks"]!.ToJsonString());
 
-        // The old registry takes a new key only from the node itself. Without it, the node would get another id there.
+        // An admin replaces a lost key. The lost key stops working, and the new one gets the same id.
         using var next = NodeKey.Create(new byte[NodeKey.SeedBytes]);
         (await scene.Cluster.RotateNodeKeyAsync(new(id), next)).Require();
-        var refused = await alice.SendAsync("register", ("listen_addr", "0.0.0.0:4000"), ("public_key", next.PublicKey.ToString()));
-        Assert.Contains("has changed its key", refused["error"]!.GetValue<string>(), StringComparison.Ordinal);
+        await Wait.ForAsync(
+            () => alice.SendAsync("lookup", ("node_id", id)), found => $"{found["public_key"]}" == $"{next.PublicKey}", "the new key", () => scene.Log);
+        await Assert.ThrowsAsync<InvalidOperationException>(alice.RegisterAsync);
+        var registered = await SucceedAsync(alice, "register", ("listen_addr", "0.0.0.0:4000"), ("public_key", next.PublicKey.ToString()));
+        Assert.Equal(id, registered["node_id"]!.GetValue<uint>());
     }
 
     [Fact]

@@ -26,6 +26,9 @@ internal sealed class OldRegistryStandIn(IPEndPoint endPoint) : IAsyncDisposable
         .Select(network => $"{network.Name}: {string.Join(", ", network.Members.OrderBy(member => member.Key).Select(member => $"{member.Key} {member.Value}"))}")
         .Order(StringComparer.Ordinal).ToList());
 
+    /// <summary>Commands that the old registry refuses.</summary>
+    public IReadOnlyList<string> Refused { get; set; } = [];
+
     /// <summary>Returns the id of a network.</summary>
     public ushort IdOf(string name) => Read(data => data.Networks.Single(network => network.Value.Name == name).Key);
 
@@ -144,14 +147,27 @@ internal sealed class OldRegistryStandIn(IPEndPoint endPoint) : IAsyncDisposable
         var target = fields["target_node_id"]?.GetValue<uint>() ?? 0;
         if ((type.EndsWith("_network", StringComparison.Ordinal) || type == "list_nodes") && $"{fields["admin_token"]}" != AdminToken)
             throw new InvalidOperationException("invalid admin token");
+        if (Refused.Contains(type)) throw new InvalidOperationException("unknown message type");
         switch (type)
         {
             case "register":
-                var key = $"{fields["public_key"]}";
+                // A new key takes over the node that has the same owner.
+                var (key, owner) = ($"{fields["public_key"]}", $"{fields["owner"]}");
+                if (!_data.Keys.ContainsKey(key) && _data.Owners.FirstOrDefault(known => known.Value == owner).Key is var owned and not 0)
+                {
+                    foreach (var former in _data.Keys.Where(known => known.Value == owned).ToList()) _data.Keys.Remove(former.Key);
+                    _data.Keys[key] = owned;
+                }
+
                 if (!_data.Keys.TryGetValue(key, out var id)) _data.Keys[key] = id = _data.NextNode++;
+                if (owner.Length > 0) _data.Owners.TryAdd(id, owner);
                 _data.Nodes[id] = new(key, [.. (fields["lan_addrs"] as JsonArray ?? []).Select(lan => $"{lan}")], $"127.0.0.1:{$"{fields["listen_addr"]}".Split(':')[^1]}");
                 return new() { ["node_id"] = id, ["network_id"] = 0, ["address"] = $"{new NodeAddress(default, new(id))}", ["public_key"] = key };
+            case "get_identity":
+                Live(node);
+                return new() { ["owner"] = _data.Owners.GetValueOrDefault(node, "") };
             case "rotate_key":
+                if (fields["signature"] is null) throw new InvalidOperationException("signature required");
                 _data.Keys.Remove(Live(node).Key);
                 _data.Nodes[node] = Live(node) with { Key = $"{fields["new_public_key"]}" };
                 _data.Keys[Live(node).Key] = node;
@@ -199,6 +215,9 @@ internal sealed class OldRegistryStandIn(IPEndPoint endPoint) : IAsyncDisposable
                 Live(node);
                 if (changed.Token != $"{fields["token"]}") throw new InvalidOperationException("invalid token");
                 changed.Members[node] = "member";
+                break;
+            case "leave_network":
+                changed.Members.Remove(node);
                 break;
             case "invite_to_network":
                 changed.Invited.Add(target);
@@ -263,6 +282,8 @@ internal sealed class OldRegistryStandIn(IPEndPoint endPoint) : IAsyncDisposable
         public ushort NextNetwork { get; set; } = 1;
 
         public Dictionary<string, uint> Keys { get; init; } = [];
+
+        public Dictionary<uint, string> Owners { get; init; } = [];
 
         public Dictionary<uint, Node> Nodes { get; init; } = [];
 
