@@ -14,7 +14,7 @@ namespace Membership.FaultReplica;
 /// <remarks>
 /// <list type="bullet">
 /// <item><c>start</c> and <c>stop</c> open and close the replica's folder, any number of times. The replies are <c>@up</c> and <c>@stopped</c>.</item>
-/// <item><c>clock MS</c> sets the error of the clock.</item>
+/// <item><c>clock MS</c> sets the error of the clock. <c>skip MS</c> lets time pass at once.</item>
 /// <item><c>disk ok</c>, <c>disk slow MS</c>, <c>disk stall</c>, <c>disk full</c> and <c>disk broken</c> affect later writes to the log.</item>
 /// </list>
 /// </remarks>
@@ -48,6 +48,9 @@ internal sealed class OrderedReplica(string[] args) : IDisposable
                     return 0;
                 case ["clock", var ms]:
                     _clock.Offset = TimeSpan.FromMilliseconds(long.Parse(ms, CultureInfo.InvariantCulture));
+                    break;
+                case ["skip", var ms]:
+                    _clock.Advance(TimeSpan.FromMilliseconds(long.Parse(ms, CultureInfo.InvariantCulture)));
                     break;
                 case ["disk", var state, .. var delay]:
                     _disk.Apply(state, delay is [var each] ? int.Parse(each, CultureInfo.InvariantCulture) : 0);

@@ -80,9 +80,10 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
 
     private async Task<int> NetworkAsync(WireNode alice)
     {
-        await AdminAsync("create_network", """ "network_id":1,"name":"plain","enterprise":false """, ("node_id", alice.Id), ("name", "plain"));
         await AdminAsync(
-            "create_network", """ "network_id":2,"name":"garden","enterprise":true,"managed":true """,
+            "create_network", """ "network_id":1,"name":"plain","join_rule":"open","enterprise":false """, ("node_id", alice.Id), ("name", "plain"));
+        await AdminAsync(
+            "create_network", """ "network_id":2,"name":"garden","join_rule":"token","enterprise":true,"managed":true """,
             ("node_id", alice.Id), ("name", "garden"), ("join_rule", "token"), ("token", "t"), ("network_admin_token", "net"), ("enterprise", true),
             ("rules", JsonDocument.Parse(Rules).RootElement), ("expr_policy", JsonDocument.Parse(Policy).RootElement));
         await SignedAsync(alice, "rename_network", """ "network_id":2,"name":"park" """, ("network_id", 2), ("name", "park"));

@@ -39,6 +39,18 @@ internal sealed class ServedGroup : IAsyncDisposable
 
     public Task<WireClient> ConnectAsync(MembershipReplica replica) => WireClient.ConnectAsync(ServerOf(replica).EndPoint, Replicas.ClusterId);
 
+    /// <summary>Returns an admin's client that begins at this replica.</summary>
+    public Client.MembershipClient ClientOf(MembershipReplica replica) => new(
+        new()
+        {
+            Cluster = Replicas.ClusterId,
+            Replicas = [new("127.0.0.1", ServerOf(replica).EndPoint.Port)],
+            RequestLimit = Wait.Limit,
+            AnswerLimit = Wait.Limit,
+            ConnectLimit = Wait.Limit,
+        },
+        Client.ClientIdentity.AdminToken(AdminToken));
+
     /// <summary>Stops a replica and its server for clients.</summary>
     public async Task StopAsync(string id)
     {

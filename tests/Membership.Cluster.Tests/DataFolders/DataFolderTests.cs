@@ -35,6 +35,19 @@ public sealed class DataFolderTests(ITestOutputHelper output)
         RefusedAsync(DataFolderProblem.OtherSecret, "folder_other_secret", options => options.SecretId = "other");
 
     [Fact]
+    public async Task A_folder_without_a_secret_takes_one_and_keeps_it()
+    {
+        await using var group = new ReplicaGroup(output, 1);
+        await (await group.StartAsync("r1")).RegisterAsync();
+        await group.StopAsync("r1");
+        group.Configure = options => options.SecretId = "first";
+        Assert.Equal(1, (await (await group.StartAsync("r1")).ReadAsync()).NodeCount);
+        await group.StopAsync("r1");
+        group.Configure = options => options.SecretId = "other";
+        Assert.Equal(DataFolderProblem.OtherSecret, (await Assert.ThrowsAsync<DataFolderException>(() => group.StartAsync("r1"))).Problem);
+    }
+
+    [Fact]
     public Task A_folder_of_a_newer_library_is_refused() => RefusedAsync(
         DataFolderProblem.NewerFormat,
         "folder_newer_format",

@@ -34,7 +34,8 @@ public sealed class RecoveryTests(ITestOutputHelper output)
         Assert.Equal(("old", "r1", digest), (survivor!.ClusterId, survivor.ReplicaId, survivor.Replay.State.Digest));
         Assert.Equal(group.Addresses, survivor.Voters.OrderBy(voter => voter.Id));
         Assert.Equal([group.AddressOf("r1")], founded.Cluster.Replicas);
-        Assert.Equal(digest, founded.State.WithClusterId("old").Digest);
+        var skipped = survivor.Replay.State.WithSkippedIds(RestoreOptions.UsuallySkippedNodeIds, RestoreOptions.UsuallySkippedNetworkIds);
+        Assert.Equal(skipped.Digest, founded.State.WithClusterId("old").Digest);
         Assert.All(Former, name => Assert.True(Path.Exists(Path.Combine(founded.Aside!, name)), name));
 
         var refused = await Assert.ThrowsAsync<DataFolderException>(() => group.StartAsync("r1", bootstrap: false));

@@ -31,9 +31,10 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
         }
 
         await using var group = new ReplicaGroup(output, 3, clusterId: "new");
+        var sameIds = new RestoreOptions { SkippedNodeIds = 0, SkippedNetworkIds = 0 };
         foreach (var replica in group.Addresses)
         {
-            var founded = await Restore.IntoAsync(backup, group.FolderOf(replica.Id), new("new", replica.Id, [.. group.Addresses], null));
+            var founded = await Restore.IntoAsync(backup, group.FolderOf(replica.Id), new("new", replica.Id, [.. group.Addresses], null), sameIds, default);
             Assert.Equal((backup.Header.Revision, backup.Header.Index), (founded.State.Revision, founded.State.AppliedIndex));
             Assert.Equal(backup.Header.Digest, founded.State.WithClusterId("old").Digest);
             Assert.Null(founded.Aside);

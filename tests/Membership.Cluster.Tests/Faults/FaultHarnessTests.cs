@@ -10,7 +10,7 @@ namespace Membership.Cluster.Tests.Faults;
 public sealed class FaultHarnessTests(ITestOutputHelper output)
 {
     private const int Seed = 1;
-    private const int Faults = 6;
+    private const int Faults = 7;
 
     [Fact]
     public async Task Every_history_is_linearizable_under_faults()

@@ -59,6 +59,14 @@ public sealed class PackageLoggersTests
     }
 
     [Fact]
+    public void A_follower_that_is_a_little_behind_causes_no_warning()
+    {
+        using var loggers = new PackageLoggers(new OneLogger(_lines), _time);
+        loggers.CreateLogger("cluster").Log(LogLevel.Warning, new EventId(1, PackageLoggers.SlowMember), "slow", null, (text, _) => text);
+        Assert.DoesNotContain("Warning: slow", _lines.Lines);
+    }
+
+    [Fact]
     public void Other_events_are_always_logged()
     {
         using var loggers = new PackageLoggers(new OneLogger(_lines), _time);

@@ -18,6 +18,9 @@ internal sealed class Links
     /// <summary>The speed limit of new connections in bytes per second; 0 for no limit.</summary>
     public int BytesPerSecond { get; set; }
 
+    /// <summary>The request that new connections send in two pieces; null for none.</summary>
+    public RequestSplit? Split { get; set; }
+
     /// <summary>The factory with which the node at <paramref name="from"/> connects to the others.</summary>
     public IConnectionFactory FactoryFor(EndPoint from) => new Factory(this, from);
 
@@ -75,7 +78,7 @@ internal sealed class Links
             try
             {
                 await socket.ConnectAsync(endpoint, cancellationToken);
-                return new Connection(new LinkStream(socket, link, links.BytesPerSecond));
+                return new Connection(new LinkStream(socket, link, links.BytesPerSecond, links.Split));
             }
             catch
             {
@@ -85,19 +88,29 @@ internal sealed class Links
         }
     }
 
-    private sealed class LinkStream(Socket socket, Link link, int bytesPerSecond) : NetworkStream(socket, ownsSocket: true)
+    private sealed class LinkStream(Socket socket, Link link, int bytesPerSecond, RequestSplit? split) : NetworkStream(socket, ownsSocket: true)
     {
         private static readonly TimeSpan slice = TimeSpan.FromMilliseconds(10);
         private static readonly TaskCompletionSource never = new();
         private readonly int born = link.Cuts;
         private readonly long bytesPerSlice = (long)(bytesPerSecond * slice.TotalSeconds);
         private long bytesInSlice;
+        private bool hasSplit;
 
         private bool Dead => link.Cuts != born;
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            var read = await base.ReadAsync(buffer, cancellationToken);
+            var read = 0;
+            try
+            {
+                read = await base.ReadAsync(buffer, cancellationToken);
+            }
+            finally
+            {
+                if (hasSplit) split!.IsAnswered.TrySetResult(read > 0);
+            }
+
             if (Dead)
                 await never.Task.WaitAsync(cancellationToken);
             return read;
@@ -105,6 +118,13 @@ internal sealed class Links
 
         public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
         {
+            if (buffer.Length == split?.Length)
+            {
+                await base.WriteAsync(buffer[..split.At], cancellationToken);
+                await Task.Delay(20 * slice, cancellationToken);
+                (buffer, hasSplit) = (buffer[split.At..], true);
+            }
+
             if (bytesPerSecond > 0)
                 await PaceAsync(buffer.Length, cancellationToken);
             if (!Dead)
@@ -151,4 +171,11 @@ internal sealed class Links
             await base.DisposeAsync();
         }
     }
+}
+
+/// <summary>Selects requests by their length, and gives the place at which they are split.</summary>
+internal sealed record RequestSplit(int Length, int At)
+{
+    /// <summary>Completes when the first such request was answered or given up.</summary>
+    public TaskCompletionSource<bool> IsAnswered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

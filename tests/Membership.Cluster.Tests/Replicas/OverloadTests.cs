@@ -143,6 +143,19 @@ public sealed class OverloadTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Timeouts_grow_in_small_steps_and_shrink_without_a_leader()
+    {
+        var rule = new StretchRule(new());
+        rule.OnAnswered(TimeSpan.FromSeconds(5));
+        rule.OnAnswered(TimeSpan.FromSeconds(5));
+        Assert.Equal(4, rule.Stretch);
+        rule.OnProbed(TimeSpan.FromSeconds(5));
+        Assert.Equal(4, rule.Stretch);
+        rule.OnProbed(TimeSpan.Zero);
+        Assert.Equal(2, rule.Stretch);
+    }
+
+    [Fact]
     public void A_paused_process_has_missed_no_elections()
     {
         var rule = new StretchRule(new());

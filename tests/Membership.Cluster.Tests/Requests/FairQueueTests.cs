@@ -118,6 +118,15 @@ public sealed class FairQueueTests
     }
 
     [Fact]
+    public void The_queue_is_limited_in_bytes()
+    {
+        var queue = new FairQueue(65_536, Limits, bytesMax: 10 * Make(Quiet).Encoded.Length);
+        Assert.Equal(10, Enumerable.Range(0, 20).Sum(_ => queue.Add([Make(Quiet)])));
+        Assert.Equal(10, queue.Take().Count);
+        Add(queue, Quiet);
+    }
+
+    [Fact]
     public void After_completion_nothing_is_added_and_waiting_proposals_are_taken()
     {
         var queue = new FairQueue(10, Limits);

@@ -72,6 +72,18 @@ public sealed class SnapshotDamageTests : IDisposable
     }
 
     [Fact]
+    public async Task Files_that_cannot_be_read_stop_the_start_and_are_not_taken_for_lost()
+    {
+        var (older, newest) = await WriteTwoAsync();
+        using (var store = Open())
+        using (File.OpenHandle(older.Path, share: FileShare.None))
+        using (File.OpenHandle(newest.Path, share: FileShare.None))
+            Assert.Throws<IOException>(store.LoadNewest);
+        using var again = Open();
+        Assert.Equal(newest, again.LoadNewest().Snapshot?.File);
+    }
+
+    [Fact]
     public async Task A_damaged_older_file_is_found_and_never_published()
     {
         var (older, newest) = await WriteTwoAsync();

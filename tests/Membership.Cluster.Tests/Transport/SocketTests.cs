@@ -98,8 +98,8 @@ public sealed class SocketTests
             NullLoggerFactory.Instance).BindAsync(new IPEndPoint(0, 0));
 
     private static RaftConnectionFactory NewFactory(Ballot ballot) =>
-        new(TcpNetwork.Instance, new(PeerPair.ClientIdentity, null, _ => PeerPair.ServerIdentity.ReplicaId, TimeProvider.System), _ => false, Limit, ballot,
-            TimeProvider.System, NullLoggerFactory.Instance);
+        new(TcpNetwork.Instance, new(PeerPair.ClientIdentity, null, _ => PeerPair.ServerIdentity.ReplicaId, TimeProvider.System), _ => false,
+            () => Limit, ballot, TimeProvider.System, NullLoggerFactory.Instance);
 
     private static Socket SocketOf(ConnectionContext connection) => ((TcpConnection)((RaftConnection)connection).Connection).Socket;
 

@@ -1,6 +1,6 @@
 namespace Membership.Cluster.Tests.Faults.Harness;
 
-/// <summary>Damage to one file of a stopped replica.</summary>
+/// <summary>Damage to one file of a replica.</summary>
 /// <param name="File">The file, relative to the data folder.</param>
 /// <param name="Kind">The kind of damage.</param>
 internal sealed record Damage(string File, string Kind)
@@ -14,8 +14,19 @@ internal sealed record Damage(string File, string Kind)
             return new(".", "deleted");
         }
 
+        return DoToFile(folder, random, file => Path.GetFileName(file) != "lock");
+    }
+
+    /// <summary>Damages a log file or a snapshot, which a running replica may have to read.</summary>
+    public static Damage DoWhileRunning(string folder, Random random) =>
+        DoToFile(folder, random, file => Path.GetExtension(file) == ".log" || Path.GetFileName(Path.GetDirectoryName(file)) == "snapshots");
+
+    public override string ToString() => $"{File}: {Kind}";
+
+    private static Damage DoToFile(string folder, Random random, Func<string, bool> isTarget)
+    {
         var files = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
-            .Where(file => Path.GetFileName(file) != "lock")
+            .Where(isTarget)
             .Order(StringComparer.Ordinal)
             .ToArray();
 
@@ -26,11 +37,9 @@ internal sealed record Damage(string File, string Kind)
         return new(Path.GetRelativePath(folder, file), DoTo(file, random));
     }
 
-    public override string ToString() => $"{File}: {Kind}";
-
     private static string DoTo(string file, Random random)
     {
-        using var handle = System.IO.File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite);
+        using var handle = System.IO.File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
         var used = UsedLength(handle);
         var kind = used == 0 ? 0 : random.Next(4);
         if (kind == 0)

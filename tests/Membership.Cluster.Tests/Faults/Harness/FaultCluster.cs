@@ -23,6 +23,7 @@ internal sealed class FaultCluster : IAsyncDisposable
 
     private readonly string _token = RandomNumberGenerator.GetHexString(32, lowercase: true);
     private readonly Dictionary<string, (IPEndPoint Raft, IPEndPoint Peer)> _addresses = [];
+    private readonly ShiftedTime _clientTime = new();
     private readonly MembershipClient _operator;
     private readonly CancellationTokenSource _stop = new();
     private Task _supervisor = Task.CompletedTask;
@@ -42,6 +43,9 @@ internal sealed class FaultCluster : IAsyncDisposable
                 "--id", one.Key, "--cluster", ClusterId, "--replicas", list, "--data", Path.Combine(folder, one.Key),
                 "--listen", $"{one.Value.Raft}", "--listen-peers", $"{one.Value.Peer}", "--listen-wire", $"{one.Value.Wire}",
                 "--secret-file", secret, "--admin-tokens-file", tokens, "--election-ms", "500-1000", "--snapshot-bytes", "65536",
+
+                // The model does not hide a closed network from other nodes.
+                "--directory", "open",
             ])),
         ];
         _operator = MakeClient(0);
@@ -90,12 +94,20 @@ internal sealed class FaultCluster : IAsyncDisposable
             Cluster = ClusterId,
             Replicas = [.. Enumerable.Range(first, Ids.Length).Select(i => EndPointOf(Replicas[i % Ids.Length]))],
             AnswerLimit = AnswerLimit,
+            TimeProvider = _clientTime,
         },
         ClientIdentity.AdminToken(_token));
 
     /// <summary>Creates a client that knows only this replica.</summary>
     public MembershipClient MakeClient(ReplicaUnderTest replica) => new(
-        new() { Cluster = ClusterId, Replicas = [EndPointOf(replica)] }, ClientIdentity.AdminToken(_token));
+        new() { Cluster = ClusterId, Replicas = [EndPointOf(replica)], TimeProvider = _clientTime }, ClientIdentity.AdminToken(_token));
+
+    /// <summary>Lets time pass at once for all replicas and clients.</summary>
+    public void Skip(TimeSpan time)
+    {
+        foreach (var replica in Replicas) replica.Skip(time);
+        _clientTime.Advance(time);
+    }
 
     /// <summary>Waits until a replica reports that it votes, has applied everything that was committed before, and has no problem.</summary>
     /// <param name="replica">The replica.</param>
@@ -135,15 +147,27 @@ internal sealed class FaultCluster : IAsyncDisposable
     /// </summary>
     public async Task ReplaceAsync(ReplicaUnderTest replica, TimeSpan limit)
     {
-        await RepeatAsync("remove", replica, () => _operator.Within(ChangeLimit).RemoveReplicaAsync(replica.Id), limit);
+        await RepeatAsync("remove", replica, () => RemoveAsync(replica), limit);
+        await WipeAsync(replica, limit);
+        replica.IsSupervised = true;
+        await RepeatAsync("add", replica, () => AddAsync(replica), limit);
+        if (!await WaitForRecoveryAsync(replica, limit, isNew: true)) throw new InvalidOperationException($"Replica {replica.Id} was added and is not whole: {replica.LastOutput}");
+    }
+
+    /// <summary>Kills a replica, and starts it in an empty folder.</summary>
+    public static async Task WipeAsync(ReplicaUnderTest replica, TimeSpan limit)
+    {
         await replica.KillAsync();
         if (Directory.Exists(replica.Folder)) Directory.Delete(replica.Folder, recursive: true);
         if (!await replica.StartAsync(limit)) throw new InvalidOperationException($"Replica {replica.Id} does not start in an empty folder: {replica.LastOutput}");
-        replica.IsSupervised = true;
-        var (raft, peer) = _addresses[replica.Id];
-        await RepeatAsync("add", replica, () => _operator.Within(ChangeLimit).AddReplicaAsync(replica.Id, $"{raft}", $"{peer}"), limit);
-        if (!await WaitForRecoveryAsync(replica, limit, isNew: true)) throw new InvalidOperationException($"Replica {replica.Id} was added and is not whole: {replica.LastOutput}");
     }
+
+    public Task<ClientOutcome<ulong>> RemoveAsync(ReplicaUnderTest replica) => _operator.Within(ChangeLimit).RemoveReplicaAsync(replica.Id);
+
+    public Task<ClientOutcome<ulong>> AddAsync(ReplicaUnderTest replica) =>
+        _operator.Within(ChangeLimit).AddReplicaAsync(replica.Id, $"{_addresses[replica.Id].Raft}", $"{_addresses[replica.Id].Peer}");
+
+    public Task<ClientOutcome<ulong>> TransferAsync(ReplicaUnderTest replica) => _operator.Within(ChangeLimit).TransferLeadershipAsync(replica.Id);
 
     /// <summary>Waits until all replicas have applied the same entries, and returns their digests.</summary>
     public async Task<IReadOnlyDictionary<string, string>> WaitForDigestsAsync(TimeSpan limit)

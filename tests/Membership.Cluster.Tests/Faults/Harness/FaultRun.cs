@@ -18,6 +18,7 @@ internal sealed class FaultRun(int seed, int faults, string folder, RunCounts co
     private const int ClientCount = 6;
     private const int NodeCount = 8;
     private const int NetworkCount = 3;
+    private const int FaultsPerLongPause = 10;
 
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
 
@@ -70,7 +71,7 @@ internal sealed class FaultRun(int seed, int faults, string folder, RunCounts co
         var asking = clients.RunAsync(registries, int.MaxValue, RequestPause, stop.Token);
         try
         {
-            await ApplyFaultsAsync(cluster);
+            await ApplyFaultsAsync(cluster, new(cluster, first => VisitAsync(cluster, clients, workload, first), Say));
             foreach (var replica in cluster.Replicas) await WaitForSignedChangeAsync(cluster, clients, workload, replica);
         }
         finally
@@ -99,14 +100,15 @@ internal sealed class FaultRun(int seed, int faults, string folder, RunCounts co
         var networks = new Dictionary<uint, uint>();
         foreach (var creator in nodes.Take(NetworkCount))
         {
-            var network = await admin.CreateNetworkAsync(new() { Creator = new(creator), Name = $"n{creator}", Enterprise = true });
-            networks.Add(network.Require().Network.Value, creator);
+            var network = new NewNetwork { Creator = new(creator), Name = $"n{creator}", Enterprise = true };
+            if (networks.Count == 0) network = network with { JoinRule = JoinRule.Token, JoinToken = RegistryClient.JoinToken };
+            networks.Add((await admin.CreateNetworkAsync(network)).Require().Network.Value, creator);
         }
 
         return new(networks, nodes[..NodeCount], nodes[NodeCount..]);
     }
 
-    private async Task ApplyFaultsAsync(FaultCluster cluster)
+    private async Task ApplyFaultsAsync(FaultCluster cluster, LongPause longPause)
     {
         var random = new Random(seed);
         var processes = new ProcessFaults(cluster, new(random.Next()), counts, Say, CheckExitCode);
@@ -116,9 +118,19 @@ internal sealed class FaultRun(int seed, int faults, string folder, RunCounts co
             var around = random.Next(2) == 0 ? environment.NextAsync() : Task.CompletedTask;
             await processes.NextAsync();
             await around;
+            if (i % FaultsPerLongPause != 0) continue;
+            await longPause.RunAsync(random.Next(cluster.Replicas.Count));
+            counts.Add(Counted.LongPauses);
         }
 
         foreach (var replica in cluster.Replicas) await cluster.WaitForRecoveryAsync(replica, StartLimit);
+    }
+
+    // A client with one request, like the command line. Each rotation changes the state, so a second execution shows.
+    private async Task<Reply> VisitAsync(FaultCluster cluster, Clients clients, Workload workload, int first)
+    {
+        await using var registry = new RegistryClient(cluster.MakeClient(first), _keys);
+        return await clients.AskAsync(registry, ClientCount, new(Command.RotateKey, 0, workload.RotatingNodes[0]));
     }
 
     // Each replica is tested with a client that knows only that replica.

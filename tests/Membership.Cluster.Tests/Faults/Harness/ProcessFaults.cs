@@ -4,7 +4,7 @@ using Membership.Replication;
 
 namespace Membership.Cluster.Tests.Faults.Harness;
 
-/// <summary>Faults that end or pause processes, one at a time: kills, pauses, failing disks and damaged files.</summary>
+/// <summary>Faults that end or pause processes, one at a time: kills, pauses, failing disks, damaged files and wiped folders.</summary>
 /// <param name="cluster">The replicas.</param>
 /// <param name="random">Determines the faults.</param>
 /// <param name="counts">Counts the faults.</param>
@@ -15,7 +15,7 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
 
     private readonly ShuffledChoices<Counted> _kinds = new(
-        random, Counted.DamagedFiles, Counted.DamagedFiles, Counted.DamagedFiles, Counted.Kills, Counted.Pauses, Counted.FailedDisks);
+        random, Counted.DamagedFiles, Counted.DamagedFiles, Counted.DamageWhileRunning, Counted.Wipes, Counted.Kills, Counted.Pauses, Counted.FailedDisks);
 
     /// <summary>Applies the next fault and returns when the affected replicas have recovered.</summary>
     public async Task NextAsync()
@@ -23,6 +23,8 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
         await (_kinds.Draw() switch
         {
             Counted.DamagedFiles => DamageAsync(),
+            Counted.DamageWhileRunning => DamageWhileRunningAsync(),
+            Counted.Wipes => WipeDuringChangesAsync(),
             Counted.Kills => KillAsync(),
             Counted.Pauses => PauseAsync(),
             _ => FailDiskAsync(),
@@ -91,8 +93,61 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
             say($"damage {victim.Id}, {damage}");
         }
 
-        var isWhole = await HasRecoveredAsync(victim);
         counts.Add(Counted.DamagedFiles, files.Count);
+        await RecoverOrReplaceAsync(victim);
+    }
+
+    // Another replica falls behind first, so that it needs the files. The restart at the end finds the damage that no reader has met.
+    private async Task DamageWhileRunningAsync()
+    {
+        var (victim, behind) = Draw(2) is [var one, var other] ? (one, other) : default;
+        (victim.IsSupervised, behind.IsSupervised) = (false, false);
+        await behind.KillAsync();
+        await cluster.TransferAsync(victim);
+        await Task.Delay(random.Next(4_000));
+        for (var count = random.Next(1, 4); count > 0; count--)
+        {
+            try
+            {
+                say($"damage running {victim.Id} while {behind.Id} is behind, {Damage.DoWhileRunning(victim.Folder, random)}");
+                counts.Add(Counted.DamageWhileRunning);
+            }
+            catch (Exception e) when (e is IOException or IndexOutOfRangeException)
+            {
+                // The replica has just deleted or locked the file, or no such file is left.
+            }
+        }
+
+        await behind.StartAsync(Limit);
+        behind.IsSupervised = true;
+        await WaitForRecoveryAsync([behind]);
+        await victim.KillAsync();
+        await RecoverOrReplaceAsync(victim);
+    }
+
+    // An operator first chooses the wrong replica. Then the wiped one loses its folder again while it is being added.
+    private async Task WipeDuringChangesAsync()
+    {
+        var (victim, healthy) = Draw(2) is [var one, var other] ? (one, other) : default;
+        say($"wipe {victim.Id}, and try to remove {healthy.Id}");
+        victim.IsSupervised = false;
+        await FaultCluster.WipeAsync(victim, Limit);
+        if ((await cluster.RemoveAsync(healthy)).Code == Code.Ok) throw new InvalidOperationException($"{healthy.Id} was removed beside the wiped {victim.Id}.");
+        if ((await cluster.TransferAsync(victim)).Code == Code.Ok) throw new InvalidOperationException($"The wiped {victim.Id} was made the leader.");
+
+        await cluster.RemoveAsync(victim);
+        await FaultCluster.WipeAsync(victim, Limit);
+        var adding = cluster.AddAsync(victim);
+        await Task.Delay(random.Next(1_000));
+        await FaultCluster.WipeAsync(victim, Limit);
+        say($"  wiped {victim.Id} during its addition: {await adding}");
+        counts.Add(Counted.Wipes);
+        await ReplaceAsync(victim);
+    }
+
+    private async Task RecoverOrReplaceAsync(ReplicaUnderTest victim)
+    {
+        var isWhole = await HasRecoveredAsync(victim);
         victim.IsSupervised = isWhole;
         if (isWhole) return;
         say($"  refused, {victim.LastOutput}");

@@ -11,13 +11,17 @@ namespace Membership.Cluster.Tests.Faults.Harness;
 /// <param name="keys">The keys of the signing nodes.</param>
 internal sealed class RegistryClient(MembershipClient admin, IReadOnlyDictionary<uint, NodeKey> keys) : IRegistry, IAsyncDisposable
 {
+    /// <summary>The token of the first network.</summary>
+    public const string JoinToken = "the token of the first network";
+
     public async Task<Reply> AskAsync(Request request)
     {
         var client = request.Actor == 0 ? admin : admin.As(ClientIdentity.Node(new(request.Actor), keys[request.Actor]));
         var (network, node) = (new NetworkId((ushort)request.Network), new NodeId(request.Node));
         return request.Command switch
         {
-            Command.Join => await ToReplyAsync(client, client.JoinNetworkAsync(node, network), answer => NetworkModel.NameOf(answer.Role)),
+            Command.Join => await ToReplyAsync(
+                client, client.JoinNetworkAsync(node, network, network.Value == 1 ? JoinToken : null), answer => NetworkModel.NameOf(answer.Role)),
             Command.Leave => await ToReplyAsync(client, client.LeaveNetworkAsync(node, network)),
             Command.Kick => await ToReplyAsync(client, client.KickMemberAsync(network, node)),
             Command.Promote => await ToReplyAsync(client, client.PromoteMemberAsync(network, node)),

@@ -22,6 +22,7 @@ internal sealed class ReplicaUnderTest(string id, string folder, IPEndPoint wire
     private Channel<string> _signs = Channel.CreateUnbounded<string>();
     private Process? _process;
     private TimeSpan _clock;
+    private TimeSpan _skipped;
 
     public string Id => id;
 
@@ -54,7 +55,12 @@ internal sealed class ReplicaUnderTest(string id, string folder, IPEndPoint wire
     public async Task<bool> StartAsync(TimeSpan limit)
     {
         lock (_lastLines) _lastLines.Clear();
-        if (HasEnded) StartProcess();
+        if (HasEnded)
+        {
+            StartProcess();
+            Order($"skip {_skipped.TotalMilliseconds:F0}");
+        }
+
         SetClock(_clock);
         Order("start");
         return await WaitForAsync("@up", limit);
@@ -73,6 +79,13 @@ internal sealed class ReplicaUnderTest(string id, string folder, IPEndPoint wire
     {
         _clock = offset;
         Order($"clock {offset.TotalMilliseconds:F0}");
+    }
+
+    /// <summary>Lets time pass at once for the replica, also for later starts. A paused replica sees it when it continues.</summary>
+    public void Skip(TimeSpan time)
+    {
+        _skipped += time;
+        Order($"skip {time.TotalMilliseconds:F0}");
     }
 
     /// <summary>Sends an order to <c>Membership.FaultReplica</c>. Does nothing when the process has ended.</summary>

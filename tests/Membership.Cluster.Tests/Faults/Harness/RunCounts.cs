@@ -7,6 +7,7 @@ internal enum Counted
 {
     Kills,
     Pauses,
+    LongPauses,
     DiskStalls,
     FailedDisks,
     ClockSteps,
@@ -14,6 +15,8 @@ internal enum Counted
     CutLinks,
     DamagedFiles,
     DamageRefused,
+    DamageWhileRunning,
+    Wipes,
     Replacements,
     Restarts,
     Operations,
@@ -40,6 +43,7 @@ internal sealed class RunCounts
     {
         Counted.Kills => "kills",
         Counted.Pauses => "pauses",
+        Counted.LongPauses => "pauses beyond a session",
         Counted.DiskStalls => "disk stalls",
         Counted.FailedDisks => "full and failing disks",
         Counted.ClockSteps => "clock steps",
@@ -47,6 +51,8 @@ internal sealed class RunCounts
         Counted.CutLinks => "phases of cut links",
         Counted.DamagedFiles => "damaged files",
         Counted.DamageRefused => "  of them refused",
+        Counted.DamageWhileRunning => "damaged files of running replicas",
+        Counted.Wipes => "wipes during changes of voters",
         Counted.Replacements => "replicas replaced",
         Counted.Restarts => "replicas that ended by themselves",
         Counted.Operations => "operations",

@@ -1,7 +1,7 @@
 namespace Membership.Cluster.Tests.Faults.Histories;
 
 /// <summary>The objects that the clients of a run use.</summary>
-/// <param name="Networks">Open enterprise networks, each with its creator, who is the first owner.</param>
+/// <param name="Networks">Enterprise networks that every node can join, each with its creator, who is the first owner.</param>
 /// <param name="Nodes">Nodes that join and leave the networks, including the creators.</param>
 /// <param name="RotatingNodes">Nodes whose keys are rotated. They sign nothing.</param>
 internal sealed record Workload(IReadOnlyDictionary<uint, uint> Networks, IReadOnlyList<uint> Nodes, IReadOnlyList<uint> RotatingNodes)

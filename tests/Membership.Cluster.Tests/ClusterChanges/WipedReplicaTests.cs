@@ -1,0 +1,39 @@
+using Membership.Cluster.Tests.Replicas;
+using Membership.Replication;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Membership.Cluster.Tests.ClusterChanges;
+
+/// <summary>No change of the cluster leads to a dead end beside a replica that has lost its folder or is down.</summary>
+public sealed class WipedReplicaTests(ITestOutputHelper output)
+{
+    [Theory]
+    [InlineData(true, "has no vote")]
+    [InlineData(false, "does not answer")]
+    public async Task A_change_that_would_rely_on_the_replica_is_refused_and_names_it(bool isRunning, string reason)
+    {
+        await using var group = new ReplicaGroup(output, 3);
+        await group.StartAllAsync();
+        var (leader, wiped) = (await group.LeaderAsync(), (await group.FollowerAsync()).Status.ReplicaId);
+        var healthy = group.Addresses.Single(replica => replica.Id != wiped && replica.Id != leader.Status.ReplicaId).Id;
+        await group.KillAsync(wiped);
+        group.Wipe(wiped);
+        if (isRunning) await group.StartAsync(wiped, bootstrap: false);
+
+        await RefusedAsync(Code.NotCaughtUp, $"'{wiped}' {reason}", () => leader.RemoveReplicaAsync(healthy));
+        await RefusedAsync(Code.NotCaughtUp, $"'{wiped}' {reason}", () => leader.RemoveReplicaAsync(leader.Status.ReplicaId));
+        await RefusedAsync(Code.ReplicaNotReady, $"'{wiped}' {reason}", () => leader.TransferLeadershipAsync(wiped));
+        if (isRunning) await RefusedAsync(Code.ReplicaInUse, "remove it first", () => leader.AddReplicaAsync(group.AddressOf(wiped)));
+
+        await leader.RemoveReplicaAsync(wiped);
+        Assert.True((await leader.RegisterAsync()).IsOk);
+    }
+
+    private static async Task RefusedAsync(Code code, string text, Func<Task> change)
+    {
+        var refusal = await Assert.ThrowsAsync<ClusterChangeException>(change);
+        Assert.Contains(text, refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(code, refusal.Code);
+    }
+}
