@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using Membership.Cli.Errors;
 using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
+using Membership.Replication.Offline;
+using Membership.Tests;
 using Xunit;
 
 namespace Membership.EndToEnd.Files;
@@ -45,6 +47,30 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
         var first = await client.WatchAsync(registered.Revision, new() { HistoryOf = RunningCluster.ClusterId }).FirstAsync();
         Assert.Equal("new", Assert.IsType<PresentState>(first).Cluster);
         Assert.IsType<WatchedEvent>(await client.WatchAsync(registered.Revision, new() { HistoryOf = "new" }).FirstAsync());
+    }
+
+    [Fact]
+    public async Task Skipped_network_ids_are_issued_when_no_other_id_is_left()
+    {
+        var (_, node) = await cluster.CreateAsync();
+        await using var replicas = new OwnReplicas("a");
+        var restored = await RestoreAsync(await SaveAsync(), replicas, "--new-secret", "--skip-network-ids", "65535");
+        Assert.Equal(ExitCode.Ok, restored.ExitCode);
+        replicas.StartAll("new");
+        await using var client = replicas.Connect("new");
+
+        // More networks than the shared cluster has ever deleted.
+        var created = await Task.WhenAll(Enumerable.Range(0, 100).Select(i => client.CreateNetworkAsync(new() { Creator = node.Id, Name = $"later-{i}" })));
+        Assert.Equal(100, created.Select(outcome => outcome.Require().Network).Distinct().Count());
+    }
+
+    [Fact]
+    public async Task An_imported_registry_keeps_its_next_ids()
+    {
+        await using var replicas = new OwnReplicas("a");
+        var (state, backup) = (Path.Combine(SourceTree.Root, "tests", "Membership.Pilot.Tests", "Files", "state-v1-live.json"), cluster.NewPath());
+        Assert.Equal(ExitCode.Ok, (await Tool.RunAsync("import", state, "--secret-file", replicas.SecretFile, "--out", backup)).ExitCode);
+        Assert.Equal($"{Backup.Read(backup).State.WithClusterId("new").Digest}", (await RestoreAsync(backup, replicas)).Value("digest"));
     }
 
     [Fact]

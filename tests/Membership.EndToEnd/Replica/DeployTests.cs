@@ -85,6 +85,11 @@ public sealed partial class DeployTests
         }
     }
 
+    // The specifier for the folder of credentials is new in systemd 251.
+    [Fact]
+    public void The_unit_works_with_systemd_247() =>
+        Assert.DoesNotContain("%d", File.ReadAllText(Path.Combine(Folder, "membership.service")), StringComparison.Ordinal);
+
     [Fact]
     public void Settings_file_has_valid_settings()
     {

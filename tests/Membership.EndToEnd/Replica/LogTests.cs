@@ -2,6 +2,9 @@ using System.Globalization;
 using System.Text.Json;
 using Membership.EndToEnd.Infrastructure;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Console;
+using Microsoft.Extensions.Options;
 using RegistryReplica;
 using Xunit;
 
@@ -53,6 +56,13 @@ public sealed class LogTests
     [InlineData("--log-format=xml", "log-format: one of text, json")]
     public void Wrong_setting_is_reported(string argument, string expected) => Assert.Equal(
         expected, Assert.Throws<FormatException>(() => LogPlan.Make(ReplicaSettings.Collect([argument], new ConfigurationBuilder().Build()))).Message);
+
+    [Fact]
+    public void A_full_queue_drops_lines_and_makes_no_caller_wait()
+    {
+        using var services = new ServiceCollection().AddLogging(LogPlan.Make(new ConfigurationBuilder().Build()).AddTo).BuildServiceProvider();
+        Assert.Equal(ConsoleLoggerQueueFullMode.DropWrite, services.GetRequiredService<IOptions<ConsoleLoggerOptions>>().Value.QueueFullMode);
+    }
 
     // Returns all lines up to the warning about the weak token, which the replica logs after its start.
     private static async Task<string[]> RunAsync(OwnReplicas replicas, params string[] more)
