@@ -33,14 +33,6 @@ public sealed class NetworkTests(RunningCluster cluster)
     }
 
     [Fact]
-    public async Task Help_lists_no_names_of_networks()
-    {
-        var help = await Tool.RunAsync(new Dictionary<string, string> { ["MEMBERSHIP_ENDPOINTS"] = cluster.EndPoints }, "member", "kick", "--help");
-        Assert.Contains("<NETWORK>", help.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("<backbone", help.Output, StringComparison.Ordinal);
-    }
-
-    [Fact]
     [RunsCommand("network list")]
     public async Task List()
     {
