@@ -19,9 +19,14 @@ public sealed class RunningDamageTests(ITestOutputHelper output)
         await group.StartAllAsync();
         var away = (await group.FollowerAsync()).Status.ReplicaId;
         await group.StopAsync(away);
+        await (await group.LeaderAsync()).FillAsync(snapshots: 3);
+
+        // With the usual interval, no further snapshot replaces a file during the test.
+        await group.StopAllAsync();
+        group.Configure = null;
+        await Task.WhenAll(group.Addresses.Where(replica => replica.Id != away).Select(replica => group.StartAsync(replica.Id, bootstrap: false)));
         var leader = await group.LeaderAsync();
-        await leader.FillAsync(snapshots: 3);
-        await group.AgreeAsync(leader.Status.Revision);
+        await group.AgreeAsync((await leader.RegisterAsync()).Revision);
 
         var random = new Random(Seed.Value);
         foreach (var folder in group.Running.Select(replica => Path.Combine(group.FolderOf(replica.Status.ReplicaId), "snapshots")))
