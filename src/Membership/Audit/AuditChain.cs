@@ -19,14 +19,27 @@ internal sealed class AuditChain
     /// <returns>The encoded record, valid until the next call.</returns>
     public ReadOnlySpan<byte> Append(ulong number, ref AuditHash head, AppliedEvent applied)
     {
-        _bytes.ResetWrittenCount();
-        Write(number, head, applied);
+        var writer = Begin(number, applied);
+        writer.Write(head.Bytes);
+        writer.Flush();
         head = AuditHash.Of(_hasher, _bytes.WrittenSpan);
         return _bytes.WrittenSpan;
     }
 
-    private void Write(ulong number, in AuditHash previous, AppliedEvent applied)
+    /// <summary>Encodes a record of the value trail. In place of a hash, it ends with the number of the audit record that precedes it.</summary>
+    /// <returns>The encoded record, valid until the next call.</returns>
+    public ReadOnlySpan<byte> EncodeValueEvent(ulong number, ulong lastAuditNumber, AppliedEvent applied)
     {
+        var writer = Begin(number, applied);
+        writer.Write(lastAuditNumber);
+        writer.Flush();
+        return _bytes.WrittenSpan;
+    }
+
+    // Writes all fields except the last one.
+    private FieldWriter Begin(ulong number, AppliedEvent applied)
+    {
+        _bytes.ResetWrittenCount();
         var writer = new FieldWriter(_bytes);
         writer.WriteArrayHeader(9);
         writer.Write(number);
@@ -39,9 +52,7 @@ internal sealed class AuditChain
         writer.Write(applied.Event.Action);
         var attributes = new AttributeWriter(writer);
         applied.Event.Describe(ref attributes);
-        writer = attributes.End();
-        writer.Write(previous.Bytes);
-        writer.Flush();
+        return attributes.End();
     }
 }
 

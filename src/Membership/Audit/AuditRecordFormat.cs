@@ -17,7 +17,7 @@ internal readonly record struct AuditRecord(ulong Revision, ReadOnlyMemory<byte>
 /// <summary>Decodes and checks the records that <see cref="AuditChain"/> encodes.</summary>
 internal static class AuditRecordFormat
 {
-    private const int FieldCount = 9;
+    public const int FieldCount = 9;
 
     /// <summary>Reads only the number and the revision.</summary>
     public static (ulong Number, ulong Revision) ReadHead(ReadOnlyMemory<byte> encoded)

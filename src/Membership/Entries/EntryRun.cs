@@ -23,8 +23,9 @@ internal sealed class EntryRun(Draft state)
     private readonly ImmutableArray<AppliedEvent>.Builder _events = ImmutableArray.CreateBuilder<AppliedEvent>();
 
     /// <summary>Applies one entry.</summary>
-    public AppliedEntry Run(in EntryFrame entry)
+    public AppliedEntry Run(in EntryFrame entry, long term)
     {
+        state.Term = term;
         if (entry.StateVersion > state.Header.StateVersion) ClusterClock.RaiseVersion(state, entry.StateVersion.Value);
         if (entry.Batch is not { } batch) return new([], [], IsReadable: true) { Checkpoint = entry.Checkpoint };
 
@@ -32,6 +33,7 @@ internal sealed class EntryRun(Draft state)
         RemoveExpiredInvites(state.Limits.SweepMax);
         ReadOnlySpan<ReadOnlyMemory<byte>> mutations = batch.Mutations;
         ExactlyOnce.RemoveExpired(state, ExpiredSessionsBase + 2 * mutations.Length);
+        IdempotencyKeys.RemoveOld(state, ExpiredSessionsBase);
         var outcomes = new Outcome[mutations.Length];
         _events.Capacity = Math.Max(_events.Count, outcomes.Length);
         for (var start = 0; start < outcomes.Length; start += _decoded.Length)
@@ -43,7 +45,7 @@ internal sealed class EntryRun(Draft state)
         }
 
         state.RemoveMembersOfDeleted();
-        state.TrimAudit();
+        state.TrimTrails();
         return new(ImmutableCollectionsMarshal.AsImmutableArray(outcomes), _events.DrainToImmutable(), IsReadable: true)
         {
             Networks = state.TakeNetworkVersions(),
@@ -61,7 +63,7 @@ internal sealed class EntryRun(Draft state)
         BeginSystemMutation();
         var before = header.Time;
         ClusterClock.SetBack(ref header, leaderTime);
-        Publish(new ClusterTimeCorrected(before, leaderTime), requestId: null);
+        Publish(new ClusterTimeCorrected(before, leaderTime), _context.ActorRole, requestId: null);
     }
 
     // Removes expired invites (section 2.5), the oldest first. All these removals have the same revision.
@@ -74,7 +76,7 @@ internal sealed class EntryRun(Draft state)
             var (_, network, target) = oldest;
             state.TryGetHeldInvite(target, network, out var invite);
             state.RemoveInvite(target, network, invite);
-            Publish(new InviteExpired(network, target), requestId: null);
+            Publish(new InviteExpired(network, target), _context.ActorRole, requestId: null);
         }
     }
 
@@ -92,28 +94,42 @@ internal sealed class EntryRun(Draft state)
         var header = proposal.Header;
         if (!proposal.HasHeader || header.Settled >= header.RequestId.Sequence) return new(Code.InvalidArgument, _context.Revision);
 
-        _context.Begin(header.Actor);
+        _context.Begin(WithKeyVersion(header.Actor));
         var mutation = proposal.Mutation;
         if (ExactlyOnce.Admit(_context, header, mutation, out var session) is { } outcome) return outcome;
-        var code = mutation is null ? proposal.Fault : mutation.CheckShape()?.Code ?? mutation.Apply(_context);
-        outcome = new(code, _context.Revision, code == Code.Ok ? _context.Results : default);
+        outcome = mutation is null ? new(proposal.Fault, _context.Revision) : mutation.CheckShape()?.ToOutcome(_context.Revision) ?? Apply(mutation);
         ExactlyOnce.Store(_context, header, session, outcome);
-        if (code == Code.Ok) PublishAll(header.RequestId);
+        if (!outcome.IsOk) return outcome;
+
+        // All events of a transaction have its last revision, so no page of a watch ends between them.
+        foreach (var (happened, role) in _context.EventsInOrder()) Publish(happened, role, header.RequestId);
         return outcome;
     }
 
-    private void PublishAll(RequestId requestId)
+    private Outcome Apply(Mutation mutation)
     {
-        var events = _context.EventsInOrder();
-        for (var i = 0; i < events.Count; i++) Publish(events[i], requestId);
+        var code = mutation.Apply(_context);
+        return new(code, _context.Revision, code == Code.Ok ? _context.Results : default) { Transaction = _context.Transaction };
     }
 
-    private void Publish(Event e, RequestId? requestId)
+    // The key version 0 stands for the node's current key.
+    private Actor WithKeyVersion(Actor actor) =>
+        actor is { Kind: ActorKind.Node, Version: 0 } && state.Header.StateVersion >= StateVersions.Transactions && state.TryGetNode(actor.Node, out var node)
+            ? Actor.ForNode(actor.Node, node.KeyVersion)
+            : actor;
+
+    private void Publish(Event e, string actorRole, RequestId? requestId)
     {
-        var applied = new AppliedEvent(
-            _context.Revision, _context.Now, _context.Actor, _context.ActorRole, requestId, e);
+        var applied = new AppliedEvent(_context.Revision, _context.Now, _context.Actor, actorRole, requestId, e);
         _events.Add(applied);
+        if (e is ValueEvent)
+        {
+            var next = state.NextValueEventNumber;
+            state.TryAppendValueEvent(next, applied.Revision, _audit.EncodeValueEvent(next, state.Header.LastAuditNumber, applied));
+            return;
+        }
+
         var number = ++state.Header.LastAuditNumber;
-        state.AppendAudit(_context.Revision, _audit.Append(number, ref state.Header.AuditHead, applied));
+        state.AppendAudit(applied.Revision, _audit.Append(number, ref state.Header.AuditHead, applied));
     }
 }

@@ -1,3 +1,4 @@
+using Membership.Collections;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -27,8 +28,11 @@ internal static class ExactlyOnce
         var key = SessionKey.Of(header.Actor, header.RequestId.Client);
         session = FindLive(c.State, key);
         if (session is not null && FindStoredOutcome(c, session, header) is { } stored) return stored;
+        var hasKey = IdempotencyKeys.AreUsedBy(c.State, header);
+        if (hasKey && IdempotencyKeys.Find(c, key, header) is { } keyed) return keyed;
         var code = CheckFreshness(c, header);
-        if (code == Code.Ok) code = CheckCredential(c, header.Actor, mutation);
+        if (code == Code.Ok && (!ActorGate.IsCurrent(c) || mutation?.HasStaleProof(c) is true)) code = Code.StaleCredential;
+        if (code == Code.Ok && hasKey) return IdempotencyKeys.MakeRoom(c, key) is var room and not Code.Ok ? new Outcome(room, c.Revision) : null;
         if (code == Code.Ok) code = session is null ? MakeRoom(c, key, mutation) : CheckUnsettled(c, session, header.Settled);
         if (code != Code.Ok) return new Outcome(code, c.Revision);
 
@@ -43,9 +47,15 @@ internal static class ExactlyOnce
     public static void Store(MutationContext c, in ProposalHeader header, Session? admitted, in Outcome outcome)
     {
         var key = SessionKey.Of(header.Actor, header.RequestId.Client);
+        var stored = new StoredOutcome(header.Fingerprint, outcome.Revision, outcome.Code, outcome.Results) { Transaction = outcome.Transaction };
+        if (IdempotencyKeys.AreUsedBy(c.State, header))
+        {
+            IdempotencyKeys.Store(c, key, header, stored);
+            return;
+        }
+
         var session = c.State.UseSession(key, admitted);
-        c.State.AddOutcome(
-            key, session, header.RequestId.Sequence, new(header.Fingerprint, outcome.Revision, outcome.Code, outcome.Results));
+        c.State.AddOutcome(key, session, header.RequestId.Sequence, stored);
         c.State.RaiseFloor(session, header.Settled + 1 ?? 0);
         session.LastUse = c.State.SessionNow;
         session.LastUseRevision = c.Revision;
@@ -80,11 +90,7 @@ internal static class ExactlyOnce
     {
         var sequence = header.RequestId.Sequence;
         if (session.Outcomes.TryGetValue(sequence, out var stored))
-        {
-            return stored.Content == header.Fingerprint
-                ? new Outcome(stored.Code, stored.Revision, stored.Results, Repeated: true)
-                : new Outcome(Code.RequestIdReused, c.Revision);
-        }
+            return stored.Content == header.Fingerprint ? stored.ToRepeated() : new Outcome(Code.RequestIdReused, c.Revision);
 
         return sequence < session.MinSequence ? new Outcome(Code.RequestSettled, c.Revision) : null;
     }
@@ -96,20 +102,6 @@ internal static class ExactlyOnce
         if (issuedAt < c.Now - c.Limits.FreshnessBehindMs) return Code.RequestExpired;
         if (issuedAt > c.Now + c.Limits.FreshnessAheadMs) return Code.RequestFromFuture;
         return ToSessionTime(c, issuedAt) > c.State.Header.SessionFloorTime ? Code.Ok : Code.RequestExpired;
-    }
-
-    // Step (3): checks the version of the credential, and the version of a join proof.
-    private static Code CheckCredential(MutationContext c, Actor actor, Mutation? mutation)
-    {
-        var stands = actor.Kind switch
-        {
-            ActorKind.Node => c.State.TryGetNode(actor.Node, out var node) && node.KeyVersion == actor.Version,
-            ActorKind.NetworkAdmin =>
-                c.State.TryGetNetwork(actor.Network, out var network) && network.AdminToken?.Version == actor.Version,
-            _ => true,
-        };
-        var staleProof = mutation is JoinNetwork join && join.HasStaleProof(c);
-        return stands && !staleProof ? Code.Ok : Code.StaleCredential;
     }
 
     // Step (4) for an existing session: checks the number of unsettled outcomes.
@@ -126,7 +118,7 @@ internal static class ExactlyOnce
     {
         if (CorrectsStoppedClock(c, key, mutation)) return Code.Ok;
         if (IsAtLimit(c, key)) RemoveExpired(c.State, int.MaxValue);
-        if (CountOfActor(c.State, key) >= LimitOf(c.Limits, key.Kind)) return Code.TooManySessions;
+        if (CountOfActor(c.State.Tables.Sessions, key) >= LimitOf(c.Limits, key.Kind)) return Code.TooManySessions;
         if (c.State.Tables.Sessions.Count < c.Limits.SessionsMax) return Code.Ok;
         return TryEvict(c) ? Code.Ok : Code.Overloaded;
     }
@@ -137,22 +129,24 @@ internal static class ExactlyOnce
         mutation is CorrectClusterTime && key.Kind == ActorKind.Admin && ClusterClock.IsAhead(c.State.Header, c.State.LeaderTime, c.Limits);
 
     private static bool IsAtLimit(MutationContext c, in SessionKey key) =>
-        c.State.Tables.Sessions.Count >= c.Limits.SessionsMax || CountOfActor(c.State, key) >= LimitOf(c.Limits, key.Kind);
+        c.State.Tables.Sessions.Count >= c.Limits.SessionsMax || CountOfActor(c.State.Tables.Sessions, key) >= LimitOf(c.Limits, key.Kind);
 
-    private static int LimitOf(Limits limits, ActorKind kind) => kind switch
+    /// <summary>Returns the maximum number of sessions of one actor.</summary>
+    public static int LimitOf(Limits limits, ActorKind kind) => kind switch
     {
         ActorKind.Admin => limits.AdminSessionsMax,
         ActorKind.Key => limits.KeySessionsMax,
         _ => limits.ActorSessionsMax,
     };
 
-    private static int CountOfActor(Draft state, in SessionKey key)
+    /// <summary>Counts the records that have the same actor as the key.</summary>
+    public static int CountOfActor<T>(OrderedMap<SessionKey, T> records, in SessionKey key)
     {
         // All admin tokens together count as one actor. All registering keys together count as another one.
         var all = key.Kind is ActorKind.Admin or ActorKind.Key;
         var from = SessionKey.First(key.Kind, all ? 0 : key.Id);
         var to = all ? SessionKey.First(key.Kind + 1) : SessionKey.First(key.Kind, key.Id + 1);
-        return state.Tables.Sessions.CountBetween(from, to);
+        return records.CountBetween(from, to);
     }
 
     private static bool TryEvict(MutationContext c)

@@ -109,7 +109,7 @@ public sealed class MembershipStore
         _draft.Continue(before);
         try
         {
-            var applied = isReadable ? _run.Run(frame) : new AppliedEntry([], [], IsReadable: false);
+            var applied = isReadable ? _run.Run(frame, term) : new AppliedEntry([], [], IsReadable: false);
             Publish(_draft.Publish(index, term));
             return applied;
         }

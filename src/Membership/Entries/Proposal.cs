@@ -8,7 +8,7 @@ namespace Membership;
 /// A mutation with its sender, its request id and a fingerprint of the request. A log entry can contain many proposals.
 /// </summary>
 /// <param name="RequestId">Identifies the request. A retry keeps it.</param>
-/// <param name="Fingerprint">The fingerprint of the request's content.</param>
+/// <param name="Fingerprint">The fingerprint of the request's content. With the default value, a replica computes it from the mutation.</param>
 /// <param name="Actor">The authenticated sender.</param>
 /// <param name="Mutation">The requested change.</param>
 /// <remarks>Immutable, so any thread can use it.</remarks>
@@ -35,12 +35,17 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
     /// </summary>
     public ShapeFault? CheckShape() =>
         Settled >= RequestId.Sequence ? new(Code.InvalidArgument, "settled")
-        : HasUnusedToken ? new(Code.InvalidArgument, "token")
-        : Mutation.CheckShape();
+        : Mutation.CheckShape() ?? FindUnusedToken(Mutation);
 
     // The caller expects that the token protects the network. Logs of earlier releases hold such mutations, so the state machine still applies them.
-    private bool HasUnusedToken =>
-        Mutation is CreateNetwork { JoinRule: JoinRule.Open, JoinToken: not null } or SetJoinRule { JoinRule: JoinRule.Open, Token: not null };
+    private static ShapeFault? FindUnusedToken(Mutation mutation) => mutation switch
+    {
+        CreateNetwork { JoinRule: JoinRule.Open, JoinToken: not null } or SetJoinRule { JoinRule: JoinRule.Open, Token: not null } => new(Code.InvalidArgument, "token"),
+        RunTransaction transaction => transaction.Steps
+            .Select(static (step, i) => FindUnusedToken(step.Mutation) is { } fault ? fault with { Step = i } : (ShapeFault?)null)
+            .FirstOrDefault(static fault => fault is not null),
+        _ => null,
+    };
 
     // Each thread reuses one buffer, so that encoding a proposal does not allocate a new one.
     [ThreadStatic]
@@ -61,6 +66,11 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
     /// <param name="encoded">The result of <see cref="Encode"/>, which can come from another replica.</param>
     public static NetworkId NetworkOf(ReadOnlyMemory<byte> encoded) =>
         ProposalFormat.Read(encoded, MembershipState.NewestVersion).Mutation?.Subject.Network ?? NetworkId.Backbone;
+
+    /// <summary>Returns the number of mutations that an encoded proposal counts as in its entry: the number of its steps, and at least 1.</summary>
+    /// <param name="encoded">The result of <see cref="Encode"/>, which can come from another replica.</param>
+    public static int WeightOf(ReadOnlyMemory<byte> encoded) =>
+        encoded.Span is [_, (byte)MutationKind.RunTransaction, ..] ? Math.Max(1, ProposalFormat.CountSteps(encoded)) : 1;
 }
 
 /// <summary>
@@ -93,22 +103,35 @@ internal static class ProposalFormat
     /// </summary>
     public static DecodedProposal Read(ReadOnlyMemory<byte> bytes, uint stateVersion)
     {
-        var r = new FieldReader(bytes);
+        var r = new FieldReader(bytes) { StateVersion = stateVersion };
         var header = default(ProposalHeader);
         var hasHeader = false;
         try
         {
             header = ReadHeader(ref r);
             hasHeader = true;
-            if (MutationTable.Find(header.Kind) is not { } row || row.SinceVersion > stateVersion)
-                return new(true, header, null, Code.UnknownCommand);
-            var mutation = row.ReadFields(ref r);
+            var mutation = MutationTable.Read(header.Kind, ref r);
             r.ReadEnd();
             return new(true, header, mutation, Code.Ok);
         }
+        catch (FormatViolationException e)
+        {
+            return new(hasHeader, header, null, e.Code);
+        }
+    }
+
+    /// <summary>Returns the number of steps of a transaction without decoding them; 0 when it is unreadable.</summary>
+    public static int CountSteps(ReadOnlyMemory<byte> bytes)
+    {
+        var r = new FieldReader(bytes);
+        try
+        {
+            ReadHeader(ref r);
+            return RunTransaction.ReadStepCount(ref r);
+        }
         catch (FormatViolationException)
         {
-            return new(hasHeader, header, null, Code.InvalidArgument);
+            return 0;
         }
     }
 

@@ -67,6 +67,9 @@ public readonly record struct Actor
     /// <summary>True for the holder of an admin token.</summary>
     public bool IsAdmin => Kind == ActorKind.Admin;
 
+    /// <summary>True when the actor stands for a node's current key. A replica then replaces <see cref="Version"/> before it proposes a change.</summary>
+    public bool MeansCurrentKey { get; private init; }
+
     /// <summary>The state machine itself.</summary>
     public static Actor System => default;
 
@@ -84,7 +87,10 @@ public readonly record struct Actor
     public static Actor NetworkAdmin(NetworkId network, ulong version, Role level = Role.Admin) =>
         new(ActorKind.NetworkAdmin, network.Value, version, level, null);
 
-    /// <summary>A node that signed with the key of this version.</summary>
+    /// <summary>A node with its current key, whatever the version of that key is when the replica applies the change.</summary>
+    public static Actor ForNode(NodeId node) => new(ActorKind.Node, node.Value, 1, default, null) { MeansCurrentKey = true };
+
+    /// <summary>A node that signed with the key of this version. Since state version 5, the version 0 stands for the current key.</summary>
     public static Actor ForNode(NodeId node, ulong keyVersion = 1) => new(ActorKind.Node, node.Value, keyVersion, default, null);
 
     /// <summary>A key that signed its own registration.</summary>
@@ -92,6 +98,12 @@ public readonly record struct Actor
 
     /// <summary>Returns true when the actor is this node.</summary>
     public bool Is(NodeId node) => Kind == ActorKind.Node && Id == node.Value;
+
+    /// <summary>Returns true when both actors have the same credential. <see cref="MeansCurrentKey"/> does not count.</summary>
+    public bool Equals(Actor other) => (Kind, Id, Version, Level, _key) == (other.Kind, other.Id, other.Version, other.Level, other._key);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => (int)Id ^ (int)Kind << 28;
 
     /// <summary>Returns the form that audit records and messages use, such as <c>node:5</c>.</summary>
     public override string ToString()

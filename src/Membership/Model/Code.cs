@@ -104,6 +104,18 @@ public enum Code : ushort
     Overloaded = 92,
     RateLimited = 93,
     OutcomeUnknown = 94,
+
+    // Conditions and values.
+    ConditionFailed = 100,
+    ValueNotFound = 101,
+    ValueNameInvalid = 102,
+    ValueInvalid = 103,
+    ValueTooLarge = 104,
+    ValueTaken = 105,
+    TooManyValues = 106,
+    ValuesFull = 107,
+    ValueNameInUse = 108,
+    ValueNotUnique = 109,
 #pragma warning restore CS1591
 }
 
@@ -210,6 +222,16 @@ public static class CodeText
         Code.Overloaded => ("overloaded", "overloaded, try again"),
         Code.RateLimited => ("rate_limited", "rate limited, try again"),
         Code.OutcomeUnknown => ("outcome_unknown", "outcome unknown, repeat with the same request id"),
+        Code.ConditionFailed => ("condition_failed", "cannot: a condition is not met"),
+        Code.ValueNotFound => ("value_not_found", "value not found"),
+        Code.ValueNameInvalid => ("value_name_invalid", "value name invalid: required are 1 to 128 of a-z, 0-9 and . _ - / :"),
+        Code.ValueInvalid => ("value_invalid", "value invalid: text must be UTF-8, JSON must be valid with at most 28 levels, and a unique value cannot be JSON"),
+        Code.ValueTooLarge => ("value_too_large", "value too long: allowed are 64 KiB, 256 bytes for a unique name, or the declared max_bytes"),
+        Code.ValueTaken => ("value_taken", "value already in use: its name is unique"),
+        Code.TooManyValues => ("too_many_values", "too many values: allowed are 64 for a node, network or member, and 10000 declarations"),
+        Code.ValuesFull => ("values_full", "cannot store more values: together they have reached 256 MiB"),
+        Code.ValueNameInUse => ("value_name_in_use", "cannot change whether a name is unique while values have it"),
+        Code.ValueNotUnique => ("value_not_unique", "cannot search by content: the name is not declared as unique"),
         _ => ("unknown_code", "unknown code"),
     };
 }

@@ -8,7 +8,10 @@ namespace Membership;
 public sealed record Limits
 {
     /// <summary>The value of <see cref="State.MembershipState.NewestVersion"/>.</summary>
-    internal const uint KnownStateVersion = 4;
+    internal const uint KnownStateVersion = 5;
+
+    /// <summary>The number of bytes with which each value counts towards <see cref="ValuesBytesMax"/>, in addition to its name and content.</summary>
+    internal const int ValueOverheadBytes = 128;
 
     /// <summary>The limits that every existing state version uses.</summary>
     public static Limits Production { get; } = new();
@@ -113,6 +116,33 @@ public sealed record Limits
 
     /// <summary>The maximum number of audit records in the state.</summary>
     public int AuditRecordsMax { get; init; } = 65_536;
+
+    /// <summary>The maximum number of events of values in the state.</summary>
+    public int ValueEventsMax { get; init; } = 65_536;
+
+    /// <summary>The maximum size of the content of a value, in bytes.</summary>
+    public int ValueBytesMax { get; init; } = 64 * 1024;
+
+    /// <summary>The maximum size of the content of a value with a unique name, in bytes.</summary>
+    public int UniqueValueBytesMax { get; init; } = 256;
+
+    /// <summary>The maximum size of all values, in bytes. A value counts with its name, its content and 128 further bytes.</summary>
+    public long ValuesBytesMax { get; init; } = 256L * 1024 * 1024;
+
+    /// <summary>The maximum number of values of one node, network or member.</summary>
+    public int ScopeValuesMax { get; init; } = 64;
+
+    /// <summary>The maximum number of declared names of values.</summary>
+    public int DeclarationsMax { get; init; } = 10_000;
+
+    /// <summary>The maximum number of steps of a transaction, and of its conditions. It belongs to the format, so tests cannot lower it.</summary>
+    public int TransactionStepsMax { get; } = 1_000;
+
+    /// <summary>The time for which the outcome of a request with an idempotency key is kept after its last use, in ms of session time: 24 hours.</summary>
+    public long IdempotencyKeyTtlMs { get; init; } = 24L * 3600 * 1000;
+
+    /// <summary>The number of idempotency keys above which the oldest ones end early, but not before the age of four minutes.</summary>
+    public int IdempotencyKeysKept { get; init; } = 262_144;
 
     /// <summary>The maximum number of mutations in one entry.</summary>
     public int EntryMutationsMax { get; init; } = 4_096;

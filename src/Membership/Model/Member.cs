@@ -8,7 +8,11 @@ namespace Membership;
 /// <param name="JoinedAt">The cluster time at which the member joined, in Unix ms.</param>
 /// <param name="JoinRevision">The revision at which the member joined. It defines the order of members.</param>
 /// <param name="Tags">0 to 10 tags, in the order of the request.</param>
-public readonly record struct Member(Role Role, long JoinedAt, ulong JoinRevision, ImmutableArray<string> Tags);
+public readonly record struct Member(Role Role, long JoinedAt, ulong JoinRevision, ImmutableArray<string> Tags)
+{
+    /// <summary>The revision that last changed the role or the tags; 0 when none did since state version 5.</summary>
+    internal ulong ChangedAt { get; init; }
+}
 
 /// <summary>The role of a member. Entries and snapshots store the numbers, so a number is never reused.</summary>
 public enum Role : byte

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace Membership;
@@ -8,6 +9,24 @@ public static class NameRules
 {
     /// <summary>The reserved name of the backbone.</summary>
     public const string Backbone = "backbone";
+
+    private const int ValueNameLengthMax = 128;
+
+    private static readonly SearchValues<char> ValueNameCharacters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789._-/:");
+
+    /// <summary>Returns a sentence that says why a network cannot have this name; null for a valid name. Another network may have it already.</summary>
+    public static string? FindNetworkNameProblem(string? name)
+    {
+        var max = Limits.Production.NameBytesMax;
+        if (string.IsNullOrEmpty(name)) return "The name is empty.";
+        if (name.Length > max) return $"The name has more than {max} characters.";
+        if (name[0] == '-' || name[^1] == '-') return "The name begins or ends with a hyphen.";
+        if (!IsLabel(name, max)) return "The name has a character other than a-z, 0-9 and the hyphen.";
+        return name == Backbone ? "The name is reserved." : null;
+    }
+
+    /// <summary>Returns true for 1 to 128 characters of <c>a-z 0-9 . _ - / :</c>.</summary>
+    public static bool IsValueName(string? name) => name is { Length: >= 1 and <= ValueNameLengthMax } && !name.AsSpan().ContainsAnyExcept(ValueNameCharacters);
 
     /// <summary>
     /// Returns true when the text has 1 to <paramref name="bytesMax"/> characters of <c>a-z 0-9 -</c> and neither starts nor ends with <c>-</c>.

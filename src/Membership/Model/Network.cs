@@ -34,9 +34,12 @@ public sealed record Network
 
     /// <summary>
     /// The revision that changed the join rule to <see cref="JoinRule.Open"/>; 0 when the network was created open or is not open. Non-members cannot see
-    /// events from before this revision. Snapshots do not store the value, because a replica has no events from before its snapshot.
+    /// events from before this revision. Snapshots do not store the value, because their audit trail shows it for all events that they keep.
     /// </summary>
     internal ulong OpenedRevision { get; init; }
+
+    /// <summary>The revision that last created the network or changed one of its settings; 0 when none did since state version 5.</summary>
+    internal ulong ChangedAt { get; init; }
 }
 
 /// <summary>The policy of a network.</summary>

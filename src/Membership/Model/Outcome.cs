@@ -20,6 +20,9 @@ public readonly record struct Outcome(Code Code, ulong Revision, Results Results
 
     /// <summary>The <see cref="Results"/> of a successful mutation; null when the mutation was rejected or its outcome is unknown.</summary>
     public Results? Answer => IsOk ? Results : null;
+
+    /// <summary>The results of a transaction's steps, or the step or condition that was rejected; null for other mutations.</summary>
+    public TransactionOutcome? Transaction { get; init; }
 }
 
 /// <summary>

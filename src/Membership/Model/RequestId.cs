@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 
 namespace Membership;
 
@@ -13,6 +15,25 @@ namespace Membership;
 public readonly record struct RequestId(ulong Client, ulong Sequence) : ISpanParsable<RequestId>
 {
     internal const int TextLength = 32;
+
+    /// <summary>The sequence of all ids that stand for an idempotency key.</summary>
+    internal const ulong KeySequence = ulong.MaxValue;
+
+    private const int KeyBytesMax = 256;
+
+    /// <summary>True when the id stands for an idempotency key.</summary>
+    internal bool IsOfKey => Sequence == KeySequence;
+
+    /// <summary>Returns true for a text of 1 to 256 UTF-8 bytes.</summary>
+    public static bool IsIdempotencyKey([NotNullWhen(true)] string? text) =>
+        text is { Length: > 0 } && NameRules.FitsBytes(text, KeyBytesMax) && NameRules.IsWellFormed(text);
+
+    /// <summary>Returns the id that stands for an idempotency key. The replicas keep the outcome of such a request for a day, and it needs no settling.</summary>
+    /// <param name="key">Any text of 1 to 256 UTF-8 bytes, such as a UUID.</param>
+    /// <exception cref="ArgumentException">The key is empty or too long.</exception>
+    public static RequestId ForKey(string key) => IsIdempotencyKey(key)
+        ? new(BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(key))), KeySequence)
+        : throw new ArgumentException("An idempotency key has 1 to 256 UTF-8 bytes.", nameof(key));
 
     /// <summary>Returns 32 lower-case hex digits.</summary>
     public override string ToString() =>

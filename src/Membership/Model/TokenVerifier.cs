@@ -20,7 +20,11 @@ public readonly record struct VersionedVerifier(ulong Version, TokenVerifier Ver
 /// <summary>The proof that a joining node knows the join token. The replica that receives the request computes the proof.</summary>
 /// <param name="Version">The version of the verifier whose salt was used.</param>
 /// <param name="Mac">The keyed hash over that salt and the given token.</param>
-public sealed record TokenProof(ulong Version, TokenMac Mac);
+public sealed record TokenProof(ulong Version, TokenMac Mac)
+{
+    /// <summary>The version of a verifier that an earlier step of the same transaction sets.</summary>
+    public const ulong OfEarlierStep = 0;
+}
 
 /// <summary>16 bytes that make equal tokens have different verifiers. They also name the cluster secret.</summary>
 /// <param name="High">The first 8 bytes, big-endian.</param>

@@ -43,7 +43,7 @@ public sealed record CreateNetwork : Mutation
 
     internal override MutationSubject Subject => default;
 
-    internal override ShapeFault? CheckShape() => ShapeFault.Node(Creator, "node_id");
+    internal override ShapeFault? CheckShape() => ShapeFault.Node(Creator, "node_id") ?? ShapeFault.Text(Name, "name");
 
     internal override void WriteFields(ref FieldWriter w)
     {
@@ -87,7 +87,7 @@ public sealed record CreateNetwork : Mutation
         if (NetworkNames.IsTaken(c, Name)) return Code.NameTaken;
         if (!NetworkIds.TryTake(c, out var id)) return Code.IdSpaceExhausted;
 
-        c.State.PutNetwork(new()
+        c.State.ChangeNetwork(new()
         {
             Id = id,
             Name = Name,

@@ -33,7 +33,7 @@ public sealed record DemoteMember(NetworkId Network, NodeId Target, NodeId? Node
         if (member.Role == Role.Owner) return Code.CannotChangeOwner;
         if (member.Role == Role.Member) return Code.AlreadyPlainMember;
 
-        c.State.PutMember(Network, Target, member with { Role = Role.Member });
+        c.State.ChangeMember(Network, Target, member with { Role = Role.Member });
         c.Results = new(Role: Role.Member);
         c.Emit(new MemberDemoted(Network, Target, member.Role));
         InviteRemoval.SentBy(c, Target, Network, InviteRevokeCause.InviterDemoted);

@@ -41,10 +41,7 @@ public sealed record JoinNetwork(NodeId Node, NetworkId Network, TokenProof? Pro
         return r.TryReadNil() ? new(node, network) : throw new FormatViolationException("a proof without its version");
     }
 
-    /// <summary>
-    /// Returns true when the join token was replaced after the proof was computed. The proof then says nothing about the current token.
-    /// </summary>
-    internal bool HasStaleProof(MutationContext c) =>
+    internal override bool HasStaleProof(MutationContext c) =>
         Proof is { } proof
         && c.State.TryGetNetwork(Network, out var network)
         && network.JoinToken is { } token

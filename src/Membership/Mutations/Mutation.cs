@@ -13,11 +13,17 @@ public abstract record Mutation
     /// <summary>The kind of this mutation.</summary>
     public abstract MutationKind Kind { get; }
 
+    /// <summary>Returns the state version that the mutation needs. With an earlier version, its outcome is <see cref="Code.UnknownCommand"/>.</summary>
+    public uint SinceVersion() => MutationTable.Find(Kind)!.SinceVersion;
+
     /// <summary>The network and the member that the mutation is about.</summary>
     internal abstract MutationSubject Subject { get; }
 
     /// <summary>Returns the first fault that does not depend on the state, such as node 0 or the backbone; null when there is none.</summary>
     internal virtual ShapeFault? CheckShape() => null;
+
+    /// <summary>Returns true when a join token was replaced after the mutation's proof of it was computed. The proof then says nothing about the token.</summary>
+    internal virtual bool HasStaleProof(MutationContext c) => false;
 
     /// <summary>Writes the fields as one array.</summary>
     internal abstract void WriteFields(ref FieldWriter w);

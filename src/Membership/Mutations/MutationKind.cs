@@ -32,6 +32,12 @@ public enum MutationKind : byte
     RespondInvite = 23,
     RevokeInvite = 24,
     CorrectClusterTime = 25,
+    RunTransaction = 26,
+    AddMemberTags = 27,
+    RemoveMemberTags = 28,
+    SetValue = 29,
+    RemoveValue = 30,
+    DeclareValue = 31,
 #pragma warning restore CS1591
 }
 
@@ -73,12 +79,24 @@ internal static class MutationTable
         new(MutationKind.RespondInvite, "respond_invite", 1, RespondInvite.Read),
         new(MutationKind.RevokeInvite, "revoke_invite", 1, RevokeInvite.Read),
         new(MutationKind.CorrectClusterTime, "correct_cluster_time", 2, CorrectClusterTime.Read),
+        new(MutationKind.RunTransaction, "run_transaction", 5, RunTransaction.Read),
+        new(MutationKind.AddMemberTags, "add_member_tags", 5, AddMemberTags.Read),
+        new(MutationKind.RemoveMemberTags, "remove_member_tags", 5, RemoveMemberTags.Read),
+        new(MutationKind.SetValue, "set_value", 5, SetValue.Read),
+        new(MutationKind.RemoveValue, "remove_value", 5, RemoveValue.Read),
+        new(MutationKind.DeclareValue, "declare_value", 5, DeclareValue.Read),
     ];
 
     private static readonly MutationRow?[] ByKind = IndexByKind();
 
     /// <summary>Returns the row of a kind, or null when this library does not know the kind.</summary>
     public static MutationRow? Find(MutationKind kind) => (int)kind < ByKind.Length ? ByKind[(int)kind] : null;
+
+    /// <summary>Reads the fields of a mutation.</summary>
+    /// <exception cref="FormatViolationException">The fields are invalid, or the reader's state version does not know the kind.</exception>
+    public static Mutation Read(MutationKind kind, ref FieldReader r) => Find(kind) is { } row && !(row.SinceVersion > r.StateVersion)
+        ? row.ReadFields(ref r)
+        : throw new FormatViolationException("unknown kind of mutation", Code.UnknownCommand);
 
     private static MutationRow?[] IndexByKind()
     {

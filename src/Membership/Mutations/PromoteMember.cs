@@ -33,7 +33,7 @@ public sealed record PromoteMember(NetworkId Network, NodeId Target, NodeId? Nod
         if (member.Role == Role.Owner) return Code.CannotChangeOwner;
         if (member.Role == Role.Admin) return Code.AlreadyAdmin;
 
-        c.State.PutMember(Network, Target, member with { Role = Role.Admin });
+        c.State.ChangeMember(Network, Target, member with { Role = Role.Admin });
         c.Results = new(Role: Role.Admin);
         c.Emit(new MemberPromoted(Network, Target, member.Role));
         return Code.Ok;

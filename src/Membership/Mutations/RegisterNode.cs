@@ -15,6 +15,8 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
 
     internal override MutationSubject Subject => default;
 
+    internal override ShapeFault? CheckShape() => ShapeFault.Text(ExternalId ?? "", "external_id");
+
     internal override void WriteFields(ref FieldWriter w)
     {
         w.WriteArrayHeader(3);
@@ -43,7 +45,7 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
         if (c.State.Tables.Nodes.Count >= c.Limits.MaxNodes || header.LastNodeId >= uint.MaxValue - 1) return Code.TooManyNodes;
 
         var id = new NodeId(++c.State.Header.LastNodeId);
-        c.State.PutNode(id, new(PublicKey, KeyVersion: 1, ExternalId ?? "", TaskExec: false, c.Now));
+        c.State.ChangeNode(id, new(PublicKey, KeyVersion: 1, ExternalId ?? "", TaskExec: false, c.Now));
         c.Results = new(Node: id);
         c.Emit(new NodeRegistered(id));
         return Code.Ok;

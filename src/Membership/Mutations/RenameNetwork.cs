@@ -15,7 +15,7 @@ public sealed record RenameNetwork(NetworkId Network, string Name, NodeId? Node 
 
     internal override MutationSubject Subject => new(Network);
 
-    internal override ShapeFault? CheckShape() => ShapeFault.Node(Node, "node_id") ?? ShapeFault.Network(Network);
+    internal override ShapeFault? CheckShape() => ShapeFault.Text(Name, "name") ?? ShapeFault.Node(Node, "node_id") ?? ShapeFault.Network(Network);
 
     internal override void WriteFields(ref FieldWriter w)
     {
@@ -38,7 +38,7 @@ public sealed record RenameNetwork(NetworkId Network, string Name, NodeId? Node 
         if (NetworkNames.IsTaken(c, Name, Network)) return Code.NameTaken;
 
         if (network.Name == Name) return Code.Ok;
-        c.State.PutNetwork(network with { Name = Name });
+        c.State.ChangeNetwork(network with { Name = Name });
         c.Emit(new NetworkRenamed(Network, network.Name, Name));
         return Code.Ok;
     }

@@ -40,11 +40,12 @@ public sealed record SetExprPolicy(
 
     internal override Code Apply(MutationContext c)
     {
-        if (RoleGate.OwnerOrAdmin(c, Network, Node, out _) is var gate and not Code.Ok) return gate;
+        if (RoleGate.OwnerOrAdmin(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
         if (Verdict != Code.Ok || Document.Length > c.Limits.ExprPolicyBytesMax) return Code.ExprPolicyInvalid;
 
         c.State.Tables.ExprPolicies.TryGetValue(Network, out var old);
         if (old.Span.SequenceEqual(Document.Span)) return Code.Ok;
+        c.State.ChangeNetwork(network);
         c.State.PutExprPolicy(Network, Document);
         c.Emit(Document.IsEmpty ? new ExprPolicyCleared(Network) : new ExprPolicySet(Network, Document.Length));
         return Code.Ok;

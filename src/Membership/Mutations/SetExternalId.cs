@@ -14,7 +14,7 @@ public sealed record SetExternalId(NodeId Node, string ExternalId) : Mutation
 
     internal override MutationSubject Subject => default;
 
-    internal override ShapeFault? CheckShape() => ShapeFault.Node(Node, "node_id");
+    internal override ShapeFault? CheckShape() => ShapeFault.Node(Node, "node_id") ?? ShapeFault.Text(ExternalId, "external_id");
 
     internal override void WriteFields(ref FieldWriter w)
     {
@@ -38,7 +38,7 @@ public sealed record SetExternalId(NodeId Node, string ExternalId) : Mutation
         c.Results = new(Node: Node);
         if (node.ExternalId != ExternalId)
         {
-            c.State.PutNode(Node, node with { ExternalId = ExternalId });
+            c.State.ChangeNode(Node, node with { ExternalId = ExternalId });
             c.Emit(new ExternalIdSet(Node, ExternalId));
         }
 

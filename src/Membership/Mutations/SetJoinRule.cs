@@ -51,7 +51,7 @@ public sealed record SetJoinRule(NetworkId Network, JoinRule JoinRule, TokenVeri
         var tokenChanged = joinToken?.Version != network.JoinToken?.Version;
         if (network.JoinRule == JoinRule && !tokenChanged) return Code.Ok;
 
-        c.State.PutNetwork(network with { JoinRule = JoinRule, JoinToken = joinToken, OpenedRevision = JoinRule == JoinRule.Open ? c.Revision : 0 });
+        c.State.ChangeNetwork(network with { JoinRule = JoinRule, JoinToken = joinToken, OpenedRevision = JoinRule == JoinRule.Open ? c.Revision : 0 });
         c.Emit(new NetworkJoinRuleChanged(Network, network.JoinRule, JoinRule, tokenChanged));
         if (network.JoinRule == JoinRule.Invite && JoinRule != JoinRule.Invite)
             InviteRemoval.InNetwork(c, Network, InviteRevokeCause.JoinRuleChanged);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -17,38 +16,17 @@ public sealed record SetMemberTags(NetworkId Network, NodeId Target, ImmutableAr
 
     internal override MutationSubject Subject => new(Network, Target);
 
-    internal override ShapeFault? CheckShape() => TargetFields.CheckShape(Network, Target, Node);
+    private TagChange Change => new(Network, Target, Tags, Node);
 
-    internal override void WriteFields(ref FieldWriter w)
-    {
-        w.WriteArrayHeader(4);
-        w.Write(Network);
-        w.Write(Target);
-        w.Write(Tags);
-        w.Write(Node);
-    }
+    internal override ShapeFault? CheckShape() => Change.CheckShape();
+
+    internal override void WriteFields(ref FieldWriter w) => Change.Write(ref w);
 
     internal static SetMemberTags Read(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(4);
-        return new(r.ReadNetworkId(), r.ReadNodeId(), r.ReadTexts(int.MaxValue), r.ReadOptionalNodeId());
+        var (network, target, tags, node) = TagChange.Read(ref r);
+        return new(network, target, tags, node);
     }
 
-    internal override Code Apply(MutationContext c)
-    {
-        if (RoleGate.OwnerOrAdmin(c, Network, Node, out _) is var gate and not Code.Ok) return gate;
-        if (Tags.Length > c.Limits.TagsMax) return Code.TooManyTags;
-        foreach (var tag in Tags)
-        {
-            if (!NameRules.IsLabel(tag, c.Limits.TagBytesMax)) return Code.TagInvalid;
-        }
-
-        if (!c.State.TryGetMember(Network, Target, out var member)) return Code.NotAMember;
-
-        var tags = Tags.Length < 2 ? Tags : [.. Tags.Distinct(StringComparer.Ordinal)];
-        if (tags.AsSpan().SequenceEqual(member.Tags.AsSpan())) return Code.Ok;
-        c.State.PutMember(Network, Target, member with { Tags = tags });
-        c.Emit(new MemberTagsChanged(Network, Target, tags));
-        return Code.Ok;
-    }
+    internal override Code Apply(MutationContext c) => Change.Apply(c, static (_, given) => given);
 }

@@ -39,7 +39,7 @@ public sealed record SetNetworkAdminToken(NetworkId Network, TokenVerifier? Toke
         if (RoleGate.Owner(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
 
         if (Token is null && network.AdminToken is null) return Code.Ok;
-        c.State.PutNetwork(network with { AdminToken = Token is { } token ? new(c.Revision, token) : null });
+        c.State.ChangeNetwork(network with { AdminToken = Token is { } token ? new(c.Revision, token) : null });
         c.Emit(new NetworkAdminTokenChanged(Network));
         return Code.Ok;
     }

@@ -36,7 +36,7 @@ public sealed record SetNetworkEnterprise(NetworkId Network, bool Enterprise) : 
         if (!Enterprise && network.JoinRule == JoinRule.Invite) return Code.CannotDisable;
 
         if (network.Enterprise == Enterprise) return Code.Ok;
-        c.State.PutNetwork(network with { Enterprise = Enterprise });
+        c.State.ChangeNetwork(network with { Enterprise = Enterprise });
         c.Emit(new NetworkEnterpriseChanged(Network, Enterprise, c.State.CountMembers(Network)));
         return Code.Ok;
     }

@@ -34,7 +34,8 @@ public sealed record SetNetworkPolicy : Mutation
     internal override ShapeFault? CheckShape()
     {
         if (MaxMembers is null && AllowedPorts is null && Description is null) return new(Code.InvalidArgument, "max_members");
-        return ShapeFault.Node(Node, "node_id") ?? ShapeFault.Network(Network);
+        if (AllowedPorts is { IsDefault: true }) return new(Code.InvalidArgument, "allowed_ports");
+        return ShapeFault.Text(Description ?? "", "description") ?? ShapeFault.Node(Node, "node_id") ?? ShapeFault.Network(Network);
     }
 
     internal override void WriteFields(ref FieldWriter w)
@@ -74,7 +75,7 @@ public sealed record SetNetworkPolicy : Mutation
             AllowedPorts is { } ports ? [.. ports.Distinct().Select(port => (ushort)port)] : old.AllowedPorts,
             Description ?? old.Description);
         if (policy.Equals(old)) return Code.Ok;
-        c.State.PutNetwork(network with { Policy = policy });
+        c.State.ChangeNetwork(network with { Policy = policy });
         c.Emit(new NetworkPolicyChanged(Network, old, policy));
         return Code.Ok;
     }

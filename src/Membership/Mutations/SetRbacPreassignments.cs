@@ -16,7 +16,9 @@ public sealed record SetRbacPreassignments(NetworkId Network, ImmutableArray<Pre
 
     internal override MutationSubject Subject => new(Network);
 
-    internal override ShapeFault? CheckShape() => ShapeFault.Network(Network);
+    internal override ShapeFault? CheckShape() => Roles.IsDefault || Roles.Any(static role => ShapeFault.Text(role.ExternalId, "roles") is not null)
+        ? new(Code.InvalidArgument, "roles")
+        : ShapeFault.Network(Network);
 
     internal override void WriteFields(ref FieldWriter w)
     {
@@ -56,6 +58,7 @@ public sealed record SetRbacPreassignments(NetworkId Network, ImmutableArray<Pre
 
         c.Results = new(Number: (uint)Roles.Length);
         if (IsSame(c)) return Code.Ok;
+        c.State.ChangeNetwork(network);
         c.State.RemovePreAssignments(Network);
         foreach (var assignment in Roles) c.State.AddPreAssignment(Network, assignment);
         c.Emit(new PreAssignmentsSet(Network, Roles.Length));

@@ -36,7 +36,7 @@ public sealed record SetTaskExec(NodeId Node, bool Enabled) : Mutation
 
         c.Results = new(Node: Node);
         if (node.TaskExec == Enabled) return Code.Ok;
-        c.State.PutNode(Node, node with { TaskExec = Enabled });
+        c.State.ChangeNode(Node, node with { TaskExec = Enabled });
         c.Emit(new TaskExecChanged(Node, node.TaskExec, Enabled));
         return Code.Ok;
     }

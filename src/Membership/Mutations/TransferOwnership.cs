@@ -35,8 +35,8 @@ public sealed record TransferOwnership(NetworkId Network, NodeId NewOwner, NodeI
         // A network with members has an owner (I1).
         c.State.Tables.Owners.TryGetValue(Network, out var oldOwner);
         c.State.TryGetMember(Network, oldOwner, out var old);
-        c.State.PutMember(Network, oldOwner, old with { Role = Role.Admin });
-        c.State.PutMember(Network, NewOwner, successor with { Role = Role.Owner });
+        c.State.ChangeMember(Network, oldOwner, old with { Role = Role.Admin });
+        c.State.ChangeMember(Network, NewOwner, successor with { Role = Role.Owner });
         c.Results = new(Node: oldOwner);
         c.Emit(new OwnershipTransferred(Network, oldOwner, NewOwner, successor.Role));
         return Code.Ok;

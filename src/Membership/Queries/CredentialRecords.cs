@@ -106,7 +106,10 @@ public readonly struct SessionRecords
     /// </summary>
     /// <param name="actor">The sender. The version of its credential does not matter.</param>
     /// <param name="id">The request's id.</param>
-    public bool IsDecided(Actor actor, RequestId id) =>
-        _state.Tables.Sessions.TryGetValue(SessionKey.Of(actor, id.Client), out var session)
-        && (id.Sequence < session.MinSequence || session.Outcomes.TryGetValue(id.Sequence, out _));
+    public bool IsDecided(Actor actor, RequestId id)
+    {
+        var key = SessionKey.Of(actor, id.Client);
+        return (id.IsOfKey && _state.Tables.KeyedOutcomes.ContainsKey(key))
+            || (_state.Tables.Sessions.TryGetValue(key, out var session) && (id.Sequence < session.MinSequence || session.Outcomes.ContainsKey(id.Sequence)));
+    }
 }

@@ -57,12 +57,16 @@ public sealed partial class Viewer
             ExternalIdSet set => Is(set.Node),
             NodeRegistered or NodeDeregistered or NodeKeyRotated or TaskExecChanged or ClusterTimeCorrected => true,
 
-            // Only admins can query the admin tokens and the pre-assigned roles of networks.
-            NetworkAdminTokenChanged or PreAssignmentsSet => false,
+            // Only admins can query the admin tokens and the pre-assigned roles of networks, and the declarations of values.
+            NetworkAdminTokenChanged or PreAssignmentsSet or ValueDeclared => false,
+            ValueEvent value => MayRead(value.Scope, value.Name) && (value.Scope.Network is null || MaySeeOfNetwork(applied, onlyIfManaged: false)),
             InviteCreated or InviteResponded or InviteRevoked or InviteExpired => MaySeeOfNetwork(applied, onlyIfManaged: true),
             _ => MaySeeOfNetwork(applied, onlyIfManaged: false),
         };
     }
+
+    /// <summary>Returns false when <see cref="MaySee(AppliedEvent)"/> cannot know the answer, because the event lacks the audience of a deleted network.</summary>
+    public bool CanJudge(AppliedEvent applied) => IsAdmin || _access == DirectoryAccess.Open || applied is not { Event: NetworkDeleted { Audience: null } };
 
     private bool IsAdmin => _requester is { IsAdmin: true };
 
@@ -72,12 +76,7 @@ public sealed partial class Viewer
     private bool TrySee(NetworkId id, out Network network) =>
         _state.Tables.Networks.TryGetValue(id, out network!) && MaySee(network);
 
-    private bool MaySee(Network network) =>
-        _access == DirectoryAccess.Open
-        || network.JoinRule == JoinRule.Open
-        || IsAdmin
-        || _requester is { Kind: ActorKind.NetworkAdmin } token && token.Network == network.Id
-        || _requester is { Kind: ActorKind.Node } actor && _state.Tables.Members.Contains(network.Id, actor.Node);
+    private bool MaySee(Network network) => _access == DirectoryAccess.Open || Access.MaySee(_state.Tables, _requester, network);
 
     /// <summary>
     /// Returns <see cref="Code.Ok"/> when the viewer manages the network. The managers are the owner and the admins of the network, the holder of the network's

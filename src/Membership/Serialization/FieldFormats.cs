@@ -1,6 +1,6 @@
 namespace Membership.Serialization;
 
-/// <summary>The serialized form of enumerations, verifiers and rules, which entries and records share.</summary>
+/// <summary>The serialized form of enumerations, scopes, verifiers and rules, which entries and records share.</summary>
 internal static class FieldFormats
 {
     public static Role ReadRole(ref FieldReader r)
@@ -28,6 +28,41 @@ internal static class FieldFormats
         return verdict == Code.Ok || verdict == first || verdict == second
             ? verdict
             : throw new FormatViolationException("verdict");
+    }
+
+    /// <summary>Writes a scope as two fields: the network and the node.</summary>
+    public static void Write(ref FieldWriter w, Scope scope)
+    {
+        if (scope.Network is { } network) w.Write(network);
+        else w.WriteNil();
+        w.Write(scope.Node);
+    }
+
+    public static Scope ReadScope(ref FieldReader r) => new(r.TryReadNil() ? null : r.ReadNetworkId(), r.ReadOptionalNodeId());
+
+    public static void Write(ref FieldWriter w, ValueDeclaration declaration)
+    {
+        w.WriteArrayHeader(6);
+        w.Write(declaration.Name);
+        w.Write(declaration.Unique);
+        w.Write((byte)declaration.Readers);
+        w.Write((byte)declaration.Writers);
+        w.Write(declaration.MaxBytes);
+        w.Write(declaration.Quiet);
+    }
+
+    public static ValueDeclaration ReadDeclaration(ref FieldReader r)
+    {
+        r.ReadArrayHeaderOf(6);
+        var declaration = new ValueDeclaration(r.ReadText())
+        {
+            Unique = r.ReadBoolean(),
+            Readers = (ValueAccess)r.ReadByte(),
+            Writers = (ValueAccess)r.ReadByte(),
+            MaxBytes = r.ReadUInt32(),
+            Quiet = r.ReadBoolean(),
+        };
+        return declaration is { Readers: <= ValueAccess.Viewers, Writers: <= ValueAccess.Holder } ? declaration : throw new FormatViolationException("access");
     }
 
     public static void Write(ref FieldWriter w, TokenVerifier? verifier)

@@ -25,6 +25,12 @@ internal ref struct FieldReader
         _bytes = bytes.Span;
     }
 
+    /// <summary>Replaces the ids that are read; null to keep them.</summary>
+    public IIdSubstitution? Ids { get; init; }
+
+    /// <summary>The state version in force, which determines the known kinds of mutations; null when all kinds of this library are known.</summary>
+    public uint? StateVersion { get; init; }
+
     public readonly bool End => _at == _bytes.Length;
 
     /// <summary>
@@ -49,6 +55,17 @@ internal ref struct FieldReader
     {
         if (ReadArrayHeader(int.MaxValue) != count) throw Violation("wrong number of fields");
     }
+
+    /// <summary>Reads the header of an array whose last field is optional. Returns true when the array has this field.</summary>
+    public bool ReadArrayHeaderOfOneMore(int required) => (ReadArrayHeader(int.MaxValue) - required) switch
+    {
+        0 => false,
+        1 => true,
+        _ => throw Violation("wrong number of fields"),
+    };
+
+    /// <summary>Reads an optional position in a list.</summary>
+    public int? ReadIndex() => TryReadNil() ? null : ReadUInt16();
 
     public bool TryReadNil()
     {
@@ -95,9 +112,9 @@ internal ref struct FieldReader
 
     public const long TimeMax = 253_402_300_799_999;
 
-    public NetworkId ReadNetworkId() => new(ReadUInt16());
+    public NetworkId ReadNetworkId() => Ids is null ? new(ReadUInt16()) : Ids.Replace(new NetworkId(ReadUInt16()));
 
-    public NodeId ReadNodeId() => new(ReadUInt32());
+    public NodeId ReadNodeId() => Ids is null ? new(ReadUInt32()) : Ids.Replace(new NodeId(ReadUInt32()));
 
     public NodeId? ReadOptionalNodeId() => TryReadNil() ? null : ReadNodeId();
 
@@ -106,8 +123,16 @@ internal ref struct FieldReader
     public string? ReadOptionalText()
     {
         if (TryReadNil()) return null;
+
+        var text = ReadUtf8();
+        return Utf8.IsValid(text) ? Encoding.UTF8.GetString(text) : throw Violation("text is not UTF-8");
+    }
+
+    /// <summary>Returns the bytes of a text without checking them.</summary>
+    public ReadOnlySpan<byte> ReadUtf8()
+    {
         var type = ReadType();
-        var text = Take(type switch
+        return Take(type switch
         {
             >= 0xA0 and <= 0xBF => (uint)(type & 0x1F),
             0xD9 => ReadType(),
@@ -115,7 +140,6 @@ internal ref struct FieldReader
             0xDB => ReadBig32(),
             _ => throw Violation("text expected"),
         });
-        return Utf8.IsValid(text) ? Encoding.UTF8.GetString(text) : throw Violation("text is not UTF-8");
     }
 
     /// <summary>Returns a copy of a byte string.</summary>
@@ -253,4 +277,16 @@ internal ref struct FieldReader
 }
 
 /// <summary>The input does not have the expected format.</summary>
-internal sealed class FormatViolationException(string message) : Exception(message);
+internal sealed class FormatViolationException(string message, Code code = Code.InvalidArgument) : Exception(message)
+{
+    /// <summary>The outcome of a mutation with this fault.</summary>
+    public Code Code => code;
+}
+
+/// <summary>Replaces the ids that a <see cref="FieldReader"/> reads.</summary>
+internal interface IIdSubstitution
+{
+    NetworkId Replace(NetworkId network);
+
+    NodeId Replace(NodeId node);
+}

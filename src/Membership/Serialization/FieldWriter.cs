@@ -93,6 +93,13 @@ internal ref struct FieldWriter(IBufferWriter<byte> output)
         else WriteNil();
     }
 
+    /// <summary>Writes an optional position in a list.</summary>
+    public void WriteIndex(int? index)
+    {
+        if (index is { } some) Write(some);
+        else WriteNil();
+    }
+
     /// <summary>Writes a text, or nil for null.</summary>
     public void Write(string? value)
     {

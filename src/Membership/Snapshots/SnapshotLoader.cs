@@ -1,4 +1,5 @@
 using Membership.Audit;
+using Membership.Events;
 using Membership.Serialization;
 using Membership.State;
 
@@ -101,6 +102,20 @@ internal sealed class SnapshotLoader
             case RecordKind.Audit:
                 LoadAudit(ref r);
                 break;
+            case RecordKind.ValueDeclaration:
+                _draft.PutDeclaration(FieldFormats.ReadDeclaration(ref r));
+                break;
+            case RecordKind.Value:
+                var (valueKey, row) = RecordFormat.ReadValue(ref r);
+                _draft.PutValue(valueKey, row);
+                break;
+            case RecordKind.ValueEvent:
+                LoadValueEvent(r.ReadBytesInPlace());
+                break;
+            case RecordKind.KeyedOutcome:
+                var (idempotencyKey, keyed) = RecordFormat.ReadKeyedOutcome(ref r);
+                _draft.PutKeyedOutcome(idempotencyKey, keyed);
+                break;
             default:
                 throw new FormatViolationException($"unknown record kind {(byte)kind}");
         }
@@ -118,5 +133,23 @@ internal sealed class SnapshotLoader
         var encoded = r.ReadBytesInPlace();
         var (number, revision) = AuditRecordFormat.ReadHead(encoded);
         if (!_draft.TryRestoreAudit(number, revision, encoded.Span)) throw new FormatViolationException("audit records with a gap");
+        if (encoded.Span.IndexOf("network.join_rule_changed"u8) >= 0) NoteOpening(new RecordedEvent(encoded).Read());
+    }
+
+    // Watchers can receive the events of the audit trail. Those from before a network became open must stay hidden from outsiders.
+    private void NoteOpening(AppliedEvent applied)
+    {
+        if (applied.Event is NetworkJoinRuleChanged { NewRule: JoinRule.Open } opened
+            && _draft.TryGetNetwork(opened.Network, out var network)
+            && network.JoinRule == JoinRule.Open)
+        {
+            _draft.PutNetwork(network with { OpenedRevision = applied.Revision });
+        }
+    }
+
+    private void LoadValueEvent(ReadOnlyMemory<byte> encoded)
+    {
+        var (number, revision) = AuditRecordFormat.ReadHead(encoded);
+        if (!_draft.TryAppendValueEvent(number, revision, encoded.Span)) throw new FormatViolationException("events of values with a gap");
     }
 }

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using System.IO.Hashing;
 using System.Security.Cryptography;
+using Membership.Audit;
 using Membership.Serialization;
 using Membership.State;
 
@@ -33,7 +34,8 @@ public static class SnapshotWriter
         ArgumentNullException.ThrowIfNull(state);
         var t = state.Tables;
         long records = 1 + t.Networks.Count + t.ExprPolicies.Count + t.PreAssignments.Count + t.FreedIds.Count
-            + t.Nodes.Count + t.FormerKeys.Count + t.Members.Count + t.Invites.Count + t.Sessions.Count + t.Audit.Count;
+            + t.Nodes.Count + t.FormerKeys.Count + t.Members.Count + t.Invites.Count + t.Sessions.Count + t.Audit.Count
+            + t.Values.Declarations.Count + t.Values.Rows.Count + t.Values.Events.Count + t.KeyedOutcomes.Count;
         foreach (var (_, session) in t.Sessions) records += session.Outcomes.Count;
         return new(
             state.ClusterId,
@@ -59,12 +61,43 @@ public static class SnapshotWriter
             WriteNodes(t);
             WriteMemberships(t);
             WriteSessions(t);
-            foreach (var (_, record) in t.Audit)
+            WriteTrail(RecordKind.Audit, t.Audit);
+            WriteValues(t.Values);
+            foreach (var (key, keyed) in t.KeyedOutcomes)
             {
-                w = blocks.Begin(RecordKind.Audit);
+                w = blocks.Begin(RecordKind.KeyedOutcome);
+                RecordFormat.Write(ref w, key, keyed);
+                blocks.End(ref w);
+            }
+        }
+
+        private void WriteTrail(RecordKind kind, in AuditTrail trail)
+        {
+            foreach (var (_, record) in trail)
+            {
+                var w = blocks.Begin(kind);
                 w.Write(record.Encoded.Span);
                 blocks.End(ref w);
             }
+        }
+
+        private void WriteValues(in ValueTables values)
+        {
+            foreach (var (_, declaration) in values.Declarations)
+            {
+                var w = blocks.Begin(RecordKind.ValueDeclaration);
+                FieldFormats.Write(ref w, declaration);
+                blocks.End(ref w);
+            }
+
+            foreach (var (key, row) in values.Rows)
+            {
+                var w = blocks.Begin(RecordKind.Value);
+                RecordFormat.Write(ref w, key, row);
+                blocks.End(ref w);
+            }
+
+            WriteTrail(RecordKind.ValueEvent, values.Events);
         }
 
         private void WriteNetworks(in Tables t)

@@ -63,6 +63,7 @@ internal static class ClusterClock
     {
         ref var c = ref state.Header;
         if (c.StateVersion < SinceVersion && version >= SinceVersion) c.TimeFloor = MayHaveSignedRequests(state) ? c.Time : 0;
+        if (c.StateVersion < StateVersions.Transactions && version >= StateVersions.Transactions) c.ChangesKnownSince = c.Revision;
         c.StateVersion = version;
     }
 

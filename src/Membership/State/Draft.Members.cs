@@ -30,8 +30,11 @@ internal sealed partial class Draft
     public void AddMember(NetworkId network, NodeId node, in Member member)
     {
         Tables.MembersByJoin = Tables.MembersByJoin.Set(new(network, member.JoinRevision), node, _mark);
-        Put(network, node, member, hadTags: false);
+        Put(network, node, member, hadDetails: false);
     }
+
+    /// <summary>Stores a member whose role or tags the current mutation has changed.</summary>
+    public void ChangeMember(NetworkId network, NodeId node, in Member member) => PutMember(network, node, member with { ChangedAt = ChangedAt });
 
     /// <summary>Adds or replaces a member.</summary>
     public void PutMember(NetworkId network, NodeId node, in Member member)
@@ -44,14 +47,15 @@ internal sealed partial class Draft
 
         Subtract(_hasher.Hash(new MemberKey(network, node), old));
         if (old.Role != member.Role) DropRoleIndex(network, node, old);
-        Put(network, node, member, hadTags: old.Tags.Length > 0);
+        Put(network, node, member, hadDetails: MemberMap.HasDetails(old));
     }
 
     public void RemoveMember(NetworkId network, NodeId node, in Member member)
     {
         Subtract(_hasher.Hash(new MemberKey(network, node), member));
+        RemoveValuesOf(Scope.Of(network, node));
         DropRoleIndex(network, node, member);
-        Tables.Members = Tables.Members.Remove(network, node, hasTags: member.Tags.Length > 0, _mark);
+        Tables.Members = Tables.Members.Remove(network, node, MemberMap.HasDetails(member), _mark);
         Tables.MembersByJoin = Tables.MembersByJoin.Remove(new(network, member.JoinRevision), _mark);
     }
 
@@ -117,10 +121,10 @@ internal sealed partial class Draft
         if (CountMembers(deleted) == 0) Tables.DeletedWithMembers = Tables.DeletedWithMembers.Remove(deleted, _mark);
     }
 
-    private void Put(NetworkId network, NodeId node, in Member member, bool hadTags)
+    private void Put(NetworkId network, NodeId node, in Member member, bool hadDetails)
     {
         Add(_hasher.Hash(new MemberKey(network, node), member));
-        Tables.Members = Tables.Members.Set(network, node, member, hadTags, _mark);
+        Tables.Members = Tables.Members.Set(network, node, member, hadDetails, _mark);
         if (member.Role == Role.Owner) Tables.Owners = Tables.Owners.Set(network, node, _mark);
         if (member.Role == Role.Admin)
             Tables.AdminsByJoin = Tables.AdminsByJoin.Set(new(network, member.JoinRevision), node, _mark);

@@ -62,6 +62,22 @@ internal sealed partial class Draft
         Tables.Sessions = Tables.Sessions.Remove(key, _mark);
     }
 
+    /// <summary>Adds or replaces the outcome of an idempotency key.</summary>
+    public void PutKeyedOutcome(in SessionKey key, in KeyedOutcome keyed)
+    {
+        if (Tables.KeyedOutcomes.TryGetValue(key, out var old)) RemoveKeyedOutcome(key, old);
+        Add(_hasher.Hash(key, keyed));
+        Tables.KeyedOutcomes = Tables.KeyedOutcomes.Set(key, keyed, _mark);
+        Tables.KeyedByUse = Tables.KeyedByUse.Set(keyed.LastUseRevision, key, _mark);
+    }
+
+    public void RemoveKeyedOutcome(in SessionKey key, in KeyedOutcome keyed)
+    {
+        Subtract(_hasher.Hash(key, keyed));
+        Tables.KeyedOutcomes = Tables.KeyedOutcomes.Remove(key, _mark);
+        Tables.KeyedByUse = Tables.KeyedByUse.Remove(keyed.LastUseRevision, _mark);
+    }
+
     /// <summary>Updates the indexes and the digest for all used sessions. Must be called before anything reads the session indexes.</summary>
     public void IndexUsedSessions()
     {

@@ -24,6 +24,7 @@ internal sealed partial class Draft
     {
         Tables = state.Tables;
         _audit = new(state.Tables.Audit);
+        _valueEvents = new(state.Tables.Values.Events);
         Header = state.Header;
         _recordSum = state.RecordSum;
         _limits = state.Limits;
@@ -43,11 +44,18 @@ internal sealed partial class Draft
     /// <summary>The leader's time in the current entry, in Unix ms.</summary>
     public long LeaderTime { get; set; }
 
+    /// <summary>The term of the current entry.</summary>
+    public long Term { get; set; }
+
+    // The revision with which a mutation marks the records that it changes. Conditions compare it.
+    private ulong ChangedAt => Header.StateVersion >= StateVersions.Transactions ? Header.Revision : 0;
+
     /// <summary>Returns the current state, which shares its map nodes with the draft. Call <see cref="Continue"/> before the next change.</summary>
     public MembershipState Publish(long index, long term)
     {
         IndexUsedSessions();
         Tables.Audit = _audit.Trail;
+        Tables.Values.Events = _valueEvents.Trail;
         return new(Tables, Header, _recordSum, _limits, index, term);
     }
 
@@ -57,6 +65,7 @@ internal sealed partial class Draft
         if (published.TryReclaim()) return;
         _mark = new();
         _audit.MarkShared();
+        _valueEvents.MarkShared();
     }
 
     /// <summary>Stores the latest audit record.</summary>
@@ -69,10 +78,14 @@ internal sealed partial class Draft
     }
 
     /// <summary>
-    /// Drops the oldest audit records when there are more than the limit allows. One call for each entry is enough, because readers see the state only between
-    /// entries.
+    /// Drops the oldest records of both trails when there are more than the limits allow. One call for each entry is enough, because readers see the state
+    /// only between entries.
     /// </summary>
-    public void TrimAudit() => _audit.Trim(_limits.AuditRecordsMax);
+    public void TrimTrails()
+    {
+        _audit.Trim(_limits.AuditRecordsMax);
+        TrimValueEvents();
+    }
 
     /// <summary>Restores an audit record from a snapshot.</summary>
     /// <returns>False when the record leaves a gap.</returns>
@@ -93,6 +106,9 @@ internal sealed partial class Draft
 
     public bool TryGetNetwork(NetworkId id, out Network network) => Tables.Networks.TryGetValue(id, out network!);
 
+    /// <summary>Stores a network that the current mutation has created or changed.</summary>
+    public void ChangeNetwork(Network network) => PutNetwork(network with { ChangedAt = ChangedAt });
+
     public void PutNetwork(Network network)
     {
         if (TryGetNetwork(network.Id, out var old))
@@ -110,6 +126,7 @@ internal sealed partial class Draft
     /// <summary>Removes the record of a network. Members, invites and other records must be removed first.</summary>
     public void RemoveNetwork(Network network)
     {
+        RemoveValuesOf(network.Id);
         Subtract(_hasher.Hash(network));
         Tables.Networks = Tables.Networks.Remove(network.Id, _mark);
         Tables.NetworkNames = Tables.NetworkNames.Remove(new(network.Name), _mark);
@@ -178,6 +195,9 @@ internal sealed partial class Draft
     /// <summary>Finds the node that has or had a key.</summary>
     public bool TryGetKeyHolder(PublicKey key, out KeyHolder holder) => Tables.KeyHolders.TryGetValue(key, out holder);
 
+    /// <summary>Stores a node that the current mutation has created or changed.</summary>
+    public void ChangeNode(NodeId id, Node node) => PutNode(id, node with { ChangedAt = ChangedAt });
+
     public void PutNode(NodeId id, Node node)
     {
         if (TryGetNode(id, out var old)) Subtract(_hasher.Hash(id, old));
@@ -211,6 +231,7 @@ internal sealed partial class Draft
     public void RemoveNode(NodeId id, Node node)
     {
         RemoveFormerKeys(id, before: long.MaxValue);
+        RemoveValuesOf(id);
         Subtract(_hasher.Hash(id, node));
         Tables.Nodes = Tables.Nodes.Remove(id, _mark);
         Tables.KeyHolders = Tables.KeyHolders.Remove(node.PublicKey, _mark);

@@ -6,11 +6,11 @@ using Membership.Collections;
 namespace Membership.State;
 
 /// <summary>
-/// Checks the invariants I1 to I11, which hold after every entry. The complete check is slow and meant for tests. A snapshot must pass the checks of
+/// Checks the invariants I1 to I13, which hold after every entry. The complete check is slow and meant for tests. A snapshot must pass the checks of
 /// its records before it replaces a state.
 /// </summary>
 /// <remarks>Source: command specification, 2.11.</remarks>
-public static class Invariants
+public static partial class Invariants
 {
     /// <summary>Returns each violation with the number of its invariant; an empty list for a valid state.</summary>
     public static IReadOnlyList<string> Check(MembershipState state)
@@ -55,7 +55,7 @@ public static class Invariants
         return violations;
     }
 
-    private sealed class InvariantCheck(MembershipState state)
+    private sealed partial class InvariantCheck(MembershipState state)
     {
         private readonly Tables _t = state.Tables;
         private readonly Limits _limits = state.Limits;
@@ -69,6 +69,7 @@ public static class Invariants
             CheckInvites();
             CheckInboxes();
             CheckReferences();
+            CheckValues();
             CheckSessions();
             CheckAudit();
             CheckUnique();
@@ -221,6 +222,8 @@ public static class Invariants
             RequireSame(_t.KeyHolders, r.KeyHolders, "holders of keys");
             RequireSame(_t.SessionsByUse, r.SessionsByUse, "sessions by use");
             RequireSame(_t.SessionsByExpiry, r.SessionsByExpiry, "sessions by expiry");
+            RequireSame(_t.KeyedByUse, r.KeyedByUse, "idempotency keys by use");
+            CheckDerivedValues(r.Values);
             Require(rebuilt.Digest == state.Digest, "I11: the digest does not match the records");
         }
 
@@ -233,6 +236,7 @@ public static class Invariants
                 _t.Inbox.Count == _t.Invites.Count && _t.InvitesSentByAge.Count == _t.Invites.Count,
                 "I9: two invites of one target or one inviter arrived at one revision");
             Require(_t.SessionsByUse.Count == _t.Sessions.Count, "I9: two sessions have the same revision of their last use");
+            Require(_t.KeyedByUse.Count == _t.KeyedOutcomes.Count, "I9: two idempotency keys have the same revision of their last use");
         }
 
         private Draft Rebuild()
@@ -253,6 +257,8 @@ public static class Invariants
                 foreach (var (sequence, outcome) in session.Outcomes) draft.AddOutcome(key, put, sequence, outcome);
             }
 
+            foreach (var (key, keyed) in _t.KeyedOutcomes) draft.PutKeyedOutcome(key, keyed);
+            RebuildValues(draft);
             return draft;
         }
 

@@ -5,21 +5,24 @@ namespace Membership.State;
 
 /// <summary>The members of all networks, ordered by node and then by network. The map therefore also lists the networks of a node.</summary>
 /// <remarks>
-/// Tags have a map of their own, because few members have any. The large map then contains no references, which the garbage collector would have to
+/// Tags and the revision of a change have a map of their own, because few members have them. The large map then contains no references, which the garbage collector would have to
 /// follow for every member.
 /// </remarks>
 internal readonly struct MemberMap
 {
     private readonly OrderedMap<NodeNetworkKey, Row> _rows;
-    private readonly OrderedMap<NodeNetworkKey, ImmutableArray<string>> _tags;
+    private readonly OrderedMap<NodeNetworkKey, Details> _details;
 
-    private MemberMap(in OrderedMap<NodeNetworkKey, Row> rows, in OrderedMap<NodeNetworkKey, ImmutableArray<string>> tags)
+    private MemberMap(in OrderedMap<NodeNetworkKey, Row> rows, in OrderedMap<NodeNetworkKey, Details> details)
     {
         _rows = rows;
-        _tags = tags;
+        _details = details;
     }
 
     public int Count => _rows.Count;
+
+    /// <summary>Returns true when the member has an entry in the second map.</summary>
+    public static bool HasDetails(in Member member) => member.Tags.Length > 0 || member.ChangedAt != 0;
 
     /// <summary>Finds several members at once. See <see cref="OrderedMap{TKey,TValue}.GetMany"/>.</summary>
     /// <param name="keys">Up to <see cref="Prefetch.KeysMax"/> keys.</param>
@@ -57,35 +60,37 @@ internal readonly struct MemberMap
         foreach (var (key, row) in _rows) yield return new(key, ToMember(key, row));
     }
 
-    /// <summary>Adds or replaces a member. The caller must know whether the member had tags before.</summary>
-    public MemberMap Set(NetworkId network, NodeId node, in Member member, bool hadTags, EditMark? mark)
+    /// <summary>Adds or replaces a member. The caller must know whether the member had details before.</summary>
+    public MemberMap Set(NetworkId network, NodeId node, in Member member, bool hadDetails, EditMark? mark)
     {
         var key = new NodeNetworkKey(node, network);
-        var hasTags = member.Tags.Length > 0;
-        var rows = _rows.Set(key, new(member.JoinedAt, member.JoinRevision, member.Role, hasTags), mark);
-        return new(rows, hasTags ? _tags.Set(key, member.Tags, mark) : WithoutTags(key, hadTags, mark));
+        var hasDetails = HasDetails(member);
+        var rows = _rows.Set(key, new(member.JoinedAt, member.JoinRevision, member.Role, hasDetails), mark);
+        return new(rows, hasDetails ? _details.Set(key, new(member.Tags, member.ChangedAt), mark) : WithoutDetails(key, hadDetails, mark));
     }
 
-    public MemberMap Remove(NetworkId network, NodeId node, bool hasTags, EditMark? mark)
+    public MemberMap Remove(NetworkId network, NodeId node, bool hasDetails, EditMark? mark)
     {
         var key = new NodeNetworkKey(node, network);
-        return new(_rows.Remove(key, mark), WithoutTags(key, hasTags, mark));
+        return new(_rows.Remove(key, mark), WithoutDetails(key, hasDetails, mark));
     }
 
-    private OrderedMap<NodeNetworkKey, ImmutableArray<string>> WithoutTags(NodeNetworkKey key, bool hadTags, EditMark? mark) =>
-        hadTags ? _tags.Remove(key, mark) : _tags;
+    private OrderedMap<NodeNetworkKey, Details> WithoutDetails(NodeNetworkKey key, bool hadDetails, EditMark? mark) =>
+        hadDetails ? _details.Remove(key, mark) : _details;
 
     private Member ToMember(NodeNetworkKey key, in Row row)
     {
-        ImmutableArray<string> tags = [];
-        if (row.HasTags) _tags.TryGetValue(key, out tags);
-        return new(row.Role, row.JoinedAt, row.JoinRevision, tags);
+        var details = new Details([], 0);
+        if (row.HasDetails) _details.TryGetValue(key, out details);
+        return new(row.Role, row.JoinedAt, row.JoinRevision, details.Tags) { ChangedAt = details.ChangedAt };
     }
 
+    private readonly record struct Details(ImmutableArray<string> Tags, ulong ChangedAt);
+
     // Time, role and flag share 64 bits to save memory: a time in Unix ms needs at most 48 bits.
-    private readonly struct Row(long joinedAt, ulong joinRevision, Role role, bool hasTags)
+    private readonly struct Row(long joinedAt, ulong joinRevision, Role role, bool hasDetails)
     {
-        private readonly ulong _packed = (ulong)joinedAt << 8 | (uint)role << 1 | (hasTags ? 1u : 0);
+        private readonly ulong _packed = (ulong)joinedAt << 8 | (uint)role << 1 | (hasDetails ? 1u : 0);
 
         public long JoinedAt => (long)(_packed >> 8);
 
@@ -93,6 +98,6 @@ internal readonly struct MemberMap
 
         public Role Role => (Role)((byte)_packed >> 1);
 
-        public bool HasTags => (_packed & 1) != 0;
+        public bool HasDetails => (_packed & 1) != 0;
     }
 }

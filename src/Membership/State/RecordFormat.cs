@@ -7,9 +7,9 @@ namespace Membership.State;
 
 /// <summary>
 /// The canonical form of all records of the state. Snapshots store this form, and the digest hashes it. Fields are identified by position, so a position is
-/// never reused.
+/// never reused. A network, a node and a member end with the revision of their last change, unless it is 0.
 /// </summary>
-internal static class RecordFormat
+internal static partial class RecordFormat
 {
     public static void Write(ref FieldWriter w, in StateHeader c)
     {
@@ -27,6 +27,7 @@ internal static class RecordFormat
         if (c.StateVersion < 2) return;
         w.Write(c.SessionTime);
         w.Write(c.TimeFloor);
+        if (c.StateVersion >= StateVersions.Transactions) w.Write(c.ChangesKnownSince);
     }
 
     public static StateHeader ReadHeader(ref FieldReader r)
@@ -48,14 +49,15 @@ internal static class RecordFormat
             AuditHead = AuditHash.Read(ref r),
         };
         (header.SessionTime, header.TimeFloor) = version < 2 ? (header.Time, 0) : (r.ReadTime(), r.ReadTime());
+        if (version >= StateVersions.Transactions) header.ChangesKnownSince = r.ReadUInt64();
         return MembershipState.IsClusterId(header.ClusterId) ? header : throw new FormatViolationException("cluster id");
     }
 
-    private static int HeaderFieldsOf(uint stateVersion) => stateVersion < 2 ? 10 : 12;
+    private static int HeaderFieldsOf(uint stateVersion) => stateVersion < 2 ? 10 : stateVersion < StateVersions.Transactions ? 12 : 13;
 
     public static void Write(ref FieldWriter w, Network n)
     {
-        w.WriteArrayHeader(11);
+        w.WriteArrayHeader(n.ChangedAt == 0 ? 11 : 12);
         w.Write(n.Id);
         w.Write(n.Name);
         w.Write((byte)n.JoinRule);
@@ -68,11 +70,12 @@ internal static class RecordFormat
         foreach (var port in n.Policy.AllowedPorts) w.Write(port);
         w.Write(n.Policy.Description);
         FieldFormats.Write(ref w, n.Rules);
+        if (n.ChangedAt != 0) w.Write(n.ChangedAt);
     }
 
     public static Network ReadNetwork(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(11);
+        var isChanged = r.ReadArrayHeaderOfOneMore(11);
         return new Network
         {
             Id = r.ReadNetworkId(),
@@ -84,6 +87,7 @@ internal static class RecordFormat
             AdminToken = ReadVersionedVerifier(ref r),
             Policy = ReadPolicy(ref r),
             Rules = FieldFormats.ReadOptionalRuleSet(ref r),
+            ChangedAt = isChanged ? r.ReadUInt64() : 0,
         };
     }
 
@@ -129,19 +133,20 @@ internal static class RecordFormat
 
     public static void Write(ref FieldWriter w, NodeId id, Node node)
     {
-        w.WriteArrayHeader(6);
+        w.WriteArrayHeader(node.ChangedAt == 0 ? 6 : 7);
         w.Write(id);
         w.Write(node.PublicKey);
         w.Write(node.KeyVersion);
         w.Write(node.ExternalId);
         w.Write(node.TaskExec);
         w.Write(node.RegisteredAt);
+        if (node.ChangedAt != 0) w.Write(node.ChangedAt);
     }
 
     public static (NodeId Id, Node Node) ReadNode(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(6);
-        return (r.ReadNodeId(), new(r.ReadPublicKey(), r.ReadUInt32(), r.ReadText(), r.ReadBoolean(), r.ReadTime()));
+        var isChanged = r.ReadArrayHeaderOfOneMore(6);
+        return (r.ReadNodeId(), new(r.ReadPublicKey(), r.ReadUInt32(), r.ReadText(), r.ReadBoolean(), r.ReadTime()) { ChangedAt = isChanged ? r.ReadUInt64() : 0 });
     }
 
     public static void Write(ref FieldWriter w, KeyVersionKey key, PublicKey former)
@@ -160,21 +165,22 @@ internal static class RecordFormat
 
     public static void Write(ref FieldWriter w, MemberKey key, in Member member)
     {
-        w.WriteArrayHeader(6);
+        w.WriteArrayHeader(member.ChangedAt == 0 ? 6 : 7);
         w.Write(key.Network);
         w.Write(key.Node);
         w.Write((byte)member.Role);
         w.Write(member.JoinedAt);
         w.Write(member.JoinRevision);
         w.Write(member.Tags);
+        if (member.ChangedAt != 0) w.Write(member.ChangedAt);
     }
 
     public static (MemberKey Key, Member Member) ReadMember(ref FieldReader r, Limits limits)
     {
-        r.ReadArrayHeaderOf(6);
+        var isChanged = r.ReadArrayHeaderOfOneMore(6);
         return (
             new(r.ReadNetworkId(), r.ReadNodeId()),
-            new(FieldFormats.ReadRole(ref r), r.ReadTime(), r.ReadUInt64(), r.ReadTexts(limits.TagsMax)));
+            new(FieldFormats.ReadRole(ref r), r.ReadTime(), r.ReadUInt64(), r.ReadTexts(limits.TagsMax)) { ChangedAt = isChanged ? r.ReadUInt64() : 0 });
     }
 
     public static void Write(ref FieldWriter w, NodeNetworkKey key, in Invite invite)
@@ -191,77 +197,6 @@ internal static class RecordFormat
     {
         r.ReadArrayHeaderOf(5);
         return (new(r.ReadNodeId(), r.ReadNetworkId()), new(r.ReadNodeId(), r.ReadTime(), r.ReadUInt64()));
-    }
-
-    public static void Write(ref FieldWriter w, in SessionKey key, Session session)
-    {
-        w.WriteArrayHeader(8);
-        Write(ref w, key);
-        w.Write(session.MinSequence);
-        w.Write(session.LastUse);
-        w.Write(session.LastUseRevision);
-        w.Write(session.GreatestIssuedAt);
-    }
-
-    public static (SessionKey Key, Session Session) ReadSession(ref FieldReader r)
-    {
-        r.ReadArrayHeaderOf(8);
-        var key = ReadSessionKey(ref r);
-        return (key, new(owner: null)
-        {
-            MinSequence = r.ReadUInt64(),
-            LastUse = r.ReadTime(),
-            LastUseRevision = r.ReadUInt64(),
-            GreatestIssuedAt = r.ReadTime(),
-        });
-    }
-
-    public static void Write(ref FieldWriter w, in SessionKey key, ulong sequence, in StoredOutcome outcome)
-    {
-        w.WriteArrayHeader(13);
-        Write(ref w, key);
-        w.Write(sequence);
-        w.Write(outcome.Content);
-        w.Write(outcome.Revision);
-        w.Write((ushort)outcome.Code);
-        w.Write(outcome.Results.Node);
-        w.Write(outcome.Results.Network);
-        w.Write((byte)outcome.Results.Role);
-        w.Write(outcome.Results.Number);
-        w.Write(outcome.Results.Flag);
-    }
-
-    public static (SessionKey Key, ulong Sequence, StoredOutcome Outcome) ReadOutcome(ref FieldReader r)
-    {
-        r.ReadArrayHeaderOf(13);
-        var key = ReadSessionKey(ref r);
-        var sequence = r.ReadUInt64();
-        var content = r.ReadFingerprint();
-        var revision = r.ReadUInt64();
-        var code = (Code)r.ReadUInt16();
-        var results = new Results(
-            r.ReadNodeId(), r.ReadNetworkId(), FieldFormats.ReadRoleOrNone(ref r), r.ReadUInt32(), r.ReadBoolean());
-        return (key, sequence, new(content, revision, code, results));
-    }
-
-    private static void Write(ref FieldWriter w, in SessionKey key)
-    {
-        w.Write((byte)key.Kind);
-        w.Write(key.Id);
-        if (key.Kind == ActorKind.Key) w.Write(key.PublicKey);
-        else w.WriteNil();
-        w.Write(key.Client);
-    }
-
-    private static SessionKey ReadSessionKey(ref FieldReader r)
-    {
-        var kind = (ActorKind)r.ReadByte();
-        if (kind is < ActorKind.Admin or > ActorKind.Key) throw new FormatViolationException("actor kind");
-        var id = r.ReadUInt32();
-        PublicKey key = default;
-        if (kind == ActorKind.Key) key = r.ReadPublicKey();
-        else if (!r.TryReadNil()) throw new FormatViolationException("actor with a key");
-        return new(kind, id, key, r.ReadUInt64());
     }
 
     private static void Write(ref FieldWriter w, VersionedVerifier? verifier)
@@ -310,4 +245,8 @@ internal enum RecordKind : byte
     Session = 10,
     Outcome = 11,
     Audit = 12,
+    ValueDeclaration = 13,
+    Value = 14,
+    ValueEvent = 15,
+    KeyedOutcome = 16,
 }

@@ -82,6 +82,34 @@ internal sealed class RecordHasher
         return End(ref writer);
     }
 
+    public UInt128 Hash(in SessionKey key, in KeyedOutcome keyed)
+    {
+        var writer = Begin(RecordKind.KeyedOutcome);
+        RecordFormat.Write(ref writer, key, keyed);
+        return End(ref writer);
+    }
+
+    public UInt128 Hash(ValueDeclaration declaration)
+    {
+        var writer = Begin(RecordKind.ValueDeclaration);
+        FieldFormats.Write(ref writer, declaration);
+        return End(ref writer);
+    }
+
+    public UInt128 Hash(in ValueKey key, in ValueRow row)
+    {
+        var writer = Begin(RecordKind.Value);
+        RecordFormat.Write(ref writer, key, row);
+        return End(ref writer);
+    }
+
+    public UInt128 HashValueEvent(ReadOnlySpan<byte> encoded)
+    {
+        var writer = Begin(RecordKind.ValueEvent);
+        writer.Write(encoded);
+        return End(ref writer);
+    }
+
     public UInt128 Hash(in StateHeader header)
     {
         var writer = Begin(RecordKind.Header);

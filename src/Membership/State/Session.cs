@@ -64,7 +64,19 @@ internal readonly record struct StoredOutcome(Fingerprint Content, ulong Revisio
 {
     /// <summary>The hash of the outcome's record. It is subtracted from the digest when the outcome is removed.</summary>
     public UInt128 Hash { get; init; }
+
+    /// <inheritdoc cref="Outcome.Transaction"/>
+    public TransactionOutcome? Transaction { get; init; }
+
+    /// <summary>Returns the answer to a repetition of the request.</summary>
+    public Outcome ToRepeated() => new(Code, Revision, Results, Repeated: true) { Transaction = Transaction };
 }
+
+/// <summary>The outcome of a request with an idempotency key.</summary>
+/// <param name="Outcome">The outcome.</param>
+/// <param name="LastUse">The session time of the last request with the key, in Unix ms.</param>
+/// <param name="LastUseRevision">The revision of that request. Unique among keys.</param>
+internal readonly record struct KeyedOutcome(StoredOutcome Outcome, long LastUse, ulong LastUseRevision);
 
 /// <summary>
 /// Identifies a session by its actor and client. The key ignores token ids and key versions. All admin tokens therefore share their sessions, and a

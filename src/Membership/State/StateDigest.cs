@@ -62,6 +62,16 @@ public readonly record struct StateSummary(
 /// <param name="Sessions">Sessions of clients.</param>
 public readonly record struct StateCounts(int Networks, int Nodes, int Members, int Invites, int Sessions)
 {
+    /// <summary>The values of the application.</summary>
+    public int Values { get; init; }
+
+    /// <summary>The size of all values, as it counts towards <see cref="Limits.ValuesBytesMax"/>.</summary>
+    public long ValueBytes { get; init; }
+
     internal static StateCounts Of(MembershipState state) => new(
-        state.NetworkCount, state.NodeCount, state.MemberCount, state.Tables.Invites.Count, state.Tables.Sessions.Count);
+        state.NetworkCount, state.NodeCount, state.MemberCount, state.Tables.Invites.Count, state.Tables.Sessions.Count)
+    {
+        Values = state.Tables.Values.Rows.Count,
+        ValueBytes = state.Tables.Values.Bytes,
+    };
 }

@@ -25,6 +25,11 @@ internal struct Tables
 
     public OrderedMap<SessionKey, Session> Sessions;
 
+    /// <summary>The outcomes of requests with an idempotency key.</summary>
+    public OrderedMap<SessionKey, KeyedOutcome> KeyedOutcomes;
+
+    public ValueTables Values;
+
     /// <summary>The latest audit records, as of the last published state.</summary>
     public AuditTrail Audit;
 
@@ -48,6 +53,8 @@ internal struct Tables
     public OrderedMap<PublicKey, KeyHolder> KeyHolders;
     public OrderedMap<ulong, SessionKey> SessionsByUse;
     public OrderedMap<ExpiryKey, SessionKey> SessionsByExpiry;
+
+    public OrderedMap<ulong, SessionKey> KeyedByUse;
 }
 
 /// <summary>The values of the state that are not in a map. Revision, session time and id counters never decrease (invariant I10).</summary>
@@ -76,6 +83,9 @@ internal struct StateHeader
     /// state version 2.
     /// </summary>
     public long TimeFloor;
+
+    /// <summary>The revision at which state version 5 began. Records do not show which of the earlier revisions changed them.</summary>
+    public ulong ChangesKnownSince;
 
     /// <summary>The highest network id that was assigned.</summary>
     public ushort LastNetworkId;

@@ -17,7 +17,7 @@ internal static class Departure
         InviteRemoval.SentBy(c, node, network, inviteCause);
         if (member.Role != Role.Owner || !TryGetSuccessor(c, network, out var successorId)) return;
         c.State.TryGetMember(network, successorId, out var successor);
-        c.State.PutMember(network, successorId, successor with { Role = Role.Owner });
+        c.State.ChangeMember(network, successorId, successor with { Role = Role.Owner });
         c.EmitOwnerChanged(new(network, node, successorId, OwnerChangeCause.Succession));
     }
 

@@ -10,6 +10,7 @@ internal sealed class MutationContext(Draft state)
     private readonly List<Event> _own = [];
     private readonly List<(NetworkId Network, NodeId Target, Event Event)> _removedInvites = [];
     private readonly List<OwnerChanged> _ownerChanges = [];
+    private readonly List<(Event Event, string ActorRole)> _ordered = [];
 
     public Draft State { get; } = state;
 
@@ -28,14 +29,31 @@ internal sealed class MutationContext(Draft state)
 
     public Results Results { get; set; }
 
+    /// <inheritdoc cref="Outcome.Transaction"/>
+    public TransactionOutcome? Transaction { get; set; }
+
     public void Begin(Actor actor)
     {
         Actor = actor;
-        ActorRole = actor.Kind switch
+        Transaction = null;
+        _ordered.Clear();
+        BeginStep();
+    }
+
+    /// <summary>Ends a step of a transaction. Its events come before those of later steps, and keep the role that authorized the step.</summary>
+    public void EndStep()
+    {
+        OrderEvents();
+        BeginStep();
+    }
+
+    private void BeginStep()
+    {
+        ActorRole = Actor.Kind switch
         {
             ActorKind.System => "system",
             ActorKind.Admin => "admin",
-            ActorKind.NetworkAdmin => actor.Level.ToText(),
+            ActorKind.NetworkAdmin => Actor.Level.ToText(),
             ActorKind.Node => "node",
             _ => "key",
         };
@@ -57,13 +75,19 @@ internal sealed class MutationContext(Draft state)
     public void EmitOwnerChanged(OwnerChanged e) => _ownerChanges.Add(e);
 
     /// <summary>Returns all events in the order of the specification (section 4). The list is valid until the next mutation begins.</summary>
-    public IReadOnlyList<Event> EventsInOrder()
+    public ReadOnlySpan<(Event Event, string ActorRole)> EventsInOrder()
+    {
+        OrderEvents();
+        return CollectionsMarshal.AsSpan(_ordered);
+    }
+
+    private void OrderEvents()
     {
         CollectionsMarshal.AsSpan(_removedInvites).Sort(static (a, b) =>
             a.Network != b.Network ? a.Network.CompareTo(b.Network) : a.Target.CompareTo(b.Target));
         CollectionsMarshal.AsSpan(_ownerChanges).Sort(static (a, b) => a.Network.CompareTo(b.Network));
-        foreach (var (_, _, e) in _removedInvites) _own.Add(e);
-        foreach (var e in _ownerChanges) _own.Add(e);
-        return _own;
+        foreach (var e in _own) _ordered.Add((e, ActorRole));
+        foreach (var (_, _, e) in _removedInvites) _ordered.Add((e, ActorRole));
+        foreach (var e in _ownerChanges) _ordered.Add((e, ActorRole));
     }
 }

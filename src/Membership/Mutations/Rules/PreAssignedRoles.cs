@@ -29,7 +29,7 @@ internal static class PreAssignedRoles
                 continue;
             }
 
-            c.State.PutMember(networkId, id, member with { Role = role });
+            c.State.ChangeMember(networkId, id, member with { Role = role });
             if (role == Role.Admin)
             {
                 c.Emit(new MemberPromoted(networkId, id, member.Role, RoleChangeCause.PreAssignment));

@@ -4,6 +4,14 @@ namespace Membership.Mutations;
 /// <remarks>Source: command specification, section 3, actor.</remarks>
 internal static class ActorGate
 {
+    /// <summary>Returns true when the actor's key or token still has the version that the replica checked.</summary>
+    public static bool IsCurrent(MutationContext c) => c.Actor.Kind switch
+    {
+        ActorKind.Node => c.State.TryGetNode(c.Actor.Node, out var node) && node.KeyVersion == c.Actor.Version,
+        ActorKind.NetworkAdmin => c.State.TryGetNetwork(c.Actor.Network, out var network) && network.AdminToken?.Version == c.Actor.Version,
+        _ => true,
+    };
+
     /// <summary>Requires an admin.</summary>
     public static Code Admin(MutationContext c) => c.Actor.IsAdmin ? Code.Ok : Code.AdminRequired;
 

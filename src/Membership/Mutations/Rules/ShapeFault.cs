@@ -7,6 +7,23 @@ namespace Membership;
 /// <param name="Field">The name of the field in the request.</param>
 public readonly record struct ShapeFault(Code Code, string Field)
 {
+    /// <summary>The index of the step of a transaction that has the fault; null when no step has it.</summary>
+    public int? Step { get; init; }
+
+    /// <summary>The index of the condition of a transaction that has the fault; null when no condition has it.</summary>
+    public int? Condition { get; init; }
+
+    /// <summary>Returns the outcome of a proposal with this fault.</summary>
+    /// <param name="revision">The revision; 0 when nothing was proposed.</param>
+    public Outcome ToOutcome(ulong revision = 0) =>
+        new(Code, revision) { Transaction = (Step ?? Condition) is null ? null : new() { FailedStep = Step, FailedCondition = Condition } };
+
+    /// <summary>Returns a fault when a required text is missing, or cannot be encoded as UTF-8.</summary>
+    internal static ShapeFault? Text(string? text, string field) => text is not null && NameRules.IsWellFormed(text) ? null : new(Code.InvalidArgument, field);
+
+    /// <summary>Returns a fault for a scope with node 0 or the backbone.</summary>
+    internal static ShapeFault? Of(Scope scope) => Node(scope.Node, "node_id") ?? (scope.Network is { } network ? Network(network) : null);
+
     /// <summary>Returns a fault when the field contains node 0.</summary>
     internal static ShapeFault? Node(NodeId? node, string field) =>
         node is { IsNobody: true } ? new(Code.InvalidArgument, field) : null;

@@ -1,0 +1,27 @@
+using System.Collections.Immutable;
+using Membership.Entries;
+using Membership.Events;
+using Membership.State;
+
+namespace Membership;
+
+/// <summary>The effects that a proposal would have. The state machine computes them on a private copy of the state.</summary>
+/// <param name="Outcome">The outcome that the proposal would have in the next log entry.</param>
+/// <param name="Events">The events that the proposal would yield.</param>
+/// <param name="After">The state that would follow. It shares its memory with the given state, and is valid as long as that state is.</param>
+public sealed record DryRun(Outcome Outcome, ImmutableArray<AppliedEvent> Events, MembershipState After)
+{
+    /// <summary>Applies a proposal without changing the state.</summary>
+    /// <param name="state">The state. The method works inside <see cref="MembershipStore.Read"/>, too.</param>
+    /// <param name="proposal">The proposal. With the id of an earlier request, the result is the stored outcome of that request.</param>
+    /// <param name="timeMs">The time of the log entry, in Unix ms.</param>
+    /// <param name="term">The term of the log entry.</param>
+    public static DryRun Of(MembershipState state, Proposal proposal, long timeMs, long term)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        ArgumentNullException.ThrowIfNull(proposal);
+        var draft = new Draft(state);
+        var applied = new EntryRun(draft).Run(new() { Batch = new(timeMs, new([proposal.Encode()])) }, term);
+        return new(applied.Outcomes[0], applied.Events.RemoveAll(static happened => happened.RequestId is null), draft.Publish(state.AppliedIndex, term));
+    }
+}

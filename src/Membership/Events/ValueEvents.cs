@@ -1,0 +1,56 @@
+namespace Membership.Events;
+
+/// <summary>A value was set or removed. The event does not contain the content, and the audit trail does not contain the event.</summary>
+/// <param name="Scope">The scope of the value.</param>
+/// <param name="Name">The name of the value.</param>
+public abstract record ValueEvent(Scope Scope, string Name) : Event
+{
+    internal override EventSubjects Subjects => new(Scope.Network, Scope.Node ?? default);
+
+    internal override void Describe(ref AttributeWriter attributes)
+    {
+        attributes.Begin(1 + (Scope.Network is null ? 0 : 1) + (Scope.Node is null ? 0 : 1));
+        if (Scope.Network is { } network) attributes.Add("network_id"u8, network);
+        if (Scope.Node is { } node) attributes.Add("node_id"u8, node);
+        attributes.Add("name"u8, Name);
+    }
+}
+
+/// <summary>A value was created, or its content changed.</summary>
+/// <param name="Scope">The scope of the value.</param>
+/// <param name="Name">The name of the value.</param>
+public sealed record ValueSet(Scope Scope, string Name) : ValueEvent(Scope, Name)
+{
+    /// <inheritdoc/>
+    public override string Action => "value.set";
+}
+
+/// <summary>A request removed a value. Values that end with their scope yield no such event.</summary>
+/// <param name="Scope">The scope of the value.</param>
+/// <param name="Name">The name of the value.</param>
+public sealed record ValueRemoved(Scope Scope, string Name) : ValueEvent(Scope, Name)
+{
+    /// <inheritdoc/>
+    public override string Action => "value.removed";
+}
+
+/// <summary>The rules for the values with one name changed.</summary>
+/// <param name="Declaration">The new rules.</param>
+public sealed record ValueDeclared(ValueDeclaration Declaration) : Event
+{
+    /// <inheritdoc/>
+    public override string Action => "value.declared";
+
+    internal override EventSubjects Subjects => default;
+
+    internal override void Describe(ref AttributeWriter attributes)
+    {
+        attributes.Begin(6);
+        attributes.Add("name"u8, Declaration.Name);
+        attributes.Add("unique"u8, Declaration.Unique);
+        attributes.Add("readers"u8, Declaration.Readers.ToText());
+        attributes.Add("writers"u8, Declaration.Writers.ToText());
+        attributes.Add("max_bytes"u8, Declaration.MaxBytes);
+        attributes.Add("quiet"u8, Declaration.Quiet);
+    }
+}

@@ -1,0 +1,8 @@
+namespace Membership;
+
+/// <summary>The state versions with which several parts of the state machine changed together.</summary>
+internal static class StateVersions
+{
+    /// <summary>Adds transactions, conditions, values, single tags, idempotency keys, and actors that stand for a node's current key.</summary>
+    public const uint Transactions = 5;
+}

@@ -1,0 +1,63 @@
+namespace Membership;
+
+/// <summary>The rules for all values with one name. A name without a declaration has the default rules.</summary>
+/// <param name="Name">The name.</param>
+public sealed record ValueDeclaration(string Name)
+{
+    /// <summary>True when no two values with this name may have the same bytes. The values of members are compared within their network.</summary>
+    public bool Unique { get; init; }
+
+    /// <summary>The callers that may read the values. Default: admins.</summary>
+    public ValueAccess Readers { get; init; }
+
+    /// <summary>The callers that may set and remove the values: <see cref="ValueAccess.Admins"/> (default) or <see cref="ValueAccess.Holder"/>.</summary>
+    public ValueAccess Writers { get; init; }
+
+    /// <summary>The maximum size of a content in bytes; 0 (default) for <see cref="Limits.ValueBytesMax"/>.</summary>
+    public uint MaxBytes { get; init; }
+
+    /// <summary>True when changes yield no events. Use it for values that change all the time, such as the last contact with a node.</summary>
+    public bool Quiet { get; init; }
+
+    /// <summary>True when the declaration has only the default rules. The state does not store such a declaration.</summary>
+    internal bool IsDefault => this is { Unique: false, Readers: ValueAccess.Admins, Writers: ValueAccess.Admins, MaxBytes: 0, Quiet: false };
+}
+
+/// <summary>The callers that may read or write a value. Each level includes the earlier ones. Entries and snapshots store the numbers.</summary>
+public enum ValueAccess : byte
+{
+    /// <summary>The admins of the registry.</summary>
+    Admins = 0,
+
+    /// <summary>For a node's value, the node. For a network's value, its owner, admins and admin token. For a member's value, all of these.</summary>
+    Holder = 1,
+
+    /// <summary>For a value of a network or a member, the callers that may see the network. For other values, every caller.</summary>
+    Viewers = 2,
+}
+
+/// <summary>The texts of <see cref="ValueAccess"/>.</summary>
+public static class ValueAccessText
+{
+    /// <summary>Returns <c>admins</c>, <c>holder</c> or <c>viewers</c>.</summary>
+    public static string ToText(this ValueAccess access) => access switch
+    {
+        ValueAccess.Admins => "admins",
+        ValueAccess.Holder => "holder",
+        ValueAccess.Viewers => "viewers",
+        _ => "",
+    };
+
+    /// <summary>Parses the text of an access level. Case matters.</summary>
+    /// <returns>False when the text is not an access level.</returns>
+    public static bool TryParse(string? text, out ValueAccess access)
+    {
+        access = text switch
+        {
+            "holder" => ValueAccess.Holder,
+            "viewers" => ValueAccess.Viewers,
+            _ => ValueAccess.Admins,
+        };
+        return text == access.ToText();
+    }
+}

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using Membership.Mutations;
+using Membership.Serialization;
+
+namespace Membership;
+
+/// <summary><c>add_member_tags</c>: appends tags to those of a member. A tag that the member has keeps its place.</summary>
+/// <param name="Network">The network.</param>
+/// <param name="Target">The member.</param>
+/// <param name="Tags">The tags to add. The member can have at most 10 tags afterwards.</param>
+/// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+public sealed record AddMemberTags(NetworkId Network, NodeId Target, ImmutableArray<string> Tags, NodeId? Node = null) : Mutation
+{
+    /// <inheritdoc/>
+    public override MutationKind Kind => MutationKind.AddMemberTags;
+
+    internal override MutationSubject Subject => new(Network, Target);
+
+    private TagChange Change => new(Network, Target, Tags, Node);
+
+    internal override ShapeFault? CheckShape() => Change.CheckShape();
+
+    internal override void WriteFields(ref FieldWriter w) => Change.Write(ref w);
+
+    internal static AddMemberTags Read(ref FieldReader r)
+    {
+        var (network, target, tags, node) = TagChange.Read(ref r);
+        return new(network, target, tags, node);
+    }
+
+    internal override Code Apply(MutationContext c) => Change.Apply(c, static (held, given) => held.AddRange(given));
+}

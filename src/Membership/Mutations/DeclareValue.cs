@@ -1,0 +1,46 @@
+using Membership.Events;
+using Membership.Mutations;
+using Membership.Serialization;
+
+namespace Membership;
+
+/// <summary><c>declare_value</c>: sets the rules for all values with one name. Existing values stay.</summary>
+/// <param name="Declaration">The name and its rules. The default rules remove the declaration.</param>
+public sealed record DeclareValue(ValueDeclaration Declaration) : Mutation
+{
+    /// <inheritdoc/>
+    public override MutationKind Kind => MutationKind.DeclareValue;
+
+    internal override MutationSubject Subject => default;
+
+    internal override ShapeFault? CheckShape() => Declaration switch
+    {
+        null or { Name: null } => new(Code.InvalidArgument, "name"),
+        { Readers: > ValueAccess.Viewers } => new(Code.InvalidArgument, "readers"),
+        { Writers: > ValueAccess.Holder } => new(Code.InvalidArgument, "writers"),
+        _ => null,
+    };
+
+    internal override void WriteFields(ref FieldWriter w) => FieldFormats.Write(ref w, Declaration);
+
+    internal static DeclareValue Read(ref FieldReader r) => new(FieldFormats.ReadDeclaration(ref r));
+
+    internal override Code Apply(MutationContext c)
+    {
+        if (ActorGate.Admin(c) is var actor and not Code.Ok) return actor;
+        if (!NameRules.IsValueName(Declaration.Name)) return Code.ValueNameInvalid;
+        if (Declaration.MaxBytes > c.Limits.ValueBytesMax) return Code.ValueTooLarge;
+
+        var values = c.State.Tables.Values;
+        var old = values.DeclarationOf(Declaration.Name) ?? new(Declaration.Name);
+        if (old == Declaration) return Code.Ok;
+
+        // To build or drop the index of existing values, one entry would have to read all values.
+        if (old.Unique != Declaration.Unique && values.Names.ContainsKey(new(Declaration.Name))) return Code.ValueNameInUse;
+        if (old.IsDefault && values.Declarations.Count >= c.Limits.DeclarationsMax) return Code.TooManyValues;
+
+        c.State.PutDeclaration(Declaration);
+        c.Emit(new ValueDeclared(Declaration));
+        return Code.Ok;
+    }
+}

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using Membership.Mutations;
+using Membership.Serialization;
+
+namespace Membership;
+
+/// <summary><c>remove_member_tags</c>: removes tags from a member. A tag that the member lacks is ignored.</summary>
+/// <param name="Network">The network.</param>
+/// <param name="Target">The member.</param>
+/// <param name="Tags">At most 10 tags to remove.</param>
+/// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+public sealed record RemoveMemberTags(NetworkId Network, NodeId Target, ImmutableArray<string> Tags, NodeId? Node = null) : Mutation
+{
+    /// <inheritdoc/>
+    public override MutationKind Kind => MutationKind.RemoveMemberTags;
+
+    internal override MutationSubject Subject => new(Network, Target);
+
+    private TagChange Change => new(Network, Target, Tags, Node);
+
+    internal override ShapeFault? CheckShape() => Change.CheckShape();
+
+    internal override void WriteFields(ref FieldWriter w) => Change.Write(ref w);
+
+    internal static RemoveMemberTags Read(ref FieldReader r)
+    {
+        var (network, target, tags, node) = TagChange.Read(ref r);
+        return new(network, target, tags, node);
+    }
+
+    internal override Code Apply(MutationContext c) => Change.Apply(c, static (held, given) => held.RemoveRange(given, StringComparer.Ordinal));
+}

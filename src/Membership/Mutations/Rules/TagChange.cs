@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using Membership.Events;
+using Membership.Serialization;
+
+namespace Membership.Mutations;
+
+/// <summary>The fields and the checks of the three commands that change the tags of a member.</summary>
+internal readonly record struct TagChange(NetworkId Network, NodeId Target, ImmutableArray<string> Tags, NodeId? Node)
+{
+    public static TagChange Read(ref FieldReader r)
+    {
+        r.ReadArrayHeaderOf(4);
+        return new(r.ReadNetworkId(), r.ReadNodeId(), r.ReadTexts(int.MaxValue), r.ReadOptionalNodeId());
+    }
+
+    public ShapeFault? CheckShape() =>
+        TargetFields.CheckShape(Network, Target, Node) ?? (Tags.IsDefault || Tags.Contains(null!) ? new(Code.InvalidArgument, "tags") : null);
+
+    public void Write(ref FieldWriter w)
+    {
+        w.WriteArrayHeader(4);
+        w.Write(Network);
+        w.Write(Target);
+        w.Write(Tags);
+        w.Write(Node);
+    }
+
+    /// <summary>Checks the command, and gives the member its new tags.</summary>
+    /// <param name="c">The mutation's context.</param>
+    /// <param name="combine">Returns the new tags from the member's tags and those of the request. Duplicates are dropped afterwards.</param>
+    public Code Apply(MutationContext c, Func<ImmutableArray<string>, ImmutableArray<string>, ImmutableArray<string>> combine)
+    {
+        if (RoleGate.OwnerOrAdmin(c, Network, Node, out _) is var gate and not Code.Ok) return gate;
+        if (Tags.Length > c.Limits.TagsMax) return Code.TooManyTags;
+        foreach (var tag in Tags)
+        {
+            if (!NameRules.IsLabel(tag, c.Limits.TagBytesMax)) return Code.TagInvalid;
+        }
+
+        if (!c.State.TryGetMember(Network, Target, out var member)) return Code.NotAMember;
+
+        var tags = combine(member.Tags, Tags);
+        if (tags.Length > 1) tags = [.. tags.Distinct(StringComparer.Ordinal)];
+        if (tags.Length > c.Limits.TagsMax) return Code.TooManyTags;
+        if (tags.AsSpan().SequenceEqual(member.Tags.AsSpan())) return Code.Ok;
+
+        c.State.ChangeMember(Network, Target, member with { Tags = tags });
+        c.Emit(new MemberTagsChanged(Network, Target, tags));
+        return Code.Ok;
+    }
+}

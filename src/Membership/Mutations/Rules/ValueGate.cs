@@ -1,0 +1,16 @@
+using Membership.State;
+
+namespace Membership.Mutations;
+
+/// <summary>The first checks of the commands that change a value.</summary>
+/// <remarks>Source: command specification, section 3, values.</remarks>
+internal static class ValueGate
+{
+    /// <summary>Checks the name, the right of the actor, and that the scope exists.</summary>
+    public static Code Check(MutationContext c, Scope scope, string name, out ValueDeclaration? declaration)
+    {
+        declaration = c.State.Tables.Values.DeclarationOf(name);
+        if (!NameRules.IsValueName(name)) return Code.ValueNameInvalid;
+        return Access.Grants(c.State.Tables, c.Actor, scope, declaration?.Writers) ? Access.Find(c.State.Tables, scope) : Code.NotAuthorized;
+    }
+}

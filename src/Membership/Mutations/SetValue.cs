@@ -1,0 +1,87 @@
+using System.Text.Unicode;
+using Membership.Events;
+using Membership.Mutations;
+using Membership.Serialization;
+using Membership.State;
+
+namespace Membership;
+
+/// <summary><c>set_value</c>: creates or replaces a value of the application.</summary>
+/// <param name="Scope">The node, network, member or cluster to which the value belongs.</param>
+/// <param name="Name">1 to 128 characters of <c>a-z 0-9 . _ - / :</c>.</param>
+/// <param name="Content">The content, up to 64 KiB.</param>
+public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : Mutation
+{
+    /// <inheritdoc/>
+    public override MutationKind Kind => MutationKind.SetValue;
+
+    /// <summary>The result of the check of the JSON before the proposal: <see cref="Code.Ok"/> or <see cref="Code.ValueInvalid"/>.</summary>
+    internal Code Verdict { get; init; }
+
+    internal override MutationSubject Subject => new(Scope.Network);
+
+    internal override ShapeFault? CheckShape() => ShapeFault.Text(Name, "name") ?? ShapeFault.Of(Scope);
+
+    internal override void WriteFields(ref FieldWriter w)
+    {
+        w.WriteArrayHeader(6);
+        FieldFormats.Write(ref w, Scope);
+        w.Write(Name);
+        w.Write((byte)Content.Kind);
+        w.Write(Content.Bytes.Span);
+        w.Write((ushort)Verdict);
+    }
+
+    internal static SetValue Read(ref FieldReader r)
+    {
+        r.ReadArrayHeaderOf(6);
+        return new(FieldFormats.ReadScope(ref r), r.ReadText(), new((ValueKind)r.ReadByte(), r.ReadBytes()))
+        {
+            Verdict = FieldFormats.ReadVerdict(ref r, Code.ValueInvalid),
+        };
+    }
+
+    internal override Code Apply(MutationContext c)
+    {
+        if (ValueGate.Check(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;
+        if (CheckContent(c.Limits, declaration) is var content and not Code.Ok) return content;
+
+        var (values, key) = (c.State.Tables.Values, new ValueKey(Scope, Name));
+        var exists = values.Rows.TryGetValue(key, out var old);
+        c.Results = new(Flag: exists);
+        if (exists && old.Content == Content) return Code.Ok;
+
+        var bytes = Content.Bytes.ToArray();
+        if (declaration is { Unique: true } && values.Unique.TryGetValue(UniqueKey.Of(key, bytes), out var place) && place != key.Place) return Code.ValueTaken;
+        if (!exists && IsScopeFull(c)) return Code.TooManyValues;
+        var growth = exists ? bytes.Length - old.Bytes.Length : ValueRow.SizeOf(Name, bytes.Length);
+        if (values.Bytes + growth > c.Limits.ValuesBytesMax) return Code.ValuesFull;
+
+        c.State.PutValue(key, new(Content.Kind, bytes, c.Revision));
+        if (declaration is not { Quiet: true }) c.Emit(new ValueSet(Scope, Name));
+        return Code.Ok;
+    }
+
+    private Code CheckContent(Limits limits, ValueDeclaration? declaration)
+    {
+        var isUnique = declaration is { Unique: true };
+        var bytesMax = declaration is { MaxBytes: > 0 } ? (int)declaration.MaxBytes : limits.ValueBytesMax;
+        if (Content.Bytes.Length > (isUnique ? Math.Min(bytesMax, limits.UniqueValueBytesMax) : bytesMax)) return Code.ValueTooLarge;
+
+        // Equal JSON values can have different bytes, so JSON cannot be unique.
+        var isValid = Content.Kind switch
+        {
+            ValueKind.Text => Utf8.IsValid(Content.Bytes.Span),
+            ValueKind.Json => Verdict == Code.Ok && !isUnique,
+            _ => Content.Kind == ValueKind.Bytes,
+        };
+        return isValid ? Code.Ok : Code.ValueInvalid;
+    }
+
+    // The cluster never ends, so its values need no limit that bounds the work of their removal.
+    private bool IsScopeFull(MutationContext c)
+    {
+        var (from, to) = ValueKey.RangeOf(Scope);
+        return !Scope.IsCluster && c.State.Tables.Values.Rows.CountBetween(from, to) >= c.Limits.ScopeValuesMax;
+    }
+}

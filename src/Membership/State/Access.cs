@@ -1,0 +1,48 @@
+namespace Membership.State;
+
+/// <summary>Determines what an actor may see and which values it may write. Queries, conditions and mutations share these rules.</summary>
+/// <remarks>Source: command specification, section 3 (values) and section 6. A null actor is an anonymous caller.</remarks>
+internal static class Access
+{
+    /// <summary>Returns true when the actor may see the network while the directory is closed.</summary>
+    public static bool MaySee(in Tables tables, Actor? actor, Network network) => network.JoinRule == JoinRule.Open || actor switch
+    {
+        { IsAdmin: true } => true,
+        { Kind: ActorKind.NetworkAdmin } token => token.Network == network.Id,
+        { Kind: ActorKind.Node } node => tables.Members.Contains(network.Id, node.Node),
+        _ => false,
+    };
+
+    /// <summary>Returns true when the actor has the given level for the values of a scope.</summary>
+    /// <param name="tables">The state.</param>
+    /// <param name="actor">The caller.</param>
+    /// <param name="scope">The scope.</param>
+    /// <param name="level">The level of the declaration; null for a name without a declaration.</param>
+    /// <param name="isDirectoryOpen">True when every caller may see every network.</param>
+    public static bool Grants(in Tables tables, Actor? actor, Scope scope, ValueAccess? level, bool isDirectoryOpen = false)
+    {
+        if (actor is { IsAdmin: true }) return true;
+        if (level is null or ValueAccess.Admins) return false;
+        if (actor is { } known && IsHolder(tables, known, scope)) return true;
+        return level == ValueAccess.Viewers
+            && (scope.Network is not { } id || isDirectoryOpen || (tables.Networks.TryGetValue(id, out var network) && MaySee(tables, actor, network)));
+    }
+
+    /// <summary>Returns <see cref="Code.Ok"/> when the node, network or member exists, and otherwise the code for its absence.</summary>
+    public static Code Find(in Tables tables, Scope scope) => scope switch
+    {
+        { Network: { } network } when !tables.Networks.ContainsKey(network) => Code.NetworkNotFound,
+        { Network: { } network, Node: { } node } => tables.Members.Contains(network, node) ? Code.Ok : Code.NotAMember,
+        { Node: { } node } => tables.Nodes.ContainsKey(node) ? Code.Ok : Code.NodeNotFound,
+        _ => Code.Ok,
+    };
+
+    private static bool IsHolder(in Tables tables, Actor actor, Scope scope)
+    {
+        if (scope.Node is { } node && actor.Is(node)) return true;
+        if (scope.Network is not { } network) return false;
+        return actor.Kind == ActorKind.NetworkAdmin
+            ? actor.Network == network
+            : tables.Members.TryGetValue(network, actor.Node, out var member) && member.Role >= Role.Admin;
+    }
+}

@@ -1,0 +1,26 @@
+using Membership.Collections;
+
+namespace Membership.State;
+
+internal sealed partial class Draft
+{
+    /// <summary>Remembers the present records. Later edits copy the map nodes that they change, so the remembered maps stay intact.</summary>
+    /// <remarks>A savepoint covers neither sessions nor the two trails. They change only after a mutation has its outcome.</remarks>
+    public Savepoint Save()
+    {
+        IndexUsedSessions();
+        var saved = new Savepoint(Tables, Header, _recordSum, _networkVersions.Count, _mark);
+        _mark = new();
+        return saved;
+    }
+
+    /// <summary>Undoes all edits since the savepoint.</summary>
+    public void RollBack(Savepoint saved)
+    {
+        (Tables, Header, _recordSum, _mark) = (saved.Tables, saved.Header, saved.RecordSum, saved.Mark);
+        _networkVersions.RemoveRange(saved.NetworkVersions, _networkVersions.Count - saved.NetworkVersions);
+    }
+
+    /// <summary>The draft at one moment.</summary>
+    internal sealed record Savepoint(Tables Tables, StateHeader Header, UInt128 RecordSum, int NetworkVersions, EditMark Mark);
+}

@@ -1,0 +1,82 @@
+using Membership.Audit;
+
+namespace Membership.State;
+
+internal sealed partial class Draft
+{
+    private readonly AuditTrailBuilder _valueEvents;
+
+    /// <summary>The number of the next record of the value trail.</summary>
+    public ulong NextValueEventNumber => Math.Max(1, _valueEvents.Trail.Next);
+
+    /// <summary>Sets the rules of a name. <see cref="ValueDeclaration.Unique"/> may change only while no value has the name.</summary>
+    public void PutDeclaration(ValueDeclaration declaration)
+    {
+        ref var values = ref Tables.Values;
+        if (values.DeclarationOf(declaration.Name) is { } old) Subtract(_hasher.Hash(old));
+        if (declaration.IsDefault)
+        {
+            values.Declarations = values.Declarations.Remove(new(declaration.Name), _mark);
+            return;
+        }
+
+        Add(_hasher.Hash(declaration));
+        values.Declarations = values.Declarations.Set(new(declaration.Name), declaration, _mark);
+    }
+
+    /// <summary>Adds or replaces a value.</summary>
+    public void PutValue(ValueKey key, in ValueRow row)
+    {
+        ref var values = ref Tables.Values;
+        if (!values.Names.TryGetValue(new(key.Name), out var use)) use = new(key.Name, 0);
+        key = key with { Name = use.Name };
+        if (values.Rows.TryGetValue(key, out var old)) Unindex(key, old);
+        else values.Names = values.Names.Set(new(use.Name), use with { Count = use.Count + 1 }, _mark);
+
+        Add(_hasher.Hash(key, row));
+        values.Rows = values.Rows.Set(key, row, _mark);
+        values.Bytes += ValueRow.SizeOf(key.Name, row.Bytes.Length);
+        if (values.DeclarationOf(key.Name) is { Unique: true }) values.Unique = values.Unique.Set(UniqueKey.Of(key, row.Bytes), key.Place, _mark);
+    }
+
+    public void RemoveValue(in ValueKey key, in ValueRow row)
+    {
+        ref var values = ref Tables.Values;
+        Unindex(key, row);
+        values.Rows = values.Rows.Remove(key, _mark);
+        values.Names.TryGetValue(new(key.Name), out var use);
+        values.Names = use.Count == 1 ? values.Names.Remove(new(key.Name), _mark) : values.Names.Set(new(key.Name), use with { Count = use.Count - 1 }, _mark);
+    }
+
+    /// <summary>Appends a record to the value trail.</summary>
+    /// <returns>False when the record leaves a gap.</returns>
+    public bool TryAppendValueEvent(ulong number, ulong revision, ReadOnlySpan<byte> encoded)
+    {
+        Add(_hasher.HashValueEvent(encoded));
+        return _valueEvents.TryAdd(number, revision, encoded);
+    }
+
+    private void TrimValueEvents()
+    {
+        var trail = _valueEvents.Trail;
+        if (trail.Count <= _limits.ValueEventsMax) return;
+
+        foreach (var (_, record) in trail.From(trail.First).Take(trail.Count - _limits.ValueEventsMax)) Subtract(_hasher.HashValueEvent(record.Encoded.Span));
+        _valueEvents.Trim(_limits.ValueEventsMax);
+    }
+
+    // Values end with their scope.
+    private void RemoveValuesOf(Scope scope)
+    {
+        if (Tables.Values.Rows.IsEmpty) return;
+        foreach (var (key, row) in Tables.Values.Rows.CopyRange(ValueKey.RangeOf(scope))) RemoveValue(key, row);
+    }
+
+    private void Unindex(in ValueKey key, in ValueRow row)
+    {
+        ref var values = ref Tables.Values;
+        Subtract(_hasher.Hash(key, row));
+        values.Bytes -= ValueRow.SizeOf(key.Name, row.Bytes.Length);
+        if (values.DeclarationOf(key.Name) is { Unique: true }) values.Unique = values.Unique.Remove(UniqueKey.Of(key, row.Bytes), _mark);
+    }
+}

@@ -1,0 +1,37 @@
+namespace Membership.State;
+
+public static partial class Invariants
+{
+    private sealed partial class InvariantCheck
+    {
+        private void CheckValues()
+        {
+            var unique = 0;
+            foreach (var (key, row) in _t.Values.Rows)
+            {
+                var scope = key.Scope;
+                var isHeld = scope is { Network: { } network, Node: { } node } ? _t.Members.Contains(network, node) : Access.Find(_t, scope) == Code.Ok;
+                Require(isHeld, $"I12: a value belongs to {scope}, which does not exist");
+                Require(NameRules.IsValueName(key.Name) && row.Bytes.Length <= _limits.ValueBytesMax, $"I12: a value of {scope} is not valid");
+                Require(row.Revision <= state.Revision, $"I10: a value of {scope} was set in the future");
+                if (_t.Values.DeclarationOf(key.Name) is { Unique: true }) unique++;
+            }
+
+            Require(unique == _t.Values.Unique.Count, "I13: two values with a unique name have the same content");
+        }
+
+        private void CheckDerivedValues(in ValueTables rebuilt)
+        {
+            RequireSame(_t.Values.Names, rebuilt.Names, "names of values");
+            RequireSame(_t.Values.Unique, rebuilt.Unique, "unique values");
+            Require(_t.Values.Bytes == rebuilt.Bytes, "I9: the size of all values does not match the records");
+        }
+
+        private void RebuildValues(Draft draft)
+        {
+            foreach (var (_, declaration) in _t.Values.Declarations) draft.PutDeclaration(declaration);
+            foreach (var (key, row) in _t.Values.Rows) draft.PutValue(key, row);
+            foreach (var (number, record) in _t.Values.Events) draft.TryAppendValueEvent(number, record.Revision, record.Encoded.Span);
+        }
+    }
+}
