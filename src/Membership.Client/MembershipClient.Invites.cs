@@ -14,26 +14,18 @@ public sealed partial class MembershipClient
     /// <c>not_invite_network</c>, <c>not_a_member</c>, <c>role_required</c>, <c>already_member</c>, <c>inbox_full</c>,
     /// <c>too_many_invites</c>.
     /// </returns>
-    public Task<ClientOutcome<SentInvite>> InviteToNetworkAsync(
-        NetworkId network, NodeId inviter, NodeId target, CancellationToken cancel = default) => MutateAsync(
-        "invite_to_network",
-        f => f.Write("network_id", network).Write("inviter_id", inviter).Write("target_node_id", target),
-        a => new SentInvite(a.Network(), a.Node("target_node_id"), a.OptionalText("status") == "already_invited"),
-        cancel);
+    public Task<ClientOutcome<SentInvite>> InviteToNetworkAsync(NetworkId network, NodeId inviter, NodeId target, CancellationToken cancel = default) =>
+        MutateAsync(Changes.InviteToNetwork(network, inviter, target), cancel);
 
     /// <summary>Accepts or declines an invite. Allowed for the invited node only.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>invite_not_found</c>, <c>network_full</c> (the invite stays pending).</returns>
-    public Task<ClientOutcome<InviteResponse>> RespondInviteAsync(
-        NodeId node, NetworkId network, bool accept, CancellationToken cancel = default) => MutateAsync(
-        "respond_invite",
-        f => f.Write("node_id", node).Write("network_id", network).Write("accept", accept),
-        a => new InviteResponse(a.Network(), a.Flag("accepted") ? ReadAdmission(a) : null),
-        cancel);
+    public Task<ClientOutcome<InviteResponse>> RespondInviteAsync(NodeId node, NetworkId network, bool accept, CancellationToken cancel = default) =>
+        MutateAsync(Changes.RespondInvite(node, network, accept), cancel);
 
     /// <summary>Revokes an invite. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>invite_not_found</c>.</returns>
     public Task<ClientOutcome<TargetOfNetwork>> RevokeInviteAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
-        MutateAsync("revoke_invite", Target(network, target), ReadTarget, cancel);
+        MutateAsync(Changes.RevokeInvite(network, target), cancel);
 
     /// <summary>Lists the pending invites of a node, oldest first. They stay pending. Allowed for the node itself and registry admins.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>.</returns>

@@ -16,19 +16,15 @@ public sealed partial class MembershipClient
     /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>join_token_invalid</c>, <c>invite_only</c>,
     /// <c>already_member</c>, <c>network_full</c>.
     /// </returns>
-    public Task<ClientOutcome<Admission>> JoinNetworkAsync(
-        NodeId node, NetworkId network, string? token = null, CancellationToken cancel = default) => MutateAsync(
-        "join_network",
-        f => f.Write("node_id", node).Write("network_id", network).Write("token", token),
-        ReadAdmission,
-        cancel);
+    public Task<ClientOutcome<Admission>> JoinNetworkAsync(NodeId node, NetworkId network, string? token = null, CancellationToken cancel = default) =>
+        MutateAsync(Changes.JoinNetwork(node, network, token), cancel);
 
     /// <summary>Ends a node's membership of a network. Allowed for the node itself and registry admins.</summary>
     /// <returns>
     /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>, <c>cannot_leave</c>.
     /// </returns>
     public Task<ClientOutcome<NetworkId>> LeaveNetworkAsync(NodeId node, NetworkId network, CancellationToken cancel = default) =>
-        MutateAsync("leave_network", f => f.Write("node_id", node).Write("network_id", network), a => a.Network(), cancel);
+        MutateAsync(Changes.LeaveNetwork(node, network), cancel);
 
     /// <summary>Removes a member from an enterprise network. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>
@@ -36,7 +32,7 @@ public sealed partial class MembershipClient
     /// <c>cannot_kick_owner</c>, <c>cannot_kick_admin</c>.
     /// </returns>
     public Task<ClientOutcome<TargetOfNetwork>> KickMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
-        MutateAsync("kick_member", Target(network, target), ReadTarget, cancel);
+        MutateAsync(Changes.KickMember(network, target), cancel);
 
     /// <summary>Promotes a member of an enterprise network to admin. Allowed for the network's owner and registry admins.</summary>
     /// <returns>
@@ -44,7 +40,7 @@ public sealed partial class MembershipClient
     /// <c>cannot_change_owner</c>, <c>already_admin</c>.
     /// </returns>
     public Task<ClientOutcome<MemberRole>> PromoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
-        MutateAsync("promote_member", Target(network, target), ReadRole, cancel);
+        MutateAsync(Changes.PromoteMember(network, target), cancel);
 
     /// <summary>Demotes an admin of an enterprise network to a plain member. Allowed for the network's owner and registry admins.</summary>
     /// <returns>
@@ -52,7 +48,7 @@ public sealed partial class MembershipClient
     /// <c>cannot_change_owner</c>, <c>already_plain_member</c>.
     /// </returns>
     public Task<ClientOutcome<MemberRole>> DemoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
-        MutateAsync("demote_member", Target(network, target), ReadRole, cancel);
+        MutateAsync(Changes.DemoteMember(network, target), cancel);
 
     /// <summary>
     /// Makes another member the owner of an enterprise network. The old owner becomes an admin. Allowed for the old owner and registry admins.
@@ -60,27 +56,28 @@ public sealed partial class MembershipClient
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>, <c>already_owner</c>.
     /// </returns>
-    public Task<ClientOutcome<OwnershipTransfer>> TransferOwnershipAsync(
-        NetworkId network, NodeId newOwner, CancellationToken cancel = default) => MutateAsync(
-        "transfer_ownership",
-        f => f.Write("network_id", network).Write("new_owner_id", newOwner),
-        a => new OwnershipTransfer(a.Network(), a.Node("old_owner"), a.Node("new_owner")),
-        cancel);
+    public Task<ClientOutcome<OwnershipTransfer>> TransferOwnershipAsync(NetworkId network, NodeId newOwner, CancellationToken cancel = default) =>
+        MutateAsync(Changes.TransferOwnership(network, newOwner), cancel);
 
     /// <summary>Replaces a member's tags. An empty list removes them. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.
     /// </returns>
     public Task<ClientOutcome<MemberTags>> SetMemberTagsAsync(
-        NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(tags);
-        return MutateAsync(
-            "set_member_tags",
-            f => f.Write("network_id", network).Write("target_node_id", target).Write("tags", tags),
-            ReadTags,
-            cancel);
-    }
+        NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
+        MutateAsync(Changes.SetMemberTags(network, target, tags), cancel);
+
+    /// <summary>Adds tags to a member, and keeps its other tags. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.</returns>
+    public Task<ClientOutcome<TargetOfNetwork>> AddMemberTagsAsync(
+        NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
+        MutateAsync(Changes.AddMemberTags(network, target, tags), cancel);
+
+    /// <summary>Removes tags from a member, if it has them. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.</returns>
+    public Task<ClientOutcome<TargetOfNetwork>> RemoveMemberTagsAsync(
+        NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
+        MutateAsync(Changes.RemoveMemberTags(network, target, tags), cancel);
 
     /// <summary>
     /// Lists the members of a network in the order in which they joined. The caller must be able to see the network. For the backbone (network 0), the method
@@ -127,7 +124,7 @@ public sealed partial class MembershipClient
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>.</returns>
     public Task<ClientOutcome<MemberRole>> GetMemberRoleAsync(
         NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync("get_member_role", Target(network, target), options, ReadRole, cancel);
+        AskAsync("get_member_role", Changes.Target(network, target), options, Changes.ReadRole, cancel);
 
     /// <summary>Reads the tags of a member, in a network that the caller can see. A node that is not a member has no tags.</summary>
     /// <param name="network">The network.</param>
@@ -140,7 +137,7 @@ public sealed partial class MembershipClient
         NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default)
     {
         if (target.IsNobody) throw new ArgumentException("Node 0 does not exist.", nameof(target));
-        return AskAsync("get_member_tags", Target(network, target), options, ReadTags, cancel);
+        return AskAsync("get_member_tags", Changes.Target(network, target), options, Changes.ReadTags, cancel);
     }
 
     /// <summary>Lists the tags of all members of a network, in the order in which the members joined. The caller must be able to see the network.</summary>
@@ -159,15 +156,6 @@ public sealed partial class MembershipClient
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
         EnumerateAsync(async (page, stop) => (await ListMemberTagsAsync(network, page, stop)).Require(), options, cancel);
 
-    private static Action<RequestWriter> Target(NetworkId network, NodeId target) =>
-        f => f.Write("network_id", network).Write("target_node_id", target);
-
-    private static TargetOfNetwork ReadTarget(AnswerReader a) => new(a.Network(), a.Node("target_node_id"));
-
-    private static MemberRole ReadRole(AnswerReader a) => new(a.Network(), a.Node("target_node_id"), a.Role("role"));
-
-    private static MemberTags ReadTags(AnswerReader a) => new(a.Network(), a.Node("target_node_id"), a.Texts("tags"));
-
     private static MemberTags ReadTagsOf(NetworkId network, JsonProperty member)
     {
         var isNode = uint.TryParse(member.Name, NumberStyles.None, NumberFormatInfo.InvariantInfo, out var node);
@@ -176,9 +164,6 @@ public sealed partial class MembershipClient
         if (!isNode || !isList) throw new InvalidDataException("The answer has no readable field members.");
         return new(network, new(node), [.. member.Value.EnumerateArray().Select(tag => tag.GetString()!)]);
     }
-
-    private static Admission ReadAdmission(AnswerReader a) =>
-        new(a.Network(), a.Address("address"), a.Role("role"), a.Rules("rules"), a.Document("expr_policy"));
 
     private static MemberInfo ReadMember(AnswerReader a)
     {

@@ -8,21 +8,13 @@ public sealed partial class MembershipClient
     /// <c>join_rule_invalid</c>, <c>token_required</c>, <c>enterprise_required</c>, <c>node_not_found</c>, <c>name_taken</c>,
     /// <c>id_space_exhausted</c>.
     /// </returns>
-    public Task<ClientOutcome<CreatedNetwork>> CreateNetworkAsync(NewNetwork network, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(network);
-        if (network is { JoinRule: JoinRule.Open, JoinToken.Length: > 0 }) return RefuseUnusedToken<CreatedNetwork>();
-        return MutateAsync(
-            "create_network",
-            network.Write,
-            a => new CreatedNetwork(a.Network(), a.Text("name"), a.Flag("enterprise"), a.Flag("managed")) { JoinRule = network.JoinRule },
-            cancel);
-    }
+    public Task<ClientOutcome<CreatedNetwork>> CreateNetworkAsync(NewNetwork network, CancellationToken cancel = default) =>
+        network is { JoinRule: JoinRule.Open, JoinToken.Length: > 0 } ? RefuseUnusedToken<CreatedNetwork>() : MutateAsync(Changes.CreateNetwork(network), cancel);
 
     /// <summary>Deletes a network with its members, tags and invites. Allowed for its owner and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>.</returns>
     public Task<ClientOutcome<NetworkId>> DeleteNetworkAsync(NetworkId network, CancellationToken cancel = default) =>
-        MutateAsync("delete_network", f => f.Write("network_id", network), a => a.Network(), cancel);
+        MutateAsync(Changes.DeleteNetwork(network), cancel);
 
     /// <summary>
     /// Renames a network. The request also succeeds if the network already has this name. Allowed for its owner and admins, and registry admins.
@@ -31,24 +23,13 @@ public sealed partial class MembershipClient
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>name_invalid</c>, <c>name_reserved</c>,
     /// <c>name_taken</c>.
     /// </returns>
-    public Task<ClientOutcome<NetworkName>> RenameNetworkAsync(NetworkId network, string name, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        return MutateAsync(
-            "rename_network",
-            f => f.Write("network_id", network).Write("name", name),
-            a => new NetworkName(a.Network(), a.Text("name")),
-            cancel);
-    }
+    public Task<ClientOutcome<NetworkName>> RenameNetworkAsync(NetworkId network, string name, CancellationToken cancel = default) =>
+        MutateAsync(Changes.RenameNetwork(network, name), cancel);
 
     /// <summary>Sets the enterprise flag of a network. Registry admins only.</summary>
     /// <returns>Rejected: <c>admin_required</c>, <c>network_not_found</c>, <c>cannot_disable</c>.</returns>
-    public Task<ClientOutcome<NetworkEnterprise>> SetNetworkEnterpriseAsync(
-        NetworkId network, bool enterprise, CancellationToken cancel = default) => MutateAsync(
-        "set_network_enterprise",
-        f => f.Write("network_id", network).Write("enterprise", enterprise),
-        a => new NetworkEnterprise(a.Network(), a.Flag("enterprise")),
-        cancel);
+    public Task<ClientOutcome<NetworkEnterprise>> SetNetworkEnterpriseAsync(NetworkId network, bool enterprise, CancellationToken cancel = default) =>
+        MutateAsync(Changes.SetNetworkEnterprise(network, enterprise), cancel);
 
     /// <summary>Sets the join rule of a network. Allowed for its owner and registry admins.</summary>
     /// <param name="network">The network.</param>
@@ -58,60 +39,32 @@ public sealed partial class MembershipClient
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>token_required</c>, <c>enterprise_required</c>.
     /// </returns>
-    public Task<ClientOutcome<NetworkJoinRule>> SetJoinRuleAsync(
-        NetworkId network, JoinRule rule, string? token = null, CancellationToken cancel = default)
-    {
-        if (rule == JoinRule.Open && !string.IsNullOrEmpty(token)) return RefuseUnusedToken<NetworkJoinRule>();
-        return MutateAsync(
-            "set_join_rule",
-            f => f.Write("network_id", network).Write("join_rule", rule.ToText()).Write("token", token),
-            a => new NetworkJoinRule(a.Network(), a.JoinRule("join_rule")),
-            cancel);
-    }
+    public Task<ClientOutcome<NetworkJoinRule>> SetJoinRuleAsync(NetworkId network, JoinRule rule, string? token = null, CancellationToken cancel = default) =>
+        rule == JoinRule.Open && !string.IsNullOrEmpty(token) ? RefuseUnusedToken<NetworkJoinRule>() : MutateAsync(Changes.SetJoinRule(network, rule, token), cancel);
 
     /// <summary>Sets or removes a network's admin token. Allowed for its owner and registry admins.</summary>
     /// <param name="network">The network.</param>
     /// <param name="token">1 to 256 UTF-8 bytes; null removes the token.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>.</returns>
-    public Task<ClientOutcome<NetworkId>> SetNetworkAdminTokenAsync(
-        NetworkId network, string? token, CancellationToken cancel = default) => MutateAsync(
-        "set_network_admin_token",
-        f => f.Write("network_id", network).Write("network_admin_token", token ?? ""),
-        a => a.Network(),
-        cancel);
+    public Task<ClientOutcome<NetworkId>> SetNetworkAdminTokenAsync(NetworkId network, string? token, CancellationToken cancel = default) =>
+        MutateAsync(Changes.SetNetworkAdminToken(network, token), cancel);
 
     /// <summary>Changes the policy of an enterprise network. Allowed for its owner and admins, and registry admins.</summary>
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>, <c>policy_invalid</c>,
     /// <c>max_members_below_count</c>.
     /// </returns>
-    public Task<ClientOutcome<PolicyOfNetwork>> SetNetworkPolicyAsync(
-        NetworkId network, PolicyChange change, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(change);
-        return MutateAsync(
-            "set_network_policy",
-            f => change.Write(f.Write("network_id", network)),
-            a => new PolicyOfNetwork(a.Network(), a.Policy()),
-            cancel);
-    }
+    public Task<ClientOutcome<PolicyOfNetwork>> SetNetworkPolicyAsync(NetworkId network, PolicyChange change, CancellationToken cancel = default) =>
+        MutateAsync(Changes.SetNetworkPolicy(network, change), cancel);
 
     /// <summary>Sets or removes a network's expression policy. Allowed for its owner and admins, and registry admins.</summary>
     /// <param name="network">The network.</param>
     /// <param name="document">A JSON object of at most 64 KiB with <c>version</c> 1 and a list <c>rules</c> that is not empty; null removes the policy.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>expr_policy_invalid</c>.</returns>
-    public Task<ClientOutcome<ExprPolicyChange>> SetExprPolicyAsync(
-        NetworkId network, string? document, CancellationToken cancel = default) => MutateAsync(
-        "set_expr_policy",
-        f =>
-        {
-            f.Write("network_id", network).WriteDocument("expr_policy", document);
-            if (document is null) f.WriteNull("expr_policy");
-        },
-        a => new ExprPolicyChange(a.Network(), a.Flag("cleared")),
-        cancel);
+    public Task<ClientOutcome<ExprPolicyChange>> SetExprPolicyAsync(NetworkId network, string? document, CancellationToken cancel = default) =>
+        MutateAsync(Changes.SetExprPolicy(network, document), cancel);
 
     /// <summary>
     /// Replaces the pre-assigned roles of an enterprise network. Each role is assigned to the nodes with a certain external id. Registry admins only.
@@ -124,15 +77,8 @@ public sealed partial class MembershipClient
     /// <c>invalid_role</c>, <c>too_many_preassignments</c>.
     /// </returns>
     public Task<ClientOutcome<PreAssignmentCount>> SetRbacPreassignmentsAsync(
-        NetworkId network, IReadOnlyList<PreAssignment> roles, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(roles);
-        return MutateAsync(
-            "set_rbac_preassignments",
-            f => f.Write("network_id", network).Write("roles", roles),
-            a => new PreAssignmentCount(a.Network(), a.UInt32("count")),
-            cancel);
-    }
+        NetworkId network, IReadOnlyList<PreAssignment> roles, CancellationToken cancel = default) =>
+        MutateAsync(Changes.SetRbacPreassignments(network, roles), cancel);
 
     /// <summary>
     /// Lists the networks that the caller can see, in ascending order of their ids. The first one is the backbone (network 0). Open to everyone.

@@ -15,9 +15,8 @@ public sealed partial class MembershipClient
     /// The new node, or the existing node with this key. Rejected: <c>admin_required</c>, <c>key_invalid</c>, <c>external_id_invalid</c>,
     /// <c>key_in_use</c>, <c>too_many_nodes</c>.
     /// </returns>
-    public Task<ClientOutcome<NodeRegistration>> RegisterNodeAsync(
-        PublicKey key, string? externalId = null, CancellationToken cancel = default) => MutateAsync(
-        "register_node", f => f.Write("public_key", key.ToString()).Write("external_id", externalId), ReadRegistration, cancel);
+    public Task<ClientOutcome<NodeRegistration>> RegisterNodeAsync(PublicKey key, string? externalId = null, CancellationToken cancel = default) =>
+        MutateAsync(Changes.RegisterNode(key, externalId), cancel);
 
     /// <summary>Deletes a node and removes it from every network. Allowed for the node itself and registry admins.</summary>
     /// <returns>
@@ -25,7 +24,7 @@ public sealed partial class MembershipClient
     /// unknown, because its key is no longer valid.
     /// </returns>
     public Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, CancellationToken cancel = default) =>
-        MutateAsync("deregister_node", f => f.Write("node_id", node), ReadRegistration, cancel);
+        MutateAsync(Changes.DeregisterNode(node), cancel);
 
     /// <summary>Replaces a node's key. Allowed for the node itself (with its old key) and registry admins.</summary>
     /// <param name="node">The node.</param>
@@ -34,44 +33,23 @@ public sealed partial class MembershipClient
     /// <returns>
     /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>key_invalid</c>, <c>signature_invalid</c>, <c>key_in_use</c>.
     /// </returns>
-    public Task<ClientOutcome<RotatedKey>> RotateNodeKeyAsync(NodeId node, NodeKey newKey, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(newKey);
-        var key = newKey.PublicKey.ToString();
-        var proof = newKey.SignText(SignedText.RotateNodeKey(_options.Cluster, node, key));
-        return MutateAsync(
-            "rotate_node_key",
-            f => f.Write("node_id", node).Write("public_key", key).Write("new_key_proof", proof),
-            a => new RotatedKey(a.Node("node_id"), a.UInt32("key_version")),
-            cancel);
-    }
+    public Task<ClientOutcome<RotatedKey>> RotateNodeKeyAsync(NodeId node, NodeKey newKey, CancellationToken cancel = default) =>
+        MutateAsync(Changes.RotateNodeKey(node, newKey, _options.Cluster), cancel);
 
     /// <summary>Sets a node's external id, and gives the node the roles that are pre-assigned to this id. Registry admins only.</summary>
     /// <returns>Rejected: <c>admin_required</c>, <c>external_id_invalid</c>, <c>node_not_found</c>.</returns>
-    public Task<ClientOutcome<NodeExternalId>> SetExternalIdAsync(NodeId node, string externalId, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(externalId);
-        return MutateAsync(
-            "set_external_id",
-            f => f.Write("node_id", node).Write("external_id", externalId),
-            a => new NodeExternalId(a.Node("node_id"), a.Text("external_id")),
-            cancel);
-    }
+    public Task<ClientOutcome<NodeExternalId>> SetExternalIdAsync(NodeId node, string externalId, CancellationToken cancel = default) =>
+        MutateAsync(Changes.SetExternalId(node, externalId), cancel);
 
     /// <summary>Sets a node's task-exec flag, which tells whether the node executes tasks. Allowed for the node itself and registry admins.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>.</returns>
-    public Task<ClientOutcome<NodeTaskExec>> SetTaskExecAsync(NodeId node, bool enabled, CancellationToken cancel = default) => MutateAsync(
-        "set_task_exec",
-        f => f.Write("node_id", node).Write("enabled", enabled),
-        a => new NodeTaskExec(a.Node("node_id"), a.Flag("task_exec")),
-        cancel);
+    public Task<ClientOutcome<NodeTaskExec>> SetTaskExecAsync(NodeId node, bool enabled, CancellationToken cancel = default) =>
+        MutateAsync(Changes.SetTaskExec(node, enabled), cancel);
 
     /// <summary>Reads a node. Open to everyone.</summary>
     /// <returns>Rejected: <c>node_not_found</c>.</returns>
     public Task<ClientOutcome<NodeInfo>> GetNodeAsync(NodeId node, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync("get_node", f => f.Write("node_id", node), options, ReadNode, cancel);
-
-    private static NodeRegistration ReadRegistration(AnswerReader a) => new(a.Node("node_id"), a.Flag("existing"));
 
     private static NodeInfo ReadNode(AnswerReader a) => new(
         a.Node("node_id"),

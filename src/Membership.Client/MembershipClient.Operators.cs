@@ -13,7 +13,7 @@ public sealed partial class MembershipClient
     /// <summary>Reads the status of one replica. Open to everyone.</summary>
     /// <remarks>For the status of a certain replica, use a client with only this replica in its options.</remarks>
     public Task<ClientOutcome<StatusAnswer>> GetStatusAsync(CancellationToken cancel = default) =>
-        AskAsync(_sender, Status, ReadStatus, _limit, cancel, isAboutReplica: true);
+        AskAsync(_sender, Status, ReadStatus, Limit, cancel, isAboutReplica: true);
 
     /// <summary>Lists all replicas with their status: voters, replicas that wait for a vote, and removed ones. Registry admins only.</summary>
     /// <returns>Rejected: <c>admin_required</c>.</returns>
@@ -65,7 +65,7 @@ public sealed partial class MembershipClient
     /// <c>unknown_command</c> until every voter has a release with this command.
     /// </returns>
     public Task<ClientOutcome<TimeSpan>> CorrectClusterTimeAsync(CancellationToken cancel = default) =>
-        MutateAsync("correct_cluster_time", _ => { }, a => TimeSpan.FromSeconds(a.UInt32("set_back_s")), cancel);
+        MutateAsync(Changes.CorrectClusterTime(), cancel);
 
     /// <summary>Reads a piece of a snapshot. Registry admins only.</summary>
     /// <param name="index">
@@ -87,7 +87,7 @@ public sealed partial class MembershipClient
         new("snapshot_read", f => f.Write("index", index).Write("offset", offset).Write("length", (ulong)length)),
         a => new SnapshotPieceAnswer(
             a.Int64("index"), a.Int64("size"), a.Text("sha256"), a.Int64("offset"), a.Base64("data"), a.Flag("more")),
-        _limit,
+        Limit,
         cancel,
         isAboutReplica: true);
 

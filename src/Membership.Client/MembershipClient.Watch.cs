@@ -68,16 +68,16 @@ public sealed partial class MembershipClient
     {
         var command = filter.ToCommand(from, isFollowed: true);
         var result = await sender.SendAsync(
-            () => Seal(command, stamp: null), mayHaveHappened: false, _limit + filter.Wait, cancel);
+            () => Seal(command, stamp: null), mayHaveHappened: false, Limit + filter.Wait, cancel);
         return (ToOutcome(result, ReadWatch, sent: null).Require(), result.Following);
     }
 
     private async Task<WatchPage> PollAsync(RequestSender sender, WatchFilter filter, ulong from, CancellationToken cancel) =>
-        (await AskAsync(sender, filter.ToCommand(from), ReadWatch, _limit + filter.Wait, cancel)).Require();
+        (await AskAsync(sender, filter.ToCommand(from), ReadWatch, Limit + filter.Wait, cancel)).Require();
 
     private async Task<PresentState> ReadPresentAsync(RequestSender sender, WatchFilter filter, ulong oldest, CancellationToken cancel)
     {
-        using var limit = new CancellationTokenSource(_limit, _options.TimeProvider);
+        using var limit = new CancellationTokenSource(Limit, _options.TimeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancel);
         var changes = new WatchFilter { Network = filter.Network, Wait = PresentStateReader.ChangesWait };
         try

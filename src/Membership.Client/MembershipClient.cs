@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Membership.Protocol.Commands;
@@ -33,7 +34,7 @@ namespace Membership.Client;
 /// it throws an <see cref="ObjectDisposedException"/>.
 /// </para>
 /// </remarks>
-public sealed partial class MembershipClient : IAsyncDisposable
+public sealed partial class MembershipClient : IMembership, IAsyncDisposable
 {
     private static readonly WireCommand Status = new("status", _ => { });
 
@@ -43,7 +44,6 @@ public sealed partial class MembershipClient : IAsyncDisposable
     private readonly ClientSession _session;
     private readonly ClockDoubt _clockDoubt;
     private readonly RequestSender _sender;
-    private readonly TimeSpan _limit;
     private readonly bool _ownsConnections;
 
     /// <summary>Creates a client with its own connections and session.</summary>
@@ -56,8 +56,8 @@ public sealed partial class MembershipClient : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(identity);
         options.Check();
         _options = options;
-        Identity = identity;
-        _limit = options.RequestLimit;
+        Identity = Admit(identity);
+        Limit = options.RequestLimit;
         _ownsConnections = true;
         _learned = new(options);
         _replicas = new(options, _learned, options.AnswerLimit);
@@ -67,7 +67,7 @@ public sealed partial class MembershipClient : IAsyncDisposable
         _sender = new(_replicas, options);
     }
 
-    private MembershipClient(MembershipClient of, ClientIdentity identity, TimeSpan limit)
+    private MembershipClient(MembershipClient of)
     {
         _options = of._options;
         _learned = of._learned;
@@ -75,24 +75,34 @@ public sealed partial class MembershipClient : IAsyncDisposable
         _session = of._session;
         _clockDoubt = of._clockDoubt;
         _sender = of._sender;
-        Identity = identity;
-        _limit = limit;
+        Identity = of.Identity;
+        Limit = of.Limit;
+        KeyedId = of.KeyedId;
+        ReportDryRun = of.ReportDryRun;
     }
 
     /// <summary>The credential with which this client sends requests.</summary>
-    public ClientIdentity Identity { get; }
+    public ClientIdentity Identity { get; private init; }
 
     /// <summary>The number of repeated attempts, by this client and all clients that share its connections.</summary>
     public long RetryCount => _sender.RetryCount;
 
+    private TimeSpan Limit { get; init; }
+
+    // The request id that stands for the idempotency key.
+    private RequestId? KeyedId { get; init; }
+
+    private Action<ImmutableArray<WatchedEvent>>? ReportDryRun { get; init; }
+
     /// <summary>
     /// Returns a client with another credential. The new client shares the connections and the session of this client. Disposing the new client has no
-    /// effect.
+    /// effect. Within the process of a replica, the identity can be an <see cref="Actor"/>.
     /// </summary>
+    /// <exception cref="ArgumentException">The identity is an actor, and the client is remote.</exception>
     public MembershipClient As(ClientIdentity identity)
     {
         ArgumentNullException.ThrowIfNull(identity);
-        return new(this, identity, _limit);
+        return new(this) { Identity = Admit(identity) };
     }
 
     /// <summary>
@@ -102,8 +112,22 @@ public sealed partial class MembershipClient : IAsyncDisposable
     public MembershipClient Within(TimeSpan limit)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero);
-        return new(this, Identity, limit);
+        return new(this) { Limit = limit };
     }
+
+    /// <summary>
+    /// Returns a client for one change that must not happen twice. For 24 hours, the same change under the same key returns the first outcome, from any
+    /// process and any replica. Another change under the key is rejected with <c>request_id_reused</c>.
+    /// </summary>
+    /// <param name="key">Any text of 1 to 256 UTF-8 bytes, such as a UUID. Each caller has its own keys.</param>
+    /// <exception cref="ArgumentException">The key is empty or too long.</exception>
+    public MembershipClient WithIdempotencyKey(string key) => new(this) { KeyedId = RequestId.ForKey(key) };
+
+    IMembership IMembership.As(ClientIdentity identity) => As(identity);
+
+    IMembership IMembership.Within(TimeSpan limit) => Within(limit);
+
+    IMembership IMembership.WithIdempotencyKey(string key) => WithIdempotencyKey(key);
 
     /// <summary>
     /// Sends a mutation of this client again under the same request id. If the replicas have already processed the mutation, they return its first outcome.
@@ -121,9 +145,9 @@ public sealed partial class MembershipClient : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(outcome);
         if (outcome.Sent is not { Request.Id: { } id } sent) throw new ArgumentException("A query cannot be repeated: send it again.", nameof(outcome));
-        if (id.Client != _session.Client) throw new ArgumentException("The request was sent by another client.", nameof(outcome));
+        if (id.Client != _session.Client && !id.IsOfKey) throw new ArgumentException("The request was sent by another client.", nameof(outcome));
         if (!sent.Request.IsSigned && RepeatTimeLeft(sent.Request) <= TimeSpan.Zero) return new Unknown<T>(sent);
-        _session.Reopen(id);
+        if (!id.IsOfKey) _session.Reopen(id);
         try
         {
             var result = await _sender.SendAsync(() => sent.Request, mayHaveHappened: outcome is not Rejected<T>, LimitOf(sent.Request), cancel);
@@ -131,7 +155,7 @@ public sealed partial class MembershipClient : IAsyncDisposable
         }
         finally
         {
-            _session.End(id);
+            if (!id.IsOfKey) _session.End(id);
         }
     }
 
@@ -142,8 +166,27 @@ public sealed partial class MembershipClient : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    private async Task<ClientOutcome<T>> MutateAsync<T>(
-        string type, Action<RequestWriter> write, Func<AnswerReader, T> read, CancellationToken cancel)
+    /// <summary>Returns an admin's client for a replica in the same process.</summary>
+    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call) => new(
+        new() { Cluster = cluster, Replicas = [new("localhost", 1)], LearnsReplicas = false, AnyOrder = true, TimeProvider = time, InProcess = call }, Actor.Admin());
+
+    /// <summary>Sends a change, or its dry run if this client is set to do so.</summary>
+    internal Task<ClientOutcome<T>> MutateAsync<T>(Change<T> change, CancellationToken cancel)
+    {
+        return ReportDryRun is null ? SendAsync(change, cancel) : DryRunAsync(change, Report, cancel);
+
+        T Report(T answer, ImmutableArray<WatchedEvent> events)
+        {
+            ReportDryRun(events);
+            return answer;
+        }
+    }
+
+    private ClientIdentity Admit(ClientIdentity identity) => identity.Caller is null || _options.InProcess is not null
+        ? identity
+        : throw new ArgumentException("A remote client needs a token or a key. An actor is valid only within the process of a replica.", nameof(identity));
+
+    private async Task<ClientOutcome<T>> SendAsync<T>(Change<T> change, CancellationToken cancel)
     {
         var omitsTime = _clockDoubt.IsActive;
         while (true)
@@ -151,10 +194,10 @@ public sealed partial class MembershipClient : IAsyncDisposable
             var stamp = await _session.BeginAsync(cancel) with { OmitsTime = omitsTime };
             try
             {
-                var request = Seal(new(type, write), stamp);
+                var request = Seal(change.Command, KeyedId is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
                 var result = await _sender.SendAsync(() => request, mayHaveHappened: false, LimitOf(request), cancel);
                 if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
-                    return ToOutcome(result, read, new(request, read));
+                    return ToOutcome(result, change.Read, new(request, change.Read));
 
                 // Every copy of the request was answered without an effect, so a new request is safe.
                 _clockDoubt.Begin();
@@ -190,7 +233,7 @@ public sealed partial class MembershipClient : IAsyncDisposable
             write(fields);
             options?.Write(fields);
         });
-        return AskAsync(_sender, command, read, _limit, cancel);
+        return AskAsync(_sender, command, read, Limit, cancel);
     }
 
     private SealedRequest Seal(WireCommand command, RequestStamp? stamp)
@@ -241,7 +284,7 @@ public sealed partial class MembershipClient : IAsyncDisposable
     private TimeSpan LimitOf(SealedRequest mutation)
     {
         var limit = MembershipClientOptions.RepeatLimit;
-        return _limit < limit - mutation.TransferTime ? _limit + mutation.TransferTime : limit;
+        return Limit < limit - mutation.TransferTime ? Limit + mutation.TransferTime : limit;
     }
 
     private TimeSpan RepeatTimeLeft(SealedRequest request) =>
@@ -251,6 +294,6 @@ public sealed partial class MembershipClient : IAsyncDisposable
     {
         { Success: { } success } => new Done<T>(read(new(success.Json)), success.Revision, sent),
         { Rejection: { } reason } => new Rejected<T>(reason, sent),
-        _ => new Unknown<T>(sent!),
+        _ => new Unknown<T>(sent),
     };
 }

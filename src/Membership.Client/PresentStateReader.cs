@@ -28,6 +28,7 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
     private readonly Lock _sync = new();
     private EventTimes _times = new(0);
     private PresentPart? _inbox;
+    private ImmutableArray<StoredValue> _values = [];
     private QueryOptions _fresh = new();
     private ulong _newest;
 
@@ -65,6 +66,7 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
         _inbox!.Inbox)
     {
         NextRevision = revision + 1,
+        Values = _values,
     };
 
     /// <summary>Starts from the beginning, and returns the networks to read.</summary>
@@ -93,6 +95,7 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
         }
 
         _inbox ??= await ReadInboxAsync(cancel);
+        if (filter.WithValues) _values = await ReadValuesAsync(cancel);
 
         // The refusal of a query contains no revision. So this additional query reads a revision, which is not older than the refusal.
         RevisionOf(await client.ListNetworksAsync(new() { Limit = 1, AtRevision = _fresh.AtRevision }, cancel));
@@ -143,6 +146,14 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
         {
             Inbox = [.. inbox.Items.Where(invite => filter.Network is not { } network || invite.Network == network)],
         };
+    }
+
+    // Every replica that has values keeps one state for a reader, so the values need no comparison of revisions.
+    private async Task<ImmutableArray<StoredValue>> ReadValuesAsync(CancellationToken cancel)
+    {
+        var selection = new Queries.ValueSelection(new(filter.Network, filter.Node)) { Nested = true };
+        Code[] absent = [Code.NetworkNotFound, Code.NodeNotFound, Code.NotAMember, Code.UnknownCommand];
+        return [.. (await ReadAllAsync(page => client.ListValuesAsync(selection, page, cancel), absent))?.Items ?? []];
     }
 
     /// <summary>Reads a whole list; returns null when the replica refuses the query with one of the given codes.</summary>

@@ -16,6 +16,9 @@ public sealed partial class MembershipReplica
     private IClientCredentials? _accepted;
     private string? _clientAddress;
 
+    /// <summary>See <see cref="MembershipReplicaOptions.ClusterId"/>.</summary>
+    internal string ClusterId => _options.ClusterId;
+
     /// <summary>See <see cref="MembershipReplicaOptions.ReadyLagMax"/>.</summary>
     internal int ReadyLagMax => _options.ReadyLagMax;
 
@@ -74,18 +77,6 @@ public sealed partial class MembershipReplica
 
     /// <summary>Opens a lane for a remote client, see <see cref="ProposalLane.IsOfClient"/>.</summary>
     internal ProposalLane OpenClientLane() => new(Engine.Proposals, _sessions) { IsOfClient = true };
-
-    /// <summary>Proposes a change that needs no order.</summary>
-    /// <param name="proposal">The change, its author and its request id.</param>
-    /// <param name="canGoElsewhere">Whether the caller can ask another replica. If so, the call fails at once while this replica knows no leader.</param>
-    /// <param name="token">Ends the wait. The change may still happen.</param>
-    internal Task<Outcome> ProposeAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
-    {
-        if (proposal.CheckShape() is { } shape) return Task.FromResult(new Outcome(shape.Code, 0));
-        return MembershipTelemetry.IsTraced
-            ? ProposeTracedAsync(proposal, canGoElsewhere, token)
-            : CallerProposal.RunAsync(Engine.Proposals, proposal.Encode(), canGoElsewhere, token);
-    }
 
     /// <summary>
     /// Returns when the present state contains every change that any replica acknowledged before the call. A remote client can ask other replicas, so the call

@@ -149,43 +149,6 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => StopAsync();
 
-    /// <summary>
-    /// Proposes a change in a session of the replica. The change is applied at most once, even when the leader changes. A repeated call after
-    /// <see cref="Code.OutcomeUnknown"/> is a new request, so the change may happen twice. To repeat safely, pass a <see cref="Proposal"/> with your own id.
-    /// </summary>
-    /// <param name="mutation">The change.</param>
-    /// <param name="actor">The author of the change, as authenticated by the caller.</param>
-    /// <param name="token">Ends the wait. The change may still happen.</param>
-    /// <returns>The outcome, as described for <see cref="ProposeAsync(Proposal, CancellationToken)"/>.</returns>
-    public Task<Outcome> ProposeAsync(Mutation mutation, Actor actor, CancellationToken token = default)
-    {
-        ArgumentNullException.ThrowIfNull(mutation);
-        return MembershipTelemetry.IsTraced
-            ? _sessions.ProposeAsync(mutation, actor, proposal => ProposeAsync(proposal, token))
-            : CallerProposal.RunAsync(Engine.Proposals, _sessions, mutation, actor, token);
-    }
-
-    /// <summary>
-    /// Returns a lane that proposes changes in order without waiting for each outcome. Use separate lanes for changes that are independent of one another.
-    /// </summary>
-    /// <exception cref="InvalidOperationException">The replica is not started.</exception>
-    public ProposalLane OpenLane() => new(Engine.Proposals, _sessions);
-
-    /// <summary>Proposes a change under the caller's own request id. The request goes to the leader.</summary>
-    /// <param name="proposal">The change, its author and its request id.</param>
-    /// <param name="token">Ends the wait. The change may still happen.</param>
-    /// <returns>
-    /// The outcome. It is available when a majority has stored the change on disk, and this replica or the leader has applied it. <see cref="Code.Overloaded"/>
-    /// and <see cref="Code.Unavailable"/> with revision 0 mean that nothing happened. <see cref="Code.OutcomeUnknown"/> means that the change may have happened
-    /// or may still happen: repeat it under the same id.
-    /// </returns>
-    /// <exception cref="InvalidOperationException">The replica is not started.</exception>
-    public Task<Outcome> ProposeAsync(Proposal proposal, CancellationToken token = default)
-    {
-        ArgumentNullException.ThrowIfNull(proposal);
-        return ProposeAsync(proposal, canGoElsewhere: false, token);
-    }
-
     /// <summary>Returns a state that contains every change that any replica acknowledged before the call.</summary>
     /// <param name="token">Ends the wait.</param>
     /// <exception cref="ReplicaUnavailableException">No leader with a majority confirmed the read in time. Retry.</exception>
@@ -386,12 +349,4 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <returns>The reports, ordered by replica id. They include the report of this replica.</returns>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public Task<ImmutableArray<ReplicaReport>> ClusterStatusAsync(CancellationToken token = default) => Engine.Report.AskAsync(token);
-
-    private async Task<Outcome> ProposeTracedAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
-    {
-        using var trace = ProposalTrace.Propose(proposal.Mutation.Kind);
-        var outcome = await CallerProposal.RunAsync(Engine.Proposals, proposal.Encode(), canGoElsewhere, token);
-        trace?.SetTag(MembershipTelemetry.CodeTag, outcome.Code.ToName());
-        return outcome;
-    }
 }

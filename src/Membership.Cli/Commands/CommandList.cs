@@ -13,6 +13,8 @@ internal static class CommandList
         .. MemberCommands.All,
         .. InviteCommands.All,
         .. NodeCommands.All,
+        .. ValueCommands.All,
+        TransactionCommand.Create(),
         .. AuditCommands.All,
         .. SnapshotCommands.All,
         .. LogCommands.All,

@@ -17,7 +17,7 @@ internal static class InviteCommands
 
     public static IEnumerable<ToolCommand> All =>
     [
-        new RegistryCommand(
+        new ChangeCommand(
             "invite send", "Invites a node to a network with the join rule invite.", [Network, Target, Inviter],
             (context, registry) =>
             {
@@ -50,7 +50,7 @@ internal static class InviteCommands
                 return context.ShowAsync(new("invites", ["network_id", "inviter_id", "timestamp"], invites) { Header = new() { { "node_id", node } } });
             }),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "invite respond", "Accepts or declines an invite. For the invited node only: requires --key and --node.", [Network, Response],
             (context, registry) =>
             {
@@ -60,7 +60,7 @@ internal static class InviteCommands
                         .With(response.Admission is { } admission ? NetworkFields.Of(admission) : new() { { "network_id", response.Network } }));
             }),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "invite revoke", "Revokes an invite.", [Network, Target],
             (context, registry) => context.ShowAsync(
                 registry.Client.RevokeInviteAsync(context.Get(Network), context.Get(Target), context.Cancel), NetworkFields.Of)),

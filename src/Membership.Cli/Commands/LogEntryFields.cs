@@ -46,7 +46,7 @@ internal static class LogEntryFields
         var fields = new Fields();
         foreach (var property in record.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))
         {
-            if (property.Name != nameof(Mutation.Kind)) fields.Add(SnakeCase(property.Name), ValueOf(property.GetValue(record)));
+            if (record is not Mutation || property.Name != nameof(Mutation.Kind)) fields.Add(SnakeCase(property.Name), ValueOf(property.GetValue(record)));
         }
 
         return fields;
@@ -57,6 +57,8 @@ internal static class LogEntryFields
     {
         null or string or bool or int or uint or long or ulong or ushort or NodeId or NetworkId or PublicKey => value,
         TokenVerifier or TokenProof or TokenMac => Hidden,
+        ValueContent or Scope => value.ToString(),
+        TransactionStep step => new Fields { { "kind", step.Mutation.Kind.ToText() }, { "network_from", step.NetworkFrom }, { "fields", PropertiesOf(step.Mutation) } },
         ReadOnlyMemory<byte> document => Encoding.UTF8.GetString(document.Span),
         Enum name => SnakeCase($"{name}"),
         IEnumerable list => list.Cast<object?>().Select(ValueOf).ToArray(),

@@ -36,17 +36,20 @@ internal static class MemberCommands
         HelpName = "LIST",
     };
 
+    private static readonly Option<string> AddedTags = new("--add") { Description = "tags to add, separated by commas", HelpName = "LIST" };
+    private static readonly Option<string> RemovedTags = new("--remove") { Description = "tags to remove, separated by commas", HelpName = "LIST" };
+
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
             "member list", "Lists a network's members in the order in which they joined.", [Network, Role, Tag, ConnectionOptions.Consistency], ListAsync),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "member join", "Adds a node to a network. For the node itself and registry admins.", [Network, Node, .. JoinToken.Options],
             (context, registry) => context.ShowAsync(
                 registry.Client.JoinNetworkAsync(context.Get(Node), context.Get(Network), JoinToken.Read(context), context.Cancel), NetworkFields.Of)),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "member leave", "Ends a node's membership of a network. For the node itself and registry admins.", [Network, Node, CommonOptions.Yes],
             (context, registry) =>
             {
@@ -55,7 +58,7 @@ internal static class MemberCommands
                 return context.ShowAsync(registry.Client.LeaveNetworkAsync(node, network, context.Cancel), left => new() { { "network_id", left } });
             }),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "member kick", "Removes a member from an enterprise network.", [Network, Node, CommonOptions.Yes],
             (context, registry) =>
             {
@@ -69,20 +72,20 @@ internal static class MemberCommands
             (context, registry) => context.ShowAsync(
                 registry.Client.GetMemberRoleAsync(context.Get(Network), context.Get(Node), registry.ReadOptions, context.Cancel), ToFields)),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "member promote", "Makes a member of an enterprise network an admin.", [Network, Node],
             (context, registry) => context.ShowAsync(
                 registry.Client.PromoteMemberAsync(context.Get(Network), context.Get(Node), context.Cancel), ToFields)),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "member demote", "Makes an admin of an enterprise network a plain member.", [Network, Node],
             (context, registry) => context.ShowAsync(
                 registry.Client.DemoteMemberAsync(context.Get(Network), context.Get(Node), context.Cancel), ToFields)),
 
-        new RegistryCommand(
-            "member tags", "Shows or replaces the tags of a member.", [Network, OneOrAll, NewTags, ConnectionOptions.Consistency], TagsAsync),
+        new ChangeCommand(
+            "member tags", "Shows or changes the tags of a member.", [Network, OneOrAll, NewTags, AddedTags, RemovedTags, ConnectionOptions.Consistency], TagsAsync),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "member transfer-ownership", "Makes another member the owner of an enterprise network.", [Network, NewOwner, CommonOptions.Yes],
             (context, registry) =>
             {
@@ -115,11 +118,15 @@ internal static class MemberCommands
     private static Task TagsAsync(CommandContext context, RegistryConnection registry)
     {
         var network = context.Get(Network);
-        switch (context.Find(OneOrAll), context.Get(NewTags))
+        Option<string>[] given = [.. new[] { NewTags, AddedTags, RemovedTags }.Where(context.Has)];
+        if (given.Length > 1) throw Errors.ToolException.WrongArgument("a command makes one change, use only one of --set, --add and --remove");
+        switch (context.Find(OneOrAll), given.FirstOrDefault())
         {
-            case ({ } node, { } tags):
-                var list = tags.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-                return context.ShowAsync(registry.Client.SetMemberTagsAsync(network, node, list, context.Cancel), ToFields);
+            case ({ } node, { } option):
+                var list = context.Get(option)!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+                return option == NewTags ? context.ShowAsync(registry.Client.SetMemberTagsAsync(network, node, list, context.Cancel), ToFields)
+                    : option == AddedTags ? context.ShowAsync(registry.Client.AddMemberTagsAsync(network, node, list, context.Cancel), NetworkFields.Of)
+                    : context.ShowAsync(registry.Client.RemoveMemberTagsAsync(network, node, list, context.Cancel), NetworkFields.Of);
             case ({ } node, null):
                 return context.ShowAsync(registry.Client.GetMemberTagsAsync(network, node, registry.ReadOptions, context.Cancel), ToFields);
             case (null, null):
@@ -127,7 +134,7 @@ internal static class MemberCommands
                     .Select(member => new Fields { { "target_node_id", member.Target }, { "tags", member.Tags } });
                 return context.ShowAsync(new("members", ["target_node_id", "tags"], all) { Header = new() { { "network_id", network } } });
             default:
-                throw Errors.ToolException.WrongArgument("--set changes one member, add its node");
+                throw Errors.ToolException.WrongArgument($"{given[0].Name} changes one member, add its node");
         }
     }
 

@@ -77,12 +77,12 @@ internal static class NetworkCommands
             (context, registry) => context.ShowAsync(
                 registry.Client.GetNetworkAsync(context.Get(Network), registry.ReadOptions, context.Cancel), NetworkFields.Of)),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "network create", "Creates a network. Registry admins only.",
             [Name, Owner, JoinRuleOption, .. JoinToken.Options, .. AdminToken.Options, IsEnterprise, Rules, ExprPolicy],
             CreateAsync),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "network delete", "Deletes a network with its members, tags and invites.", [Network, CommonOptions.Yes],
             (context, registry) =>
             {
@@ -91,26 +91,26 @@ internal static class NetworkCommands
                 return context.ShowAsync(registry.Client.DeleteNetworkAsync(network, context.Cancel), deleted => new() { { "network_id", deleted } });
             }),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "network rename", "Renames a network.", [Network, Name],
             (context, registry) => context.ShowAsync(
                 registry.Client.RenameNetworkAsync(context.Get(Network), context.Get(Name), context.Cancel),
                 renamed => new() { { "network_id", renamed.Network }, { "name", renamed.Name } })),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "network enterprise", "Turns a network's enterprise features on or off. Registry admins only.", [Network, Enterprise],
             (context, registry) => context.ShowAsync(
                 registry.Client.SetNetworkEnterpriseAsync(context.Get(Network), context.Get(Enterprise), context.Cancel),
                 changed => new() { { "network_id", changed.Network }, { "enterprise", changed.Enterprise } })),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "network join-rule", "Sets how nodes can join a network.", [Network, NewJoinRule, .. JoinToken.Options],
             (context, registry) => context.ShowAsync(
                 registry.Client.SetJoinRuleAsync(
                     context.Get(Network), context.Get(NewJoinRule), ReadJoinToken(context, context.Get(NewJoinRule), "use the rule token"), context.Cancel),
                 changed => new() { { "network_id", changed.Network }, { "join_rule", changed.JoinRule.ToText() } })),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "network admin-token", "Sets or removes a network's admin token.", [Network, .. NewAdminToken.Options, ClearAdminToken],
             (context, registry) =>
             {
@@ -121,17 +121,17 @@ internal static class NetworkCommands
                     network => new() { { "network_id", network }, { "cleared", token is null } });
             }),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "network policy", "Shows a network's policy, or changes the given parts of it.",
             [Network, MaxMembers, AllowedPorts, Description, ConnectionOptions.Consistency],
             PolicyAsync),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "network expr-policy", "Shows, sets or removes a network's expression policy.",
             [Network, NewExprPolicy, ClearExprPolicy, ConnectionOptions.Consistency],
             ExprPolicyAsync),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "network rbac", "Shows or replaces the roles that nodes get by their external ids. Registry admins only.",
             [Network, NewRoles, ConnectionOptions.Consistency],
             RolesAsync),

@@ -40,7 +40,7 @@ internal static class NodeCommands
                 context.Show(new() { { "file", file }, { "public_key", key.PublicKey } });
             }),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "node register", "Registers a node by its public key. For registry admins and, if the replicas allow it, the owner of the key.",
             [PublicKey, FirstExternalId],
             (context, registry) =>
@@ -85,7 +85,7 @@ internal static class NodeCommands
                 { "external_id", node.ExternalId },
             })),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "node rotate-key", "Replaces a node's key. For the node itself (with its old key) and registry admins.", [Node, NewKey],
             async (context, registry) =>
             {
@@ -96,19 +96,19 @@ internal static class NodeCommands
                     rotated => new() { { "node_id", rotated.Node }, { "public_key", key.PublicKey }, { "key_version", rotated.KeyVersion } });
             }),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "node external-id", "Sets a node's external id, and gives the node the roles of that id. Registry admins only.", [Node, ExternalId],
             (context, registry) => context.ShowAsync(
                 registry.Client.SetExternalIdAsync(context.Get(Node), context.Get(ExternalId), context.Cancel),
                 changed => new() { { "node_id", changed.Node }, { "external_id", changed.ExternalId } })),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "node task-exec", "Sets a node's task-exec flag. For the node itself and registry admins.", [Node, TaskExec],
             (context, registry) => context.ShowAsync(
                 registry.Client.SetTaskExecAsync(context.Get(Node), context.Get(TaskExec), context.Cancel),
                 changed => new() { { "node_id", changed.Node }, { "task_exec", changed.TaskExec } })),
 
-        new RegistryCommand(
+        new ChangeCommand(
             "node deregister", "Deletes a node and removes it from every network. For the node itself and registry admins.", [Node, CommonOptions.Yes],
             (context, registry) =>
             {

@@ -30,9 +30,9 @@ internal static class Arguments
         CustomParser = Parsing.Of<IdOrName<NodeId>>(IdOrName.ParseNode, IdOrName.NodeForms),
     };
 
-    public static Option<IdOrName<NetworkId>> NetworkFilter() => new("--network")
+    public static Option<IdOrName<NetworkId>> NetworkFilter(string description = "only this network (id or name)") => new("--network")
     {
-        Description = "only this network (id or name)",
+        Description = description,
         HelpName = "NETWORK",
         CompletionSources = { NameLookup.CompleteNetwork },
         CustomParser = Parsing.Of<IdOrName<NetworkId>>(IdOrName.ParseNetwork, IdOrName.NetworkForms),

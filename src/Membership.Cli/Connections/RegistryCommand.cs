@@ -14,7 +14,7 @@ namespace Membership.Cli.Connections;
 /// <param name="description">One or two sentences for the help.</param>
 /// <param name="symbols">The arguments in their order, and the command's own options.</param>
 /// <param name="runAsync">Sends the requests and shows the result.</param>
-internal sealed class RegistryCommand(
+internal class RegistryCommand(
     string path, string description, IEnumerable<Symbol> symbols, Func<CommandContext, RegistryConnection, Task> runAsync)
     : ToolCommand(path, description, [.. symbols, .. ConnectionOptions.All], context => RunAsync(context, runAsync))
 {

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
+using Membership.Cli.Output;
 using Membership.Client;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
@@ -17,14 +18,18 @@ internal sealed class RegistryConnection : IAsyncDisposable
     private static readonly TimeSpan DefaultLimit = TimeSpan.FromSeconds(10);
 
     private readonly MembershipClientOptions _options;
+    private readonly MembershipClient _connections;
 
-    private RegistryConnection(MembershipClientOptions options, Credential credential, QueryOptions readOptions)
+    private RegistryConnection(MembershipClientOptions options, Credential credential, CommandContext context)
     {
         _options = options;
         Key = credential.Key;
         Node = credential.Node;
-        ReadOptions = readOptions;
-        Client = new(options, credential.Identity);
+        ReadOptions = new() { Consistency = context.Get(ConnectionOptions.Consistency) ?? Consistency.Linearizable };
+        _connections = new(options, credential.Identity);
+        Client = context.Get(CommonOptions.DryRun) ? _connections.WithDryRuns(events => context.Appendix.With(FieldsOfDryRun(events, context.Format)))
+            : context.Get(ChangeCommand.IdempotencyKey) is { } key ? _connections.WithIdempotencyKey(key)
+            : _connections;
     }
 
     /// <summary>A client of all replicas.</summary>
@@ -58,7 +63,7 @@ internal sealed class RegistryConnection : IAsyncDisposable
             AllowPlaintextTokens = context.Get(ConnectionOptions.InsecurePlaintext),
             RequestLimit = context.Get(ConnectionOptions.Timeout) ?? DefaultLimit,
         };
-        return new(options, credential, new() { Consistency = context.Get(ConnectionOptions.Consistency) ?? Consistency.Linearizable });
+        return new(options, credential, context);
     }
 
     /// <summary>Returns a client of one replica with the same credential. The caller must dispose the client.</summary>
@@ -83,9 +88,19 @@ internal sealed class RegistryConnection : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await Client.DisposeAsync();
+        await _connections.DisposeAsync();
         Key?.Dispose();
     }
+
+    private static Fields FieldsOfDryRun(IEnumerable<WatchedEvent> events, OutputFormat format) => new()
+    {
+        { "dry_run", true },
+        {
+            "events", format == OutputFormat.Json
+                ? events.Select(one => new Fields { { "action", one.Action }, { "attributes", one.Attributes } })
+                : events.Select(one => $"{one.Action} {TextFormat.Of(one.Attributes)}").ToArray()
+        },
+    };
 
     private static IReadOnlyList<ReplicaEndPoint> EndPointsOf(CommandContext context)
     {

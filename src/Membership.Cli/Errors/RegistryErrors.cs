@@ -9,7 +9,10 @@ internal static class RegistryErrors
     private const string TryAgain = ", try again";
 
     /// <summary>Returns the error for a request that was rejected or has an unknown outcome.</summary>
-    public static ToolException Of(MembershipRequestException refused, IReadOnlyList<ReplicaEndPoint> endPoints)
+    /// <param name="refused">The failure.</param>
+    /// <param name="endPoints">The replicas of the command line.</param>
+    /// <param name="place">The file and line of the rejected step or condition; null for none.</param>
+    public static ToolException Of(MembershipRequestException refused, IReadOnlyList<ReplicaEndPoint> endPoints, string? place = null)
     {
         var code = refused.CodeName ?? "error";
         if (refused.Code == Code.OutcomeUnknown)
@@ -29,6 +32,7 @@ internal static class RegistryErrors
         };
         var detail = refused.Detail?.TrimEnd('.') ?? refused.Field ?? (refused.Failures.Count > 0 ? string.Join("; ", refused.Failures) : null);
         if (detail is not null) message += $" ({detail})";
+        if (place is not null) message = $"{place}: {message}";
         return new(refused.MayRetry ? ExitCode.Unavailable : ExitCode.Refused, code, $"{message}, {Advice.For(refused.Code)}");
     }
 

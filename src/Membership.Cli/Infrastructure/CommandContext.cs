@@ -16,6 +16,9 @@ internal sealed class CommandContext(ParseResult parsed, Terminal terminal, Sett
 
     public OutputFormat Format => parsed.GetValue(CommonOptions.Output);
 
+    /// <summary>The fields that <see cref="Show"/> appends to a result.</summary>
+    public Fields Appendix { get; } = [];
+
     /// <summary>Returns the value of an argument. The parser guarantees that a required argument has a value.</summary>
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
 
@@ -50,6 +53,7 @@ internal sealed class CommandContext(ParseResult parsed, Terminal terminal, Sett
     /// <summary>Shows one result: a table with a name and a value on each line, or a JSON object.</summary>
     public void Show(Fields fields)
     {
+        fields = fields.With(Appendix);
         if (Format == OutputFormat.Json) terminal.Write(JsonFormat.Document(fields));
         else terminal.Write(TableFormat.Of(fields));
     }
@@ -77,12 +81,12 @@ internal sealed class CommandContext(ParseResult parsed, Terminal terminal, Sett
     public Task<T> ReadAsync<T>(string title, Func<IProgress<double>, T> work) =>
         terminal.WithProgressAsync(title, progress => Task.Run(() => work(progress)).WaitAsync(cancel));
 
-    /// <summary>Continues only after a confirmation: by <see cref="CommonOptions.Yes"/>, or by an answer at a terminal.</summary>
+    /// <summary>Continues only after a confirmation: by <see cref="CommonOptions.Yes"/>, or by an answer at a terminal. A dry run needs none.</summary>
     /// <param name="consequence">A sentence about the effect of the command, without its full stop.</param>
     /// <exception cref="ToolException">The user did not confirm.</exception>
     public void Confirm(string consequence)
     {
-        if (Get(CommonOptions.Yes) || (terminal.CanAsk && terminal.Ask($"{consequence}. Continue?", cancel))) return;
+        if (Get(CommonOptions.Yes) || Get(CommonOptions.DryRun) || (terminal.CanAsk && terminal.Ask($"{consequence}. Continue?", cancel))) return;
         throw new ToolException(ExitCode.NotConfirmed, "not_confirmed", $"{consequence}, set --yes to continue");
     }
 }

@@ -19,6 +19,8 @@ internal static class CommandTree
         ["network"] = "Lists and changes networks.",
         ["node"] = "Lists and changes nodes and their keys.",
         ["snapshot"] = "Saves, checks and restores backups.",
+        ["transaction"] = "Makes several changes at once.",
+        ["value"] = "Reads and changes the values of the application.",
     };
 
     public static RootCommand Build(IEnumerable<ToolCommand> commands)

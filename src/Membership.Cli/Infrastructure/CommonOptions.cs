@@ -29,4 +29,7 @@ internal static class CommonOptions
 
     /// <summary>An option of every command that destroys something; see <see cref="CommandContext.Confirm"/>.</summary>
     public static Option<bool> Yes { get; } = new("--yes") { Description = "continue without a confirmation" };
+
+    /// <summary>An option of every command that changes the registry's state.</summary>
+    public static Option<bool> DryRun { get; } = new("--dry-run") { Description = "change nothing; show the result and the events that the change would have" };
 }

@@ -58,10 +58,14 @@ internal sealed class JsonFile
     /// <summary>Returns the error for a value.</summary>
     public ToolException Wrong(JsonValue value, string problem) => WrongAt(OffsetOf(value.Raw), problem);
 
+    /// <summary>Returns the name of the file and the line of a value.</summary>
+    public string PlaceOf(JsonValue value) => PlaceOf(OffsetOf(value.Raw));
+
     private static int OffsetOf(ReadOnlyMemory<byte> part) => MemoryMarshal.TryGetArray(part, out var segment) ? segment.Offset : 0;
 
-    private ToolException WrongAt(int offset, string problem) =>
-        ToolException.WrongArgument($"{_name}, line {_json.AsSpan(0, offset).Count((byte)'\n') + 1}: {problem}, correct it");
+    private string PlaceOf(int offset) => $"{_name}, line {_json.AsSpan(0, offset).Count((byte)'\n') + 1}";
+
+    private ToolException WrongAt(int offset, string problem) => ToolException.WrongArgument($"{PlaceOf(offset)}: {problem}, correct it");
 
     private JsonValue MakeStrict()
     {

@@ -69,6 +69,9 @@ public sealed record MembershipClientOptions
     /// </summary>
     public static TimeSpan RepeatLimit => TimeSpan.FromSeconds(120);
 
+    /// <summary>Answers all requests in place of a connection; null for remote replicas.</summary>
+    internal InProcessCall? InProcess { get; init; }
+
     internal void Check()
     {
         ArgumentException.ThrowIfNullOrEmpty(Cluster);

@@ -52,6 +52,10 @@ internal readonly struct AnswerReader(JsonObject fields)
 
     public JoinRule JoinRule(string name) => JoinRuleText.TryParse(Text(name), out var rule) ? rule : throw Missing(name);
 
+    public ValueAccess Access(string name) => ValueAccessText.TryParse(Text(name), out var access) ? access : throw Missing(name);
+
+    public AnswerReader Object(string name) => JsonObject.TryParse(fields[name].Raw, out var parsed) ? new(parsed) : throw Missing(name);
+
     public NodeAddress Address(string name) => NodeAddress.TryParse(Text(name), out var address) ? address : throw Missing(name);
 
     public DateTimeOffset Seconds(string name) => Time(name, TimeSpan.TicksPerSecond);

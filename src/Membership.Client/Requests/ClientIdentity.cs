@@ -54,6 +54,18 @@ public abstract class ClientIdentity
         return new TokenIdentity(token, "network admin token");
     }
 
+    /// <summary>A caller that the application has authenticated. Only a client within the process of a replica accepts this identity.</summary>
+    /// <exception cref="ArgumentException">The actor is the default value.</exception>
+    public static ClientIdentity FromActor(Actor actor) => actor == default
+        ? throw new ArgumentException("The default value is no caller.", nameof(actor))
+        : new TokenIdentity(null, actor.ToString()) { Caller = actor };
+
+    /// <inheritdoc cref="FromActor"/>
+    public static implicit operator ClientIdentity(Actor actor) => FromActor(actor);
+
+    /// <summary>The caller of <see cref="FromActor"/>; null for other identities.</summary>
+    internal Actor? Caller { get; private init; }
+
     /// <summary>Creates the final bytes of a request, including the credential.</summary>
     /// <param name="command">The command.</param>
     /// <param name="stamp">The request id, and the number of the last settled request (see <see cref="ClientSession"/>); null for a query.</param>
@@ -96,6 +108,6 @@ public abstract class ClientIdentity
                 .Write(FieldNames.Settled, stamp?.Settled?.ToString("x16", null))
                 .Write(FieldNames.IssuedAt, stamp is { OmitsTime: false } ? (ulong)time.GetUtcNow().ToUnixTimeSeconds() : null)
                 .Write(FieldNames.AdminToken, token),
-            json => new SealedRequest(command.Type, stamp, json.Span) { ShowsToken = token is not null, SealedAt = time.GetTimestamp() });
+            json => new SealedRequest(command.Type, stamp, json.Span) { ShowsToken = token is not null, Caller = Caller, SealedAt = time.GetTimestamp() });
     }
 }

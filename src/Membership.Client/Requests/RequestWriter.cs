@@ -12,7 +12,7 @@ namespace Membership.Client;
 internal sealed record WireCommand(string Type, Action<RequestWriter> Write);
 
 /// <summary>Writes the fields of a request. Omits fields whose value is null.</summary>
-internal sealed class RequestWriter : IDisposable
+internal sealed partial class RequestWriter : IDisposable
 {
     // A thread writes only one request at a time, so it can reuse its writer.
     [ThreadStatic]
@@ -51,7 +51,8 @@ internal sealed class RequestWriter : IDisposable
         _frame.Dispose();
     }
 
-    public RequestWriter Write(string name, NodeId node) => Write(name, (ulong)node.Value);
+    public RequestWriter Write(string name, NodeId node) =>
+        _isInStep && TransactionStep.StepOf(node) is { } step ? WriteLink(name, step) : Write(name, (ulong)node.Value);
 
     public RequestWriter Write(string name, NodeId? node) => node is { } some ? Write(name, some) : this;
 

@@ -67,6 +67,9 @@ internal sealed class SealedRequest
     /// <summary>True when the request contains a token in plain text.</summary>
     public bool ShowsToken { get; init; }
 
+    /// <summary>The caller, for a replica in the same process; null when the request shows its own credential, or none.</summary>
+    public Actor? Caller { get; init; }
+
     /// <summary>True for a signed request. Replicas of every release reject it when it is too old.</summary>
     public bool IsSigned { get; init; }
 

@@ -13,6 +13,12 @@ public abstract class ClientOutcome<T>
     /// </summary>
     public abstract Code? Code { get; }
 
+    /// <summary>True when the request succeeded.</summary>
+    public bool IsDone => Code == Membership.Code.Ok;
+
+    /// <summary>The revision of a successful mutation, or of the state that answered a query; otherwise 0.</summary>
+    public virtual ulong Revision => 0;
+
     /// <summary>The request id; null for a query.</summary>
     public RequestId? RequestId => Sent?.Request.Id;
 
@@ -37,8 +43,8 @@ public sealed class Done<T> : ClientOutcome<T>
     /// <summary>The answer.</summary>
     public T Answer { get; }
 
-    /// <summary>The revision of the mutation, or of the state that answered the query.</summary>
-    public ulong Revision { get; }
+    /// <inheritdoc/>
+    public override ulong Revision { get; }
 
     /// <inheritdoc/>
     public override Code? Code => Membership.Code.Ok;
@@ -69,6 +75,12 @@ public sealed class Rejected<T> : ClientOutcome<T>
     /// <summary>An explanation for people, such as the replica that keeps a change of the cluster from happening; null for none.</summary>
     public string? Detail => Reason.Detail;
 
+    /// <summary>The index of the rejected step of a transaction, from 0; otherwise null.</summary>
+    public int? Step => Reason.Step;
+
+    /// <summary>The index of the failed condition of a transaction, from 0; otherwise null.</summary>
+    public int? Condition => Reason.Condition;
+
     /// <summary>
     /// True when no replica could serve the request within the time limit. The code is then <c>not_leader</c>, <c>unavailable</c>, <c>overloaded</c> or
     /// <c>rate_limited</c>. The same request can be sent again.
@@ -94,7 +106,7 @@ public sealed class Rejected<T> : ClientOutcome<T>
 /// <typeparam name="T">The type of a successful answer.</typeparam>
 public sealed class Unknown<T> : ClientOutcome<T>
 {
-    internal Unknown(SentMutation<T> sent)
+    internal Unknown(SentMutation<T>? sent)
         : base(sent)
     {
     }
@@ -107,6 +119,20 @@ public sealed class Unknown<T> : ClientOutcome<T>
 
     /// <summary>Returns the request id.</summary>
     public override string ToString() => $"unknown: request {RequestId}";
+}
+
+/// <summary>Creates outcomes for a fake of <see cref="IMembership"/>.</summary>
+public static class ClientOutcome
+{
+    /// <summary>Returns a success.</summary>
+    public static ClientOutcome<T> Done<T>(T answer, ulong revision = 1) => new Done<T>(answer, revision, sent: null);
+
+    /// <summary>Returns a rejection. For a transaction, it can name a step or a condition.</summary>
+    public static ClientOutcome<T> Rejected<T>(Code code, int? step = null, int? condition = null) =>
+        new Rejected<T>(Rejection.From(code) with { Step = step, Condition = condition }, sent: null);
+
+    /// <summary>Returns an unknown outcome.</summary>
+    public static ClientOutcome<T> Unknown<T>() => new Unknown<T>(sent: null);
 }
 
 /// <summary>A mutation that can be repeated: its bytes, and the method that reads its answer.</summary>

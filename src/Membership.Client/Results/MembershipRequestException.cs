@@ -16,6 +16,8 @@ public sealed class MembershipRequestException : Exception
         CodeName = reason.CodeName;
         Field = reason.Field;
         Detail = reason.Detail;
+        Step = reason.Step;
+        Condition = reason.Condition;
         MayRetry = reason.MayRetry;
         Failures = reason.Failures;
         RequestId = requestId;
@@ -32,6 +34,12 @@ public sealed class MembershipRequestException : Exception
 
     /// <inheritdoc cref="Rejected{T}.Detail"/>
     public string? Detail { get; }
+
+    /// <inheritdoc cref="Rejected{T}.Step"/>
+    public int? Step { get; }
+
+    /// <inheritdoc cref="Rejected{T}.Condition"/>
+    public int? Condition { get; }
 
     /// <summary>True when nothing happened and the same request can be sent again. False for an unknown outcome.</summary>
     public bool MayRetry { get; }
@@ -52,8 +60,22 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
     /// <summary>The explanation that the replica has added to the code; null for none.</summary>
     public string? Detail { get; init; }
 
+    /// <summary>The index of the rejected step of a transaction.</summary>
+    public int? Step { get; init; }
+
+    /// <summary>The index of the failed condition of a transaction.</summary>
+    public int? Condition { get; init; }
+
     /// <summary>Details in addition to the code; null for none.</summary>
-    public string? Details => Failures.Count > 0 ? string.Join("; ", Failures) : Detail?.TrimEnd('.') ?? Field;
+    public string? Details
+    {
+        get
+        {
+            if (Failures.Count > 0) return string.Join("; ", Failures);
+            var (place, detail) = (Step is not null ? $"step {Step}" : Condition is not null ? $"condition {Condition}" : null, Detail?.TrimEnd('.') ?? Field);
+            return place is null || detail is null ? place ?? detail : $"{place}, {detail}";
+        }
+    }
 
     public bool MayRetry => Code is Membership.Code.NotLeader or Membership.Code.Unavailable
         or Membership.Code.Overloaded or Membership.Code.RateLimited;
@@ -63,9 +85,14 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
     /// The replicas store the outcome of a request, and return it again when the request is repeated. They send other codes before they look for a stored
     /// outcome. See section 5 of the command specification.
     /// </remarks>
-    public bool IsOutcome => Code is >= Membership.Code.NotAuthorized and < Membership.Code.NotLeader;
+    public bool IsOutcome => Code is (>= Membership.Code.NotAuthorized and < Membership.Code.NotLeader) or >= Membership.Code.ConditionFailed;
 
-    public static Rejection From(Answer answer) => new(answer.Code, answer.CodeName, answer.Field) { Detail = answer.Text(AnswerNames.Detail) };
+    public static Rejection From(Answer answer) => new(answer.Code, answer.CodeName, answer.Field)
+    {
+        Detail = answer.Text(AnswerNames.Detail),
+        Step = (int?)answer.Number(AnswerNames.Step),
+        Condition = (int?)answer.Number(AnswerNames.Condition),
+    };
 
     public static Rejection From(Code code) => new(code, code.ToName(), null);
 }

@@ -14,6 +14,12 @@ public sealed record WatchFilter
     /// </summary>
     public IReadOnlyList<string> Actions { get; init; } = [];
 
+    /// <summary>
+    /// Whether a <see cref="PresentState"/> contains values: those of <see cref="Network"/> and its members, those of <see cref="Node"/>, or else all values,
+    /// which only admins may list. Default false. The events of values do not depend on this setting.
+    /// </summary>
+    public bool WithValues { get; init; }
+
     /// <summary>The maximum number of events on a page, 1 to 1000; default 1000.</summary>
     public int Max { get; init; } = 1000;
 

@@ -53,7 +53,11 @@ public sealed record WatchedEvent(
 /// <param name="Networks">The networks that the filter selects and the client can see, in ascending order of their ids. The backbone is not included.</param>
 /// <param name="Inbox">The pending invites to <see cref="WatchFilter.Node"/>. Empty unless the client is this node or an admin.</param>
 public sealed record PresentState(
-    ulong OldestRevision, ulong Revision, ImmutableArray<PresentNetwork> Networks, ImmutableArray<ReceivedInvite> Inbox) : WatchItem;
+    ulong OldestRevision, ulong Revision, ImmutableArray<PresentNetwork> Networks, ImmutableArray<ReceivedInvite> Inbox) : WatchItem
+{
+    /// <summary>The values of the application, if <see cref="WatchFilter.WithValues"/> is set. Otherwise empty.</summary>
+    public ImmutableArray<StoredValue> Values { get; init; } = [];
+}
 
 /// <summary>A network with its members and invites.</summary>
 /// <param name="Network">The network. Only admins see the number of <see cref="NetworkInfo.Members"/>.</param>

@@ -10,6 +10,8 @@ internal static class AnswerNames
     public const string Code = "code";
     public const string Detail = "detail";
     public const string Field = "field";
+    public const string Step = "step";
+    public const string Condition = "condition";
     public const string Reason = "reason";
     public const string Leader = "leader";
     public const string Oldest = "oldest";

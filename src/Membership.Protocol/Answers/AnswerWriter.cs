@@ -1,5 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Membership.Events;
 using Membership.Protocol.Frames;
 using Membership.Protocol.Requests;
 using Membership.Queries;
@@ -85,12 +86,26 @@ public sealed partial class AnswerWriter : IDisposable
         if (request.Command is not MutationCommand command) throw new ArgumentException("A query has no outcome.", nameof(request));
         if (!outcome.IsOk)
         {
-            WriteError(new(outcome.Code) { RequestId = outcome.Code == Code.OutcomeUnknown ? request.RequestId : null });
+            WriteError(new ErrorAnswer(outcome.Code) { RequestId = outcome.Code == Code.OutcomeUnknown ? request.RequestId : null }.At(outcome.Transaction));
             return;
         }
 
         Begin(request, outcome.Revision);
-        command.WriteAnswer(new(_json, outcome.Results, network));
+        command.WriteAnswer(new(_json, outcome.Results, network), outcome.Transaction);
+        End();
+    }
+
+    /// <summary>Writes the answer to a successful dry run.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="outcome">The outcome that the transaction would have.</param>
+    /// <param name="events">The events that the caller may see.</param>
+    internal void WriteDryRun(Request request, in Outcome outcome, IEnumerable<AppliedEvent> events)
+    {
+        // The answer has the revision of the state before the steps. A condition can use it.
+        var command = (MutationCommand)request.Command;
+        Begin(request, outcome.Revision - (ulong)Math.Max(1, command.Steps.Count));
+        command.WriteAnswer(new(_json, outcome.Results, Network: null), outcome.Transaction);
+        WriteList("events", events, WriteEvent);
         End();
     }
 
@@ -106,6 +121,8 @@ public sealed partial class AnswerWriter : IDisposable
         _json.WriteString(AnswerNames.Code, error.Code.ToName());
         if (error.Code == Code.Unavailable && LacksVote?.Invoke() is true) _json.WriteString(AnswerNames.Reason, NoVote);
         if (error.Field is { } field) _json.WriteString(AnswerNames.Field, field);
+        if (error.Step is { } step) _json.WriteNumber(AnswerNames.Step, step);
+        if (error.Condition is { } condition) _json.WriteNumber(AnswerNames.Condition, condition);
         if (error.Detail is { } detail) _json.WriteString(AnswerNames.Detail, detail);
         if (error.RequestId is { } id) _json.WriteString(FieldNames.RequestId, id.ToString());
         if (error.Leader is { } leader) _json.WriteString(AnswerNames.Leader, leader);

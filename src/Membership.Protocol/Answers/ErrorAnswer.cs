@@ -24,6 +24,12 @@ public sealed record ErrorAnswer(Code Code)
     /// <summary>For a snapshot that was deleted: the index of the current snapshot.</summary>
     public long? SnapshotIndex { get; init; }
 
+    /// <summary>For a transaction: the index of the rejected step.</summary>
+    public int? Step { get; init; }
+
+    /// <summary>For a transaction: the index of the failed condition.</summary>
+    public int? Condition { get; init; }
+
     /// <summary>The sentence that describes the error.</summary>
     public string Text => this switch
     {
@@ -36,6 +42,15 @@ public sealed record ErrorAnswer(Code Code)
     internal string? Detail { get; init; }
 
     /// <summary>Returns the answer to an invalid request.</summary>
-    public static ErrorAnswer From(RequestFault fault) =>
-        new(fault.Code) { Field = fault.Field, Detail = fault.Problem is { } problem ? $"{fault.Field} {problem}" : null };
+    public static ErrorAnswer From(RequestFault fault) => new(fault.Code)
+    {
+        Field = fault.Field,
+        Detail = fault.Problem is { } problem ? $"{fault.Field} {problem}" : null,
+        Step = fault.Step,
+        Condition = fault.Condition,
+    };
+
+    /// <summary>Returns the error with the place at which a transaction was rejected.</summary>
+    internal ErrorAnswer At(TransactionOutcome? transaction) =>
+        transaction is null ? this : this with { Step = transaction.FailedStep, Condition = transaction.FailedCondition };
 }

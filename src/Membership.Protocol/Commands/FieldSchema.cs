@@ -63,6 +63,22 @@ internal sealed class FieldSchema() : RequestFields(Nothing)
         return default;
     }
 
+    public override ReadOnlyMemory<byte>? AnyValue(string name)
+    {
+        IsAbsent(name);
+        Add(name, new() { ["description"] = "Any JSON value." });
+        return null;
+    }
+
+    public override void ForEachObject(string name, int max, Action<RequestFields> describe, Func<Json.JsonObject, RequestFault?> read)
+    {
+        var item = new FieldSchema();
+        describe(item);
+        var schema = item.ToJson();
+        schema["additionalProperties"] = true;
+        Add(name, new() { ["type"] = "array", ["items"] = schema, ["maxItems"] = max });
+    }
+
     public override NodeId? FirstNode(string name, string otherwise)
     {
         OptionalAnyNode(name);

@@ -88,6 +88,12 @@ internal static class MutationDefinitions
         new MutationDefinition<SetMemberTags>("set_member_tags", Credential.Any, CommandOrder.Pipelined,
             read: ReadSetMemberTags,
             answer: (m, a) => a.WriteTarget(m.Network, m.Target).Json.WriteTexts(AnswerNames.Tags, m.Tags.Distinct(StringComparer.Ordinal))),
+        new MutationDefinition<AddMemberTags>("add_member_tags", Credential.Any, CommandOrder.Pipelined,
+            read: f => new AddMemberTags(f.MutatedNetwork(), f.Node(FieldNames.Target), ReadTags(f), f.OptionalNode()),
+            answer: (m, a) => a.WriteTarget(m.Network, m.Target)),
+        new MutationDefinition<RemoveMemberTags>("remove_member_tags", Credential.Any, CommandOrder.Pipelined,
+            read: f => new RemoveMemberTags(f.MutatedNetwork(), f.Node(FieldNames.Target), ReadTags(f), f.OptionalNode()),
+            answer: (m, a) => a.WriteTarget(m.Network, m.Target)),
         new MutationDefinition<InviteToNetwork>("invite_to_network", Credential.Any, CommandOrder.Pipelined,
             read: f => new InviteToNetwork(f.MutatedNetwork(), f.Node("inviter_id"), f.Node(FieldNames.Target)),
             answer: (m, a) =>
@@ -112,6 +118,19 @@ internal static class MutationDefinitions
         new MutationDefinition<CorrectClusterTime>("correct_cluster_time", Credential.Admin, CommandOrder.Pipelined,
             read: _ => new CorrectClusterTime(),
             answer: (_, a) => a.Write("set_back_s", a.Results.Number)),
+        new MutationDefinition<DeclareValue>("declare_value", Credential.Admin, CommandOrder.Pipelined,
+            read: ValueReaders.ReadDeclareValue,
+            answer: (m, a) => a.Write(FieldNames.Name, m.Declaration.Name)),
+        new MutationDefinition<SetValue>("set_value", Credential.Any, CommandOrder.Pipelined,
+            read: ValueReaders.ReadSetValue,
+            answer: (m, a) => a.Write(FieldNames.Name, m.Name).Write(AnswerNames.Existing, a.Results.Flag)),
+        new MutationDefinition<RemoveValue>("remove_value", Credential.Any, CommandOrder.Pipelined,
+            read: f => new RemoveValue(ValueReaders.ReadScope(f), f.Text(FieldNames.Name)),
+            answer: (m, a) => a.Write(FieldNames.Name, m.Name).Write(AnswerNames.Existing, a.Results.Flag)),
+
+        // MutationCommand writes the answers of the steps. A dry run must see the earlier changes of its connection, so it is never pipelined.
+        new MutationDefinition<RunTransaction>("run_transaction", Credential.Any, CommandOrder.ChecksJoinToken, TransactionReader.Read, (_, _) => { }),
+        new MutationDefinition<RunTransaction>(FieldNames.DryRun, Credential.Any, CommandOrder.ChangesCredential, TransactionReader.Read, (_, _) => { }),
     ];
 
     /// <summary>The commands that only stock clients of the Pilot Protocol send.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using Membership.Protocol.Answers;
@@ -22,7 +23,7 @@ internal static class MutationReaders
     public static ParsedMutation<RegisterNode> ReadRegisterNode(RequestFields f)
     {
         var (key, _) = ReadKey(f);
-        return Register(key, f.OptionalText(FieldNames.ExternalId));
+        return new RegisterNode(key, f.OptionalText(FieldNames.ExternalId));
     }
 
     /// <summary>
@@ -32,7 +33,7 @@ internal static class MutationReaders
     {
         var (key, keyText) = ReadKey(f);
         var signedText = SignedText.Register(f.OptionalText("listen_addr") ?? "", keyText);
-        return Register(key, externalId: null) with { Challenge = () => new(NodeId.Nobody, signedText) };
+        return new(new RegisterNode(key)) { Challenge = () => new(NodeId.Nobody, signedText) };
     }
 
     public static ParsedMutation<RotateNodeKey> ReadRotateNodeKey(RequestFields f)
@@ -43,12 +44,9 @@ internal static class MutationReaders
         var mutation = new RotateNodeKey(node, key);
         return new(mutation)
         {
-            Complete = inputs => mutation with
-            {
-                Verdict = !KeyValidity.IsValid(key) ? Code.KeyInvalid
-                    : !SignedText.Verify(key, SignedText.RotateNodeKey(inputs.ClusterId, node, keyText), proof) ? Code.SignatureInvalid
-                    : Code.Ok,
-            },
+            Complete = inputs => SignedText.Verify(key, SignedText.RotateNodeKey(inputs.ClusterId, node, keyText), proof)
+                ? mutation
+                : mutation with { Verdict = Code.SignatureInvalid },
         };
     }
 
@@ -60,7 +58,6 @@ internal static class MutationReaders
         var mutation = new RotateNodeKey(node, key);
         return new(mutation)
         {
-            Complete = _ => KeyValidity.IsValid(key) ? mutation : mutation with { Verdict = Code.KeyInvalid },
             Challenge = () => new LegacyChallenge(node, SignedText.RotateKey(node, keyText)) { EarlyText = SignedText.RotateKey(node) },
         };
     }
@@ -171,13 +168,15 @@ internal static class MutationReaders
 
     public static ParsedMutation<SetMemberTags> ReadSetMemberTags(RequestFields f)
     {
-        var mutation = new SetMemberTags(f.MutatedNetwork(), f.Node(FieldNames.Target), f.Texts(AnswerNames.Tags, ItemsKeptMax), f.OptionalNode());
+        var mutation = new SetMemberTags(f.MutatedNetwork(), f.Node(FieldNames.Target), ReadTags(f), f.OptionalNode());
         return new(mutation)
         {
             Challenge = () => LegacyChallenge.ForRole(
                 mutation.Node, node => SignedText.SetMemberTags(node, mutation.Network, mutation.Target, f.Texts(AnswerNames.Tags))),
         };
     }
+
+    public static ImmutableArray<string> ReadTags(RequestFields f) => f.Texts(AnswerNames.Tags, ItemsKeptMax);
 
     /// <summary>Reads one item of <c>set_rbac_preassignments</c>. An unknown role becomes <see cref="Role.None"/>, which the mutation rejects.</summary>
     public static PreAssignment ReadPreAssignment(RequestFields f) => new(f.Text(FieldNames.ExternalId), f.Text("role") switch
@@ -192,12 +191,6 @@ internal static class MutationReaders
         var token = f.OptionalToken(FieldNames.Token);
         if (token is not null && rule == JoinRule.Open) f.RefuseIfStrict(UnusedToken);
         return token;
-    }
-
-    private static ParsedMutation<RegisterNode> Register(PublicKey key, string? externalId)
-    {
-        var mutation = new RegisterNode(key, externalId);
-        return new(mutation) { Complete = _ => KeyValidity.IsValid(key) ? mutation : mutation with { Verdict = Code.KeyInvalid } };
     }
 
     // A key that cannot be decoded becomes 32 zero bytes. They encode a point of small order, so the replica rejects them as an invalid key.

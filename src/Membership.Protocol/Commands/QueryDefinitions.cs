@@ -18,6 +18,9 @@ internal static class QueryDefinitions
     private const int InvitesMax = 131_072;
     private const int TagsMax = 600_000;
 
+    // The number of values on a page when the request sets no limit.
+    private const int ValuesMax = 1_000;
+
     // The number of entries that stock clients expect when they set no limit.
     private const int AuditLogEntries = 100;
 
@@ -64,6 +67,18 @@ internal static class QueryDefinitions
         new QueryDefinition<GetAudit>("get_audit", CommandOrder.Concurrent,
             read: f => new(Filter(f), f.Limit(), f.OptionalNumber("after", ulong.MaxValue)),
             answer: WriteAudit),
+        new QueryDefinition<GetValue>("get_value", CommandOrder.Concurrent,
+            read: f => new(ValueReaders.ReadScope(f), f.Text(FieldNames.Name)),
+            answer: (q, a) => a.Write(a.Viewer.GetValue(q.Scope, q.Name), a.Writer.WriteValue)),
+        new QueryDefinition<FindValue>("find_value", CommandOrder.Concurrent,
+            read: ValueReaders.ReadFindValue,
+            answer: (q, a) => a.Write(a.Viewer.FindValue(q.Name, q.Content, q.Among), a.Writer.WriteValue)),
+        new QueryDefinition<ListValues>("list_values", CommandOrder.Concurrent,
+            read: ValueReaders.ReadListValues,
+            answer: (q, a) => a.Write(a.Viewer.ListValues(q.Selection, q.Limit ?? ValuesMax, q.After), a.Writer.WriteValues)),
+        new QueryDefinition<ListValueDeclarations>("list_value_declarations", CommandOrder.Concurrent,
+            read: _ => new(),
+            answer: (_, a) => a.Write(a.Viewer.ListValueDeclarations(), a.Writer.WriteDeclarations)),
         new QueryDefinition<GetStatus>("status", CommandOrder.Concurrent, read: _ => new(), answer: null),
         new QueryDefinition<Watch>("watch", CommandOrder.Waiting, read: ReadWatch, answer: null),
         new QueryDefinition<ClusterStatus>("cluster_status", CommandOrder.Exclusive, read: _ => new(), answer: null),

@@ -29,6 +29,11 @@ public sealed class RequestParser
     private static readonly string[] SharedFields =
         [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, FieldNames.EndPoints, FieldNames.Signer, FieldNames.Cluster, FieldNames.IssuedAt];
 
+    // Attempts with the same idempotency key may differ in these fields.
+    private static readonly FrozenSet<string> AttemptFields = FrozenSet.Create(
+        StringComparer.Ordinal,
+        [.. SharedFields.Except([FieldNames.Type]), FieldNames.RequestId, FieldNames.Settled, FieldNames.IdempotencyKey, FieldNames.AdminToken, FieldNames.Signature]);
+
     private static readonly ConcurrentDictionary<CommandDefinition, KnownKeys> Keys = [];
 
     private readonly FrozenDictionary<string, CommandDefinition> _commands;
@@ -100,9 +105,20 @@ public sealed class RequestParser
     private static RequestFields FieldsOf(JsonObject json, CommandDefinition definition, bool isLenient)
     {
         var fields = new RequestFields(json) { IsLenient = isLenient };
-        fields.RefuseIfStrict(Keys.GetOrAdd(definition, static command => new(SchemaOf(command).Names.Concat(SharedFields))).FindMisspelt(json));
+        fields.RefuseIfStrict(FindMisspelt(json, definition));
+        if (definition is not MutationDefinition) return fields;
+
+        // The caller expects that these fields prevent a change. If they were ignored like other unknown fields, the change would happen.
+        if (json[FieldNames.DryRun] is { IsAbsent: false, Token: not JsonTokenType.False })
+            fields.RefuseIfStrict(new(FieldNames.DryRun, "is not a field: send the change as a step of the command dry_run"));
+        if (definition is not MutationDefinition<RunTransaction> && !json[FieldNames.Conditions].IsAbsent)
+            fields.RefuseIfStrict(new(FieldNames.Conditions, "is not a field of this command: send the change as a step of run_transaction"));
         return fields;
     }
+
+    /// <summary>Returns the first key that differs only in its spelling from a field of the command; null when there is none.</summary>
+    internal static FieldProblem? FindMisspelt(JsonObject json, CommandDefinition definition) =>
+        Keys.GetOrAdd(definition, static command => new(SchemaOf(command).Names.Concat([.. SharedFields, FieldNames.Conditions, FieldNames.DryRun]))).FindMisspelt(json);
 
     private bool TryReadPlain(
         ReadOnlyMemory<byte> json, JsonObject parsed, ulong? call, [NotNullWhen(true)] out Request? request, out RequestFault fault)
@@ -116,7 +132,9 @@ public sealed class RequestParser
         var issuedAt = id is null ? null : ReadIssuedAt(f, command);
         var (adminToken, signature) = ReadCredentials(f);
         if (HasFault(f, ref fault)) return false;
-        var content = RequestContent.Plain(json, parsed.RangeOf(FieldNames.AdminToken), parsed.RangeOf(FieldNames.Signature));
+        var content = id is { IsOfKey: true }
+            ? RequestContent.OfFields(parsed, AttemptFields)
+            : RequestContent.Plain(json, parsed.RangeOf(FieldNames.AdminToken), parsed.RangeOf(FieldNames.Signature));
         request = new(definition, command, content)
         {
             Call = call,
@@ -140,10 +158,10 @@ public sealed class RequestParser
         var command = definition.Parse(f);
         var claims = ReadClaims(f, command, envelope);
         var (id, settled) = ReadIdentity(f);
-        if (id is null && command is MutationCommand) f.Refuse(FieldNames.RequestId);
+        if (id is null && command is MutationCommand { IsDryRun: false }) f.Refuse(FieldNames.RequestId);
         if (!f.IsAbsent(FieldNames.AdminToken)) f.Refuse(FieldNames.AdminToken);
         if (HasFault(f, ref fault)) return false;
-        request = new(definition, command, RequestContent.Signed(envelope.Payload))
+        request = new(definition, command, id is { IsOfKey: true } ? RequestContent.OfFields(payload, AttemptFields) : RequestContent.Signed(envelope.Payload))
         {
             Call = call,
             WantsEndPoints = f.IsTrue(FieldNames.EndPoints),
@@ -189,6 +207,13 @@ public sealed class RequestParser
         {
             if (!RequestId.TryParse(idText, out var parsed)) f.Refuse(FieldNames.RequestId);
             id = parsed;
+        }
+
+        if (f.OptionalText(FieldNames.IdempotencyKey) is { } key)
+        {
+            var ofKey = RequestId.IsIdempotencyKey(key) ? RequestId.ForKey(key) : (RequestId?)null;
+            if (ofKey is null || (id is not null && id != ofKey)) f.Refuse(FieldNames.IdempotencyKey);
+            id = ofKey;
         }
 
         ulong? settled = null;

@@ -9,6 +9,10 @@ internal static class FieldNames
     public const string EndPoints = "endpoints";
     public const string RequestId = "request_id";
     public const string Settled = "settled";
+    public const string IdempotencyKey = "idempotency_key";
+    public const string Steps = "steps";
+    public const string Conditions = "conditions";
+    public const string DryRun = "dry_run";
     public const string AdminToken = "admin_token";
     public const string Signature = "signature";
     public const string Signer = "signer";

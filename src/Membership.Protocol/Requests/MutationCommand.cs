@@ -29,6 +29,19 @@ public sealed record MutationCommand : Command
     /// </summary>
     public bool CarriesToken { get; internal init; }
 
+    /// <summary>True when the command only asks for the outcome. Its mutation must not be proposed.</summary>
+    public bool IsDryRun => _definition.Name == FieldNames.DryRun;
+
+    /// <summary>The commands of a transaction's steps; empty for other mutations.</summary>
+    internal IReadOnlyList<MutationCommand> Steps { get; init; } = [];
+
+    /// <summary>True when the command or one of its steps shows a join token. Such a token may be a guess.</summary>
+    internal bool ShowsJoinToken => CarriesToken && (Mutation is JoinNetwork || Steps.Any(static step => step.ShowsJoinToken));
+
+    /// <summary>The order of the command. A transaction has the strictest order of its steps.</summary>
+    internal CommandOrder Order =>
+        Steps.Count > 0 && Steps.Any(static step => step.Order == CommandOrder.ChangesCredential) ? CommandOrder.ChangesCredential : _definition.Order;
+
     /// <inheritdoc/>
     public override Credential Credential => _definition.Credential;
 
@@ -50,9 +63,34 @@ public sealed record MutationCommand : Command
     public Mutation Complete(IProposalInputs inputs)
     {
         ArgumentNullException.ThrowIfNull(inputs);
-        return _complete is null ? Mutation : _complete(inputs);
+        return MutationChecks.Judge(ReplaceTokens(inputs));
     }
 
+    /// <summary>Returns the mutation with hashes in place of tokens. The replica makes the further checks of <see cref="Complete"/> for every proposal.</summary>
+    internal Mutation ReplaceTokens(IProposalInputs inputs) => _complete is null ? Mutation : _complete(inputs);
+
+    /// <summary>Returns the command that was rejected: the step of a transaction if it names an existing network, and otherwise this command.</summary>
+    internal MutationCommand FindRejected(in Outcome outcome) =>
+        outcome.Transaction?.FailedStep is { } step && Mutation is RunTransaction all && all.Steps[step].NetworkFrom is null ? Steps[step] : this;
+
     /// <summary>Writes the fields of the answer to a successful mutation.</summary>
-    internal void WriteAnswer(MutationAnswer answer) => _definition.WriteAnswer(Mutation, answer);
+    internal void WriteAnswer(MutationAnswer answer, TransactionOutcome? transaction)
+    {
+        _definition.WriteAnswer(Mutation, answer);
+        if (Mutation is not RunTransaction { Steps: var steps } || transaction is null) return;
+
+        var earlier = new EarlierSteps(steps);
+        answer.Json.WriteStartArray(FieldNames.Steps);
+        for (var i = 0; i < steps.Length; i++)
+        {
+            var (row, results) = (Steps[i]._definition, transaction.Steps[i]);
+            answer.Json.WriteStartObject();
+            answer.Json.WriteString(FieldNames.Type, row.Name + "_ok");
+            row.WriteAnswer(earlier.Resolve(steps[i]), new(answer.Json, results, Network: null));
+            answer.Json.WriteEndObject();
+            earlier.Add(results);
+        }
+
+        answer.Json.WriteEndArray();
+    }
 }

@@ -41,7 +41,7 @@ internal sealed class MutationDefinition<T>(
     public override Command Parse(RequestFields fields)
     {
         var parsed = read(fields);
-        return new MutationCommand(this, parsed.Mutation, parsed.Complete, parsed.Challenge) { CarriesToken = parsed.CarriesToken };
+        return new MutationCommand(this, parsed.Mutation, parsed.Complete, parsed.Challenge) { CarriesToken = parsed.CarriesToken, Steps = parsed.Steps ?? [] };
     }
 
     public override LegacyChallenge? ChallengeOf(Mutation mutation) => challenge?.Invoke((T)mutation);
@@ -61,6 +61,9 @@ internal readonly record struct ParsedMutation<T>(T Mutation)
 
     /// <inheritdoc cref="MutationCommand.CarriesToken"/>
     public bool CarriesToken { get; init; }
+
+    /// <inheritdoc cref="MutationCommand.Steps"/>
+    public IReadOnlyList<MutationCommand>? Steps { get; init; }
 
     /// <summary>Returns the text of a legacy signature. Null if the mutation has all values of this text.</summary>
     public Func<LegacyChallenge?>? Challenge { get; init; }

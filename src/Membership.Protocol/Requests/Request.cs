@@ -39,6 +39,12 @@ public sealed class Request
     /// <summary>The row of the command in the table of mutations or of queries.</summary>
     internal CommandDefinition Definition { get; }
 
+    /// <summary>Determines which other requests of the connection may run at the same time.</summary>
+    internal CommandOrder Order => Command is MutationCommand command ? command.Order : Definition.Order;
+
+    /// <summary>The caller, as the application in the same process has authenticated it; null when the request must show a credential.</summary>
+    internal Actor? Caller { get; set; }
+
     /// <summary>True when the client asks for the endpoints of all replicas.</summary>
     internal bool WantsEndPoints { get; init; }
 
@@ -91,6 +97,12 @@ public readonly record struct RequestFault(Code Code, string? Field = null)
 
     /// <summary>Explains what is wrong with <see cref="Field"/>; null for the usual text.</summary>
     internal string? Problem { get; init; }
+
+    /// <summary>The index of the step of a transaction that has the fault; null when no step has it.</summary>
+    internal int? Step { get; init; }
+
+    /// <summary>The index of the condition of a transaction that has the fault; null when no condition has it.</summary>
+    internal int? Condition { get; init; }
 
     internal static RequestFault Argument(string field) => new(Code.InvalidArgument, field);
 }

@@ -34,6 +34,25 @@ internal class RequestFields(JsonObject json)
     /// <summary>Reports an invalid field.</summary>
     public virtual void Refuse(string name) => _fault ??= RequestFault.Argument(name);
 
+    /// <summary>Reports a fault.</summary>
+    public void Refuse(RequestFault fault) => _fault ??= fault;
+
+    /// <summary>Returns the bytes of an optional field that may have any JSON value, including null; null when the field is missing.</summary>
+    public virtual ReadOnlyMemory<byte>? AnyValue(string name) => Has(name) ? json[name].Raw : (ReadOnlyMemory<byte>?)null;
+
+    /// <summary>Reads a list of up to <paramref name="max"/> objects, and stops at the first fault.</summary>
+    /// <param name="name">The name of the field.</param>
+    /// <param name="max">The maximum number of objects.</param>
+    /// <param name="describe">Reads the fields that the schema of an object shows.</param>
+    /// <param name="read">Reads one object, and returns its fault; null when it has none.</param>
+    public virtual void ForEachObject(string name, int max, Action<RequestFields> describe, Func<JsonObject, RequestFault?> read) => List(name, item =>
+    {
+        if (max-- == 0) Refuse(RequestFault.Argument(name) with { Problem = "has more than 1000 items" });
+        else if (item.Token != JsonTokenType.StartObject || !JsonObject.TryParse(item.Raw, out var parsed)) return false;
+        else if (read(parsed) is { } fault) Refuse(fault);
+        return _fault is null;
+    });
+
     /// <summary>
     /// Returns the value of a field that contains a document, which is a JSON object or a text that contains one. The value is not checked yet.
     /// </summary>

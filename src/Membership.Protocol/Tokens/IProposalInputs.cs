@@ -21,4 +21,9 @@ public interface IProposalInputs
     /// <param name="token">The token, 1 to 256 UTF-8 bytes.</param>
     /// <returns>Null when the network has no join token, or does not exist.</returns>
     TokenProof? MakeProof(NetworkId network, string token);
+
+    /// <summary>Returns the proof of a join token for a verifier that an earlier step of the same transaction sets; null when this is not supported.</summary>
+    /// <param name="verifier">A result of <see cref="MakeVerifier"/>.</param>
+    /// <param name="token">The token, 1 to 256 UTF-8 bytes.</param>
+    TokenProof? MakeProof(TokenVerifier verifier, string token) => null;
 }

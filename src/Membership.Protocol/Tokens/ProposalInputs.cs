@@ -19,4 +19,7 @@ public sealed class ProposalInputs(string clusterId, ClusterSecret secret, Func<
     /// <inheritdoc/>
     public TokenProof? MakeProof(NetworkId network, string token) =>
         joinToken(network) is { } present ? secret.MakeProof(token, present) : null;
+
+    /// <inheritdoc/>
+    public TokenProof? MakeProof(TokenVerifier verifier, string token) => secret.MakeProof(token, new(TokenProof.OfEarlierStep, verifier));
 }

@@ -1,8 +1,12 @@
+using System.Globalization;
+using System.Text;
+using Membership.Protocol.Json;
+
 namespace Membership.Protocol.Requests;
 
 /// <summary>
 /// The part of a request by which a replica recognizes a repetition. For a signed request it is the payload. For any other request it is the received bytes
-/// without the fields <c>admin_token</c> and <c>signature</c>.
+/// without the fields <c>admin_token</c> and <c>signature</c>. For a request with an idempotency key, it is the command with its own fields.
 /// </summary>
 /// <remarks>Source: command specification, section 5. The object refers to the received bytes, which must not change while the object is used.</remarks>
 public sealed class RequestContent
@@ -25,6 +29,16 @@ public sealed class RequestContent
         var isSwapped = signature.Value.Start.Value < token.Value.Start.Value;
         var (first, second) = isSwapped ? (signature.Value, token.Value) : (token.Value, signature.Value);
         return new([json[..first.Start], json[first.End..second.Start], json[second.End..]]);
+    }
+
+    /// <summary>Returns the content of a request with an idempotency key: its fields in a fixed order, except those that may differ between attempts.</summary>
+    internal static RequestContent OfFields(JsonObject json, IReadOnlySet<string> ignored)
+    {
+        var names = Enumerable.Range(0, json.Count).Select(place => Encoding.UTF8.GetString(json.KeyAt(place))).Where(name => !ignored.Contains(name));
+        return new([.. names.Order(StringComparer.Ordinal).SelectMany(name => PartsOf(name, json[name].Raw))]);
+
+        static ReadOnlyMemory<byte>[] PartsOf(string name, ReadOnlyMemory<byte> value) =>
+            [Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{name.Length}:{name}{value.Length}:")), value];
     }
 
     private static ReadOnlyMemory<byte>[] Without(ReadOnlyMemory<byte> json, Range field) => [json[..field.Start], json[field.End..]];

@@ -14,6 +14,7 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     /// <summary>Checks whether the request has the kind of credential that its command requires. The credential itself is not checked yet.</summary>
     public Code CheckRequiredCredential(Request request, RequestSource source)
     {
+        if (request.Caller is not null) return Code.Ok;
         var isShown = request.Claims is not null || request.LegacySignature is not null || request.AdminToken is not null;
         var isSecret = isShown || request.Command is MutationCommand { CarriesToken: true };
         if (isSecret && !source.IsPrivate && !options.InsecurePlaintext) return Code.TlsRequired;
@@ -33,7 +34,7 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     /// </summary>
     public static bool MayBeGuess(Request request, ConnectionHistory connection) => request switch
     {
-        { Command: MutationCommand { CarriesToken: true, Mutation: JoinNetwork } } => true,
+        { Command: MutationCommand { ShowsJoinToken: true } } => true,
         { AdminToken: { } shown } => shown != connection.ValidToken,
         _ => false,
     };
@@ -69,6 +70,7 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     /// <param name="isConfirmed">True when the records come from a state that contains every change acknowledged before the request arrived.</param>
     public Identity Identify(Request request, CredentialRecords records, bool isConfirmed)
     {
+        if (request.Caller is { } caller) return IdentifyTrusted(caller, records);
         if (request.Claims is { } claims)
         {
             return claims.Cluster == records.ClusterId
@@ -83,8 +85,8 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     /// <summary>
     /// Returns true when a credential that was valid has become invalid: it was replaced, or an admin's token was removed from the configuration.
     /// </summary>
-    public bool HasEnded(Actor? requester) =>
-        requester is { IsAdmin: true } admin ? tokens.IsRemoved(admin) : IsReplaced(requester, replica.Credentials);
+    public bool HasEnded(Request request, Actor? requester) =>
+        requester is { IsAdmin: true } admin ? request.Caller is null && tokens.IsRemoved(admin) : IsReplaced(requester, replica.Credentials);
 
     /// <summary>Returns true when a credential in the state was replaced after it was checked.</summary>
     public static bool IsReplaced(Actor? requester, CredentialRecords records) => requester switch
@@ -93,6 +95,12 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
         { Kind: ActorKind.NetworkAdmin } token => records.AdminToken(token.Network)?.Version != token.Version,
         _ => false,
     };
+
+    // The application has authenticated the caller. Only the current key of a node remains to be looked up.
+    private static Identity IdentifyTrusted(Actor caller, CredentialRecords records) =>
+        !caller.MeansCurrentKey ? Identity.Proven(caller)
+        : records.PresentKey(caller.Node) is { } key ? Identity.Proven(Actor.ForNode(caller.Node, key.Version))
+        : Identity.RefusedByState(Code.UnknownSigner);
 
     // Returns true for a signed deregister_node. When a node repeats this request, the node may no longer exist. A state that is behind would still accept its
     // signature, so the replica must confirm its state first.

@@ -44,10 +44,16 @@ internal sealed class MutationHandler(
         (NodeId, RequestId)? running = null;
         try
         {
+            if (identity.IsProven && MutationLimits.FindExcess(command, identity, source) is { } excess)
+            {
+                writer.WriteError(ErrorAnswer.From(excess));
+                return identity;
+            }
+
             var code = identity.Code;
             if (identity.IsProven)
                 code = hasOrder && source.History is { IsRejecting: true } ? Code.Overloaded : limits.TryBegin(request, identity, source, out running);
-            var checksToken = identity.Actor is { Kind: ActorKind.Node } && command is { CarriesToken: true, Mutation: JoinNetwork };
+            var checksToken = identity.Actor is { Kind: ActorKind.Node } && command.ShowsJoinToken;
             if (code == Code.Ok && checksToken && !limits.JoinTokenAttempts.TryTake(identity.Actor!.Value.Node)) code = Code.RateLimited;
             if (code != Code.Ok)
             {
@@ -56,6 +62,13 @@ internal sealed class MutationHandler(
             }
 
             var actor = identity.Actor!.Value;
+            if (command.IsDryRun)
+            {
+                await DryRunAsync(request, command, actor, writer, token);
+                if (checksToken && writer.Code != Code.JoinTokenInvalid) limits.JoinTokenAttempts.GiveBack(actor.Node);
+                return identity;
+            }
+
             var lane = position is null ? null : source.History?.OrderedLane(replica);
             var proposing = ProposeAsync(request, command, actor, lane, token);
             position?.MarkProposed();
@@ -81,7 +94,7 @@ internal sealed class MutationHandler(
     }
 
     /// <summary>Returns true when the request has a legacy signature, which covers neither the request id nor a time.</summary>
-    public static bool IsLegacy(Request request, Actor actor) => request.Claims is null && actor.Kind is (ActorKind.Node or ActorKind.Key);
+    public static bool IsLegacy(Request request, Actor actor) => request is { Claims: null, Caller: null } && actor.Kind is (ActorKind.Node or ActorKind.Key);
 
     private bool MayBeOldCopy(Request request, Identity identity, RequestSource source) =>
         request is { RequestId: not null, IssuedAt: null } && identity.IsProven && source.History is { } history && Pauses.MayHaveDelayed(history.AcceptedAt);
@@ -89,6 +102,16 @@ internal sealed class MutationHandler(
     // A request with a network's admin token is not pipelined. If the token is set again before the mutation is applied, even to the same text, the mutation
     // must be proposed a second time. The second proposal would come after later mutations.
     private static bool MayBePipelined(Identity identity) => identity.Actor is { Kind: ActorKind.Admin or ActorKind.Node };
+
+    private async Task DryRunAsync(Request request, MutationCommand command, Actor actor, AnswerWriter writer, CancellationToken token)
+    {
+        // The proof of a join token depends on the state, so the state must be current.
+        if (command.ShowsJoinToken) await replica.ConfirmForClientAsync(token);
+        var (outcome, events) = await replica.DryRunAsync(
+            Complete(command), actor, request.IssuedAt, canGoElsewhere: true, run => [.. run.Events.Where(new Viewer(run.After, actor, options.DirectoryAccess).MaySee)], token);
+        if (outcome.IsOk) writer.WriteDryRun(request, outcome, events);
+        else await _answers.WriteAsync(request, command, outcome, actor, writer, token);
+    }
 
     // Called when the credential was replaced after its check. Checks the credential against a confirmed state, and proposes the mutation again with the same
     // request id.
@@ -106,7 +129,7 @@ internal sealed class MutationHandler(
     private Task<Outcome> ProposeAsync(Request request, MutationCommand command, Actor actor, ProposalLane? lane, CancellationToken token)
     {
         var inputs = new StateInputs(_credentials, secret);
-        var mutation = command.Complete(inputs);
+        var mutation = command.ReplaceTokens(inputs);
         return inputs.HasInvalidToken
             ? ProposeConfirmedAsync(request, command, actor, lane, token)
             : ProposeAsync(request, mutation, actor, lane, token);
@@ -119,7 +142,7 @@ internal sealed class MutationHandler(
         return await ProposeAsync(request, Complete(command), actor, lane, token);
     }
 
-    private Mutation Complete(MutationCommand command) => command.Complete(new StateInputs(_credentials, secret));
+    private Mutation Complete(MutationCommand command) => command.ReplaceTokens(new StateInputs(_credentials, secret));
 
     // A lane proposes mutations in order. A mutation without a lane needs no order.
     private Task<Outcome> ProposeAsync(Request request, Mutation mutation, Actor actor, ProposalLane? lane, CancellationToken token)
@@ -156,7 +179,9 @@ internal sealed class StateInputs(Func<CredentialRecords> records, ClusterSecret
     {
         var present = records().JoinToken(network);
         TokenProof? proof = present is { } verifier ? secret.MakeProof(token, verifier) : null;
-        HasInvalidToken = proof?.Mac != present?.Verifier.Mac || present is null;
+        HasInvalidToken |= proof?.Mac != present?.Verifier.Mac || present is null;
         return proof;
     }
+
+    public TokenProof? MakeProof(TokenVerifier verifier, string token) => secret.MakeProof(token, new(TokenProof.OfEarlierStep, verifier));
 }

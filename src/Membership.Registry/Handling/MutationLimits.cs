@@ -34,12 +34,19 @@ internal sealed class MutationLimits(MembershipReplica replica, RegistryOptions 
         var actor = identity.Actor!.Value;
         if (actor.Kind == ActorKind.Key) return TryRegister(source);
         if (actor.Kind != ActorKind.Node || source.MutationRate is not { } rate) return Code.Ok;
-        if (request.Claims is null || request.RequestId is not { } id) return rate.TryTake(actor.Node, source.Address) ? Code.Ok : Code.RateLimited;
+        var count = Math.Max(1, ((MutationCommand)request.Command).Steps.Count);
+        if (request.Claims is null || request.RequestId is not { } id) return rate.TryTake(actor.Node, source.Address, count) ? Code.Ok : Code.RateLimited;
         var isFirst = _running.TryAdd((actor.Node, id), true);
         if (isFirst) running = (actor.Node, id);
-        var isTaken = isFirst && IsNew(request, identity, id) ? rate.TryTake(actor.Node) : rate.TryTake(NodeId.Nobody, source.Address);
+        var isTaken = isFirst && IsNew(request, identity, id) ? rate.TryTake(actor.Node, count: count) : rate.TryTake(NodeId.Nobody, source.Address, count);
         return isTaken ? Code.Ok : Code.RateLimited;
     }
+
+    /// <summary>Returns the fault of a transaction that has more steps than its node may ever send at once; null for other mutations.</summary>
+    public static RequestFault? FindExcess(MutationCommand command, Identity identity, RequestSource source) =>
+        identity.Actor is { Kind: ActorKind.Node } && source.MutationRate is { Burst: var burst } && command.Steps.Count > burst
+            ? RequestFault.Argument(FieldNames.Steps) with { Problem = $"has more than the {burst} changes that a node may send at once" }
+            : null;
 
     /// <summary>Ends a mutation that was answered or refused.</summary>
     public void End((NodeId, RequestId)? running)

@@ -9,14 +9,16 @@ namespace Membership.Registry.Handling;
 /// <remarks>
 /// An outcome contains neither the documents of a network nor the right of the caller to see them. Both are read from the network as it was directly after
 /// the mutation. The present state is unsuitable, because a follower may not have applied the mutation yet, and any replica may have applied later mutations.
-/// Only the answer to a repeated request shows the present state, after it is confirmed. Thread-safe.
+/// The confirmed present state serves only a repeated request and a rejected transaction. Thread-safe.
 /// </remarks>
 internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions options)
 {
     public async ValueTask WriteAsync(
         Request request, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
-        if (!NeedsNetwork(command, outcome))
+        var isTransaction = command.Mutation is RunTransaction;
+        command = command.FindRejected(outcome);
+        if (command.Network is null || !NeedsNetwork(command, outcome))
         {
             writer.WriteOutcome(request, outcome, network: null);
             return;
@@ -24,7 +26,7 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
 
         try
         {
-            if (outcome.Repeated || outcome.Code is Code.EnterpriseRequired or Code.NotInviteNetwork)
+            if (outcome.Repeated || isTransaction || outcome.Code is Code.EnterpriseRequired or Code.NotInviteNetwork)
                 await WriteRepeatedAsync(request, command, outcome, actor, writer, token);
             else await WriteFirstAsync(request, command, outcome, actor, writer, token);
         }

@@ -1,3 +1,4 @@
+using Membership.Client;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Tokens;
@@ -30,6 +31,7 @@ public sealed partial class RegistryHandlers
     private readonly WatchHandler _watches;
     private readonly RequestInstruments _instruments;
     private readonly Func<bool> _lacksVote;
+    private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly LogThrottle _refusals;
 
@@ -53,7 +55,7 @@ public sealed partial class RegistryHandlers
         ArgumentNullException.ThrowIfNull(secret);
         _replica = replica;
         _logger = (ILogger?)logger ?? NullLogger.Instance;
-        time ??= TimeProvider.System;
+        _time = time ??= TimeProvider.System;
         _instruments = new(replica, time);
         _refusals = new(LogThrottle.ConnectionPause, time);
         _lacksVote = () => replica.WaitsForVote;
@@ -82,6 +84,20 @@ public sealed partial class RegistryHandlers
 
     /// <summary>Parses requests.</summary>
     internal RequestParser Parser { get; }
+
+    /// <summary>
+    /// Returns a client that calls this replica within the process. It acts as an admin of the registry, and <see cref="MembershipClient.As"/> takes any
+    /// <see cref="Actor"/>. Its requests pass the same checks as remote ones, but have no rate limits. Concurrent changes take effect in any order.
+    /// </summary>
+    public MembershipClient CreateClient() => MembershipClient.InProcess(_replica.ClusterId, _time, async (content, caller, token) =>
+    {
+        var read = ReadRequest.Of(content, Parser.Strict);
+        read.Request?.Caller = caller;
+        return (await HandleAsync(read, RequestSource.InProcess, position: null, token)).Content;
+    });
+
+    /// <summary>Returns the number of successful requests that named a network at this replica since its start. Other replicas have their own counts.</summary>
+    public long CountRequests(NetworkId network) => _instruments.CountOf(network);
 
     /// <summary>Answers the content of one frame.</summary>
     /// <param name="content">The content. It must not change until the method returns.</param>
@@ -196,5 +212,5 @@ public sealed partial class RegistryHandlers
 
     // Returns the name of the command. For a command that a stock client has sent under another name, returns the regular name.
     private static string CommandNameOf(Request request) =>
-        request.Command is MutationCommand command ? command.Mutation.Kind.ToText() : request.Type;
+        request.Command is MutationCommand { IsDryRun: false } command ? command.Mutation.Kind.ToText() : request.Type;
 }

@@ -65,7 +65,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
             var shown = await ReadAsync(watch, filter, identity.Actor, isPrompt: send is not null, wait, token);
 
             // The credential may have been replaced or withdrawn during the wait.
-            if (authenticator.HasEnded(identity.Actor)) return Refuse(writer, Code.StaleCredential);
+            if (authenticator.HasEnded(request, identity.Actor)) return Refuse(writer, Code.StaleCredential);
             var page = _answers.Write(request, writer, shown, isFollowed: send is not null);
             if (send is null || page.OldestRevision is not null) return identity;
             await send(writer.Take());
@@ -114,12 +114,15 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
     {
         var page = shared.Page;
         if (requester is { IsAdmin: true } || page.Events.IsEmpty) return shared;
-        var visible = replica.Read((page.Events, requester, options.DirectoryAccess), static (state, of) =>
+        var visible = replica.Read((page, requester, options.DirectoryAccess), static (state, of) =>
         {
+            // After a restart, the replica no longer knows who could see a deleted network. The watcher then reads the present state.
             var viewer = new Viewer(state, of.requester, of.DirectoryAccess);
-            return of.Events.RemoveAll(applied => !viewer.MaySee(applied));
+            return of.page.Events.All(viewer.CanJudge)
+                ? of.page with { Events = of.page.Events.RemoveAll(applied => !viewer.MaySee(applied)) }
+                : new([], of.page.NextRevision, of.page.NextRevision);
         });
-        return visible == page.Events ? shared : new(page with { Events = visible });
+        return visible.Events == page.Events ? shared : new(visible);
     }
 
     // Returns the reason to refuse the request; null when there is none. Confirms the state before a refusal, because the state may be behind.

@@ -1,3 +1,4 @@
+using Membership.Client;
 using Membership.Protocol.Tokens;
 using Membership.Registry;
 using Membership.Registry.Hosting;
@@ -15,7 +16,22 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class MembershipRegistryServices
 {
     /// <summary>
-    /// Adds <see cref="RegistryHandlers"/>, and a <see cref="RegistryServer"/> that starts and stops with the host. Call this method after
+    /// Adds a replica and its registry, with options from the sections <c>Membership</c> and <c>Registry</c>. The application then injects
+    /// <see cref="IMembership"/>. The endpoint for remote clients is opened only if <c>Registry:EndPoint</c> is set.
+    /// </summary>
+    /// <param name="services">The host's services.</param>
+    /// <param name="configuration">The configuration with both sections.</param>
+    /// <returns>The services.</returns>
+    public static IServiceCollection AddMembership(this IServiceCollection services, IConfiguration configuration)
+    {
+        ArgumentNullException.ThrowIfNull(configuration);
+        services.AddMembershipReplica(configuration.GetSection("Membership"));
+        var registry = configuration.GetSection("Registry");
+        return services.AddRegistry(registry, configure: null, RegistryConfiguration.HasEndPoint(registry));
+    }
+
+    /// <summary>
+    /// Adds <see cref="IMembership"/>, <see cref="RegistryHandlers"/>, and a <see cref="RegistryServer"/> that starts and stops with the host. Call this method after
     /// <c>AddMembershipReplica</c>, so that the endpoint starts after the replica and stops before it. The host does not start if an option is invalid.
     /// </summary>
     /// <param name="services">The host's services.</param>
@@ -33,7 +49,7 @@ public static class MembershipRegistryServices
         ArgumentNullException.ThrowIfNull(wire);
         ArgumentNullException.ThrowIfNull(secret);
         services.AddSingleton(secret);
-        return services.AddRegistry(setup => setup.Wire = wire, options => configure?.Invoke(options));
+        return services.AddRegistry(setup => setup.Wire = wire, options => configure?.Invoke(options), listens: true);
     }
 
     /// <summary>
@@ -52,15 +68,22 @@ public static class MembershipRegistryServices
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(section);
+        return services.AddRegistry(section, configure, listens: true);
+    }
+
+    private static IServiceCollection AddRegistry(this IServiceCollection services, IConfiguration section, Action<RegistryOptions>? configure, bool listens)
+    {
         services.AddSingleton(_ => RegistryConfiguration.LoadSecret(section));
-        return services.AddRegistry(setup => RegistryConfiguration.Apply(section, setup), options =>
+        return services.AddRegistry(setup => RegistryConfiguration.Apply(section, setup, listens), Configure, listens);
+
+        void Configure(RegistryOptions options)
         {
             RegistryConfiguration.Apply(section, options);
             configure?.Invoke(options);
-        });
+        }
     }
 
-    private static IServiceCollection AddRegistry(this IServiceCollection services, Action<WireSetup> wire, Action<RegistryOptions> configure)
+    private static IServiceCollection AddRegistry(this IServiceCollection services, Action<WireSetup> wire, Action<RegistryOptions> configure, bool listens)
     {
         services.AddOptions<RegistryOptions>().Configure(configure).ValidateOnStart();
         services.AddOptions<WireSetup>().Configure(wire).ValidateOnStart();
@@ -89,7 +112,8 @@ public static class MembershipRegistryServices
             provider.GetRequiredService<IOptions<WireSetup>>().Value.Wire,
             provider.GetService<ILoggerFactory>(),
             provider.GetService<TimeProvider>()));
-        services.AddSingleton<IHostedService, RegistryServerService>();
+        services.TryAddSingleton<IMembership>(provider => provider.GetRequiredService<RegistryHandlers>().CreateClient());
+        if (listens) services.AddSingleton<IHostedService, RegistryServerService>();
         return services;
     }
 }

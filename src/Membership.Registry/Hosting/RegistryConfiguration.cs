@@ -57,12 +57,15 @@ internal static class RegistryConfiguration
         Replication.OptionSetting.Apply(section, options, Setters, [.. WireSetters.Keys, SecretFile]);
 
     /// <summary>Reads the endpoint's settings from the section, and applies them to the options.</summary>
-    public static void Apply(IConfiguration section, WireSetup setup)
+    public static void Apply(IConfiguration section, WireSetup setup, bool needsEndPoint = true)
     {
-        if (section["EndPoint"] is null)
+        if (needsEndPoint && !HasEndPoint(section))
             throw Invalid(Of(ConfigurationPath.Combine(PathOf(section), "EndPoint"), null, "an IP address and a port such as 127.0.0.1:4711"));
         Replication.OptionSetting.Apply(section, setup, WireSetters, [.. Setters.Keys, SecretFile]);
     }
+
+    /// <summary>Returns true when the section has an address for the endpoint.</summary>
+    public static bool HasEndPoint(IConfiguration section) => section["EndPoint"] is not null;
 
     /// <summary>Reads the cluster's secret from the file that the section names.</summary>
     /// <exception cref="OptionsValidationException">The section names no file, or the file does not contain a secret.</exception>

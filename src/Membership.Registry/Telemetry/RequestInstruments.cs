@@ -42,6 +42,9 @@ internal sealed class RequestInstruments
     /// <summary>Counts a request of a network. Call it only for existing networks, so that the number of counters stays bounded.</summary>
     public void Count(NetworkId network) => Interlocked.Increment(ref _ofNetworks.GetOrAdd(network, static _ => new()).Count);
 
+    /// <summary>Returns the number of counted requests of a network.</summary>
+    public long CountOf(NetworkId network) => _ofNetworks.TryGetValue(network, out var counted) ? Interlocked.Read(ref counted.Count) : 0;
+
     /// <summary>Counts an invalid credential.</summary>
     public void CountRefused(Code code) => _refused.Add(1, new KeyValuePair<string, object?>(MembershipTelemetry.CodeTag, code.ToName()));
 

@@ -16,6 +16,7 @@ internal sealed class NodeMutationRate : IDisposable
     /// <param name="burst">The number of mutations that a node may send at once after a pause.</param>
     public NodeMutationRate(int perSecond, int burst)
     {
+        Burst = burst;
         var bucket = new TokenBucketRateLimiterOptions
         {
             TokenLimit = burst,
@@ -25,12 +26,16 @@ internal sealed class NodeMutationRate : IDisposable
         _limiter = PartitionedRateLimiter.Create<Payer, Payer>(payer => RateLimitPartition.GetTokenBucketLimiter(payer, _ => bucket));
     }
 
-    /// <summary>Counts a mutation. Returns false when there were too many.</summary>
+    /// <summary>The number of mutations that a node may send at once.</summary>
+    public int Burst { get; }
+
+    /// <summary>Counts mutations. Returns false when there were too many.</summary>
     /// <param name="node">The node; 0 for a mutation that counts only for its source.</param>
     /// <param name="source">The address, to count the node's mutations from each address separately; null to count them together.</param>
-    public bool TryTake(NodeId node, IPAddress? source = null)
+    /// <param name="count">The number of mutations, at most <see cref="Burst"/>.</param>
+    public bool TryTake(NodeId node, IPAddress? source = null, int count = 1)
     {
-        using var lease = _limiter.AttemptAcquire(new(node, source is null ? null : SourceLimits.NetworkOf(source)));
+        using var lease = _limiter.AttemptAcquire(new(node, source is null ? null : SourceLimits.NetworkOf(source)), count);
         return lease.IsAcquired;
     }
 

@@ -30,13 +30,13 @@ internal static class RequestOrders
     public static RequestOrder Of(in ReadRequest read)
     {
         if (read.Request is not { } request) return read.Call is null || read.Fault.EndsConnection ? RequestOrder.Exclusive : RequestOrder.Unordered;
-        var order = request.Definition.Order;
+        var order = request.Order;
         if (order == CommandOrder.Exclusive) return RequestOrder.Exclusive;
         if (order == CommandOrder.Waiting) return RequestOrder.Waiting;
         if (request.Call is not null && (request.IsInAnyOrder || request.Command is not MutationCommand)) return RequestOrder.Unordered;
         if (order == CommandOrder.Concurrent) return RequestOrder.Concurrent;
         var isPipelined = order == CommandOrder.Pipelined
-            || (order == CommandOrder.ChecksJoinToken && request.Command is MutationCommand { CarriesToken: false });
+            || (order == CommandOrder.ChecksJoinToken && request.Command is MutationCommand { ShowsJoinToken: false });
         return isPipelined ? RequestOrder.Pipelined : request.Call is null ? RequestOrder.Exclusive : RequestOrder.AloneAmongMutations;
     }
 }

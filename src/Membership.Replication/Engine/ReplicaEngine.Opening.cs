@@ -63,7 +63,8 @@ internal sealed partial class ReplicaEngine
         if (load.Snapshot is { } snapshot) Store.ReplaceState(snapshot.State);
         Checkpoints = new(_options, Store.Summary, Quarantine, _time, _logger);
         Networks = new(Store.Current);
-        Events = new(Store.Summary.Revision, _options.WatchEventsMax, _options.WatchBytesMax, () => Quarantine.Current);
+        Events = new(revision: 0, _options.WatchEventsMax, _options.WatchBytesMax, () => Quarantine.Current);
+        Events.CatchUpWith(Store.Current);
         Quarantine.Activated += Events.Wake;
         _stopped.Token.Register(Events.Close);
         Delivery = new(Events, _time, _stopped.Token);
@@ -174,7 +175,10 @@ internal sealed partial class ReplicaEngine
         var witness = new TermWitness(() => Leadership.Current?.Term, () => Term, OtherVoters, AskTermAsync);
         Reads = new(_cluster, witness, pacing, _log, _peers, () => LeaderId, _leaderTracker, Quarantine, _options, _time, _stopped.Token);
         var forwarder = new LeaderForwarder(_peers, () => LeaderId, _leaderTracker, _options.ForwardLimit);
-        Proposals = new(Leadership, forwarder, _leaderTracker, Quarantine, _options.Limits, _options.RequestLimit, _time, _stopped.Token);
+        Proposals = new(Leadership, forwarder, _leaderTracker, Quarantine, _options.Limits, _options.RequestLimit, _time, _stopped.Token)
+        {
+            Checks = new(Store, Reads, _time),
+        };
         Close(Proposals.Dispose);
 
         // The clocks are compared once before the first leadership, so that a leader with a wrong clock proposes nothing.

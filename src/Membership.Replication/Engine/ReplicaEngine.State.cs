@@ -173,6 +173,9 @@ internal sealed partial class ReplicaEngine
         StateReplacements++;
         Checkpoints.Forget();
         Networks.Restart(state);
-        Events.Restart(state.Revision);
+
+        // The events that led to a repaired state may differ from those that watchers have received.
+        if (Quarantine.IsActive) Events.Restart(state.Revision);
+        else Events.CatchUpWith(state);
     }
 }

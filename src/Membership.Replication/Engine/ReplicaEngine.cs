@@ -62,6 +62,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
         _loggers = loggers;
         _logger = loggers.CreateLogger(typeof(MembershipReplicaOptions).Namespace + ".MembershipReplica");
         _folder = folder;
+        Stopped = _stopped.Token;
         _applied = applied;
         _meter = meter;
         _certificates = certificates;
@@ -104,6 +105,9 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
 
     /// <summary>The id of the leader, as far as this replica knows.</summary>
     public string? LeaderId => _cluster.LeaderEndPoint is { } endPoint ? _directory.FindIdByRaftEndPoint(endPoint) : null;
+
+    /// <summary>Cancelled when the replica stops, also after a fault.</summary>
+    public CancellationToken Stopped { get; }
 
     /// <summary>True while this replica knows a leader.</summary>
     public bool HasLeader => _cluster.LeaderEndPoint is not null;

@@ -43,6 +43,8 @@ internal static class ReplicaGauges
         meter.CreateObservableGauge(
             "membership.members", () => engine.Store.Counts.Members, "{member}", "Memberships of all networks, without those of the backbone.");
         meter.CreateObservableGauge("membership.invites", () => engine.Store.Counts.Invites, "{invite}", "Open invites.");
+        meter.CreateObservableGauge("membership.values", () => engine.Store.Counts.Values, "{value}", "Values of the application.");
+        meter.CreateObservableGauge("membership.values.size", () => engine.Store.Counts.ValueBytes, "By", "The size of all values. Its limit is 256 MiB.");
         meter.CreateObservableGauge(
             "membership.sessions", () => engine.Store.Counts.Sessions, "{session}", "Sessions of clients, which detect repeated requests.");
     }

@@ -95,6 +95,9 @@ internal sealed class ClusterChanges(
 
     private async Task AddAsync(ReplicaAddress replica, CancellationToken abandoned)
     {
+        // The entry of an earlier attempt can be applied at any moment. The new replica ignores the lists of voters up to this version, so the version must
+        // not be newer than the list that lacks the replica.
+        var version = await configuration.ReadVersionAsync(stop);
         var voters = await configuration.ReadVotersAsync(stop);
         if (IsVoter(replica, voters))
         {
@@ -112,7 +115,7 @@ internal sealed class ClusterChanges(
         directory.Invite(replica.Id, AddingMax);
         try
         {
-            await AdmitAsync(replica, abandoned);
+            await AdmitAsync(replica, version, abandoned);
             await CatchUpAsync(replica, abandoned);
         }
         finally
@@ -205,7 +208,7 @@ internal sealed class ClusterChanges(
         HashSet<EndPoint?> EndPointsOf(IEnumerable<PeerStatus> some) => [.. some.Select(status => directory.Find(status.ReplicaId)?.RaftEndPoint)];
     }
 
-    private async Task AdmitAsync(ReplicaAddress replica, CancellationToken token)
+    private async Task AdmitAsync(ReplicaAddress replica, long version, CancellationToken token)
     {
         var replicaId = replica.Id;
         try
@@ -222,7 +225,7 @@ internal sealed class ClusterChanges(
             if (secretId is not null && status.SecretId is { } theirs && theirs != secretId)
                 throw new ClusterChangeException(
                     Code.ReplicaNotReady, $"'{replicaId}' has another cluster secret. Start it with the secret file of the others.");
-            if (await peer.AdmitAsync(new(status.Incarnation, await configuration.ReadVersionAsync(token)), token)) return;
+            if (await peer.AdmitAsync(new(status.Incarnation, version), token)) return;
             throw new ClusterChangeException(
                 Code.ReplicaNotReady, $"'{replicaId}' runs on a folder with a vote in it. Stop it, empty the folder and start it again.");
         }

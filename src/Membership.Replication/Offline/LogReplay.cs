@@ -14,7 +14,7 @@ public sealed record Replay(MembershipState State, string? Snapshot, long EntryC
 {
     /// <summary>
     /// True when a replica once had exactly this state. False when the revision belongs to a mutation in the middle of an entry. In that case the later
-    /// mutations of the entry were left out.
+    /// mutations of the entry were left out. A transaction is left out as a whole, so the state can have a lower revision than the requested one.
     /// </summary>
     public bool IsWholeEntry { get; init; } = true;
 
@@ -42,7 +42,7 @@ internal sealed class LogReplay(OfflineReplica replica, ulong? until)
     private long? _mismatch;
     private bool _isWholeEntry = true;
 
-    private bool IsDone => until is { } revision && _store.Revision >= revision;
+    private bool IsDone => !_isWholeEntry || _store.Revision >= until;
 
     public Replay Run(IProgress<double>? progress)
     {
@@ -59,7 +59,7 @@ internal sealed class LogReplay(OfflineReplica replica, ulong? until)
         }
 
         var state = _store.Current;
-        if (state.Revision < until)
+        if (!IsDone && until is not null)
         {
             throw new OfflineException(
                 OfflineProblem.RevisionAhead, $"'{replica.Folder}' holds revisions up to {state.Revision}, not {until}.");
@@ -121,13 +121,13 @@ internal sealed class LogReplay(OfflineReplica replica, ulong? until)
         _entries++;
 
         // Keeping the state before an entry costs a copy of everything that the entry changes. So keep it only when the entry may go past the requested
-        // revision.
-        var mayGoTooFar = _store.Revision + (ulong)Limits.Production.EntryMutationsMax + 1 > until;
+        // revision. Each revision except that of the sweep needs at least one byte of the entry.
+        var mayGoTooFar = _store.Revision + (ulong)entry.Payload.Length + 1 > until;
         var before = mayGoTooFar ? _store.Current : null;
         var index = _store.AppliedIndex;
         var applied = _store.Apply(entry.Index, entry.Term, new(entry.Payload));
         if (applied.Checkpoint is { } checkpoint && checkpoint.Index == index) Compare(entry.Index, checkpoint);
-        if (before is not null && _store.Revision > until) ApplyPartially(before, entry);
+        if (before is not null && _store.Revision > until) ApplyPartially(before, entry, applied.Outcomes.TakeWhile(outcome => outcome.Revision <= until).Count());
     }
 
     private void Compare(long index, StateCheckpoint checkpoint)
@@ -136,13 +136,10 @@ internal sealed class LogReplay(OfflineReplica replica, ulong? until)
         if (checkpoint.Digest != _store.Summary.Digest) _mismatch ??= index;
     }
 
-    // Applies only the mutations of an entry up to the requested revision. Each mutation gets a revision. If expired items are removed first, this removal gets
-    // a revision, too.
-    private void ApplyPartially(MembershipState before, StoredEntry entry)
+    // Applies only the first mutations of an entry. A transaction has a revision for each step, and is left out when its last step comes too late.
+    private void ApplyPartially(MembershipState before, StoredEntry entry, int kept)
     {
         var mutations = entry.Content!.Mutations;
-        var swept = _store.Revision - before.Revision - (ulong)mutations.Length;
-        var kept = (int)(until!.Value - before.Revision - swept);
         var part = new ArrayBufferWriter<byte>(entry.Payload.Length);
         EntryFormat.Write(part, entry.Content.Time!.Value, [.. mutations.Take(kept).Select(mutation => mutation.Encoded)]);
         _store = new(before);

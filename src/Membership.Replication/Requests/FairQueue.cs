@@ -57,13 +57,13 @@ internal sealed class FairQueue(int lengthMax, Limits limits, long bytesMax = lo
     public List<PendingProposal> Take()
     {
         var taken = new List<PendingProposal>();
-        var bytes = 0;
+        var load = default(EntryLoad);
         if (_turns.Count == 0 && EntryFormat.Fits(Volatile.Read(ref _length), (int)Math.Min(int.MaxValue, Volatile.Read(ref _bytes)), limits))
         {
             // During the loop, more proposals may arrive than the entry can hold. The remaining proposals then wait in the backlog of their network.
             while (_arrivals.Reader.TryRead(out var head))
             {
-                var rest = TakeGroup(head, int.MaxValue, taken, ref bytes);
+                var rest = TakeGroup(head, int.MaxValue, taken, ref load);
                 if (rest is not null) LineUp(rest);
             }
 
@@ -74,7 +74,7 @@ internal sealed class FairQueue(int lengthMax, Limits limits, long bytesMax = lo
         while (_turns.TryPeek(out var network))
         {
             var before = taken.Count;
-            var isFull = !TryTakeTurn(_backlogs[network], taken, ref bytes);
+            var isFull = !TryTakeTurn(_backlogs[network], taken, ref load);
 
             // If no proposal of the network fitted, the network keeps its turn. A very large proposal fits only into an empty entry, so it must be the
             // first proposal of the next entry.
@@ -89,12 +89,12 @@ internal sealed class FairQueue(int lengthMax, Limits limits, long bytesMax = lo
     }
 
     // Takes the proposals of a network for one turn. Returns false when the entry is full.
-    private bool TryTakeTurn(Queue<PendingProposal> backlog, List<PendingProposal> taken, ref int bytes)
+    private bool TryTakeTurn(Queue<PendingProposal> backlog, List<PendingProposal> taken, ref EntryLoad load)
     {
         var end = taken.Count + TurnMax;
         while (taken.Count < end && backlog.TryPeek(out var head))
         {
-            var rest = TakeGroup(head, end, taken, ref bytes);
+            var rest = TakeGroup(head, end, taken, ref load);
             if (rest is null) backlog.Dequeue();
             else Replace(backlog, rest);
             if (rest is not null && taken.Count < end) return false;
@@ -105,13 +105,14 @@ internal sealed class FairQueue(int lengthMax, Limits limits, long bytesMax = lo
 
     // Takes the proposals of a group until the list has the wanted length or the entry is full. Returns the first proposal that was not taken; null when
     // the whole group was taken.
-    private PendingProposal? TakeGroup(PendingProposal head, int end, List<PendingProposal> taken, ref int bytes)
+    private PendingProposal? TakeGroup(PendingProposal head, int end, List<PendingProposal> taken, ref EntryLoad load)
     {
         for (PendingProposal? next = head; next is not null; next = next.Behind)
         {
-            if (taken.Count >= end || !EntryFormat.Fits(taken.Count + 1, bytes + next.Encoded.Length, limits)) return next;
+            var more = new EntryLoad(load.Mutations + Proposal.WeightOf(next.Encoded), load.Bytes + next.Encoded.Length);
+            if (taken.Count >= end || (taken.Count > 0 && !EntryFormat.Fits(more.Mutations, more.Bytes, limits))) return next;
             taken.Add(next);
-            bytes += next.Encoded.Length;
+            load = more;
             GiveRoom(next);
         }
 
@@ -176,4 +177,7 @@ internal sealed class FairQueue(int lengthMax, Limits limits, long bytesMax = lo
             if (--_shares[network] == 0) _shares.Remove(network);
         }
     }
+
+    // The content of an entry so far. Each step of a transaction counts as a mutation, so that no entry takes long to apply.
+    private readonly record struct EntryLoad(int Mutations, int Bytes);
 }

@@ -17,9 +17,13 @@ internal sealed class LeadershipLoop(
     private volatile Proposer? _current;
     private TaskCompletionSource? _held;
     private Task _leading = Task.CompletedTask;
+    private volatile TaskCompletionSource<Leadership> _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The proposer of the present leadership; null while this replica does not lead.</summary>
     public Proposer? Current => _current;
+
+    /// <summary>The present leadership, or else the next one.</summary>
+    public Task<Leadership> Begun => _begun.Task;
 
     /// <summary>True from a call of <see cref="HoldAsync"/> until its result is disposed.</summary>
     public bool IsHeld => Volatile.Read(ref _held) is not null;
@@ -89,6 +93,8 @@ internal sealed class LeadershipLoop(
             _current = proposer;
         }
 
+        var over = new CancellationTokenSource();
+        _begun.SetResult(new(epoch.Term, over.Token));
         logger.Leads(epoch.Term);
         changed();
         try
@@ -98,6 +104,10 @@ internal sealed class LeadershipLoop(
         finally
         {
             _current = null;
+            _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+            // The application's callbacks run on another thread. The source has no timer, so it needs no disposal.
+            _ = over.CancelAsync();
             proposer.Close();
             ended.SetResult();
             logger.LeadsNoMore(epoch.Term);

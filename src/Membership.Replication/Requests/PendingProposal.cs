@@ -102,9 +102,9 @@ internal sealed class CallerProposal : PendingProposal, IThreadPoolWorkItem
         // The request needs no fingerprint, because the replica never uses an id for two different changes.
         var request = sessions.Begin();
         var proposal = new Proposal(request.Id, default, actor, mutation) { Settled = request.Settled };
-        if (proposal.CheckShape() is not { } shape) return new CallerProposal(router, request, proposal.Encode(), token).RunAsync();
+        if (proposal.CheckShape() is not { } shape) return new CallerProposal(router, request, router.Checks.Prepare(proposal).Encode(), token).RunAsync();
         request.Settle();
-        return System.Threading.Tasks.Task.FromResult(new Outcome(shape.Code, 0));
+        return System.Threading.Tasks.Task.FromResult(shape.ToOutcome());
     }
 
     /// <summary>Completes the caller's task. The thread pool calls this method, so the caller continues on a thread of the pool.</summary>

@@ -67,7 +67,7 @@ public sealed class ProposalLane
     public Task<Outcome> ProposeAsync(Proposal proposal, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(proposal);
-        return ProposeAsync(proposal, canGoElsewhere: IsOfClient, token);
+        return proposal.CheckShape() is { } shape ? Task.FromResult(shape.ToOutcome()) : ProposeAsync(proposal.WithFingerprint(), canGoElsewhere: IsOfClient, token);
     }
 
     /// <summary>Accepts proposals again after a refusal. Call this method once you know which proposals were refused.</summary>
@@ -78,7 +78,7 @@ public sealed class ProposalLane
 
     private Task<Outcome> ProposeAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
     {
-        if (proposal.CheckShape() is { } shape) return Task.FromResult(new Outcome(shape.Code, 0));
+        if (proposal.CheckShape() is { } shape) return Task.FromResult(shape.ToOutcome());
         return MembershipTelemetry.IsTraced ? ProposeTracedAsync(proposal, canGoElsewhere, token) : EnqueueAsync(proposal, canGoElsewhere, token);
     }
 
@@ -90,9 +90,14 @@ public sealed class ProposalLane
 
     private Task<Outcome> EnqueueAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
     {
-        var encoded = proposal.Encode();
+        var encoded = _router.Checks.Prepare(proposal).Encode();
         if (!_router.Fits(encoded)) return Task.FromResult(new Outcome(Code.InvalidArgument, 0));
-        var place = new Place(encoded, IsOfClient) { CanGoElsewhere = canGoElsewhere, Expiry = IsOfClient ? _router.After(ClientWaitMax) : null };
+        var place = new Place(encoded, IsOfClient)
+        {
+            CanGoElsewhere = canGoElsewhere,
+            Expiry = IsOfClient ? _router.After(ClientWaitMax) : null,
+            SinceVersion = proposal.Mutation.SinceVersion(),
+        };
         place.GiveUpWith(token);
         lock (_sync)
         {
@@ -119,6 +124,8 @@ public sealed class ProposalLane
         {
             try
             {
+                var version = group.Max(static place => place.SinceVersion);
+                if (!_router.Checks.HasVersion(version)) await _router.Checks.WaitForVersionAsync(version, IsOfClient, CancellationToken.None);
                 if (group[0].Expiry is { IsOver: true }) Refuse(SentAway, group);
                 else await SeeThroughAsync(group);
             }
@@ -214,6 +221,8 @@ public sealed class ProposalLane
         public bool CanGoElsewhere { get; init; }
 
         public Deadline? Expiry { get; init; }
+
+        public uint SinceVersion { get; init; }
 
         /// <summary>The outcome, kept here until the caller receives it.</summary>
         public Outcome Outcome { get; set; }

@@ -14,6 +14,9 @@ internal sealed class ProposalRouter(
     private readonly SharedRetryDelay _retryDelay = new(time);
     private readonly ProposalDeadlines _deadlines = new(limit, time, stopped);
 
+    /// <summary>Prepares the proposals that this router sends.</summary>
+    public required ProposalChecks Checks { get; init; }
+
     /// <summary>Sends the first attempt of a call. The call is answered at once when no entry can hold it or when the replica has stopped.</summary>
     public void Send(CallerProposal call)
     {

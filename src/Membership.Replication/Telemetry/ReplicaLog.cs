@@ -332,6 +332,13 @@ internal static partial class ReplicaLog
         "The state's version does not rise: {Replica} has another cluster secret than this replica, or one of them has none.")]
     public static partial void HoldsVersion(this ILogger logger, string replica);
 
+    // The application's work.
+
+    /// <summary>Later events of a subscription wait until the call succeeds.</summary>
+    [OperatorAction("See the exception. Repair the application, or the system that it calls.")]
+    [LoggerMessage(210, LogLevel.Warning, "The job or subscription {Name} failed. It is tried again in {Seconds} s.")]
+    public static partial void JobFails(this ILogger logger, string name, double seconds, Exception exception);
+
     // Load.
 
     /// <summary>Until the load falls, a lost leader is replaced more slowly.</summary>

@@ -37,6 +37,10 @@ internal sealed class ReplicaMeter : IDisposable
         WatchConsumers = _meter.CreateUpDownCounter<int>("membership.watch.consumers", "{consumer}", "Consumers that read events or wait for them.");
         WatchCutOffs = _meter.CreateCounter<long>(
             "membership.watch.cut_offs", "{consumer}", "The number of times that a consumer was told that the requested events are gone.");
+        JobFailures = _meter.CreateCounter<long>("membership.job.failures", "{failure}", "Exceptions of jobs and subscribers, by `membership.job.name`.");
+        SubscriptionEvents = _meter.CreateCounter<long>("membership.subscription.events", "{event}", "Events that subscribers handled, by `membership.job.name`.");
+        SubscriptionGaps = _meter.CreateCounter<long>(
+            "membership.subscription.gaps", "{gap}", "The number of times that a subscriber missed events, by `membership.job.name`.");
     }
 
     /// <summary>The meter, for further instruments of servers that are built on a replica.</summary>
@@ -53,6 +57,12 @@ internal sealed class ReplicaMeter : IDisposable
     public Counter<long> SnapshotBytes { get; }
     public UpDownCounter<int> WatchConsumers { get; }
     public Counter<long> WatchCutOffs { get; }
+
+    public Counter<long> JobFailures { get; }
+
+    public Counter<long> SubscriptionEvents { get; }
+
+    public Counter<long> SubscriptionGaps { get; }
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();

@@ -16,6 +16,7 @@ internal static class OpenApiDocument
     private static readonly Dictionary<string, string> Shared = new()
     {
         [FieldNames.RequestId] = "Lets the client repeat a change safely: 16 hex digits that identify the client, and 16 that rise with each change.",
+        [FieldNames.IdempotencyKey] = $"Lets the client repeat a change safely for 24 hours: any text of 1 to 256 bytes. The header {RequestBody.KeyHeader} sets it, too.",
         [FieldNames.Settled] = "The client has the answers to its changes up to this number: 16 hex digits.",
         [FieldNames.AdminToken] = "An admin token or the token of the network, instead of the header.",
         [FieldNames.Signature] = "The signature of a stock client of the Pilot Protocol.",
@@ -81,6 +82,7 @@ internal static class OpenApiDocument
         return Object(
             ["type", "error", "code"],
             ("type", Text()), ("error", Text("A sentence that describes the error.")), ("code", code), ("field", Text("The invalid field.")),
+            ("step", Index("The rejected step of a transaction, from 0.")), ("condition", Index("The failed condition of a transaction, from 0.")),
             ("request_id", Text("With outcome_unknown: repeat the request with this id.")));
     }
 
@@ -98,6 +100,8 @@ internal static class OpenApiDocument
         ["required"] = new JsonArray([.. required.Select(name => (JsonNode)name)]),
         ["properties"] = new JsonObject(properties.Select(property => KeyValuePair.Create<string, JsonNode?>(property.Name, property.Schema))),
     };
+
+    private static JsonObject Index(string description) => new() { ["type"] = "integer", ["description"] = description };
 
     private static JsonObject Text(string? description = null)
     {

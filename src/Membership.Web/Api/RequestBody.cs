@@ -21,6 +21,9 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
     private const int PieceBytes = 16 * 1024;
     private const string Scheme = "Bearer ";
 
+    /// <summary>The header with the idempotency key of a change.</summary>
+    public const string KeyHeader = "Idempotency-Key";
+
     private readonly MemoryStream _content = new();
     private long _held;
 
@@ -74,7 +77,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
         return _content.Length == 0 || request.HasJsonContentType() ? null : ErrorContent.Of(new(Code.InvalidArgument) { Field = "Content-Type" });
     }
 
-    /// <summary>Parses the body as the content of a frame. Adds the command if the body lacks it, and adds the token from the header.</summary>
+    /// <summary>Parses the body as the content of a frame. Adds the command if the body lacks it, and adds the token and the idempotency key from the headers.</summary>
     /// <remarks>Equal requests have equal contents, so that the registry recognizes a repetition.</remarks>
     /// <param name="command">The command in the address.</param>
     /// <param name="token">The token in the header; null for none.</param>
@@ -85,11 +88,13 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
         if (!JsonObject.TryParse(body, out var fields)) return ReadRequest.Of(body, parser);
         if (token is not null && fields.RangeOf(FieldNames.AdminToken) is not null)
             return new(body, Request: null, RequestFault.Argument(FieldNames.AdminToken), Call: null);
+        if (FindHeaderFault(fields) is { } fault) return new(body, Request: null, fault, Call: null);
 
         // An empty last item adds a comma before the fields of the body.
         List<string> added = [];
         if (fields.RangeOf(FieldNames.Type) is null) added.Add(Field(FieldNames.Type, command));
         if (token is not null) added.Add(Field(FieldNames.AdminToken, token));
+        if (request.Headers[KeyHeader] is [{ } key]) added.Add(Field(FieldNames.IdempotencyKey, key is ['"', .. var quoted, '"'] ? quoted : key));
         var rest = body.Span[(body.Span.IndexOf((byte)'{') + 1)..];
         if (rest.TrimStart(" \t\r\n"u8)[0] != (byte)'}') added.Add("");
         return ReadRequest.Of((byte[])[.. Encoding.UTF8.GetBytes("{" + string.Join(',', added)), .. rest], parser);
@@ -100,6 +105,18 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
         limits.Buffers.Release(_held);
         _content.Dispose();
     }
+
+    // A caller relies on these headers to prevent a change. So a header that can have no effect is refused.
+    private RequestFault? FindHeaderFault(JsonObject fields) => request.Headers switch
+    {
+        { IfMatch.Count: > 0 } => RequestFault.Argument("If-Match") with { Problem = "is not supported: use the conditions of run_transaction" },
+        var all when all[KeyHeader].Count == 0 => null,
+        var all when all[KeyHeader].Count > 1 || fields.RangeOf(FieldNames.IdempotencyKey) is not null =>
+            RequestFault.Argument(KeyHeader) with { Problem = "must be given only once" },
+        _ when fields.RangeOf("payload") is not null =>
+            RequestFault.Argument(KeyHeader) with { Problem = "is not covered by the signature: put idempotency_key into the payload" },
+        _ => null,
+    };
 
     private RegistryAnswer? TryHold(long bytes, bool isProven)
     {

@@ -52,7 +52,7 @@ for (const action of [
   "network.renamed", "network.enterprise_changed", "network.join_rule_changed", "network.admin_token_changed", "network.policy_changed",
   "network.expr_policy_set", "network.expr_policy_cleared", "rbac.preassignments_set", "network.joined", "network.left", "network.owner_changed",
   "member.kicked", "member.promoted", "member.demoted", "network.ownership_transferred", "member_tags.changed", "invite.created",
-  "invite.responded", "invite.revoked", "invite.expired", "cluster.time_corrected",
+  "invite.responded", "invite.revoked", "invite.expired", "cluster.time_corrected", "value.declared",
 ]) byId("actions").append(make("option", { value: action }));
 
 const form = byId("audit-search");

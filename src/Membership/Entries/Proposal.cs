@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Security.Cryptography;
 using Membership.Serialization;
 using Membership.State;
 
@@ -60,6 +61,31 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
         var encoded = bytes.WrittenSpan.ToArray();
         if (bytes.Capacity > BufferKeptMax) _buffer = null;
         return encoded;
+    }
+
+    /// <summary>Returns the proposal with a fingerprint. If it has the default value, the fingerprint is computed from the mutation.</summary>
+    /// <remarks>The shape of the proposal must be valid. Verifiers and proofs do not count, because each attempt can have new ones for the same token.</remarks>
+    public Proposal WithFingerprint()
+    {
+        if (Fingerprint != default) return this;
+
+        var content = new Proposal(default, default, Actor.Admin(), WithoutHashes(Mutation)).Encode();
+        return this with { Fingerprint = Fingerprint.FromBytes(SHA256.HashData(content).AsSpan(0, Fingerprint.Length)) };
+    }
+
+    private static Mutation WithoutHashes(Mutation mutation)
+    {
+        return mutation switch
+        {
+            CreateNetwork m => m with { JoinToken = Blank(m.JoinToken), AdminToken = Blank(m.AdminToken) },
+            SetJoinRule m => m with { Token = Blank(m.Token) },
+            SetNetworkAdminToken m => m with { Token = Blank(m.Token) },
+            JoinNetwork m => m with { Proof = null },
+            RunTransaction m => m with { Steps = [.. m.Steps.Select(static step => step with { Mutation = WithoutHashes(step.Mutation) })] },
+            _ => mutation,
+        };
+
+        static TokenVerifier? Blank(TokenVerifier? verifier) => verifier is null ? null : default(TokenVerifier);
     }
 
     /// <summary>Returns the network of an encoded proposal. Returns the backbone when the proposal names no network or is unreadable.</summary>

@@ -105,6 +105,8 @@ internal static class EventBytes
         NetworkPolicyChanged x => Of(x.Old) + Of(x.New),
         ExternalIdSet x => Of(x.ExternalId),
         MemberTagsChanged x => Of(x.Tags),
+        ValueEvent x => Of(x.Name),
+        ValueDeclared x => Of(x.Declaration.Name),
         _ => 0,
     };
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Membership.Events;
+using Membership.Queries;
+using Membership.State;
 
 namespace Membership.Replication.Watch;
 
@@ -65,6 +67,16 @@ internal sealed class EventRing
         var lastEvent = events.IsEmpty ? _mark.LastEvent : events[^1].Revision;
         Volatile.Write(ref _mark, new(_head, revision, lastEvent, events));
         if (!events.IsEmpty) Wake();
+    }
+
+    /// <summary>Adds the events that led to a later state, as far as that state keeps them. <see cref="Append"/> must not run at the same time.</summary>
+    public void CatchUpWith(MembershipState state)
+    {
+        var history = EventHistory.Of(state, NextRevision);
+        if (history.FromRevision > NextRevision) Restart(history.FromRevision - 1);
+        foreach (var applied in history.Events) Put(applied);
+        Volatile.Write(ref _mark, new(_head, state.Revision, history.Events.IsEmpty ? _mark.LastEvent : history.Events[^1].Revision, []));
+        Wake();
     }
 
     /// <summary>Removes all events, after the whole state was replaced. <see cref="Append"/> must not run at the same time.</summary>

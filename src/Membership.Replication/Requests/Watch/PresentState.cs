@@ -31,7 +31,11 @@ public sealed record PresentMember(MemberAnswer Member) : PresentItem;
 /// <param name="Invite">The invite.</param>
 public sealed record PresentInvite(NetworkId Network, InviteAnswer Invite) : PresentItem;
 
-/// <summary>The items of one state that a filter selects: nodes, then each network with its members and invites, ordered by id.</summary>
+/// <summary>A value of the application.</summary>
+/// <param name="Value">The value.</param>
+public sealed record PresentValue(StoredValue Value) : PresentItem;
+
+/// <summary>The items of one state that a filter selects: nodes, then each network with its members and invites, then values, ordered by id.</summary>
 /// <remarks>The items are created on demand, one page at a time.</remarks>
 internal sealed class PresentState(MembershipState state, WatchFilter filter, ulong nextRevision)
 {
@@ -48,6 +52,17 @@ internal sealed class PresentState(MembershipState state, WatchFilter filter, ul
             foreach (var member in Members(network.Id)) yield return new PresentMember(member) { NextRevision = nextRevision };
             foreach (var invite in Invites(network.Id)) yield return new PresentInvite(network.Id, invite) { NextRevision = nextRevision };
         }
+
+        foreach (var value in Values()) yield return new PresentValue(value) { NextRevision = nextRevision };
+    }
+
+    private IEnumerable<StoredValue> Values()
+    {
+        if (!filter.SelectsValues) return [];
+
+        var selection = new ValueSelection(new(filter.Network, null)) { Nested = true };
+        return Paged<StoredValue, ValueCursor>(after => _viewer.ListValues(selection, PageLength, after).Answer)
+            .Where(value => filter.Node is null || value.Scope.Node == filter.Node);
     }
 
     private IEnumerable<NodeAnswer> Nodes()

@@ -41,6 +41,8 @@ public sealed record WatchFilter
 
     internal bool SelectsInvites => SelectsAny("invite.");
 
+    internal bool SelectsValues => SelectsAny("value.");
+
     private bool SelectsAny(params ReadOnlySpan<string> families)
     {
         if (Actions.Count == 0) return true;

@@ -1,0 +1,143 @@
+using System.CommandLine;
+using System.Text;
+using Membership.Cli.Connections;
+using Membership.Cli.Errors;
+using Membership.Cli.Infrastructure;
+using Membership.Cli.Output;
+using Membership.Client;
+using Membership.Protocol.Json;
+using Membership.Protocol.Signing;
+
+namespace Membership.Cli.Commands;
+
+/// <summary><c>membership value …</c></summary>
+internal static class ValueCommands
+{
+    private static readonly Argument<string> Name = new("NAME") { Description = "1 to 128 characters of a-z 0-9 . _ - / :" };
+    private static readonly Argument<string> Content = new("CONTENT") { Description = "the text, the JSON, or the bytes in base64; see --kind" };
+    private static readonly Option<IdOrName<NetworkId>> Network = Arguments.NetworkFilter("the network that has the value; with --of, its member has it");
+    private static readonly Option<IdOrName<NetworkId>> Among = Arguments.NetworkFilter("search the values of this network's members");
+    private static readonly Option<IdOrName<NodeId>> Of = Arguments.NodeOption("--of", "the node that has the value; without it and --network, the cluster has it");
+    private static readonly Option<string> OnlyName = new("--name") { Description = "only values with this name", HelpName = "NAME" };
+    private static readonly Option<bool> Nested = new("--nested") { Description = "include the members of the network, or everything in the cluster" };
+    private static readonly Option<bool> Unique = new("--unique") { Description = "no two values with this name may be equal" };
+    private static readonly Option<bool> Quiet = new("--quiet") { Description = "changes yield no events" };
+    private static readonly Option<ValueAccess> Readers = Access("--readers", "who may read; default admins", ValueAccess.Viewers);
+    private static readonly Option<ValueAccess> Writers = Access("--writers", "who may set and remove; default admins", ValueAccess.Holder);
+
+    private static readonly Option<uint> MaxBytes = new("--max-bytes")
+    {
+        Description = "the largest size of a value; default 65536",
+        HelpName = "N",
+        CustomParser = Parsing.Of<uint>(word => Parsing.Number<uint>(word), "a number of bytes"),
+    };
+
+    private static readonly Option<ValueKind> Kind = new("--kind")
+    {
+        Description = "the kind of the content; default text",
+        HelpName = "text|json|bytes",
+        CustomParser = Parsing.Of<ValueKind>(
+            word => word switch { "text" => ValueKind.Text, "json" => ValueKind.Json, "bytes" => ValueKind.Bytes, _ => null }, "text, json or bytes"),
+    };
+
+    public static IEnumerable<ToolCommand> All =>
+    [
+        new ChangeCommand(
+            "value set", "Creates or replaces a value.", [Name, Content, Kind, Network, Of],
+            (context, registry) => context.ShowAsync(
+                registry.Client.SetValueAsync(ScopeOf(context), context.Get(Name), ContentOf(context), context.Cancel), ToFields)),
+
+        new ChangeCommand(
+            "value remove", "Removes a value.", [Name, Network, Of, CommonOptions.Yes],
+            (context, registry) =>
+            {
+                context.Confirm($"the value {context.Get(Name)} of {ScopeOf(context)} will be removed");
+                return context.ShowAsync(registry.Client.RemoveValueAsync(ScopeOf(context), context.Get(Name), context.Cancel), ToFields);
+            }),
+
+        new RegistryCommand(
+            "value get", "Shows a value.", [Name, Network, Of, ConnectionOptions.Consistency],
+            (context, registry) => context.ShowAsync(
+                registry.Client.GetValueAsync(ScopeOf(context), context.Get(Name), registry.ReadOptions, context.Cancel), ToFields)),
+
+        new RegistryCommand(
+            "value find", "Finds the value that has a unique name and this content.", [Name, Content, Kind, Among, ConnectionOptions.Consistency],
+            (context, registry) => context.ShowAsync(
+                registry.Client.FindValueAsync(context.Get(Name), ContentOf(context), context.Get(Among), registry.ReadOptions, context.Cancel), ToFields)),
+
+        new RegistryCommand("value list", "Lists the values that you may read.", [Network, Of, OnlyName, Nested, ConnectionOptions.Consistency], ListAsync),
+
+        new ChangeCommand(
+            "value declare", "Replaces the rules for all values with one name.", [Name, Unique, Readers, Writers, MaxBytes, Quiet],
+            (context, registry) => context.ShowAsync(registry.Client.DeclareValueAsync(DeclarationOf(context), context.Cancel), ToFields)),
+
+        new RegistryCommand("value declarations", "Lists the names that have rules.", [ConnectionOptions.Consistency], ListDeclarationsAsync),
+    ];
+
+    private static Task ListAsync(CommandContext context, RegistryConnection registry)
+    {
+        var values = registry.Client.EnumerateValuesAsync(
+            new(ScopeOf(context)) { Name = context.Get(OnlyName), Nested = context.Get(Nested) }, registry.ReadOptions, context.Cancel);
+        return context.ShowAsync(new("values", ["network_id", "node_id", "name", "kind", "content", "set_at_revision"], values.Select(ToFields)));
+    }
+
+    private static async Task ListDeclarationsAsync(CommandContext context, RegistryConnection registry)
+    {
+        var all = (await registry.Client.ListValueDeclarationsAsync(registry.ReadOptions, context.Cancel)).Require();
+        await context.ShowAsync(new("declarations", ["name", "unique", "readers", "writers", "max_bytes", "quiet"], all.Select(ToFields).ToAsyncEnumerable()));
+    }
+
+    private static Option<ValueAccess> Access(string name, string description, ValueAccess max)
+    {
+        string[] words = [.. Enum.GetValues<ValueAccess>().Where(access => access <= max).Select(access => access.ToText())];
+        return new(name)
+        {
+            Description = description,
+            HelpName = string.Join('|', words),
+            CustomParser = Parsing.Of<ValueAccess>(word => ValueAccessText.TryParse(word, out var access) && access <= max ? access : null, string.Join(" or ", words)),
+        };
+    }
+
+    private static Scope ScopeOf(CommandContext context) => new(context.Get(Network), context.Get(Of));
+
+    private static ValueDeclaration DeclarationOf(CommandContext context) => new(context.Get(Name))
+    {
+        Unique = context.Get(Unique),
+        Readers = context.Get(Readers),
+        Writers = context.Get(Writers),
+        MaxBytes = context.Get(MaxBytes),
+        Quiet = context.Get(Quiet),
+    };
+
+    private static ValueContent ContentOf(CommandContext context)
+    {
+        var (kind, text) = (context.Get(Kind), context.Get(Content));
+        if (kind == ValueKind.Bytes)
+            return Base64Text.TryDecode(text, out var bytes) ? new(kind, bytes) : throw ToolException.WrongArgument("the content is not base64, correct it");
+
+        var content = new ValueContent(kind, Encoding.UTF8.GetBytes(kind == ValueKind.Json ? text.Trim() : text));
+        return kind == ValueKind.Text || ValueJson.IsValid(content.Bytes.Span) ? content : throw ToolException.WrongArgument("the content is not JSON, correct it");
+    }
+
+    private static Fields ToFields(ValueChange change) => new() { { "name", change.Name }, { "existing", change.Existing } };
+
+    private static Fields ToFields(StoredValue value) => new()
+    {
+        { "network_id", value.Scope.Network },
+        { "node_id", value.Scope.Node },
+        { "name", value.Name },
+        { "kind", value.Content.Kind switch { ValueKind.Text => "text", ValueKind.Json => "json", _ => "bytes" } },
+        { "content", value.Content.Kind == ValueKind.Json ? new RawJson(value.Content.ToString()) : value.Content.ToString() },
+        { "set_at_revision", value.Revision },
+    };
+
+    private static Fields ToFields(ValueDeclaration declaration) => new()
+    {
+        { "name", declaration.Name },
+        { "unique", declaration.Unique },
+        { "readers", declaration.Readers.ToText() },
+        { "writers", declaration.Writers.ToText() },
+        { "max_bytes", declaration.MaxBytes },
+        { "quiet", declaration.Quiet },
+    };
+}

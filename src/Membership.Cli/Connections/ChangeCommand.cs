@@ -1,0 +1,18 @@
+using System.CommandLine;
+using Membership.Cli.Infrastructure;
+
+namespace Membership.Cli.Connections;
+
+/// <summary>A command that can change the registry's state. It has the options for a dry run and for an idempotency key.</summary>
+/// <inheritdoc cref="RegistryCommand"/>
+internal sealed class ChangeCommand(string path, string description, IEnumerable<Symbol> symbols, Func<CommandContext, RegistryConnection, Task> runAsync)
+    : RegistryCommand(path, description, [.. symbols, CommonOptions.DryRun, IdempotencyKey], runAsync)
+{
+    /// <summary>Makes a change repeatable.</summary>
+    public static Option<string> IdempotencyKey { get; } = new("--idempotency-key")
+    {
+        Description = "for 24 hours, the same change with the same key is made only once, and has the same result",
+        HelpName = "TEXT",
+        CustomParser = Parsing.Of<string>(word => RequestId.IsIdempotencyKey(word) ? word : null, "a text of 1 to 256 bytes"),
+    };
+}

@@ -1,0 +1,206 @@
+using System.Collections.Immutable;
+using Membership.Audit;
+using Membership.Protocol.Signing;
+using Membership.Queries;
+
+namespace Membership.Client;
+
+/// <summary>The commands and queries of a registry. The same code works on a replica in the process and on remote replicas.</summary>
+/// <remarks>
+/// <c>AddMembership</c> provides an instance for the replica in the process. <see cref="MembershipClient"/> is the instance for remote replicas, and describes
+/// the outcomes and exceptions of both. <see cref="ClientOutcome"/> creates the outcomes of a fake. Thread-safe.
+/// </remarks>
+public interface IMembership
+{
+    /// <inheritdoc cref="MembershipClient.As"/>
+    IMembership As(ClientIdentity identity);
+
+    /// <inheritdoc cref="MembershipClient.Within"/>
+    IMembership Within(TimeSpan limit);
+
+    /// <inheritdoc cref="MembershipClient.WithIdempotencyKey"/>
+    IMembership WithIdempotencyKey(string key);
+
+    /// <inheritdoc cref="MembershipClient.RepeatAsync{T}"/>
+    Task<ClientOutcome<T>> RepeatAsync<T>(ClientOutcome<T> outcome, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.RegisterNodeAsync"/>
+    Task<ClientOutcome<NodeRegistration>> RegisterNodeAsync(PublicKey key, string? externalId = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.DeregisterNodeAsync"/>
+    Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.RotateNodeKeyAsync"/>
+    Task<ClientOutcome<RotatedKey>> RotateNodeKeyAsync(NodeId node, NodeKey newKey, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetExternalIdAsync"/>
+    Task<ClientOutcome<NodeExternalId>> SetExternalIdAsync(NodeId node, string externalId, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetTaskExecAsync"/>
+    Task<ClientOutcome<NodeTaskExec>> SetTaskExecAsync(NodeId node, bool enabled, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetNodeAsync"/>
+    Task<ClientOutcome<NodeInfo>> GetNodeAsync(NodeId node, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.CreateNetworkAsync"/>
+    Task<ClientOutcome<CreatedNetwork>> CreateNetworkAsync(NewNetwork network, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.DeleteNetworkAsync"/>
+    Task<ClientOutcome<NetworkId>> DeleteNetworkAsync(NetworkId network, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.RenameNetworkAsync"/>
+    Task<ClientOutcome<NetworkName>> RenameNetworkAsync(NetworkId network, string name, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetNetworkEnterpriseAsync"/>
+    Task<ClientOutcome<NetworkEnterprise>> SetNetworkEnterpriseAsync(NetworkId network, bool enterprise, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetJoinRuleAsync"/>
+    Task<ClientOutcome<NetworkJoinRule>> SetJoinRuleAsync(NetworkId network, JoinRule rule, string? token = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetNetworkAdminTokenAsync"/>
+    Task<ClientOutcome<NetworkId>> SetNetworkAdminTokenAsync(NetworkId network, string? token, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetNetworkPolicyAsync"/>
+    Task<ClientOutcome<PolicyOfNetwork>> SetNetworkPolicyAsync(NetworkId network, PolicyChange change, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetExprPolicyAsync"/>
+    Task<ClientOutcome<ExprPolicyChange>> SetExprPolicyAsync(NetworkId network, string? document, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetRbacPreassignmentsAsync"/>
+    Task<ClientOutcome<PreAssignmentCount>> SetRbacPreassignmentsAsync(
+        NetworkId network, IReadOnlyList<PreAssignment> roles, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.ListNetworksAsync(ListOptions, CancellationToken)"/>
+    Task<ClientOutcome<ListPage<NetworkInfo>>> ListNetworksAsync(ListOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.EnumerateNetworksAsync"/>
+    IAsyncEnumerable<NetworkInfo> EnumerateNetworksAsync(QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.FindNetworkAsync"/>
+    Task<NetworkInfo?> FindNetworkAsync(string name, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetNetworkAsync"/>
+    Task<ClientOutcome<NetworkInfo>> GetNetworkAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetNetworkPolicyAsync"/>
+    Task<ClientOutcome<PolicyOfNetwork>> GetNetworkPolicyAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetExprPolicyAsync"/>
+    Task<ClientOutcome<NetworkExprPolicy>> GetExprPolicyAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetRbacPreassignmentsAsync"/>
+    Task<ClientOutcome<ListPage<PreAssignment>>> GetRbacPreassignmentsAsync(NetworkId network, ListOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.EnumerateRbacPreassignmentsAsync"/>
+    IAsyncEnumerable<PreAssignment> EnumerateRbacPreassignmentsAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.JoinNetworkAsync"/>
+    Task<ClientOutcome<Admission>> JoinNetworkAsync(NodeId node, NetworkId network, string? token = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.LeaveNetworkAsync"/>
+    Task<ClientOutcome<NetworkId>> LeaveNetworkAsync(NodeId node, NetworkId network, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.KickMemberAsync"/>
+    Task<ClientOutcome<TargetOfNetwork>> KickMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.PromoteMemberAsync"/>
+    Task<ClientOutcome<MemberRole>> PromoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.DemoteMemberAsync"/>
+    Task<ClientOutcome<MemberRole>> DemoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.TransferOwnershipAsync"/>
+    Task<ClientOutcome<OwnershipTransfer>> TransferOwnershipAsync(NetworkId network, NodeId newOwner, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetMemberTagsAsync"/>
+    Task<ClientOutcome<MemberTags>> SetMemberTagsAsync(NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.AddMemberTagsAsync"/>
+    Task<ClientOutcome<TargetOfNetwork>> AddMemberTagsAsync(NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.RemoveMemberTagsAsync"/>
+    Task<ClientOutcome<TargetOfNetwork>> RemoveMemberTagsAsync(
+        NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.ListNodesAsync(NetworkId, ListOptions, CancellationToken)"/>
+    Task<ClientOutcome<ListPage<MemberInfo>>> ListNodesAsync(NetworkId network, ListOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.EnumerateNodesAsync(NetworkId, QueryOptions, CancellationToken)"/>
+    IAsyncEnumerable<MemberInfo> EnumerateNodesAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.EnumerateNodesAsync(NodeSelection, QueryOptions, CancellationToken)"/>
+    IAsyncEnumerable<MemberInfo> EnumerateNodesAsync(NodeSelection selection, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetMemberRoleAsync"/>
+    Task<ClientOutcome<MemberRole>> GetMemberRoleAsync(NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetMemberTagsAsync"/>
+    Task<ClientOutcome<MemberTags>> GetMemberTagsAsync(NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.ListMemberTagsAsync"/>
+    Task<ClientOutcome<ListPage<MemberTags>>> ListMemberTagsAsync(NetworkId network, ListOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.EnumerateMemberTagsAsync"/>
+    IAsyncEnumerable<MemberTags> EnumerateMemberTagsAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.InviteToNetworkAsync"/>
+    Task<ClientOutcome<SentInvite>> InviteToNetworkAsync(NetworkId network, NodeId inviter, NodeId target, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.RespondInviteAsync"/>
+    Task<ClientOutcome<InviteResponse>> RespondInviteAsync(NodeId node, NetworkId network, bool accept, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.RevokeInviteAsync"/>
+    Task<ClientOutcome<TargetOfNetwork>> RevokeInviteAsync(NetworkId network, NodeId target, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.PollInvitesAsync"/>
+    Task<ClientOutcome<ListPage<ReceivedInvite>>> PollInvitesAsync(NodeId node, ListOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.EnumerateReceivedInvitesAsync"/>
+    IAsyncEnumerable<ReceivedInvite> EnumerateReceivedInvitesAsync(NodeId node, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.ListInvitesAsync"/>
+    Task<ClientOutcome<ListPage<NetworkInvite>>> ListInvitesAsync(NetworkId network, ListOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.EnumerateInvitesAsync"/>
+    IAsyncEnumerable<NetworkInvite> EnumerateInvitesAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.DeclareValueAsync"/>
+    Task<ClientOutcome<ValueDeclaration>> DeclareValueAsync(ValueDeclaration declaration, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.SetValueAsync"/>
+    Task<ClientOutcome<ValueChange>> SetValueAsync(Scope scope, string name, ValueContent content, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.RemoveValueAsync"/>
+    Task<ClientOutcome<ValueChange>> RemoveValueAsync(Scope scope, string name, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetValueAsync"/>
+    Task<ClientOutcome<StoredValue>> GetValueAsync(Scope scope, string name, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.FindValueAsync"/>
+    Task<ClientOutcome<StoredValue>> FindValueAsync(
+        string name, ValueContent content, NetworkId? network = null, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.ListValuesAsync"/>
+    Task<ClientOutcome<ListPage<StoredValue>>> ListValuesAsync(ValueSelection selection, ListOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.EnumerateValuesAsync"/>
+    IAsyncEnumerable<StoredValue> EnumerateValuesAsync(ValueSelection selection, QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.ListValueDeclarationsAsync"/>
+    Task<ClientOutcome<ImmutableArray<ValueDeclaration>>> ListValueDeclarationsAsync(QueryOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.RunTransactionAsync"/>
+    Task<ClientOutcome<TransactionResult>> RunTransactionAsync(Transaction transaction, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.DryRunAsync(Transaction, CancellationToken)"/>
+    Task<ClientOutcome<DryRunResult>> DryRunAsync(Transaction transaction, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.WatchAsync"/>
+    IAsyncEnumerable<WatchItem> WatchAsync(ulong fromRevision, WatchFilter? filter = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.GetAuditAsync"/>
+    Task<ClientOutcome<AuditPage>> GetAuditAsync(AuditFilter? filter = null, ListOptions? options = null, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="MembershipClient.EnumerateAuditAsync"/>
+    IAsyncEnumerable<AuditEntry> EnumerateAuditAsync(AuditFilter? filter = null, QueryOptions? options = null, CancellationToken cancel = default);
+}

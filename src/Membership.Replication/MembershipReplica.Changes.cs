@@ -1,0 +1,120 @@
+using Membership.Events;
+using Membership.Replication.Requests;
+using Membership.Replication.Telemetry;
+
+namespace Membership.Replication;
+
+// Members that change the state. They make the same checks of keys and documents as the endpoint for clients.
+public sealed partial class MembershipReplica
+{
+    /// <summary>
+    /// Proposes a change in a session of the replica. The change is applied at most once, even when the leader changes. A repeated call after
+    /// <see cref="Code.OutcomeUnknown"/> is a new request, so the change may happen twice. To repeat safely, pass an idempotency key.
+    /// </summary>
+    /// <param name="mutation">The change.</param>
+    /// <param name="actor">The author of the change, as authenticated by the caller.</param>
+    /// <param name="token">Ends the wait. The change may still happen.</param>
+    /// <returns>The outcome, as described for <see cref="ProposeAsync(Proposal, CancellationToken)"/>.</returns>
+    public Task<Outcome> ProposeAsync(Mutation mutation, Actor actor, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(mutation);
+        return MembershipTelemetry.IsTraced || !Engine.Proposals.Checks.HasVersion(mutation.SinceVersion())
+            ? _sessions.ProposeAsync(mutation, actor, proposal => ProposeAsync(proposal, canGoElsewhere: false, token))
+            : CallerProposal.RunAsync(Engine.Proposals, _sessions, mutation, actor, token);
+    }
+
+    /// <summary>
+    /// Returns a lane that proposes changes in order without waiting for each outcome. Use separate lanes for changes that are independent of one another.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The replica is not started.</exception>
+    public ProposalLane OpenLane() => new(Engine.Proposals, _sessions);
+
+    /// <summary>Proposes a change under the caller's own request id. The request goes to the leader.</summary>
+    /// <param name="proposal">The change, its author and its request id.</param>
+    /// <param name="token">Ends the wait. The change may still happen.</param>
+    /// <returns>
+    /// The outcome. It is available when a majority has stored the change on disk, and this replica or the leader has applied it. <see cref="Code.Overloaded"/>
+    /// and <see cref="Code.Unavailable"/> with revision 0 mean that nothing happened. <see cref="Code.OutcomeUnknown"/> means that the change may have happened
+    /// or may still happen: repeat it under the same id.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">The replica is not started.</exception>
+    public Task<Outcome> ProposeAsync(Proposal proposal, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(proposal);
+        return proposal.CheckShape() is { } shape ? Task.FromResult(shape.ToOutcome()) : ProposeAsync(proposal.WithFingerprint(), canGoElsewhere: false, token);
+    }
+
+    /// <summary>
+    /// Proposes a change under an idempotency key. A repeated call with the same key returns the first outcome, on any replica and for 24 hours. The same key
+    /// with another change is rejected with <see cref="Code.RequestIdReused"/>.
+    /// </summary>
+    /// <param name="idempotencyKey">Any text of 1 to 256 UTF-8 bytes, such as a UUID.</param>
+    /// <param name="mutation">The change.</param>
+    /// <param name="actor">The author of the change, as authenticated by the caller. Each actor has its own keys.</param>
+    /// <param name="token">Ends the wait. The change may still happen.</param>
+    /// <exception cref="ArgumentException">The key is empty or too long.</exception>
+    public Task<Outcome> ProposeOnceAsync(string idempotencyKey, Mutation mutation, Actor actor, CancellationToken token = default) =>
+        ProposeAsync(new Proposal(RequestId.ForKey(idempotencyKey), default, actor, mutation), token);
+
+    /// <summary>Returns the outcome and the events that a change would have now. The call changes nothing and adds no log entry.</summary>
+    /// <param name="mutation">The change.</param>
+    /// <param name="actor">The author of the change.</param>
+    /// <param name="token">Ends the wait.</param>
+    /// <exception cref="ReplicaUnavailableException">No leader with a majority confirmed the state in time. Retry.</exception>
+    /// <exception cref="InvalidOperationException">The replica is not started.</exception>
+    public Task<(Outcome Outcome, IReadOnlyList<AppliedEvent> Events)> DryRunAsync(Mutation mutation, Actor actor, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(mutation);
+        return DryRunAsync(mutation, actor, issuedAt: null, canGoElsewhere: false, static run => run.Events, token);
+    }
+
+    /// <summary>Runs a change on a private copy of a confirmed state.</summary>
+    /// <param name="mutation">The change.</param>
+    /// <param name="actor">The author of the change.</param>
+    /// <param name="issuedAt">The time of the request in Unix seconds; null when it has none.</param>
+    /// <param name="canGoElsewhere">Whether the caller can ask another replica while this one knows no leader.</param>
+    /// <param name="select">Selects the events to return. It must not keep the state of the run.</param>
+    /// <param name="token">Ends the wait.</param>
+    internal async Task<(Outcome Outcome, IReadOnlyList<AppliedEvent> Events)> DryRunAsync(
+        Mutation mutation, Actor actor, long? issuedAt, bool canGoElsewhere, Func<DryRun, IReadOnlyList<AppliedEvent>> select, CancellationToken token)
+    {
+        var proposal = new Proposal(new((ulong)Random.Shared.NextInt64(), 1), default, actor, mutation) { IssuedAt = issuedAt };
+        if (proposal.CheckShape() is { } shape) return (shape.ToOutcome(), []);
+
+        var checks = Engine.Proposals.Checks;
+        await Engine.Reads.ConfirmAsync(canGoElsewhere, token);
+        if (!checks.HasVersion(mutation.SinceVersion())) await checks.WaitForVersionAsync(mutation.SinceVersion(), canGoElsewhere, token);
+        return Read(checks.Prepare(proposal), (state, prepared) =>
+        {
+            var run = DryRun.Of(state, prepared, _time.GetUtcNow().ToUnixTimeMilliseconds(), Engine.Term);
+            return (run.Outcome, select(run));
+        });
+    }
+
+    /// <summary>Proposes a change that needs no order.</summary>
+    /// <param name="proposal">The change, its author and its request id.</param>
+    /// <param name="canGoElsewhere">Whether the caller can ask another replica. If so, the call fails at once while this replica knows no leader.</param>
+    /// <param name="token">Ends the wait. The change may still happen.</param>
+    internal Task<Outcome> ProposeAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
+    {
+        if (proposal.CheckShape() is { } shape) return Task.FromResult(shape.ToOutcome());
+        return MembershipTelemetry.IsTraced || !Engine.Proposals.Checks.HasVersion(proposal.Mutation.SinceVersion())
+            ? ProposeSlowlyAsync(proposal, canGoElsewhere, token)
+            : SendAsync(proposal, canGoElsewhere, token);
+    }
+
+    // The usual proposal needs neither a trace nor a newer state version, and so avoids the cost of this method.
+    private async Task<Outcome> ProposeSlowlyAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
+    {
+        using var trace = MembershipTelemetry.IsTraced ? ProposalTrace.Propose(proposal.Mutation.Kind) : null;
+        var (checks, version) = (Engine.Proposals.Checks, proposal.Mutation.SinceVersion());
+        var outcome = checks.HasVersion(version) || await checks.WaitForVersionAsync(version, canGoElsewhere, token)
+            ? await SendAsync(proposal, canGoElsewhere, token)
+            : new(Code.Unavailable, 0);
+        trace?.SetTag(MembershipTelemetry.CodeTag, outcome.Code.ToName());
+        return outcome;
+    }
+
+    private Task<Outcome> SendAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token) =>
+        CallerProposal.RunAsync(Engine.Proposals, Engine.Proposals.Checks.Prepare(proposal).Encode(), canGoElsewhere, token);
+}

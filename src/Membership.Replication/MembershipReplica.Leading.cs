@@ -1,0 +1,44 @@
+namespace Membership.Replication;
+
+// Members for work that runs only on the leader.
+public sealed partial class MembershipReplica
+{
+    /// <summary>
+    /// Runs work once for each leadership of this replica. When the work begins, <see cref="State"/> contains every change of earlier leaders. The next run
+    /// begins only after the previous one has returned.
+    /// </summary>
+    /// <param name="work">The work. It must return, or throw an <see cref="OperationCanceledException"/>, soon after <see cref="Leadership.Ended"/>.</param>
+    /// <param name="token">Ends the work and the call.</param>
+    /// <returns>A task that completes when the token is cancelled or the replica stops. It fails when the work throws while this replica leads.</returns>
+    /// <exception cref="InvalidOperationException">The replica is not started.</exception>
+    public async Task RunAsLeaderAsync(Func<Leadership, Task> work, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(token, Engine.Stopped);
+        while (true)
+        {
+            var begun = Engine.Leadership.Begun;
+            await ((Task)begun).WaitAsync(stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stop.IsCancellationRequested) return;
+
+            using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop.Token, (await begun).Ended);
+            try
+            {
+                while (!await TryConfirmAsync(ended.Token)) await _time.PauseAsync(TimeSpan.FromMilliseconds(100), ended.Token);
+                await work(await begun with { Ended = ended.Token });
+                await Task.Delay(Timeout.InfiniteTimeSpan, _time, ended.Token);
+            }
+            catch (Exception e) when (e is OperationCanceledException or ReplicaUnavailableException && ended.IsCancellationRequested)
+            {
+                // The leadership has ended. The loop waits for the next one.
+            }
+        }
+    }
+
+    private async Task<bool> TryConfirmAsync(CancellationToken token)
+    {
+        var read = await TryReadAsync(0, static (_, _) => new Queries.QueryResult<object>(Code.Ok, null), token);
+        token.ThrowIfCancellationRequested();
+        return read.IsOk;
+    }
+}
