@@ -1,17 +1,23 @@
 using Membership;
+using Membership.Client;
 using Membership.Protocol.Json;
-using Membership.Queries;
-using Membership.Replication;
 using Membership.Replication.Telemetry;
 using Membership.Web;
 using OpenTelemetry.Metrics;
+using SmallRegistry;
 using Results = Microsoft.AspNetCore.Http.Results;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddMembershipReplica(builder.Configuration.GetSection("Membership"));
-builder.Services.AddMembershipRegistry(builder.Configuration.GetSection("Registry"));
+builder.Services.AddMembership(builder.Configuration);
+builder.Services.AddMembershipSubscription<Webhook>("webhook");
+builder.Services.AddMembershipLeaderJob<Cleanup>("cleanup");
+builder.Services.AddHttpClient();
 builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter(MembershipTelemetry.Name).AddPrometheusExporter());
-builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.Converters.Add(new MembershipJsonConverter()));
+builder.Services.ConfigureHttpJsonOptions(json =>
+{
+    json.SerializerOptions.Converters.Add(new MembershipJsonConverter());
+    json.SerializerOptions.RespectNullableAnnotations = json.SerializerOptions.RespectRequiredConstructorParameters = true;
+});
 
 var app = builder.Build();
 app.MapHealthChecks("/health");
@@ -19,21 +25,30 @@ app.MapPrometheusScrapingEndpoint("/metrics");
 app.MapMembershipPage();
 app.MapMembershipApi();
 
-// The application's own routes. They are safe here, because the application listens only on loopback, and AllowedHosts refuses pages of other hosts.
-// An application that others can reach must authenticate its users first.
-app.MapPut("/nodes/{key}", async (PublicKey key, MembershipReplica replica) => Show(await replica.ProposeAsync(new RegisterNode(key), Actor.Admin())));
-
-app.MapPut("/networks/{network}/members/{node}", async (NetworkId network, NodeId node, MembershipReplica replica) =>
-    Show(await replica.ProposeAsync(new JoinNetwork(node, network), Actor.Admin())));
-
-app.MapGet("/networks/{network}/members", async (NetworkId network, MembershipReplica replica) =>
+// The routes call Require, which throws for a rejection. This filter turns the exception into an answer.
+var routes = app.MapGroup("/").AddEndpointFilter(async (context, next) =>
 {
-    var read = await replica.TryReadAsync(network, (state, id) => new Viewer(state, Actor.Admin()).ListNodes(id));
-    return read.Answer is { } members
-        ? Results.Ok(members.Items.Select(member => new { member.Address, member.Role, member.Tags }))
-        : Results.Json(new { read.Code }, statusCode: read.Code.ToHttpStatus());
+    try
+    {
+        return await next(context);
+    }
+    catch (MembershipRequestException e)
+    {
+        return Results.Json(new { code = e.CodeName, e.Step }, statusCode: e.Code?.ToHttpStatus() ?? StatusCodes.Status502BadGateway);
+    }
 });
 
-return await app.RunReplicaAsync();
+// These routes have no login. They are safe here, because the application listens only on loopback, and AllowedHosts refuses pages of other hosts.
+// An application that others can reach must authenticate its operators first.
+routes.MapPost("/hosts", Hosts.RegisterAsync);
+routes.MapPost("/teams", Teams.CreateAsync);
+routes.MapReplicaRoutes();
 
-static IResult Show(Outcome outcome) => Results.Json(outcome, statusCode: outcome.Code.ToHttpStatus());
+// A node shows its secret at these routes.
+routes.MapPut("/me/address", Hosts.ReportAsync);
+routes.MapGet("/peers/{name}", Hosts.ResolveAsync);
+
+// Stands in for the receiver of the webhook.
+app.MapPost("/received", async (HttpRequest request) => Console.WriteLine($"received {await new StreamReader(request.Body).ReadToEndAsync()}"));
+
+return await app.RunReplicaAsync();

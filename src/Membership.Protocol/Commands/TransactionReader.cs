@@ -138,7 +138,7 @@ internal static class TransactionReader
         public TokenVerifier MakeVerifier(string token) => inputs.MakeVerifier(token);
 
         public TokenProof? MakeProof(NetworkId network, string token) =>
-            _joinTokens.TryGetValue((_networkFrom, network), out var verifier) ? inputs.MakeProof(verifier, token)
+            _joinTokens.TryGetValue((_networkFrom, network), out var verifier) ? inputs.MakeProofFor(verifier, token)
             : _networkFrom is null ? inputs.MakeProof(network, token)
             : null;
     }

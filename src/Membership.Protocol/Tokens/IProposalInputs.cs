@@ -25,5 +25,5 @@ public interface IProposalInputs
     /// <summary>Returns the proof of a join token for a verifier that an earlier step of the same transaction sets; null when this is not supported.</summary>
     /// <param name="verifier">A result of <see cref="MakeVerifier"/>.</param>
     /// <param name="token">The token, 1 to 256 UTF-8 bytes.</param>
-    TokenProof? MakeProof(TokenVerifier verifier, string token) => null;
+    TokenProof? MakeProofFor(TokenVerifier verifier, string token) => null;
 }

@@ -21,5 +21,5 @@ public sealed class ProposalInputs(string clusterId, ClusterSecret secret, Func<
         joinToken(network) is { } present ? secret.MakeProof(token, present) : null;
 
     /// <inheritdoc/>
-    public TokenProof? MakeProof(TokenVerifier verifier, string token) => secret.MakeProof(token, new(TokenProof.OfEarlierStep, verifier));
+    public TokenProof? MakeProofFor(TokenVerifier verifier, string token) => secret.MakeProof(token, new(TokenProof.OfEarlierStep, verifier));
 }

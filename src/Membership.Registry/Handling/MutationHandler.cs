@@ -183,5 +183,5 @@ internal sealed class StateInputs(Func<CredentialRecords> records, ClusterSecret
         return proof;
     }
 
-    public TokenProof? MakeProof(TokenVerifier verifier, string token) => secret.MakeProof(token, new(TokenProof.OfEarlierStep, verifier));
+    public TokenProof? MakeProofFor(TokenVerifier verifier, string token) => secret.MakeProof(token, new(TokenProof.OfEarlierStep, verifier));
 }

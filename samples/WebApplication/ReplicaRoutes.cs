@@ -1,0 +1,29 @@
+using Membership;
+using Membership.Queries;
+using Membership.Replication;
+using Membership.Web;
+using Results = Microsoft.AspNetCore.Http.Results;
+
+namespace SmallRegistry;
+
+/// <summary>Routes that use the replica itself: mutations, outcomes and a viewer.</summary>
+internal static class ReplicaRoutes
+{
+    public static void MapReplicaRoutes(this IEndpointRouteBuilder routes)
+    {
+        routes.MapPut("/nodes/{key}", async (PublicKey key, MembershipReplica replica) => Show(await replica.ProposeAsync(new RegisterNode(key), Actor.Admin())));
+
+        routes.MapPut("/networks/{network}/members/{node}", async (NetworkId network, NodeId node, MembershipReplica replica) =>
+            Show(await replica.ProposeAsync(new JoinNetwork(node, network), Actor.Admin())));
+
+        routes.MapGet("/networks/{network}/members", async (NetworkId network, MembershipReplica replica) =>
+        {
+            var read = await replica.TryReadAsync(network, (state, id) => new Viewer(state, Actor.Admin()).ListNodes(id));
+            return read.Answer is { } members
+                ? Results.Ok(members.Items.Select(member => new { member.Address, member.Role, member.Tags }))
+                : Results.Json(new { read.Code }, statusCode: read.Code.ToHttpStatus());
+        });
+    }
+
+    private static IResult Show(Outcome outcome) => Results.Json(outcome, statusCode: outcome.Code.ToHttpStatus());
+}

@@ -1,0 +1,27 @@
+using Membership;
+using Membership.Client;
+using Microsoft.AspNetCore.Mvc;
+using Results = Microsoft.AspNetCore.Http.Results;
+
+namespace SmallRegistry;
+
+internal sealed record NewTeam(string Name, NodeId Owner, NodeId[] Members);
+
+/// <summary>A team is a network that appears with all its members, or not at all.</summary>
+internal static class Teams
+{
+    private const int MembersMax = 999;
+
+    public static async Task<IResult> CreateAsync(NewTeam team, [FromHeader(Name = "Idempotency-Key")] Guid? key, IMembership membership)
+    {
+        if (team.Members.Length > MembersMax) return Results.BadRequest($"A new team has at most {MembersMax} further members.");
+
+        var all = new Transaction();
+        var network = all.CreateNetwork(new() { Creator = team.Owner, Name = team.Name });
+        foreach (var member in team.Members) all.JoinNetwork(member, network);
+
+        // With a key, a caller that missed the answer can send the request again, to any replica.
+        var once = key is null ? membership : membership.WithIdempotencyKey($"{key}");
+        return Results.Ok(new { network = (await once.RunTransactionAsync(all)).Require().IdOf(network) });
+    }
+}
