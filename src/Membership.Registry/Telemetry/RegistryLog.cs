@@ -7,7 +7,7 @@ namespace Membership.Registry.Telemetry;
 /// <summary>The log messages of the registry. They never contain a credential.</summary>
 /// <remarks>
 /// The ids are stable and never reused. Ids below 300 belong to the replica. A message without an <see cref="OperatorActionAttribute"/> needs no action. The
-/// table in the README is made from these methods.
+/// table in the manual is made from these methods.
 /// </remarks>
 internal static partial class RegistryLog
 {
@@ -18,7 +18,7 @@ internal static partial class RegistryLog
 
     /// <summary>A snapshot file could not be read for a client.</summary>
     [OperatorAction("Check the disk.")]
-    [LoggerMessage(301, LogLevel.Error, "A snapshot could not be handed out.")]
+    [LoggerMessage(301, LogLevel.Error, "A snapshot could not be read for a client.")]
     public static partial void SnapshotUnreadable(this ILogger logger, Exception problem);
 
     /// <summary>A handler threw an exception.</summary>
@@ -37,7 +37,7 @@ internal static partial class RegistryLog
 
     /// <summary>The file of admin tokens was read again.</summary>
     [OperatorAction("Nothing, if you changed the file. The other replicas need the same tokens.")]
-    [LoggerMessage(305, LogLevel.Information, "The admin tokens of {File} have changed; {Count} count now.")]
+    [LoggerMessage(305, LogLevel.Information, "Reloaded the admin tokens from {File}. The number of valid tokens is {Count}.")]
     public static partial void AdminTokensChanged(this ILogger logger, string file, int count);
 
     /// <summary>The file of admin tokens is unreadable.</summary>

@@ -12,7 +12,7 @@ internal sealed class OperatorActionAttribute(string text) : Attribute
 }
 
 /// <summary>
-/// All log events of a replica. Ids are stable and never reused; ids from 300 on belong to the registry. The README's table of log events is
+/// All log events of a replica. Ids are stable and never reused; ids from 300 on belong to the registry. The manual's table of log events is
 /// generated from the methods and their <see cref="OperatorActionAttribute"/>.
 /// </summary>
 internal static partial class ReplicaLog
@@ -20,12 +20,12 @@ internal static partial class ReplicaLog
     // Leadership.
 
     /// <summary>This replica became the leader.</summary>
-    [LoggerMessage(100, LogLevel.Information, "Leads in term {Term}.")]
+    [LoggerMessage(100, LogLevel.Information, "This replica is the leader in term {Term}.")]
     public static partial void Leads(this ILogger logger, long term);
 
     /// <summary>This replica lost or gave up leadership.</summary>
     [OperatorAction("Nothing, if this event is rare. If it is frequent, check that replicas reach one another in less than an election timeout.")]
-    [LoggerMessage(101, LogLevel.Information, "No longer leads in term {Term}.")]
+    [LoggerMessage(101, LogLevel.Information, "This replica is no longer the leader of term {Term}.")]
     public static partial void LeadsNoMore(this ILogger logger, long term);
 
     /// <summary>This failure ends the leadership. The next leadership starts anew.</summary>
@@ -34,32 +34,32 @@ internal static partial class ReplicaLog
     public static partial void EntryFailed(this ILogger logger, Exception problem);
 
     /// <summary>The chosen successor leads.</summary>
-    [LoggerMessage(103, LogLevel.Information, "Gave leadership to {Replica}.")]
+    [LoggerMessage(103, LogLevel.Information, "Transferred leadership to {Replica}.")]
     public static partial void GaveLeadership(this ILogger logger, string replica);
 
     /// <summary>The leader stops before another replica took over.</summary>
     [OperatorAction("Nothing. If the other replicas are a majority, they elect a leader within an election timeout.")]
-    [LoggerMessage(104, LogLevel.Information, "Stops without a successor: {Reason}")]
+    [LoggerMessage(104, LogLevel.Information, "The leader stops without a successor: {Reason}")]
     public static partial void StopsWithoutSuccessor(this ILogger logger, string reason);
 
     /// <summary>The leader chose this replica as its successor.</summary>
-    [LoggerMessage(105, LogLevel.Information, "Stands for election, as the leader of term {Term} asked.")]
+    [LoggerMessage(105, LogLevel.Information, "Starting an election at the request of the leader of term {Term}.")]
     public static partial void StandsForElection(this ILogger logger, long term);
 
     /// <summary>The other replicas may have elected a leader already.</summary>
     [OperatorAction("Check that the other replicas run and can be reached. If they are a majority, they elect a leader, and clients use it.")]
-    [LoggerMessage(106, LogLevel.Warning, "Gives leadership up: no majority has answered for {Limit} ms.")]
+    [LoggerMessage(106, LogLevel.Warning, "The leader steps down: no majority has responded for {Limit} ms.")]
     public static partial void LostMajority(this ILogger logger, int limit);
 
     // The clock.
 
     /// <summary>This replica does not lead while its clock is wrong.</summary>
     [OperatorAction("Correct the clock, for example with NTP.")]
-    [LoggerMessage(110, LogLevel.Warning, "The clock is {Difference} ms and more from those of a majority.")]
+    [LoggerMessage(110, LogLevel.Warning, "This replica's clock differs from the clocks of a majority by at least {Difference} ms.")]
     public static partial void ClockIsOff(this ILogger logger, double difference);
 
     /// <summary>This replica may lead again.</summary>
-    [LoggerMessage(111, LogLevel.Warning, "The clock agrees with those of a majority again.")]
+    [LoggerMessage(111, LogLevel.Warning, "This replica's clock agrees with a majority again.")]
     public static partial void ClockAgrees(this ILogger logger);
 
     // The cluster's configuration.
@@ -76,31 +76,31 @@ internal static partial class ReplicaLog
 
     /// <summary>The replica reads the addresses again from the configuration, and receives them from its peers.</summary>
     [OperatorAction("Check the disk.")]
-    [LoggerMessage(122, LogLevel.Warning, "'{File}' cannot be read and is passed over: {Problem}")]
+    [LoggerMessage(122, LogLevel.Warning, "Ignoring the unreadable address file '{File}': {Problem}")]
     public static partial void DirectoryUnreadable(this ILogger logger, string file, string problem);
 
     /// <summary>This replica has no vote.</summary>
-    [OperatorAction("Remove the replica from the cluster, and add it again. To found a new cluster instead, start it with Bootstrap.")]
-    [LoggerMessage(123, LogLevel.Warning, "The data folder is empty: the replica waits to be removed and added.")]
+    [OperatorAction("Remove the replica from the cluster, and add it again. To create a new cluster instead, start it with Bootstrap.")]
+    [LoggerMessage(123, LogLevel.Warning, "The data folder is empty, so this replica has no vote until it is added to the cluster.")]
     public static partial void FolderEmpty(this ILogger logger);
 
     /// <summary>The leader proposes the upgrade to that version.</summary>
-    [LoggerMessage(124, LogLevel.Information, "All voters know state version {Version}.")]
+    [LoggerMessage(124, LogLevel.Information, "All voters support state version {Version}.")]
     public static partial void VersionKnown(this ILogger logger, uint version);
 
     /// <summary>The new replica votes as soon as the leader reaches it.</summary>
     [OperatorAction("Check that it runs and can be reached.")]
-    [LoggerMessage(125, LogLevel.Warning, "{Replica} has its vote and does not answer.")]
+    [LoggerMessage(125, LogLevel.Warning, "{Replica} was added as a voter, but does not respond.")]
     public static partial void AddedIsSilent(this ILogger logger, string replica);
 
     /// <summary>This replica had missed the configuration, and there was no leader to send it.</summary>
-    [LoggerMessage(126, LogLevel.Warning, "Takes over the cluster's configuration of index {Index} from {Replica}.")]
+    [LoggerMessage(126, LogLevel.Warning, "Copied the cluster's configuration at index {Index} from {Replica}.")]
     public static partial void TookConfiguration(this ILogger logger, long index, string replica);
 
     // Snapshots.
 
     /// <summary>This replica was too far behind for the leader's log.</summary>
-    [LoggerMessage(130, LogLevel.Information, "Fetches the snapshot at index {Index}, {Length} bytes.")]
+    [LoggerMessage(130, LogLevel.Information, "Fetching the snapshot at index {Index}, {Length} bytes.")]
     public static partial void FetchesSnapshot(this ILogger logger, long index, long length);
 
     /// <summary>The transfer continues, with the same peer or another one.</summary>
@@ -109,7 +109,7 @@ internal static partial class ReplicaLog
 
     /// <summary>The snapshot is fetched again.</summary>
     [OperatorAction("If this event is repeated, check the disks of the other replicas.")]
-    [LoggerMessage(132, LogLevel.Warning, "Snapshot {Hash} as received is bad and is dropped: {Problem}")]
+    [LoggerMessage(132, LogLevel.Warning, "Discarded the received snapshot {Hash}, which is invalid: {Problem}")]
     public static partial void SnapshotReceivedBad(this ILogger logger, string hash, string problem);
 
     /// <summary>The file was deleted.</summary>
@@ -127,12 +127,12 @@ internal static partial class ReplicaLog
 
     /// <summary>A follower needs a snapshot and makes no progress.</summary>
     [OperatorAction("If this continues, check that replica's disk, network and log.")]
-    [LoggerMessage(136, LogLevel.Warning, "{Replica} stands still at index {Index}.")]
+    [LoggerMessage(136, LogLevel.Warning, "{Replica} is behind and makes no progress at index {Index}.")]
     public static partial void StandsStill(this ILogger logger, string replica, long index);
 
     /// <summary>No snapshot could be read, so this replica gave up its vote.</summary>
     [OperatorAction("Check the disk, then remove and add the replica.")]
-    [LoggerMessage(137, LogLevel.Error, "{Problem} The files were moved to {Aside}; the replica waits to be removed and added.")]
+    [LoggerMessage(137, LogLevel.Error, "{Problem} The files were moved to {Aside}. This replica has no vote until it is added again.")]
     public static partial void SetAside(this ILogger logger, string problem, string aside);
 
     [OperatorAction("Check the disk. The replica replaces the file by itself.")]
@@ -155,21 +155,21 @@ internal static partial class ReplicaLog
     public static partial void StateDiverged(this ILogger logger, string problem);
 
     /// <summary>The next checkpoint shows whether the new state is right.</summary>
-    [LoggerMessage(142, LogLevel.Warning, "The state was replaced by another replica's at index {Index}.")]
+    [LoggerMessage(142, LogLevel.Warning, "The state was replaced by a copy from another replica at index {Index}.")]
     public static partial void StateReplaced(this ILogger logger, long index);
 
     /// <summary>The comparison showed that the state is correct.</summary>
-    [LoggerMessage(143, LogLevel.Warning, "The state is that of a majority; the replica serves again.")]
+    [LoggerMessage(143, LogLevel.Warning, "The state matches the majority, so this replica serves clients again.")]
     public static partial void ServesAgain(this ILogger logger);
 
     /// <summary>The replica tries again.</summary>
     [OperatorAction("Remove the obstacle. Most often, another replica is down.")]
-    [LoggerMessage(144, LogLevel.Warning, "The state that diverged cannot be replaced yet: {Obstacle}.")]
+    [LoggerMessage(144, LogLevel.Warning, "The diverged state cannot be replaced yet: {Obstacle}.")]
     public static partial void CannotRebuild(this ILogger logger, string obstacle);
 
     /// <summary>The states were not compared at this checkpoint.</summary>
     [OperatorAction("Nothing. If this event is repeated, report it.")]
-    [LoggerMessage(145, LogLevel.Warning, "A checkpoint of index {Index} follows index {Applied}: it says nothing.")]
+    [LoggerMessage(145, LogLevel.Warning, "Ignored a checkpoint for index {Index}, because the entry before it has index {Applied}.")]
     public static partial void CheckpointOutOfPlace(this ILogger logger, long index, long applied);
 
     // Faults and the disk.
@@ -186,12 +186,11 @@ internal static partial class ReplicaLog
 
     /// <summary>A write takes very long. The replica continues by itself when the disk responds.</summary>
     [OperatorAction("Check the disk, unless the pause was planned.")]
-    [LoggerMessage(152, LogLevel.Warning,
-        "The disk has not answered for {Seconds:0.0} s: the replica does not lead until it does, and stops after {Limit:0} s.")]
+    [LoggerMessage(152, LogLevel.Warning, "The disk has not responded for {Seconds:0.0} s. This replica cannot lead meanwhile, and stops after {Limit:0} s.")]
     public static partial void DiskPauses(this ILogger logger, double seconds, double limit);
 
     /// <summary>This replica may lead again.</summary>
-    [LoggerMessage(153, LogLevel.Warning, "The disk answers again after {Seconds:0.0} s.")]
+    [LoggerMessage(153, LogLevel.Warning, "The disk responds again after {Seconds:0.0} s.")]
     public static partial void DiskAnswers(this ILogger logger, double seconds);
 
     /// <summary>The replica tries again. It stops when there is no room for the log either.</summary>
@@ -221,7 +220,7 @@ internal static partial class ReplicaLog
 
     /// <summary>Another program or replica listens at the address of a peer.</summary>
     [OperatorAction("Correct the address, or stop what listens there.")]
-    [LoggerMessage(160, LogLevel.Warning, "{EndPoint} is not the replica that it should be: {Reason}")]
+    [LoggerMessage(160, LogLevel.Warning, "{EndPoint} is not the expected replica: {Reason}")]
     public static partial void NotTheReplica(this ILogger logger, EndPoint endPoint, string reason);
 
     /// <summary>The caller is a replica of another cluster, has a wrong certificate, or is an unknown program.</summary>
@@ -241,12 +240,12 @@ internal static partial class ReplicaLog
 
     /// <summary>The operating system refused to accept a connection.</summary>
     [OperatorAction("Check the limit of open files.")]
-    [LoggerMessage(164, LogLevel.Warning, "Peers cannot be accepted at {EndPoint}.")]
+    [LoggerMessage(164, LogLevel.Warning, "Cannot accept connections from other replicas at {EndPoint}.")]
     public static partial void CannotAcceptPeers(this ILogger logger, Exception problem, EndPoint endPoint);
 
     /// <summary>Three replicas need only a few connections, so another program probably opened the others.</summary>
     [OperatorAction("Find out which program opens these connections.")]
-    [LoggerMessage(165, LogLevel.Warning, "A connection from {Remote} refused: {Max} are open.")]
+    [LoggerMessage(165, LogLevel.Warning, "A connection from {Remote} was refused: the limit of {Max} connections is reached.")]
     public static partial void TooManyPeers(this ILogger logger, EndPoint? remote, int max);
 
     /// <summary>The caller broke the protocol, or stopped.</summary>
@@ -261,21 +260,21 @@ internal static partial class ReplicaLog
 
     /// <summary>The caller did not identify itself in time.</summary>
     [OperatorAction("If this event is repeated, check the load of both machines and their network. Also look for other programs that connect from there.")]
-    [LoggerMessage(168, LogLevel.Warning, "The connection from {Remote} was given up: {Reason}.")]
+    [LoggerMessage(168, LogLevel.Warning, "The connection from {Remote} was closed during its handshake: {Reason}.")]
     public static partial void HandshakeSlow(this ILogger logger, EndPoint? remote, string reason);
 
     /// <summary>The caller proved its id, and the configuration does not contain it.</summary>
     [OperatorAction("If this replica was removed from the cluster, stop it. If you do not know it, the key of a replica or of the authority was stolen.")]
-    [LoggerMessage(169, LogLevel.Warning, "{Peer} takes no part in the cluster: it may only read this replica's status.")]
+    [LoggerMessage(169, LogLevel.Warning, "{Peer} is not a member of the cluster, so it may only read this replica's status.")]
     public static partial void PeerIsNoMember(this ILogger logger, string peer);
 
     /// <summary>The change was refused.</summary>
     [OperatorAction("Send the request to a replica of the cluster, or add an admin token. If no operator sent it, stop that program.")]
-    [LoggerMessage(170, LogLevel.Warning, "{Peer} takes no part in the cluster and wanted to change it without an admin token.")]
+    [LoggerMessage(170, LogLevel.Warning, "{Peer} is not a member of the cluster, and tried to change it without an admin token.")]
     public static partial void PeerMayNotChangeCluster(this ILogger logger, string peer);
 
     /// <summary>This happens when a replica starts or stops, and when a program only tests whether the port is open.</summary>
-    [LoggerMessage(171, LogLevel.Debug, "A connection from {RemoteEndPoint} ended before it was known who it is from.")]
+    [LoggerMessage(171, LogLevel.Debug, "A connection from {RemoteEndPoint} ended before the caller identified itself.")]
     public static partial void RaftConnectionGone(this ILogger logger, EndPoint? remoteEndPoint);
 
     [OperatorAction("Repair the name server. Until then, a replica that moves to another address is found late or not at all.")]
@@ -286,12 +285,12 @@ internal static partial class ReplicaLog
 
     /// <summary>New connections use the new certificates. Open connections continue.</summary>
     [OperatorAction("Nothing, if you renewed them.")]
-    [LoggerMessage(180, LogLevel.Information, "Took the changed certificates for {Use} in {File}. They are valid until {Until:u}.")]
+    [LoggerMessage(180, LogLevel.Information, "Loaded the changed certificates for {Use} in {File}. They are valid until {Until:u}.")]
     public static partial void CertificateRenewed(this ILogger logger, string use, string file, DateTimeOffset until);
 
     /// <summary>The replica continues to use the former certificates.</summary>
     [OperatorAction("Correct the file.")]
-    [LoggerMessage(181, LogLevel.Error, "The changed certificates for {Use} cannot be taken: {Problem}")]
+    [LoggerMessage(181, LogLevel.Error, "The changed certificates for {Use} cannot be loaded: {Problem}")]
     public static partial void CertificateUnusable(this ILogger logger, string use, string problem);
 
     /// <summary>This reminder comes once a day.</summary>
@@ -308,12 +307,11 @@ internal static partial class ReplicaLog
 
     /// <summary>A silent replica may hold the data of an existing cluster, so no cluster is founded without its answer.</summary>
     [OperatorAction("Start the other replicas, or check that they can be reached.")]
-    [LoggerMessage(190, LogLevel.Information,
-        "Waits to found the cluster until all first replicas answer that their data folders are empty. No such answer yet: {Replicas}.")]
+    [LoggerMessage(190, LogLevel.Information, "Waiting to create the cluster until these replicas report an empty data folder: {Replicas}.")]
     public static partial void WaitsToFound(this ILogger logger, string replicas);
 
     /// <summary>The cluster exists, and this replica has a vote in it.</summary>
-    [LoggerMessage(191, LogLevel.Information, "Founded the cluster with {Replicas}.")]
+    [LoggerMessage(191, LogLevel.Information, "Created the cluster with {Replicas}.")]
     public static partial void Founded(this ILogger logger, string replicas);
 
     /// <summary>The replica's own address in `Replicas` changed, and the cluster does not know the new one.</summary>
@@ -323,23 +321,22 @@ internal static partial class ReplicaLog
 
     /// <summary>No cluster is founded until all replicas have the same secret.</summary>
     [OperatorAction("Give all replicas the same secret file, and start them again.")]
-    [LoggerMessage(193, LogLevel.Error, "{Replica} has another cluster secret.")]
+    [LoggerMessage(193, LogLevel.Error, "{Replica} has a different cluster secret.")]
     public static partial void HasOtherSecret(this ILogger logger, string replica);
 
     /// <summary>The cluster cannot use new features until that replica is corrected.</summary>
     [OperatorAction("Remove that replica, and add it again on an empty folder with the secret file of the others.")]
-    [LoggerMessage(194, LogLevel.Warning,
-        "The state's version does not rise: {Replica} has another cluster secret than this replica, or one of them has none.")]
+    [LoggerMessage(194, LogLevel.Warning, "The state version cannot rise: {Replica} and this replica do not have the same cluster secret.")]
     public static partial void HoldsVersion(this ILogger logger, string replica);
 
     // Load.
 
     /// <summary>Until the load falls, a lost leader is replaced more slowly.</summary>
     [OperatorAction("Find out what keeps the processors, the disks or the links busy.")]
-    [LoggerMessage(200, LogLevel.Warning, "Elections fail though the replicas answer: they now wait {Times} times as long as usual for one another.")]
+    [LoggerMessage(200, LogLevel.Warning, "Elections fail although the replicas respond. Raised the timeouts to {Times} times their configured values.")]
     public static partial void TimeoutsGrow(this ILogger logger, int times);
 
     /// <summary>The load has fallen.</summary>
-    [LoggerMessage(201, LogLevel.Information, "Answers come in time: the replicas now wait {Times} times as long as usual for one another.")]
+    [LoggerMessage(201, LogLevel.Information, "The replicas respond in time. Lowered the timeouts to {Times} times their configured values.")]
     public static partial void TimeoutsShrink(this ILogger logger, int times);
 }

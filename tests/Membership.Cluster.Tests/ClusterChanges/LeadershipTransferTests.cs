@@ -87,7 +87,7 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
             var (id, term) = (leader.Status.ReplicaId, leader.Status.Term);
             await load.AdvanceAsync(100);
             await group.StopAsync(id);
-            Assert.Contains(group.Log.Lines, line => line.Contains($"{id} MembershipReplica Information: Gave leadership", StringComparison.Ordinal));
+            Assert.Contains(group.Log.Lines, line => line.Contains($"{id} MembershipReplica Information: Transferred leadership", StringComparison.Ordinal));
             Assert.Equal(term + 1, (await group.LeaderAsync()).Status.Term);
             await load.AdvanceAsync(100);
             await group.StartAsync(id, bootstrap: false);
@@ -133,7 +133,7 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
         var leader = await group.LeaderAsync();
         await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.Leader is not null), "all to follow");
         await group.StopAsync(leader.Status.ReplicaId);
-        Assert.Contains(group.Log.Events, entry => entry.Replica == leader.Status.ReplicaId && entry.Message.StartsWith("Gave leadership", StringComparison.Ordinal));
+        Assert.Contains(group.Log.Events, entry => entry.Replica == leader.Status.ReplicaId && entry.Message.StartsWith("Transferred leadership", StringComparison.Ordinal));
     }
 
     [Trait("Category", "Slow")]
@@ -148,7 +148,7 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
         group.Links.Isolate(silent);
         Assert.True((await leader.RegisterAsync()).IsOk);
         await group.StopAsync(id);
-        Assert.Contains(group.Log.Events, entry => entry.Replica == id && entry.Message.StartsWith("Gave leadership", StringComparison.Ordinal));
+        Assert.Contains(group.Log.Events, entry => entry.Replica == id && entry.Message.StartsWith("Transferred leadership", StringComparison.Ordinal));
         group.Links.Mend();
     }
 }

@@ -32,7 +32,7 @@ public sealed class FirstStartTests(ITestOutputHelper output)
                 hosts.Add(ReplicaHosts.Build(ReplicaHosts.SettingsOf(group, id), new LoggerFactory([log]), services => services.AddMembershipRegistry(
                     new WireOptions { EndPoint = new(IPAddress.Loopback, 0) }, new ClusterSecret(new byte[32]))));
                 await hosts[^1].StartAsync();
-                if (hosts.Count < 3) await Wait.UntilAsync(() => log.Lines.Any(line => line.Contains("Waits to found the cluster", StringComparison.Ordinal)), "a word of waiting");
+                if (hosts.Count < 3) await Wait.UntilAsync(() => log.Lines.Any(line => line.Contains("Waiting to create the cluster", StringComparison.Ordinal)), "a word of waiting");
             }
 
             var replica = hosts[0].Services.GetRequiredService<MembershipReplica>();
@@ -53,7 +53,7 @@ public sealed class FirstStartTests(ITestOutputHelper output)
             foreach (var line in log.Lines) output.WriteLine($"{id} {line}");
             Assert.DoesNotContain(log.Lines, line => line.Contains("http://", StringComparison.Ordinal) || line.Contains("task was canceled", StringComparison.Ordinal));
             Assert.DoesNotContain(log.Events, entry => !OfLoad.Contains(entry.Id) && (entry.HasException || entry.Level >= LogLevel.Warning));
-            Assert.All(log.Lines.Where(line => line.Contains("Waits to found", StringComparison.Ordinal)).CountBy(line => line), line => Assert.Equal(1, line.Value));
+            Assert.All(log.Lines.Where(line => line.Contains("Waiting to create", StringComparison.Ordinal)).CountBy(line => line), line => Assert.Equal(1, line.Value));
         }
     }
 

@@ -40,7 +40,7 @@ public sealed class HostTests(ITestOutputHelper output)
             Assert.Equal(ReplicaRole.Follower, witness.RoleAtStop);
             Assert.NotEqual(replicas[index].Status.ReplicaId, witness.LeaderAtStop);
             var name = group.Addresses[index].Id;
-            Assert.Contains(group.Log.Lines, line => line.Contains($"{name} MembershipReplica Information: Gave leadership", StringComparison.Ordinal));
+            Assert.Contains(group.Log.Lines, line => line.Contains($"{name} MembershipReplica Information: Transferred leadership", StringComparison.Ordinal));
             var left = replicas.Where(replica => replica != replicas[index]).ToArray();
             Assert.True((await left[0].RegisterAsync()).IsOk);
             Assert.Equal(2, (await left[1].ReadAsync()).NodeCount);

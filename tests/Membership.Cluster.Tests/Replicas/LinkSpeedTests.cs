@@ -46,7 +46,7 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
 
         group.Links.Throttle(leader.Status.ReplicaId, Megabyte);
         var follower = await group.StartAsync(behind, bootstrap: false);
-        await Wait.UntilAsync(() => group.Log.Events.Any(one => one.Replica == behind && one.Message.StartsWith("Fetches the snapshot", StringComparison.Ordinal)), "the fetch to begin");
+        await Wait.UntilAsync(() => group.Log.Events.Any(one => one.Replica == behind && one.Message.StartsWith("Fetching the snapshot", StringComparison.Ordinal)), "the fetch to begin");
         var (last, term) = (leader.Status.LastIndex, leader.Status.Term);
         await group.StopAsync(away);
         Assert.True(follower.Status.LastIndex < last, "the follower has caught up already");

@@ -34,7 +34,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
         foreach (var token in new[] { null, "", "wrong" }) Assert.Equal((int)Code.NotAuthorized, await RemoveAsync(token));
         Assert.Equal((int)Code.LastVoter, await RemoveAsync(AdminToken));
         Assert.Equal(revision, replica.Status.Revision);
-        Assert.Contains(group.Log.Lines, line => line.Contains("alpha/web#1 takes no part", StringComparison.Ordinal));
+        Assert.Contains(group.Log.Lines, line => line.Contains("alpha/web#1 is not a member", StringComparison.Ordinal));
 
         async Task<int> RemoveAsync(string? token) => (await stranger.ChangeClusterAsync(ClusterChange.Remove("r1") with { AdminToken = token })).Code;
     }

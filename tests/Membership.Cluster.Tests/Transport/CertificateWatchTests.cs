@@ -24,14 +24,14 @@ public sealed class CertificateWatchTests
         await LookAsync(watch);
         await LookAsync(watch);
         Assert.Equal(2, _log.Lines.Length);
-        Assert.StartsWith("Information: Took the changed certificates for clients in a.pem.", _log.Lines[0], StringComparison.Ordinal);
+        Assert.StartsWith("Information: Loaded the changed certificates for clients in a.pem.", _log.Lines[0], StringComparison.Ordinal);
         Assert.StartsWith("Warning: The certificate for clients in a.pem expires at ", _log.Lines[1], StringComparison.Ordinal);
 
         _state = _state with { Problem = "it is damaged", Validity = new(Now.AddDays(-300), Now.AddDays(2)) };
         await LookAsync(watch);
         await LookAsync(watch);
         Assert.Equal(4, _log.Lines.Length);
-        Assert.Equal("Error: The changed certificates for clients cannot be taken: it is damaged", _log.Lines[2]);
+        Assert.Equal("Error: The changed certificates for clients cannot be loaded: it is damaged", _log.Lines[2]);
         Assert.StartsWith("Error: The certificate for clients in a.pem has to be renewed now", _log.Lines[3], StringComparison.Ordinal);
     }
 
