@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs every command of the operator's page, as it stands there, on four machines: network namespaces with an address, a data folder and a home
+# Runs every command of the operator's pages, as it stands there, on four machines: network namespaces with an address, a data folder and a home
 # each. Needs root, and the programs as `dotnet build` leaves them. The first argument is a folder with an older RegistryReplica, from which the cluster is
 # upgraded; without it that chapter is left out. RESULTS names a file for the counters. MEMBERSHIP_TOOL names another build of the tool; the
 # native one starts much faster.
@@ -12,7 +12,7 @@ fi
 
 cd "$(dirname "$0")/.."
 root=$PWD
-manual=$root/samples/RegistryReplica/OPERATE.md
+manual=("$root"/src/docs/operate/{install,secure,back-up,repair,upgrade,monitor}.md "$root/src/docs/call/http.md")
 former=${1:-}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -78,19 +78,23 @@ stop() { for name in "$@"; do end_with TERM "$name" || return 1; done; }
 # The machine burns down and comes back without a disk.
 lose() { end_with KILL "$1" && rm -rf "$work/$1/disk/"*; }
 
-# ---- The page
+# ---- The pages
 
 # A block of commands: the chapter, and which of its blocks. Blocks that name a language are not run: they need the world outside, or are files.
 block() {
   echo "$1 $2" >>"$work/used"
   awk -v chapter="## $1" -v number="$2" '
+    FNR == 1 { here = 0 }
     /^## / { here = $0 == chapter }
     /^ *```/ { open = !open; counts = /```$/; if (open && here && counts) { count++; indent = match($0, /`/) - 1 }; next }
-    here && open && counts && count == number { print substr($0, indent + 1) }' "$manual"
+    here && open && counts && count == number { print substr($0, indent + 1) }' "${manual[@]}"
 }
 
 blocks() {
-  awk '/^## / { chapter = substr($0, 4); count = 0 } /^ *```/ { open = !open; if (open && chapter != "" && /```$/) print chapter " " ++count }' "$manual"
+  awk '
+    FNR == 1 { chapter = FILENAME; count = 0 }
+    /^## / { chapter = substr($0, 4); count = 0 }
+    /^ *```/ { open = !open; if (open && /```$/) print chapter " " ++count }' "${manual[@]}"
 }
 
 # The same commands with another machine's id, address and certificate.
@@ -210,7 +214,7 @@ renew() {
 }
 
 over_http() {
-  stop a && MORE="--http 8081" start a ops-2 "$(members a b c)" && healthy && on a "$(block "Over HTTP" 1)" | grep ops
+  stop a && MORE="--http 8081" start a ops-2 "$(members a b c)" && healthy && on a "$(block "Send a request" 1)" | grep ops
 }
 
 restore() {
@@ -288,7 +292,7 @@ if [ -n "$former" ]; then step "Upgrade" upgrade; else skipped=1; fi
 all_commands_ran() {
   local missing
   missing=$(blocks | grep -vxFf "$work/used")
-  [ -z "$missing" ] || { printf 'Commands of the page that were not run:\n%s\n' "$missing"; return 1; }
+  [ -z "$missing" ] || { printf 'Commands of the pages that were not run:\n%s\n' "$missing"; return 1; }
 }
-step "Every command of the page ran" all_commands_ran
+step "Every command of the pages ran" all_commands_ran
 finish 0

@@ -48,7 +48,7 @@ dotnet build -c Release -v quiet --nologo "$project" || exit 1
 dotnet publish "$project/../../src/Membership.Cli" -c Release --use-current-runtime -p:Native=true -o "$folder/tool" -v quiet --nologo >/dev/null &&
   export MEMBERSHIP_TOOL="$folder/tool/membership"
 
-# A start and an election run code for the first time. So these benchmarks use a precompiled build, as the operator's guide does.
+# A start and an election run code for the first time. So these benchmarks use a precompiled build, as the manual does.
 run() {
   if [ "$1" = restart ] || [ "$1" = failover ]; then
     dotnet publish "$project" -c Release --use-current-runtime --no-self-contained -p:PublishReadyToRun=true -o "$folder/precompiled" -v quiet --nologo \

@@ -9,7 +9,7 @@ namespace Membership.Tests;
 /// <summary>The command specification, the model and the page for operators know each command, event and code.</summary>
 public sealed partial class SpecificationTests
 {
-    private static readonly string Specification = Read("src", "COMMANDS.md");
+    private static readonly string Specification = Read("src", "docs", "reference", "specification.md");
 
     [Fact]
     public void Section_3_has_each_mutation() => AssertNamed(MutationTable.Rows.Select(row => row.Name), SectionOf(3));
@@ -33,8 +33,8 @@ public sealed partial class SpecificationTests
     }
 
     [Fact]
-    public void The_changelog_has_the_newest_state_version() =>
-        Assert.Contains($"| state version | {MembershipState.NewestVersion} |", Read("CHANGELOG.md"), StringComparison.Ordinal);
+    public void The_table_of_formats_has_the_newest_state_version() =>
+        Assert.Contains($"| state version | {MembershipState.NewestVersion} |", Read("src", "docs", "reference", "formats.md"), StringComparison.Ordinal);
 
     private static IEnumerable<string> Actions() => GoldenEvents.All.Values.Select(e => e.Action).Distinct();
 

@@ -41,7 +41,7 @@ internal sealed class Registrations(
         var registered = OldRegistry.Read(await old.PassAsync(JsonSerializer.SerializeToUtf8Bytes(fields), cancel));
         if (registered["error"] is { } error) return Refuse(node.Node, $"was refused by the old registry: {error}");
         if (registered["node_id"]!.GetValue<uint>() != node.Node.Value)
-            return Refuse(node.Node, $"has the id {registered["node_id"]} at the old registry. Only the front may register nodes there: see 'Node ids' in the README");
+            return Refuse(node.Node, $"has the id {registered["node_id"]} at the old registry. Only the front may register nodes there: see 'Node ids' in src/docs/operate/from-pilot.md");
 
         if (registered["external_id"] is { } external) node = node with { ExternalId = (await cluster.SetExternalIdAsync(node.Node, external.GetValue<string>(), cancel)).Require().ExternalId };
         await CompareNetworksAsync(node, old, cancel);

@@ -1,4 +1,4 @@
-# Three replicas on one machine, for a trial. See the README in the folder above for the image and the files in ./cluster.
+# Three replicas on one machine, for a trial. See src/docs/operate/install.md for the image and the files in ./cluster.
 name: membership
 
 x-replica: &replica
@@ -6,7 +6,7 @@ x-replica: &replica
   # The image is built locally. A public image with the same name may come from someone else.
   pull_policy: never
   # The account that owns ./cluster, as UID:GID.
-  user: ${OWNER:?see the README}
+  user: ${OWNER:?see src/docs/operate/install.md}
   working_dir: /cluster
   volumes: ["./cluster:/cluster"]
   restart: on-failure

@@ -18,7 +18,7 @@ internal enum ExitCode
     Interrupted = 130,
 }
 
-/// <summary>The meaning of each exit code, for the help and the README.</summary>
+/// <summary>The meaning of each exit code, for the help and the manual.</summary>
 internal static class ExitCodes
 {
     public static IReadOnlyList<(ExitCode Code, string Meaning)> All { get; } =

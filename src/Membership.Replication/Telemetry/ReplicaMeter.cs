@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace Membership.Replication.Telemetry;
 
 /// <summary>The instruments of one replica.</summary>
-/// <remarks>Thread-safe. Names and units follow OpenTelemetry. The README's table of metrics is generated from the descriptions.</remarks>
+/// <remarks>Thread-safe. Names and units follow OpenTelemetry. The manual's table of metrics is generated from the descriptions.</remarks>
 internal sealed class ReplicaMeter : IDisposable
 {
     /// <summary>

@@ -89,14 +89,14 @@ public sealed class ExitCodeTests : IDisposable
     }
 
     [Fact]
-    public void README_lists_every_reason_for_an_exit_code()
+    public void The_manual_lists_every_reason_for_an_exit_code()
     {
         var reasons = Enum.GetValues<ReplicaFaultKind>().Select(kind => (new ReplicaFault(kind, "").Code, Exit: ReplicaExitCode.Of(kind)))
             .Concat(Enum.GetValues<DataFolderProblem>().Select(problem => (new DataFolderException(problem, "", "").Code, Exit: ReplicaExitCode.Of(problem))))
             .ToList();
         Assert.All(reasons, reason => Assert.True(reason.Exit is ReplicaExitCode.TryAgain or ReplicaExitCode.NeedsOperator, $"{reason}"));
         Assert.Equal(reasons.Count, reasons.Select(reason => reason.Code).Distinct().Count());
-        var rows = File.ReadAllLines(Path.Combine(SourceTree.Root, "samples", "RegistryReplica", "README.md"));
+        var rows = File.ReadAllLines(Path.Combine(SourceTree.Root, "src", "docs", "reference", "exit-codes.md"));
         Assert.All(reasons, reason => Assert.Contains(
             rows, row => row.StartsWith($"| {reason.Exit} |", StringComparison.Ordinal) && row.Contains($"`{reason.Code}`", StringComparison.Ordinal)));
     }

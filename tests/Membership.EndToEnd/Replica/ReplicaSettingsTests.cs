@@ -99,8 +99,8 @@ public sealed partial class ReplicaSettingsTests : IDisposable
     [Fact]
     public void Variables_of_the_tool_do_not_disturb_a_replica()
     {
-        var readme = File.ReadAllText(Path.Combine(SourceTree.Root, "src", "Membership.Cli", "README.md"));
-        var names = VariableOfTool().Matches(readme).Select(match => match.Groups[1].Value).Distinct().ToList();
+        var page = File.ReadAllText(Path.Combine(SourceTree.Root, "src", "docs", "call", "command-line.md"));
+        var names = VariableOfTool().Matches(page).Select(match => match.Groups[1].Value).Distinct().ToList();
         Assert.Contains("PROFILE", names);
         var own = ReplicaSettings.Collect([], Variables([.. names.Select(name => (name, "x"))])).AsEnumerable().Select(setting => setting.Key);
         Assert.Equal(["cluster", "tls-authority"], own.Order(StringComparer.Ordinal));

@@ -10,7 +10,8 @@ public sealed class DifferenceTableTests
     [Fact]
     public void Each_row_has_a_test()
     {
-        var section = File.ReadAllText(Path.Combine(SourceTree.Root, "src", "COMMANDS.md")).Split("\n## ").Single(part => part.StartsWith("9. ", StringComparison.Ordinal));
+        var section = File.ReadAllText(Path.Combine(SourceTree.Root, "src", "docs", "reference", "specification.md"))
+            .Split("\n## ").Single(part => part.StartsWith("9. ", StringComparison.Ordinal));
         var table = section.Split('\n').SkipWhile(line => !line.StartsWith("|---", StringComparison.Ordinal)).Skip(1).TakeWhile(line => line.Length > 0);
         var tested = typeof(DifferenceTableTests).Assembly.GetTypes()
             .SelectMany(type => type.GetMethods())

@@ -18,22 +18,17 @@ internal static class CodeTables
 {
     public static IReadOnlyList<MarkdownTable> All()
     {
-        var metrics = Metrics();
-        var ofWire = metrics.Where(row => row[0].StartsWith("`membership.wire", StringComparison.Ordinal)
-            || row[0] is "`membership.network.requests`" or "`membership.credentials.refused`").ToArray();
+        const string OptionsPage = "reference/options.md";
         var largeProcess = new ProcessResources(HeapBytes: 16L << 30, OpenFiles: 1 << 20);
-        string[] metric = ["Name", "Kind", "Unit", "Meaning"];
         string[] log = ["Id", "Level", "Name", "Message", "Action"];
         return
         [
-            Options("Membership.Replication", "options", new MembershipReplicaOptions()),
-            new("Membership.Replication", "metrics", metric, [.. metrics.Except(ofWire)]),
-            new("Membership.Replication", "log events", log, LogEvents(typeof(ReplicaLog))),
-            Options("Membership.Registry", "options", new RegistryOptions()),
-            Options("Membership.Registry", "options of the endpoint", new WireOptions(largeProcess) { EndPoint = new(IPAddress.Loopback, 0) }),
-            new("Membership.Registry", "metrics", metric, ofWire),
-            new("Membership.Registry", "log events", log, LogEvents(typeof(RegistryLog))),
-            new("Membership.Web", "statuses", ["Status", "Codes"], Statuses()),
+            Options(OptionsPage, "options of a replica", new MembershipReplicaOptions()),
+            Options(OptionsPage, "options of a registry", new RegistryOptions()),
+            Options(OptionsPage, "options of the endpoint", new WireOptions(largeProcess) { EndPoint = new(IPAddress.Loopback, 0) }),
+            new("reference/metrics.md", "metrics", ["Name", "Kind", "Unit", "Meaning"], Metrics()),
+            new("reference/log-events.md", "log events", log, [.. LogEvents(typeof(ReplicaLog)), .. LogEvents(typeof(RegistryLog))]),
+            new("call/http.md", "statuses", ["Status", "Codes"], Statuses()),
         ];
     }
 
@@ -46,8 +41,8 @@ internal static class CodeTables
 
     private static bool IsList(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IList<>);
 
-    private static MarkdownTable Options(string package, string name, object defaults) => new(
-        package,
+    private static MarkdownTable Options(string page, string name, object defaults) => new(
+        page,
         name,
         ["Option", "Default", "Meaning"],
         [.. PropertiesOf(defaults.GetType()).Select(property => new[] { $"`{property.Name}`", DefaultOf(property, defaults),

@@ -2,12 +2,12 @@ using System.Text;
 
 namespace Membership.Registry.Tests.Readme;
 
-/// <summary>A table in a README that is made from the code.</summary>
-/// <param name="Package">The project with the README.</param>
+/// <summary>A table in the manual that is made from the code.</summary>
+/// <param name="Page">The page with the table, from the folder of the manual.</param>
 /// <param name="Name">The name in the comments before and after the table.</param>
 /// <param name="Head">The column headers.</param>
 /// <param name="Rows">The rows.</param>
-internal sealed record MarkdownTable(string Package, string Name, string[] Head, IReadOnlyList<string[]> Rows)
+internal sealed record MarkdownTable(string Page, string Name, string[] Head, IReadOnlyList<string[]> Rows)
 {
     public string Begin => $"<!-- from the code: {Name} -->";
 

@@ -11,23 +11,23 @@ using Membership.Tests;
 
 namespace Membership.Registry.Tests.Readme;
 
-/// <summary>Runs the examples that are shown in the READMEs of the packages.</summary>
+/// <summary>Runs the examples that are shown in the READMEs of the packages and in the manual.</summary>
 [Collection(SharedReplicaCollection.Name)]
 public sealed class PackageExampleTests(SharedReplica shared)
 {
     [Theory]
-    [InlineData("Membership")]
-    [InlineData("Membership.Replication")]
-    [InlineData("Membership.Protocol")]
-    [InlineData("Membership.Client")]
-    public void A_readme_shows_the_tested_code(string package)
+    [InlineData("Membership", "Membership/README.md")]
+    [InlineData("Membership.Replication", "docs/embed/host.md")]
+    [InlineData("Membership.Protocol", "Membership.Protocol/README.md")]
+    [InlineData("Membership.Client", "Membership.Client/README.md")]
+    public void A_page_shows_the_tested_code(string package, string page)
     {
         var source = File.ReadAllText(Path.Combine(SourceTree.Root, "tests", "Membership.Registry.Tests", "Readme", "PackageExampleTests.cs"));
         var begin = source.IndexOf($"        // <{package}>\n", StringComparison.Ordinal);
         var end = source.IndexOf($"        // </{package}>\n", StringComparison.Ordinal);
         var lines = source[begin..end].Split('\n')[1..^1].Select(line => line.StartsWith("        ", StringComparison.Ordinal) ? line[8..] : line);
-        var readme = File.ReadAllText(Path.Combine(SourceTree.Root, "src", package, "README.md"));
-        Assert.Contains($"```csharp\n{string.Join('\n', lines)}\n```", readme, StringComparison.Ordinal);
+        var text = File.ReadAllText(Path.Combine(SourceTree.Root, "src", page));
+        Assert.Contains($"```csharp\n{string.Join('\n', lines)}\n```", text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed class SpecificationTests
     [Fact]
     public void Section_6_has_each_query()
     {
-        var specification = File.ReadAllText(Path.Combine(SourceTree.Root, "src", "COMMANDS.md"));
+        var specification = File.ReadAllText(Path.Combine(SourceTree.Root, "src", "docs", "reference", "specification.md"));
         var queries = specification.Split("\n## ").Single(section => section.StartsWith("6. ", StringComparison.Ordinal));
         Assert.All(QueryDefinitions.Rows, row => Assert.Contains($"`{row.Name}`", queries, StringComparison.Ordinal));
     }

@@ -24,9 +24,30 @@ public sealed partial class PageTests
         Assert.Empty(broken);
     }
 
+    [Fact]
+    public void The_readme_of_a_package_names_pages_without_relative_links()
+    {
+        var readmes = SourceFiles.Read("src", "README.md").Where(page => page.Name.StartsWith("src/Membership", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(readmes);
+        Assert.All(readmes, page =>
+        {
+            Assert.All(Link().Matches(page.Text), link => Assert.Contains("://", link.Groups["target"].Value, StringComparison.Ordinal));
+            Assert.DoesNotContain(Code().Matches(page.Text).Select(match => match.Groups["code"].Value), code => SourcePath().IsMatch(code) && !Exists(code));
+        });
+    }
+
+    [Fact]
+    public void The_index_has_every_page_of_the_manual()
+    {
+        const string Manual = "src/docs/";
+        var index = File.ReadAllText(Path.Combine(SourceTree.Root, Manual, "README.md"));
+        var pages = SourceFiles.Read(Manual, "*.md").Select(page => page.Name[Manual.Length..]).Where(page => page != "README.md");
+        Assert.All(pages, page => Assert.Contains($"]({page})", index, StringComparison.Ordinal));
+    }
+
     [Theory]
-    [InlineData("src/ARCHITECTURE.md")]
-    [InlineData("src/CONTRIBUTING.md")]
+    [InlineData("src/docs/internals/architecture.md")]
+    [InlineData("src/docs/internals/contributing.md")]
     public void A_guide_names_only_types_and_files_that_exist(string page)
     {
         var sources = string.Join('\n', SourceFiles.Read("src", "*.cs").Concat(SourceFiles.Read("tests", "*.cs")).Select(file => file.Text));

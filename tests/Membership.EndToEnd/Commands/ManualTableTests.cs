@@ -8,26 +8,23 @@ using Xunit;
 
 namespace Membership.EndToEnd.Commands;
 
-/// <summary>Compares the tables in the READMEs with the code. With <c>MEMBERSHIP_REWRITE=1</c> the tests write these tables.</summary>
-public sealed class ReadmeTests
+/// <summary>Compares the tables in the manual with the code. With <c>MEMBERSHIP_REWRITE=1</c> the tests write these tables.</summary>
+public sealed class ManualTableTests
 {
     private const string WrittenByTests = ": written by the tests of Membership.EndToEnd, MEMBERSHIP_REWRITE=1 -->\n";
     private const string End = "<!-- end -->";
 
-    private static readonly string OfReplica = Path.Combine(SourceTree.Root, "samples", "RegistryReplica", "README.md");
-    private static readonly string OfTool = Path.Combine(SourceTree.Root, "src", "Membership.Cli", "README.md");
-
     [Fact]
-    public void Commands_of_the_tool() => Check(OfTool, "commands", Table(["Command", "Effect"], CommandList.All
+    public void Commands_of_the_tool() => Check("call/command-line.md", "commands", Table(["Command", "Effect"], CommandList.All
         .OrderBy(command => command.Path, StringComparer.Ordinal)
         .Select(command => new[] { $"`{UsageOf(command)}`", command.Command.Description! })));
 
     [Fact]
-    public void Exit_codes() => Check(OfTool, "exit codes", Table(
+    public void Exit_codes() => Check("reference/exit-codes.md", "exit codes", Table(
         ["Exit code", "Meaning"], ExitCodes.All.Select(row => new[] { ((int)row.Code).ToString(CultureInfo.InvariantCulture), row.Meaning })));
 
     [Fact]
-    public void Settings_of_the_replica() => Check(OfReplica, "settings", Table(
+    public void Settings_of_the_replica() => Check("reference/settings.md", "settings", Table(
         ["Setting", "In the environment", "In the configuration of a host"], ReplicaSettings.Names.Select(name => new[]
         {
             $"`--{name}`",
@@ -44,8 +41,9 @@ public sealed class ReadmeTests
     private static string Table(string[] head, IEnumerable<string[]> rows) =>
         $"| {string.Join(" | ", head)} |\n|{string.Concat(head.Select(_ => "---|"))}\n" + string.Concat(rows.Select(row => $"| {string.Join(" | ", row)} |\n"));
 
-    private static void Check(string file, string name, string table)
+    private static void Check(string page, string name, string table)
     {
+        var file = Path.Combine(SourceTree.Root, "src", "docs", page);
         var text = File.ReadAllText(file);
         var mark = $"<!-- {name}{WrittenByTests}";
         Assert.Contains(mark, text, StringComparison.Ordinal);
