@@ -17,7 +17,7 @@ public abstract class ClientOutcome<T>
     public bool IsDone => Code == Membership.Code.Ok;
 
     /// <summary>The revision of a successful mutation, or of the state that answered a query; otherwise 0.</summary>
-    public virtual ulong Revision => 0;
+    public ulong Revision => this is Done<T> done ? done.Revision : 0;
 
     /// <summary>The request id; null for a query.</summary>
     public RequestId? RequestId => Sent?.Request.Id;
@@ -43,8 +43,8 @@ public sealed class Done<T> : ClientOutcome<T>
     /// <summary>The answer.</summary>
     public T Answer { get; }
 
-    /// <inheritdoc/>
-    public override ulong Revision { get; }
+    /// <summary>The revision of the mutation, or of the state that answered the query.</summary>
+    public new ulong Revision { get; }
 
     /// <inheritdoc/>
     public override Code? Code => Membership.Code.Ok;
