@@ -19,6 +19,7 @@ try
         "signed" => await SignedBenchmark.RunAsync(Options.Parse(rest)),
         "limits" => await LimitsBenchmark.RunAsync(Options.Parse(rest)),
         "peers" => await PeersBenchmark.RunAsync(Options.Parse(rest)),
+        "transactions" => await TransactionsBenchmark.RunAsync(Options.Parse(rest)),
         "scale" => ScaleBenchmark.Run(Options.Parse(rest).IsQuick),
         "apply" => ApplyBenchmark.Run(Options.Parse(rest)),
         "bytes" => BytesBenchmark.Run(),
@@ -53,11 +54,12 @@ static int Usage()
 
           cluster   throughput and latency of three replicas by number of clients, compared with etcd when it is installed
           peers     ratios to etcd, which must be installed
+          transactions  joins in transactions compared with single joins, and the delay of other callers
           signed    signed mutations per second, compared with the signature checks alone
           limits    the limits of the disk, the loopback interface and the Raft package
           scale     the time of a mutation by size of the state
           apply     mutations per second on one core, with a million memberships
-          bytes     memory per membership
+          bytes     memory per membership and per value
           micro     apply, encode, decode, and write and read a snapshot (BenchmarkDotNet)
           pause     the delay of mutations during a snapshot and during the deletion of a large network
           restart   the time until a killed replica with a million memberships serves again

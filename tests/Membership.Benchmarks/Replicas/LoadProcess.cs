@@ -28,7 +28,7 @@ internal static class LoadProcess
         return 0;
     }
 
-    private static MembershipClient Connect(int port)
+    public static MembershipClient Connect(int port)
     {
         // The callers are independent, like those of etcd's client, whose concurrent requests have no order either.
         var options = new MembershipClientOptions { Cluster = ReplicaPlan.ClusterId, Replicas = [new("127.0.0.1", port)], AnyOrder = true };

@@ -33,6 +33,9 @@ internal sealed class LoadedCluster : IAsyncDisposable
     /// <summary>The ports at which the replicas serve clients.</summary>
     public int[] WirePorts => [.. Enumerable.Range(0, ReplicaGroup.Count).Select(_replicas.WirePortOf)];
 
+    /// <summary>Returns the port at which the leader serves clients.</summary>
+    public async Task<int> LeaderPortAsync() => _replicas.WirePortOf(await _replicas.LeaderAsync());
+
     /// <summary>Returns the leader's revision.</summary>
     public async Task<ulong> RevisionAsync() =>
         (await _replicas.Processes[await _replicas.LeaderAsync()].AskAsync<ReplicaReport>("status")).Revision;

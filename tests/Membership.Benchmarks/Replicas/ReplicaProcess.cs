@@ -1,7 +1,7 @@
-using System.Security.Cryptography;
 using System.Text.Json;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
+using Membership.Protocol.Signing;
 using Membership.Protocol.Tokens;
 using Membership.Queries;
 using Membership.Registry;
@@ -81,7 +81,7 @@ internal static class ReplicaProcess
         var target = new ReplicaTarget(replica);
         foreach (var key in order.Keys) await ProposeAllAsync(target, [new RegisterNode(new(Convert.FromBase64String(key)))]);
         await ProposeAllAsync(target, Enumerable.Range(0, order.Nodes)
-            .Select(_ => (Mutation)new RegisterNode(new(RandomNumberGenerator.GetBytes(PublicKey.Length)))));
+            .Select(_ => (Mutation)new RegisterNode(NewKey())));
         await ProposeAllAsync(target, Enumerable.Range(1, order.Networks).Select(i => (Mutation)new CreateNetwork
         {
             Creator = new(1),
@@ -89,6 +89,12 @@ internal static class ReplicaProcess
             Enterprise = true,
         }));
         return true;
+    }
+
+    private static PublicKey NewKey()
+    {
+        using var key = NodeKey.Create(stackalloc byte[NodeKey.SeedBytes]);
+        return key.PublicKey;
     }
 
     private static Task ProposeAllAsync(ReplicaTarget target, IEnumerable<Mutation> mutations) => Parallel.ForEachAsync(

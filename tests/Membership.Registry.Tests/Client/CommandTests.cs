@@ -41,7 +41,7 @@ public sealed class CommandTests
         await client.As(ClientIdentity.NewKey(Clients.Key)).RegisterNodeAsync(Clients.Key.PublicKey);
         Assert.Equal(RequestParser.Types.Order(), replica.Requests.Select(r => r.Type).Distinct().Order());
         var parsed = replica.Requests.Select(r => r.Read()).ToList();
-        Assert.All(parsed.Where(r => r.Command is MutationCommand), r => Assert.NotNull(r.RequestId));
+        Assert.All(parsed.Where(r => r.Command is MutationCommand { IsDryRun: false }), r => Assert.NotNull(r.RequestId));
         Assert.All(parsed.Where(r => r.Command is Query), r => Assert.Null(r.RequestId));
         Assert.All(parsed, r => Assert.True(r.Claims!.Envelope.Verify(Clients.Key.PublicKey)));
         Assert.All(parsed, r => Assert.Equal("alpha", r.Claims!.Cluster));
@@ -211,6 +211,17 @@ public sealed class CommandTests
     private static async Task CallAllAsync(MembershipClient client)
     {
         var (ops, alice) = (Clients.Ops, Clients.Alice);
+        await client.AddMemberTagsAsync(ops, Bob, ["edge"]);
+        await client.RemoveMemberTagsAsync(ops, Bob, ["edge"]);
+        await client.DeclareValueAsync(new("host"));
+        await client.SetValueAsync(alice, "host", "gate");
+        await client.RemoveValueAsync(ops, "host");
+        await client.GetValueAsync(Scope.Cluster, "host");
+        await client.FindValueAsync("host", "gate", ops);
+        await client.ListValuesAsync(new(ops));
+        await client.ListValueDeclarationsAsync();
+        await client.RunTransactionAsync(new Transaction().Require(Condition.LeaderTerm(3)).RotateNodeKey(alice, Clients.Key));
+        await client.DryRunAsync(new Transaction().Require(Condition.Absent(ops, "host")).DeleteNetwork(ops));
         await client.DeregisterNodeAsync(alice);
         await client.RotateNodeKeyAsync(alice, Clients.Key);
         await client.SetExternalIdAsync(alice, "x@example");

@@ -10,7 +10,10 @@ namespace Membership.Registry.Tests.Handlers;
 public sealed class CommandTests(SharedReplica shared)
 {
     private static readonly string[] Elsewhere =
-        ["watch", "cluster_status", "cluster_add", "cluster_remove", "cluster_transfer", "snapshot_read"];
+    [
+        "watch", "cluster_status", "cluster_add", "cluster_remove", "cluster_transfer", "snapshot_read", "run_transaction", "dry_run", "add_member_tags",
+        "remove_member_tags", "declare_value", "set_value", "remove_value", "get_value", "find_value", "list_values", "list_value_declarations",
+    ];
 
     private static readonly string[] Tags = ["web", "web", "eu"];
     private static readonly int[] Ports = [443];

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Membership.Registry.Tests.Vectors;
+using Membership.Replication.Requests;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 
 namespace Membership.Registry.Tests.Handlers;
@@ -55,14 +56,16 @@ public sealed class VectorRequestTests
     // Node ids are assigned in order, so the lower ids must be registered first.
     private static async Task RegisterAsync(ReplicaHost host, Dictionary<uint, PublicKey> keys)
     {
+        await Wait.UntilAsync(() => host.Replica.State.Version == Membership.State.MembershipState.NewestVersion, "the newest state version");
         var next = 1u;
         foreach (var (id, key) in keys)
         {
             while (next < id)
             {
-                var many = Enumerable.Range((int)next, (int)Math.Min(5_000, id - next)).ToArray();
-                var outcomes = await Task.WhenAll(many.Select(i => host.Replica.ProposeAsync(new RegisterNode(Filler(i)), Actor.Admin())));
-                Assert.All(outcomes, outcome => Assert.True(outcome.IsOk));
+                // The checks of so many keys would take seconds, so the fillers go directly to the leader.
+                var many = Enumerable.Range((int)next, (int)Math.Min(1_000, id - next)).ToArray();
+                var fillers = new Proposal(new(next, 1), default, Actor.Admin(), new RunTransaction([.. many.Select(i => new TransactionStep(new RegisterNode(Filler(i))))]));
+                Assert.True((await CallerProposal.RunAsync(host.Replica.Engine.Proposals, fillers.Encode(), canGoElsewhere: false, CancellationToken.None)).IsOk);
                 next += (uint)many.Length;
             }
 

@@ -3,7 +3,6 @@ using System.Net;
 using System.Text;
 using Membership.Client;
 using Membership.Protocol.Requests;
-using Membership.Queries;
 using Membership.Registry.Tests.Endpoint;
 using Membership.Registry.Tests.Handlers;
 using Membership.State;
@@ -11,13 +10,12 @@ using Membership.Tests;
 
 namespace Membership.Registry.Tests.Readme;
 
-/// <summary>Runs the examples that are shown in the READMEs of the packages and in the manual.</summary>
+/// <summary>Runs the examples that are shown in the READMEs of the packages.</summary>
 [Collection(SharedReplicaCollection.Name)]
 public sealed class PackageExampleTests(SharedReplica shared)
 {
     [Theory]
     [InlineData("Membership", "Membership/README.md")]
-    [InlineData("Membership.Replication", "docs/embed/host.md")]
     [InlineData("Membership.Protocol", "Membership.Protocol/README.md")]
     [InlineData("Membership.Client", "Membership.Client/README.md")]
     public void A_page_shows_the_tested_code(string package, string page)
@@ -44,24 +42,6 @@ public sealed class PackageExampleTests(SharedReplica shared)
         // </Membership>
         Assert.True(applied.Outcomes[0].IsOk);
         Assert.Equal(1, store.Current.NodeCount);
-    }
-
-    [Fact]
-    public async Task A_replica_accepts_changes_and_queries()
-    {
-        var replica = shared.Host.Replica;
-        var owner = (await shared.Host.Client().RegisterAsync()).Id;
-        var guest = (await shared.Host.Client().RegisterAsync()).Id;
-        // <Membership.Replication>
-        var created = await replica.ProposeAsync(new CreateNetwork { Creator = owner, Name = "ops" }, Actor.Admin());
-        if (created.Answer is { } made) await replica.ProposeAsync(new JoinNetwork(guest, made.Network), Actor.ForNode(guest));
-        else Console.WriteLine($"Nothing was created: {created.Code.ToText()}");
-
-        var read = await replica.TryReadAsync(guest, (state, node) => new Viewer(state, Actor.ForNode(node)).GetNode(node));
-        if (read.Answer is { } seen) Console.WriteLine($"{seen.Id} is in {seen.Networks.Length} networks");
-        else Console.WriteLine($"Nothing was read: {read.Code.ToText()}");
-        // </Membership.Replication>
-        Assert.Equal(created.Answer?.Network, Assert.Single(read.Answer!.Networks));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class CommandFieldTests
         Assert.Equal("text", request.AdminToken);
         Assert.Equal("text", request.LegacySignature);
         Assert.Null(request.Claims);
-        if (request.Command is MutationCommand { Mutation: var mutation })
+        if (request.Command is MutationCommand { Mutation: var mutation, IsDryRun: false })
             Assert.Equal(command, mutation.Kind.ToText());
     }
 

@@ -16,11 +16,14 @@ public sealed class CommandOrderTests
                 "set_join_rule ChangesCredential",
                 "set_network_admin_token ChangesCredential",
                 "join_network ChecksJoinToken",
+                "run_transaction ChecksJoinToken",
+                "dry_run ChangesCredential",
             ],
             exceptions);
     }
 
     [Fact]
-    public void Every_mutation_has_a_command() =>
-        Assert.Equal(Enum.GetValues<MutationKind>().Select(kind => kind.ToText()), MutationDefinitions.Rows.Select(row => row.Name));
+    public void Every_mutation_has_a_command() => Assert.Equal(
+        Enum.GetValues<MutationKind>().Select(kind => kind.ToText()).Append("dry_run").Order(StringComparer.Ordinal),
+        MutationDefinitions.Rows.Select(row => row.Name).Order(StringComparer.Ordinal));
 }

@@ -35,6 +35,17 @@ internal static class CommandTable
         "respond_invite node_id:node network_id:network accept:flag",
         "revoke_invite network_id:network target_node_id:node node_id:node?",
         "correct_cluster_time",
+        "add_member_tags network_id:network target_node_id:node tags:texts node_id:node?",
+        "remove_member_tags network_id:network target_node_id:node tags:texts node_id:node?",
+        "declare_value name:text unique:flag? readers:access? writers:access? max_bytes:uint32? quiet:flag?",
+        "set_value network_id:network? node_id:holder? name:text text:text",
+        "remove_value network_id:network? node_id:holder? name:text",
+        "run_transaction steps:steps conditions:conditions?",
+        "dry_run steps:steps conditions:conditions?",
+        "get_value network_id:network? node_id:holder? name:text",
+        "find_value name:text text:text network_id:uint16?",
+        "list_values network_id:network? node_id:holder? name:text? nested:flag? after:value?" + Paged,
+        "list_value_declarations",
         "list_networks after:uint16? requester_id:uint32? name:text?" + Paged,
         "get_network network_id:uint16" + Paged[13..],
         "list_nodes network_id:uint16 after:member? node_id:uint32? details:flag? public_key:text? external_id:text?" + Paged,
@@ -91,7 +102,7 @@ internal sealed record CommandField(string Name, string Kind, bool IsOptional)
 
     public string ValidLiteral => Kind switch
     {
-        "node" or "network" or "uint16" or "uint32" or "uint64" or "int64" or "member" or "inbox" or "count" or "wait" or "piece" => "7",
+        "node" or "holder" or "network" or "uint16" or "uint32" or "uint64" or "int64" or "member" or "inbox" or "count" or "wait" or "piece" => "7",
         "flag" => "true",
         "ports" => "[80,443]",
         "texts" => "[\"a\",\"b\"]",
@@ -99,6 +110,10 @@ internal sealed record CommandField(string Name, string Kind, bool IsOptional)
         "document" or "clearable" => "{\"version\":1,\"rules\":[1],\"links\":1,\"cycle\":\"1h\"}",
         "request_id" => "\"000000000000000a000000000000000b\"",
         "settled" => "\"000000000000000a\"",
+        "access" => "\"holder\"",
+        "value" => "\"0/7/a\"",
+        "steps" => "[{\"type\":\"deregister_node\",\"node_id\":7}]",
+        "conditions" => "[{\"check\":\"exists\",\"node_id\":7}]",
         "consistency" => "\"stale\"",
         _ => "\"text\"",
     };
@@ -107,7 +122,10 @@ internal sealed record CommandField(string Name, string Kind, bool IsOptional)
     public IEnumerable<string> WrongLiterals => Kind switch
     {
         "node" when IsOptional => Numbers("4294967296"),
-        "node" => [.. Numbers("4294967296"), "0"],
+        "access" => ["0", "true", "[]", "\"\"", "\"Holder\""],
+        "value" => ["0", "[]", "\"\"", "\"0/7\"", "\"65536/0/a\""],
+        "steps" or "conditions" => ["0", "true", "\"a\"", "{}", "[1]", "[null]"],
+        "node" or "holder" => [.. Numbers("4294967296"), "0"],
         "network" or "uint16" => Numbers("65536"),
         "uint32" => Numbers("4294967296"),
         "uint64" => Numbers("18446744073709551616"),

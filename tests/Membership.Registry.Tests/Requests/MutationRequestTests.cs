@@ -159,12 +159,13 @@ public sealed class MutationRequestTests : IDisposable
         string[] admin =
         [
             "create_network", "set_external_id", "set_network_enterprise", "set_rbac_preassignments", "get_rbac_preassignments", "get_audit",
-            "cluster_status", "cluster_add", "cluster_remove", "cluster_transfer", "snapshot_read", "correct_cluster_time",
+            "cluster_status", "cluster_add", "cluster_remove", "cluster_transfer", "snapshot_read", "correct_cluster_time", "declare_value",
+            "list_value_declarations",
         ];
         string[] open =
         [
             "list_networks", "get_network", "list_nodes", "get_member_role", "get_member_tags", "get_network_policy", "get_expr_policy",
-            "get_node", "status", "watch",
+            "get_node", "status", "watch", "get_value", "find_value", "list_values",
         ];
         foreach (var type in RequestParser.Types)
         {

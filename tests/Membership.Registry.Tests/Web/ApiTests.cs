@@ -59,6 +59,36 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
         Refused(Code.RequestIdReused, await AskAsync("set_external_id", Body("two"), HttpStatusCode.Conflict, AdminToken));
     }
 
+    [Fact]
+    public async Task The_header_with_an_idempotency_key_makes_a_change_repeatable()
+    {
+        var (node, key) = (await _client.RegisterAsync(), Guid.NewGuid().ToString());
+        var body = $$"""{"node_id":{{node.Id}},"name":"n{{key}}"}""";
+        var first = Ok(await AskAsync("create_network", body, HttpStatusCode.OK, AdminToken, ("Idempotency-Key", key)));
+
+        var reordered = $$"""{ "name": "n{{key}}", "node_id": {{node.Id}} }""";
+        Assert.Equal(first.Revision, Ok(await AskAsync("create_network", reordered, HttpStatusCode.OK, AdminToken, ("Idempotency-Key", $"\"{key}\""))).Revision);
+        Refused(Code.RequestIdReused, await AskAsync("deregister_node", body, HttpStatusCode.Conflict, AdminToken, ("Idempotency-Key", key)));
+        var signed = Sign(node, _client.Payload(node, "set_task_exec", ("node_id", node.Id), ("enabled", true)));
+        Refused(Code.InvalidArgument, await AskAsync("set_task_exec", signed, HttpStatusCode.BadRequest, null, ("Idempotency-Key", key)));
+    }
+
+    [Fact]
+    public async Task A_condition_is_checked_or_refused_but_never_ignored()
+    {
+        var node = await _client.RegisterAsync();
+        var (step, absent) = ($$"""{"type":"deregister_node","node_id":{{node.Id}}""", $$"""[{"check":"absent","node_id":{{node.Id}}}]""");
+
+        var failed = await AskAsync("run_transaction", $$"""{"steps":[{{step}} }],"conditions":{{absent}}}""", HttpStatusCode.PreconditionFailed, AdminToken);
+        Assert.Equal((Code.ConditionFailed, 0UL), (failed.Code, failed.Number("condition")));
+        Ok(await AskAsync("dry_run", $$"""{"steps":[{{step}} }]}""", HttpStatusCode.OK, AdminToken));
+        Refused(Code.UnknownCommand, await AskAsync("dry_run", $$"""{"type":"run_transaction","steps":[{{step}} }]}""", HttpStatusCode.NotFound, AdminToken));
+        Refused(Code.InvalidArgument, await AskAsync("deregister_node", $$"""{{step}},"conditions":{{absent}}}""", HttpStatusCode.BadRequest, AdminToken));
+        Refused(Code.InvalidArgument, await AskAsync("deregister_node", $$"""{{step}},"dry_run":true}""", HttpStatusCode.BadRequest, AdminToken));
+        Refused(Code.InvalidArgument, await AskAsync("deregister_node", step + "}", HttpStatusCode.BadRequest, AdminToken, ("If-Match", "\"7\"")));
+        Ok(await AskAsync("get_node", $$"""{"node_id":{{node.Id}}}""", HttpStatusCode.OK));
+    }
+
     [Theory]
     [InlineData("no_such_command", "{}", HttpStatusCode.NotFound, Code.UnknownCommand)]
     [InlineData("get_network", "{", HttpStatusCode.BadRequest, Code.InvalidJson)]
