@@ -40,6 +40,17 @@ public sealed class CredentialTableTests
         respond_invite          signature_required not_authorized
         revoke_invite           signature_required network_not_found
         correct_cluster_time    admin_required     admin_required
+        add_member_tags         signature_required network_not_found
+        remove_member_tags      signature_required network_not_found
+        declare_value           admin_required     admin_required
+        set_value               signature_required not_authorized
+        remove_value            signature_required not_authorized
+        run_transaction         signature_required not_authorized
+        dry_run                 signature_required not_authorized
+        get_value               not_authorized     not_authorized
+        find_value              value_not_unique   value_not_unique
+        list_values             ok                 ok
+        list_value_declarations admin_required     admin_required
         list_networks           ok                 ok
         get_network             network_not_found  network_not_found
         list_nodes              network_not_found  network_not_found

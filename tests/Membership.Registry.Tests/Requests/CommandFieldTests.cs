@@ -51,6 +51,8 @@ public sealed class CommandFieldTests
                 var request = CommandTable.Request(command, (field.Name, literal));
                 if (command == "create_network" && field.Name == "join_rule")
                     Assert.Equal("token", Wire.Refuse(request).Field);
+                else if (field.Name == "text")
+                    Assert.Contains("bytes is required", Wire.Refuse(request).Problem, StringComparison.Ordinal);
                 else if (field.IsOptional || (field.Kind == "clearable" && literal == "null") || command == "set_network_policy" && field.Name == "max_members")
                     Wire.Read(request);
                 else

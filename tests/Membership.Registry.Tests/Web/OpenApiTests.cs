@@ -51,8 +51,9 @@ public sealed class OpenApiTests(SharedReplica shared)
             schemas[command].ToJson()["properties"]![field]!["enum"]!.AsArray().Select(word => (string)word!);
     }
 
-    // The command needs one of three fields, which the table cannot express.
-    private static bool IsRequired(string command, CommandField field) => !field.IsOptional && (command, field.Name) != ("set_network_policy", "max_members");
+    // These commands need one of several fields, which the table cannot express.
+    private static bool IsRequired(string command, CommandField field) =>
+        !field.IsOptional && (command, field.Name) is not (("set_network_policy", "max_members") or (_, "text"));
 
     private static bool Takes(IOpenApiSchema schema, string kind)
     {
@@ -60,10 +61,10 @@ public sealed class OpenApiTests(SharedReplica shared)
         return types == kind switch
         {
             "flag" => JsonSchemaType.Boolean,
-            "ports" or "texts" or "roles" => JsonSchemaType.Array,
+            "ports" or "texts" or "roles" or "steps" or "conditions" => JsonSchemaType.Array,
             "document" or "clearable" => JsonSchemaType.Object | JsonSchemaType.String,
             "member" or "inbox" => JsonSchemaType.Integer | JsonSchemaType.String,
-            "text" or "token" or "request_id" or "settled" or "consistency" => JsonSchemaType.String,
+            "text" or "token" or "request_id" or "settled" or "consistency" or "access" or "value" => JsonSchemaType.String,
             _ => JsonSchemaType.Integer,
         };
     }
