@@ -40,7 +40,9 @@ internal static class Access
     private static bool IsHolder(in Tables tables, Actor actor, Scope scope)
     {
         if (scope.Node is { } node && actor.Is(node)) return true;
-        if (scope.Network is not { } network) return false;
+
+        // The members of a deleted network stay in the state for some entries, but their roles have ended.
+        if (scope.Network is not { } network || !tables.Networks.ContainsKey(network)) return false;
         return actor.Kind == ActorKind.NetworkAdmin
             ? actor.Network == network
             : tables.Members.TryGetValue(network, actor.Node, out var member) && member.Role >= Role.Admin;
