@@ -4,6 +4,20 @@ public static partial class Invariants
 {
     private sealed partial class InvariantCheck
     {
+        // With a higher max_bytes, a command could store a value that no snapshot may hold.
+        private void CheckDeclarations()
+        {
+            foreach (var (_, declaration) in _t.Values.Declarations)
+                Require(NameRules.IsValueName(declaration.Name) && declaration.MaxBytes <= _limits.ValueBytesMax, "I12: a declaration of values is not valid");
+        }
+
+        // Each of these events takes a revision, so the numbers cannot run out before the revisions do.
+        private void CheckValueEvents()
+        {
+            foreach (var (number, record) in _t.Values.Events)
+                Require(number <= record.Revision && record.Revision <= state.Revision, "I10: an event of a value is from the future");
+        }
+
         private void CheckValues()
         {
             var unique = 0;

@@ -69,7 +69,9 @@ public static partial class Invariants
             CheckInvites();
             CheckInboxes();
             CheckReferences();
+            CheckDeclarations();
             CheckValues();
+            CheckValueEvents();
             CheckSessions();
             CheckAudit();
             CheckUnique();
@@ -198,6 +200,8 @@ public static partial class Invariants
         {
             foreach (var (_, session) in _t.Sessions)
                 Require(session.LastUseRevision <= state.Revision, "I10: a session was used in the future");
+            foreach (var (_, keyed) in _t.KeyedOutcomes)
+                Require(keyed.LastUseRevision <= state.Revision, "I10: an idempotency key was used in the future");
         }
 
         private void CheckAudit() => Require(
