@@ -35,6 +35,7 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
     /// </summary>
     public ShapeFault? CheckShape() =>
         Settled >= RequestId.Sequence ? new(Code.InvalidArgument, "settled")
+        : Mutation is null ? new(Code.InvalidArgument, "type")
         : Mutation.CheckShape() ?? FindUnusedToken(Mutation);
 
     // The caller expects that the token protects the network. Logs of earlier releases hold such mutations, so the state machine still applies them.

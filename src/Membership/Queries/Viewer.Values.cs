@@ -72,7 +72,8 @@ public sealed partial class Viewer
 
             // A cursor shows the name of its value, so a page that ends within hidden values ends after their scope.
             if (examined++ >= ValuesExaminedMax && key.Place != last.Place) return PageOf(items, new(last.Scope, "~"));
-            if (isShown && (items.Count == limit || bytes >= ValuePageBytesMax)) return PageOf(items, new(items[^1].Scope, items[^1].Name));
+            if (isShown && (items.Count == limit || bytes >= ValuePageBytesMax))
+                return PageOf(items, items is [.., var shown] ? new(shown.Scope, shown.Name) : null);
 
             last = key;
             if (!isShown) continue;
