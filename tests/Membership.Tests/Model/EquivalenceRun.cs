@@ -28,7 +28,7 @@ internal sealed class EquivalenceRun(Limits limits, HitTable hits)
         var before = State;
         var eventsBefore = Model.Events.Count;
         var expected = Model.Apply(entry);
-        var applied = StateMachine.Apply(before, ++_index, term: 1, entry.Encode());
+        var applied = StateMachine.Apply(before, ++_index, Replayer.TermOf(_index), entry.Encode());
         State = applied.State;
         return Difference("outcomes", expected, applied.Outcomes)
             ?? Difference("events", Model.Events[eventsBefore..], applied.Events.Select(Seen))
@@ -37,7 +37,7 @@ internal sealed class EquivalenceRun(Limits limits, HitTable hits)
             ?? Difference("invariants", [], Invariants.CheckStep(before, State));
     }
 
-    /// <summary>Compares the stored audit records with the latest events of the model.</summary>
+    /// <summary>Compares both trails with the latest events of the model.</summary>
     private string? CompareAudit()
     {
         var held = new List<ModelEvent>();
@@ -49,7 +49,9 @@ internal sealed class EquivalenceRun(Limits limits, HitTable hits)
                 EventText.Of(entry.Action, entry.Attributes)));
         }
 
-        return Difference("audit", Model.Events.TakeLast(limits.AuditRecordsMax), held);
+        var ofValues = State.Tables.Values.Events.From(0).Select(record => Seen(new RecordedEvent(record.Value.Encoded).Read()));
+        return Difference("audit", Model.Events.Where(e => !e.IsOfValue).TakeLast(limits.AuditRecordsMax), held)
+            ?? Difference("value trail", Model.Events.Where(e => e.IsOfValue).TakeLast(limits.ValueEventsMax), ofValues);
     }
 
     private static ModelEvent Seen(AppliedEvent e) =>

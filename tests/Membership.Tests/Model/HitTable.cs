@@ -30,7 +30,7 @@ internal sealed class HitTable
             Add("event", EventName(e.Text));
         }
 
-        Add(command, outcome.IsOk ? Success(mutation, outcome, changed) : Name(outcome.Code));
+        Add(command, outcome.IsOk ? Success(mutation, outcome, changed) : Rejection(outcome));
     }
 
     /// <summary>Returns the name of a code. Two codes have the name <c>not_a_member</c>, so the code of the role check gets another name here.</summary>
@@ -49,12 +49,22 @@ internal sealed class HitTable
         return text.ToString();
     }
 
+    /// <summary>Returns the code, and the culprit in a transaction. The rows of the commands have the codes that their own checks return.</summary>
+    private static string Rejection(Outcome outcome) => outcome switch
+    {
+        { Transaction.FailedCondition: not null } => $"{Name(outcome.Code)} (condition)",
+        { Transaction.FailedStep: not null, Code: Code.InvalidArgument or Code.Backbone } => $"{Name(outcome.Code)} (step)",
+        { Transaction.FailedStep: { } step } => step == 0 ? "first step rejected" : "later step rejected",
+        _ => Name(outcome.Code),
+    };
+
     /// <summary>Returns the kind of success that a caller can distinguish.</summary>
     private static string Success(Mutation mutation, Outcome outcome, bool changed) => mutation switch
     {
         RegisterNode when outcome.Results.Flag => "ok, existing",
         DeregisterNode when !outcome.Results.Flag => "ok, not existing",
         InviteToNetwork when outcome.Results.Flag => "ok, already_invited",
+        SetValue or RemoveValue => $"ok, {(outcome.Results.Flag ? "existing" : "not existing")}{(changed ? "" : ", no event")}",
         RespondInvite { Accept: false } => "ok, refused",
         JoinNetwork or RespondInvite => $"ok, as {outcome.Results.Role.ToText()}",
         _ => changed ? "ok" : "ok, no change",

@@ -51,6 +51,11 @@ internal sealed record LogEntry(long Time, ImmutableArray<Step> Steps)
     private static string Lists(Mutation mutation) => mutation switch
     {
         SetMemberTags m => $" [{string.Join(',', m.Tags)}]",
+        AddMemberTags m => $" [{string.Join(',', m.Tags)}]",
+        RemoveMemberTags m => $" [{string.Join(',', m.Tags)}]",
+        SetValue m => $" {m.Content.Kind} {m.Verdict}",
+        RunTransaction m => string.Concat(
+            m.Conditions.Select(condition => $"\n        if {condition}").Concat(m.Steps.Select(step => $"\n        {step}{Lists(step.Mutation)}"))),
         SetRbacPreassignments m => $" [{string.Join(',', m.Roles)}]",
         SetNetworkPolicy { AllowedPorts: { } ports } => $" [{string.Join(',', ports)}]",
         _ => "",

@@ -22,6 +22,7 @@ internal static class Logs
         from sent in Gen.Elements(2, 2, 2, 4)
         from sweep in Gen.Choose(1, 2)
         from isTight in Gen.Elements(false, true)
+        from keysKept in Gen.Elements(6, 1_000)
         let limits = new Limits
         {
             MaxNodes = 12,
@@ -37,6 +38,14 @@ internal static class Logs
             PreAssignmentsMax = 3,
             ExprPolicyBytesMax = 64,
             AuditRecordsMax = 20,
+            ValueEventsMax = 4,
+            ValueBytesMax = 16,
+            UniqueValueBytesMax = 4,
+            ValuesBytesMax = 8 * 132,
+            ScopeValuesMax = 2,
+            DeclarationsMax = 3,
+            IdempotencyKeyTtlMs = 245_000,
+            IdempotencyKeysKept = keysKept,
         }
         select isTight ? limits with { SessionsMax = 10, AdminSessionsMax = 3, ActorSessionsMax = 2, KeySessionsMax = 2, OutcomesMax = 4 } : limits;
 

@@ -138,18 +138,19 @@ internal sealed partial class MembershipModel
         return Code.Ok;
     }
 
-    private Code SetTags(SetMemberTags m)
+    private Code ChangeTags(NetworkId network, NodeId node, IReadOnlyList<string> given, NodeId? claimed, Func<List<string>, IEnumerable<string>> change)
     {
-        if (Fields(m.Network, m.Target, m.Node) is not Code.Ok and var fault) return fault;
-        if (ManagerGate(m.Network, m.Node) is not Code.Ok and var refusal) return refusal;
-        if (m.Tags.Length > Limits.TagsMax) return Code.TooManyTags;
-        if (!m.Tags.All(tag => IsLabel(tag, Limits.TagBytesMax))) return Code.TagInvalid;
-        if (Network(m.Network)!.Member(m.Target.Value) is not { } target) return Code.NotAMember;
+        if (Fields(network, node, claimed) is not Code.Ok and var fault) return fault;
+        if (ManagerGate(network, claimed) is not Code.Ok and var refusal) return refusal;
+        if (given.Count > Limits.TagsMax) return Code.TooManyTags;
+        if (!given.All(tag => IsLabel(tag, Limits.TagBytesMax))) return Code.TagInvalid;
+        if (Network(network)!.Member(node.Value) is not { } target) return Code.NotAMember;
+        var tags = change(target.Tags).Distinct().ToList();
+        if (tags.Count > Limits.TagsMax) return Code.TooManyTags;
 
-        var tags = m.Tags.Distinct().ToList();
         if (tags.SequenceEqual(target.Tags)) return Code.Ok;
         target.Tags = tags;
-        Own("member_tags.changed", ("network_id", m.Network), ("target_node_id", target.Node), ("tags", tags));
+        Own("member_tags.changed", ("network_id", network), ("target_node_id", target.Node), ("tags", tags));
         return Code.Ok;
     }
 }

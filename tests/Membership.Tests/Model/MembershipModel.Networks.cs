@@ -40,12 +40,14 @@ internal sealed partial class MembershipModel
         return Code.Ok;
     }
 
-    /// <summary>Assigns ids in ascending order, and afterwards the id that has been free for the longest time.</summary>
+    /// <summary>Assigns ids in ascending order, and afterwards the id that has been free for the longest time. Ids without leftovers come first.</summary>
     private ushort NextNetworkId()
     {
         if (LastNetworkId < Limits.MaxNetworkId) return ++LastNetworkId;
-        var freed = FreedNetworkIds[0];
-        FreedNetworkIds.RemoveAt(0);
+        var freed = FreedNetworkIds.OrderBy(id => Leftovers.Any(member => member.Network == id)).First();
+        FreedNetworkIds.Remove(freed);
+        Leftovers.RemoveAll(member => member.Network == freed);
+        EndValuesWithoutScope();
         return freed;
     }
 
@@ -69,6 +71,7 @@ internal sealed partial class MembershipModel
             ("enterprise", network.Enterprise));
         DropAll(network, "network_deleted");
         Networks.Remove(network);
+        if (Version >= 3) Leftovers.AddRange(network.Members.Select(member => (network.Id, member.Node)));
         FreedNetworkIds.Add(network.Id);
         return Code.Ok;
     }

@@ -42,6 +42,7 @@ internal sealed partial class MembershipModel
         foreach (var invite in Invites.Where(invite => invite.Target == node.Id || invite.Inviter == node.Id).ToList())
             Drop(invite, "node_deregistered");
         Nodes.Remove(node);
+        Leftovers.RemoveAll(member => member.Node == node.Id);
         return Code.Ok;
     }
 

@@ -7,6 +7,7 @@ internal sealed partial class MembershipModel
     {
         // `settled` must be lower than the sequence of the request.
         if (proposal.Settled >= proposal.RequestId.Sequence) return Refused(Code.InvalidArgument);
+        proposal = proposal with { Actor = WithKeyVersion(proposal.Actor) };
         var owner = ModelSessionOwner.Of(proposal.Actor, proposal.RequestId.Client);
         var session = Sessions.Find(held => held.Owner == owner);
 
@@ -19,6 +20,7 @@ internal sealed partial class MembershipModel
         }
 
         if (session?.Floor >= proposal.RequestId.Sequence) return Refused(Code.RequestSettled);
+        if (HasKey(proposal) && Keys.Find(held => held.Owner == owner) is { } key) return Repeat(key, proposal);
 
         // (2) the age of a signed request
         if (proposal.IssuedAt * 1000 is { } issuedAt)
@@ -30,10 +32,14 @@ internal sealed partial class MembershipModel
 
         // (3) the version of the key or token, including the join token (2.7)
         if (IsStale(proposal.Actor)) return Refused(Code.StaleCredential, proposal.Actor.Kind.ToString());
-        if (proposal.Mutation is JoinNetwork join && IsStale(join)) return Refused(Code.StaleCredential, "proof");
+        if (HasStaleProof(proposal.Mutation)) return Refused(Code.StaleCredential, "proof");
 
         // (4) the limits
-        if (session is null)
+        if (HasKey(proposal))
+        {
+            if (MakeRoomForKey(owner) is { } refusal) return refusal;
+        }
+        else if (session is null)
         {
             if (!EndsStandstill(proposal) && MakeRoom(owner) is { } refusal) return refusal;
         }
@@ -46,9 +52,18 @@ internal sealed partial class MembershipModel
         // (5) the command
         var eventsBefore = Events.Count;
         var outcome = Decide(proposal);
-        Record(owner, session, proposal, outcome);
+        if (HasKey(proposal)) Keep(owner, proposal, outcome);
+        else Record(owner, session, proposal, outcome);
         Hits.AddDecided(proposal.Mutation, outcome, Events.Skip(eventsBefore));
         return outcome;
+    }
+
+    /// <summary>Since state version 5, the key version 0 stands for the node's current key (2.7).</summary>
+    private Actor WithKeyVersion(Actor actor)
+    {
+        if (Version < 5 || actor is not { Kind: ActorKind.Node, Version: 0 } || Node(actor.Node) is not { } node) return actor;
+        Hits.Add("session", node.KeyVersion == 1 ? "current key" : "current key, rotated");
+        return Actor.ForNode(actor.Node, node.KeyVersion);
     }
 
     private bool IsStale(Actor actor) => actor.Kind switch
@@ -58,8 +73,13 @@ internal sealed partial class MembershipModel
         _ => false,
     };
 
-    private bool IsStale(JoinNetwork join) =>
-        join.Proof is { } proof && Network(join.Network)?.JoinToken is { } token && token.Version != proof.Version;
+    private bool HasStaleProof(Mutation mutation) => mutation switch
+    {
+        JoinNetwork { Proof: { } proof } join => Network(join.Network)?.JoinToken is { } token && token.Version != proof.Version,
+        RunTransaction transaction when DecodingNow(transaction) == Code.Ok => transaction.Steps.Any(step =>
+            step is { NetworkFrom: null, Mutation: JoinNetwork { Proof.Version: not TokenProof.OfEarlierStep } } && HasStaleProof(step.Mutation)),
+        _ => false,
+    };
 
     /// <summary>The correction of cluster time works without a free session, because sessions do not expire until then.</summary>
     private bool EndsStandstill(Proposal proposal) => IsAhead && proposal is { Mutation: CorrectClusterTime, Actor.IsAdmin: true };
@@ -69,13 +89,7 @@ internal sealed partial class MembershipModel
     /// </summary>
     private Outcome? MakeRoom(ModelSessionOwner owner)
     {
-        var bound = owner.Kind switch
-        {
-            ActorKind.Admin => Limits.AdminSessionsMax,
-            ActorKind.Key => Limits.KeySessionsMax,
-            _ => Limits.ActorSessionsMax,
-        };
-        if (Sessions.Count(held => held.Owner.SharesBoundWith(owner)) >= bound)
+        if (Sessions.Count(held => held.Owner.SharesBoundWith(owner)) >= BoundOf(owner))
             return Refused(Code.TooManySessions, owner.Kind.ToString());
         if (Sessions.Count < Limits.SessionsMax) return null;
 
@@ -90,6 +104,13 @@ internal sealed partial class MembershipModel
         Hits.Add("session", longestUnused.GreatestIssuedAt is null ? "pushed out, unsigned" : "pushed out, signed");
         return null;
     }
+
+    private int BoundOf(ModelSessionOwner owner) => owner.Kind switch
+    {
+        ActorKind.Admin => Limits.AdminSessionsMax,
+        ActorKind.Key => Limits.KeySessionsMax,
+        _ => Limits.ActorSessionsMax,
+    };
 
     private void Record(ModelSessionOwner owner, ModelSession? session, Proposal proposal, Outcome outcome)
     {

@@ -20,6 +20,7 @@ internal sealed partial class MembershipModel
         if (version <= Version) return;
         if (Version == 1) _lastSigned = _hasSigned || Time - FoundedAt > Limits.SessionTtlMs ? (Time, SessionTime) : null;
         Version = version;
+        NoteChanges();
     }
 
     private void MoveTime(long leaderTime)

@@ -6,6 +6,7 @@ namespace Membership.Tests.Model;
 /// </summary>
 internal sealed partial class MembershipModel(Limits limits)
 {
+    private long _entries;
     private Actor _actor;
     private string _actorRole = "";
     private Results _results;
@@ -29,20 +30,20 @@ internal sealed partial class MembershipModel(Limits limits)
 
     public long SessionFloorTime { get; private set; }
 
-    public List<ModelNode> Nodes { get; } = [];
+    public List<ModelNode> Nodes { get; private set; } = [];
 
     /// <summary>In the order of creation.</summary>
-    public List<ModelNetwork> Networks { get; } = [];
+    public List<ModelNetwork> Networks { get; private set; } = [];
 
     /// <summary>In the order of arrival.</summary>
-    public List<ModelInvite> Invites { get; } = [];
+    public List<ModelInvite> Invites { get; private set; } = [];
 
     /// <summary>The id that has been free for the longest time comes first.</summary>
-    public List<ushort> FreedNetworkIds { get; } = [];
+    public List<ushort> FreedNetworkIds { get; private set; } = [];
 
     public List<ModelSession> Sessions { get; } = [];
 
-    /// <summary>All events. The state stores the latest ones as audit records.</summary>
+    /// <summary>All events. The state stores the latest ones in its two trails.</summary>
     public List<ModelEvent> Events { get; } = [];
 
     public HitTable Hits { get; init; } = new();
@@ -54,6 +55,7 @@ internal sealed partial class MembershipModel(Limits limits)
     /// <summary>Applies one log entry (2.3, 2.5): the time, expired invites, and then each mutation with its own revision.</summary>
     public List<Outcome> Apply(LogEntry entry)
     {
+        _entries++;
         if (entry.StateVersion is { } version)
         {
             RaiseVersion(version);
@@ -63,6 +65,7 @@ internal sealed partial class MembershipModel(Limits limits)
         MoveTime(entry.Time);
         Sweep(Limits.SweepMax);
         Sessions.RemoveAll(IsExpired);
+        RemoveEndedKeys();
         var outcomes = new List<Outcome>();
         foreach (var step in entry.Steps)
         {
@@ -70,6 +73,7 @@ internal sealed partial class MembershipModel(Limits limits)
             outcomes.Add(step.Proposal is { } proposal ? Mutate(proposal) : Unreadable());
         }
 
+        RemoveLeftovers();
         return outcomes;
     }
 
@@ -102,6 +106,23 @@ internal sealed partial class MembershipModel(Limits limits)
     private Outcome Decide(Proposal proposal)
     {
         _actor = proposal.Actor;
+        var events = new List<(string Role, string Text)>();
+        var outcome = DecodingNow(proposal.Mutation) is not Code.Ok and var fault ? new(fault, Revision)
+            : proposal.Mutation is RunTransaction transaction ? Transact(transaction, events)
+            : Run(proposal.Mutation, events);
+        if (outcome.IsOk) Events.AddRange(events.Select(e => new ModelEvent(Revision, Time, _actor.ToString(), e.Role, proposal.RequestId, e.Text)));
+        return outcome;
+    }
+
+    /// <summary>Like <see cref="Decoding"/>, for the present state version.</summary>
+    private Code DecodingNow(Mutation mutation) =>
+        Version < 5 && mutation is RunTransaction or SetValue or RemoveValue or DeclareValue or AddMemberTags or RemoveMemberTags
+            ? Code.UnknownCommand
+            : Decoding(mutation);
+
+    /// <summary>Applies a command or a step of a transaction, and adds its events with the role of the actor.</summary>
+    private Outcome Run(Mutation mutation, List<(string Role, string Text)> events)
+    {
         _actorRole = _actor.Kind switch
         {
             ActorKind.Admin => "admin",
@@ -114,10 +135,11 @@ internal sealed partial class MembershipModel(Limits limits)
         _inviteEvents.Clear();
         _successionEvents.Clear();
 
-        var code = Row(proposal.Mutation);
+        var code = Row(mutation);
         if (code != Code.Ok) return new(code, Revision);
-        foreach (var text in EventsInOrder())
-            Events.Add(new(Revision, Time, _actor.ToString(), _actorRole, proposal.RequestId, text));
+        events.AddRange(EventsInOrder().Select(text => (_actorRole, text)));
+        EndValuesWithoutScope();
+        NoteChanges();
         return new(code, Revision, _results);
     }
 
@@ -151,10 +173,15 @@ internal sealed partial class MembershipModel(Limits limits)
         PromoteMember m => Promote(m),
         DemoteMember m => Demote(m),
         TransferOwnership m => Transfer(m),
-        SetMemberTags m => SetTags(m),
+        SetMemberTags m => ChangeTags(m.Network, m.Target, m.Tags, m.Node, _ => m.Tags),
+        AddMemberTags m => ChangeTags(m.Network, m.Target, m.Tags, m.Node, held => held.Concat(m.Tags)),
+        RemoveMemberTags m => ChangeTags(m.Network, m.Target, m.Tags, m.Node, held => held.Except(m.Tags)),
         InviteToNetwork m => Invite(m),
         RespondInvite m => Respond(m),
         RevokeInvite m => Revoke(m),
+        DeclareValue m => Declare(m),
+        SetValue m => Set(m),
+        RemoveValue m => Remove(m),
         CorrectClusterTime => CorrectTime(),
         MalformedMutation => Code.InvalidArgument,
         _ => Code.UnknownCommand,

@@ -10,7 +10,7 @@ namespace Membership.Tests.Model;
 public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties(output)
 {
     // A few logs do not reach the rare pairs, so the hard cases are the rows.
-    [SeededProperty(25)]
+    [SeededProperty(30)]
     public Property The_state_machine_matches_the_model() => Prop.ForAll(Logs.Of(200), log =>
     {
         var hits = new HitTable();

@@ -10,7 +10,14 @@ internal sealed class ModelNode
     public uint KeyVersion { get; set; } = 1;
     public string ExternalId { get; set; } = "";
     public bool TaskExec { get; set; }
-    public List<PublicKey> FormerKeys { get; } = [];
+    public List<PublicKey> FormerKeys { get; private set; } = [];
+
+    public ModelNode Copy()
+    {
+        var copy = (ModelNode)MemberwiseClone();
+        copy.FormerKeys = [.. FormerKeys];
+        return copy;
+    }
 }
 
 internal sealed class ModelMember
@@ -19,6 +26,8 @@ internal sealed class ModelMember
     public required Role Role { get; set; }
     public required long JoinedAt { get; init; }
     public List<string> Tags { get; set; } = [];
+
+    public ModelMember Copy() => (ModelMember)MemberwiseClone();
 }
 
 internal sealed class ModelNetwork
@@ -38,13 +47,21 @@ internal sealed class ModelNetwork
     public List<PreAssignment> PreAssignments { get; set; } = [];
 
     /// <summary>In join order.</summary>
-    public List<ModelMember> Members { get; } = [];
+    public List<ModelMember> Members { get; private set; } = [];
 
     public ModelMember? Owner => Members.Find(member => member.Role == Role.Owner);
 
     public ModelMember? Member(uint node) => Members.Find(member => member.Node == node);
 
     public bool IsFull => MaxMembers != 0 && Members.Count >= MaxMembers;
+
+    /// <summary>The copy shares the lists that commands replace as a whole.</summary>
+    public ModelNetwork Copy()
+    {
+        var copy = (ModelNetwork)MemberwiseClone();
+        copy.Members = Members.ConvertAll(member => member.Copy());
+        return copy;
+    }
 }
 
 internal sealed record ModelInvite(ushort Network, uint Target, uint Inviter, long CreatedAt);
@@ -78,5 +95,11 @@ internal sealed class ModelSession
     public SortedDictionary<ulong, ModelOutcome> Outcomes { get; } = [];
 }
 
+internal sealed record ModelKey(ModelSessionOwner Owner, ModelOutcome Stored, long LastUse);
+
 /// <summary>An event as text: its action and its sorted attributes.</summary>
-internal sealed record ModelEvent(ulong Revision, long Time, string Actor, string ActorRole, RequestId? RequestId, string Text);
+internal sealed record ModelEvent(ulong Revision, long Time, string Actor, string ActorRole, RequestId? RequestId, string Text)
+{
+    /// <summary>True for an event of the value trail, and false for one of the audit trail.</summary>
+    public bool IsOfValue => Text.StartsWith("value.set{", StringComparison.Ordinal) || Text.StartsWith("value.removed{", StringComparison.Ordinal);
+}

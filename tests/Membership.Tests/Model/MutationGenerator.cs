@@ -5,7 +5,7 @@ using System.Text;
 namespace Membership.Tests.Model;
 
 /// <summary>Generates random commands and their actors from small sets, so that they often concern the same objects.</summary>
-internal sealed class MutationGenerator
+internal sealed partial class MutationGenerator
 {
     private static readonly string[] GoodNames = ["a", "net", "c-1", "0", "x9", "longer-name"];
 
@@ -39,13 +39,14 @@ internal sealed class MutationGenerator
     {
         if (_model.LastNodeId < 4 && _chance.Percent(80)) return Registration();
         if (_model.LastNetworkId < 2 && _chance.Percent(60)) return Creation();
+        if (_chance.Percent(_model.Version >= 5 ? 40 : 2)) return OfVersion5();
         return _chance.Weighted(_weights) switch
         {
             0 => (AnyActor(), new UnknownMutation()),
             1 => Registration(),
             2 => NodeCommand(node => new DeregisterNode(node)),
             3 => NodeCommand(node => new RotateNodeKey(node, _chance.Pick(_keys), Verdict(Code.KeyInvalid, Code.SignatureInvalid))),
-            4 => (AdminMostly(), new SetExternalId(AnyNode(), _chance.Pick(ExternalIds))),
+            4 => (AdminMostly(), ExternalIdChange()),
             5 => NodeCommand(node => new SetTaskExec(node, _chance.Percent(50))),
             6 => Creation(),
             7 => NetworkCommand((network, node) => new DeleteNetwork(network, node)),
@@ -77,6 +78,20 @@ internal sealed class MutationGenerator
         var actor = _chance.Percent(60) ? Actor.ForKey(_chance.Percent(95) ? key : _chance.Pick(_keys)) : AdminMostly();
         var hasExternalId = _chance.Percent(actor.IsAdmin ? 60 : 8);
         return (actor, new RegisterNode(key, hasExternalId ? _chance.Pick(ExternalIds) : null, Verdict(Code.KeyInvalid)));
+    }
+
+    /// <summary>Often gives a member an id that has another pre-assigned role in its network.</summary>
+    private SetExternalId ExternalIdChange()
+    {
+        List<SetExternalId> changes =
+        [
+            .. from network in _model.Networks
+               from member in network.Members
+               from waiting in network.PreAssignments
+               where member.Role != Role.Owner && member.Role != waiting.Role
+               select new SetExternalId(new(member.Node), waiting.ExternalId),
+        ];
+        return changes.Count > 0 && _chance.Percent(60) ? _chance.Pick(changes) : new(AnyNode(), _chance.Pick(ExternalIds));
     }
 
     private (Actor, Mutation) NodeCommand(Func<NodeId, Mutation> command)
@@ -243,9 +258,10 @@ internal sealed class MutationGenerator
         _ => Actor.ForKey(_chance.Pick(_keys)),
     };
 
-    /// <summary>Returns a node with the version of its current key, and rarely with another version.</summary>
+    /// <summary>Returns a node with the version of its current key, and rarely with another version. The version 0 stands for the current key.</summary>
     private Actor AsNode(NodeId node)
     {
+        if (_model.Version >= 5 && _chance.Percent(10)) return Actor.ForNode(node, keyVersion: 0);
         ulong version = _model.Node(node)?.KeyVersion ?? 1;
         return Actor.ForNode(node, _chance.Percent(96) ? version : version - 1 + 2 * (ulong)_chance.Between(0, 1));
     }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using Membership.Events;
 using Membership.Snapshots;
 using Membership.State;
 
@@ -15,21 +16,26 @@ internal sealed class Replayer(MembershipState state)
 
     public IReadOnlyList<Outcome> Outcomes => _outcomes;
 
+    public List<AppliedEvent> Events { get; } = [];
+
     public static Replayer Founded(Limits limits) => new(MembershipState.Founded("laws", limits));
 
     /// <summary>Creates a replica that received this snapshot instead of the earlier entries.</summary>
     public static Replayer Restored(byte[] snapshot, Limits limits) =>
         new(SnapshotReader.Read(new MemoryStream(snapshot, writable: false), limits));
 
+    /// <summary>A term lasts seven entries, so that snapshots and conditions meet different terms.</summary>
+    public static long TermOf(long index) => 1 + index / 7;
+
     public void Apply(IEnumerable<ReadOnlySequence<byte>> entries)
     {
         foreach (var entry in entries)
         {
-            // A term lasts seven entries, so that snapshots contain different terms.
             var index = State.AppliedIndex + 1;
-            var applied = StateMachine.Apply(State, index, term: 1 + index / 7, entry);
+            var applied = StateMachine.Apply(State, index, TermOf(index), entry);
             State = applied.State;
             _outcomes.AddRange(applied.Outcomes);
+            Events.AddRange(applied.Events);
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Membership.Tests.Model;
 
-/// <summary>Assigns request ids to mutations: usually the next sequence of a client, sometimes a retry, a reused id or a settled one.</summary>
+/// <summary>Assigns request ids to mutations: usually the next sequence of a client, sometimes a key, a retry, a reused id or a settled one.</summary>
 internal sealed class RequestGenerator(Chance chance)
 {
     private readonly Dictionary<(ModelSessionOwner Owner, ulong Client), ulong> _sequences = [];
@@ -11,7 +11,10 @@ internal sealed class RequestGenerator(Chance chance)
     /// <param name="time">Cluster time when the request is applied, Unix ms.</param>
     public Proposal Next(Actor actor, Mutation mutation, long time)
     {
-        if (_sent.Count > 0 && chance.Percent(6)) return chance.Pick(_sent);
+        if (_sent.Count > 0 && chance.Percent(6)) return Retry(chance.Pick(_sent), time);
+        if (chance.Percent(12))
+            return Send(new(RequestId.ForKey($"key {chance.Between(1, 30)}"), new(0, ++_content), actor, mutation) { IssuedAt = IssuedAt(actor, time) });
+
         var client = (ulong)(chance.Percent(70) ? 1 : chance.Between(2, 5));
         var owner = ModelSessionOwner.Of(actor, client);
         var last = _sequences.GetValueOrDefault((owner, client));
@@ -22,11 +25,19 @@ internal sealed class RequestGenerator(Chance chance)
             _ => last + 1,
         };
         _sequences[(owner, client)] = Math.Max(last, sequence);
-        var proposal = new Proposal(new(client, sequence), new(0, ++_content), actor, mutation)
+        return Send(new(new(client, sequence), new(0, ++_content), actor, mutation)
         {
             Settled = Settled(sequence),
             IssuedAt = IssuedAt(actor, time),
-        };
+        });
+    }
+
+    /// <summary>A repetition with an idempotency key may have another time.</summary>
+    private Proposal Retry(Proposal first, long time) =>
+        first.RequestId.Sequence == ulong.MaxValue && chance.Percent(50) ? first with { IssuedAt = IssuedAt(first.Actor, time) } : first;
+
+    private Proposal Send(Proposal proposal)
+    {
         _sent.Add(proposal);
         if (_sent.Count > 40) _sent.RemoveAt(0);
         return proposal;

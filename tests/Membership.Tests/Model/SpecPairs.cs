@@ -9,6 +9,7 @@ internal static class SpecPairs
     // The role check (2.8) for a node, for a network's admin token, and for a key without a node.
     private const string Gate = "network_not_found actor_not_a_member role_required not_authorized";
     private const string Fields = "invalid_argument backbone";
+    private const string WriterGate = $"unknown_command {Fields} value_name_invalid not_authorized network_not_found node_not_found not_a_member";
 
     public static IReadOnlyList<(string Row, string Outcome)> Required { get; } =
     [
@@ -43,6 +44,8 @@ internal static class SpecPairs
         .. Row("demote_member", $"ok {Fields} {Gate} not_a_member enterprise_required cannot_change_owner already_plain_member"),
         .. Row("transfer_ownership", $"ok {Fields} {Gate} not_a_member enterprise_required already_owner"),
         .. Row("set_member_tags", $"{Fields} {Gate} not_a_member too_many_tags tag_invalid", "ok", "ok, no change"),
+        .. Row("add_member_tags", $"unknown_command {Fields} {Gate} not_a_member too_many_tags tag_invalid", "ok", "ok, no change"),
+        .. Row("remove_member_tags", $"unknown_command {Fields} {Gate} not_a_member too_many_tags tag_invalid", "ok", "ok, no change"),
         .. Row(
             "invite_to_network",
             $"{Fields} {Gate} self_invite node_not_found enterprise_required not_invite_network already_member inbox_full "
@@ -52,6 +55,23 @@ internal static class SpecPairs
             "respond_invite", $"{Fields} not_authorized invite_not_found network_full",
             "ok, refused", "ok, as owner", "ok, as admin", "ok, as member"),
         .. Row("revoke_invite", $"ok {Fields} {Gate} invite_not_found"),
+        .. Row(
+            "declare_value", "unknown_command invalid_argument admin_required value_name_invalid value_too_large value_name_in_use too_many_values",
+            "ok", "ok, no change"),
+        .. Row(
+            "set_value", $"{WriterGate} value_too_large value_invalid value_taken too_many_values values_full",
+            "ok, existing", "ok, existing, no event", "ok, not existing", "ok, not existing, no event"),
+        .. Row("remove_value", WriterGate, "ok, existing", "ok, existing, no event", "ok, not existing, no event"),
+        .. Row(
+            "run_transaction", "unknown_command invalid_argument", "invalid_argument (condition)", "backbone (condition)", "invalid_argument (step)",
+            "backbone (step)", "not_authorized (condition)", "condition_failed (condition)", "first step rejected", "later step rejected",
+            "ok", "ok, no change"),
+        .. Row("step", "", "link to a node", "link to a network", "credential replaced"),
+        .. Row("condition", "", "Leader term holds", "Leader term fails", "network is hidden", "member is hidden", "value is hidden"),
+        .. from check in Words("Exists Absent Unchanged")
+           from subject in Words("node network member value")
+           from result in Words("holds fails")
+           select ("condition", $"{check} {subject} {result}"),
         .. Row("correct_cluster_time", "unknown_command admin_required", "ok", "ok, no change"),
         .. Row(
             "session",
@@ -59,7 +79,8 @@ internal static class SpecPairs
             "repeated success", "repeated rejection", "request_expired (behind)", "request_expired (floor time)",
             "stale_credential (Node)", "stale_credential (NetworkAdmin)", "stale_credential (proof)", "too_many_sessions (Admin)",
             "too_many_sessions (NetworkAdmin)", "too_many_sessions (Node)", "too_many_sessions (Key)",
-            "pushed out, signed", "pushed out, unsigned", "gone by age"),
+            "pushed out, signed", "pushed out, unsigned", "gone by age", "current key", "current key, rotated", "repeated with a key",
+            "request_id_reused (key)", "too_many_sessions (keys)", "overloaded (keys)", "key gone by age", "key crowded out"),
         .. Row("entry", "unknown_command invalid_argument", "unreadable mutation"),
         .. Row("sweep", "some full"),
         .. Row("time", "", "went back"),
@@ -69,7 +90,7 @@ internal static class SpecPairs
             + "network.deleted network.renamed network.enterprise_changed network.join_rule_changed network.admin_token_changed "
             + "network.policy_changed network.expr_policy_set network.expr_policy_cleared rbac.preassignments_set network.joined "
             + "network.left member.kicked member.promoted member.demoted network.ownership_transferred member_tags.changed "
-            + "invite.created invite.responded invite.expired cluster.time_corrected",
+            + "invite.created invite.responded invite.expired value.set value.removed value.declared cluster.time_corrected",
             "network.owner_changed (succession)", "network.owner_changed (first_joiner)", "member.promoted (pre_assignment)",
             "member.demoted (pre_assignment)", "invite.revoked (revoked)", "invite.revoked (inviter_left)",
             "invite.revoked (inviter_kicked)", "invite.revoked (inviter_demoted)", "invite.revoked (node_deregistered)",
@@ -87,5 +108,7 @@ internal static class SpecPairs
     ];
 
     private static IEnumerable<(string, string)> Row(string row, string outcomes, params string[] more) =>
-        outcomes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Concat(more).Select(outcome => (row, outcome));
+        Words(outcomes).Concat(more).Select(outcome => (row, outcome));
+
+    private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }

@@ -12,7 +12,7 @@ internal static class StateView
 {
     public static List<object> Of(MembershipModel model)
     {
-        var view = new View();
+        var view = new View(model.Version);
         view.Add($"revision {model.Revision} time {model.Time} founded {model.FoundedAt}");
         view.Add($"last node {model.LastNodeId} last network {model.LastNetworkId} floor time {model.SessionFloorTime}");
         view.Add($"version {model.Version} session time {model.SessionTime} time floor {model.TimeFloor}");
@@ -25,12 +25,20 @@ internal static class StateView
             if (network.ExprPolicy.Length > 0) view.Add($"  policy {Convert.ToHexString(network.ExprPolicy)}");
             foreach (var waiting in network.PreAssignments.OrderBy(waiting => MembershipModel.Folded(waiting.ExternalId), StringComparer.Ordinal))
                 view.Add($"  waits {waiting.ExternalId} {waiting.Role}");
+            view.AddChange(model.UnchangedSince(new NetworkId(network.Id)));
             foreach (var member in network.Members)
+            {
                 view.AddMember(member.Node, member.Role, member.JoinedAt, member.Tags);
+                view.AddChange(model.UnchangedSince(Scope.Of(new(network.Id), new(member.Node))));
+            }
         }
 
         foreach (var node in model.Nodes.OrderBy(node => node.Id))
+        {
             view.AddNode(node.Id, node.Key, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, node.FormerKeys);
+            view.AddChange(model.UnchangedSince(new NodeId(node.Id)));
+        }
+
         foreach (var invite in model.Invites.OrderBy(invite => invite.Target).ThenBy(invite => invite.CreatedAt))
             view.AddInvite(invite.Target, invite.Network, invite.Inviter, invite.CreatedAt);
         foreach (var session in model.Sessions.OrderBy(session => session.LastUseRevision))
@@ -41,23 +49,28 @@ internal static class StateView
             foreach (var (sequence, (content, outcome)) in session.Outcomes) view.AddOutcome(sequence, content, outcome);
         }
 
+        foreach (var (owner, (content, outcome), lastUse) in model.Keys) view.AddKey(owner, lastUse, content, outcome);
+        view.Lines.AddRange(model.Declarations.OrderBy(declaration => declaration.Name, StringComparer.Ordinal));
+        view.Lines.AddRange(
+            model.Values.OrderBy(value => (value.Scope.Network?.Value, value.Scope.Node?.Value)).ThenBy(value => value.Name, StringComparer.Ordinal));
         return view.Lines;
     }
 
     public static List<object> Of(MembershipState state)
     {
-        var (view, t, header) = (new View(), state.Tables, state.Header);
+        var (view, t, header) = (new View(state.Version), state.Tables, state.Header);
         view.Add($"revision {header.Revision} time {header.Time} founded {header.FoundedAt}");
         view.Add($"last node {header.LastNodeId} last network {header.LastNetworkId} floor time {header.SessionFloorTime}");
         view.Add($"version {header.StateVersion} session time {header.SessionTime} time floor {header.TimeFloor}");
         view.Add($"freed {string.Join(',', Values(t.FreedIds))}");
-        foreach (var (id, network) in t.Networks) AddNetwork(view, t, id, network);
+        foreach (var (id, network) in t.Networks) AddNetwork(view, t, id, network, header.ChangesKnownSince);
         foreach (var (id, node) in t.Nodes)
         {
             var (from, to) = Ranges.FormerKeys(id);
             var former = new List<PublicKey>();
             foreach (var (_, key) in t.FormerKeys.Between(from, to)) former.Add(key);
             view.AddNode(id.Value, node.PublicKey, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, former);
+            view.AddChange(Math.Max(node.ChangedAt, header.ChangesKnownSince));
         }
 
         // Inboxes are ordered by target, time and arrival.
@@ -70,18 +83,24 @@ internal static class StateView
         foreach (var (_, key) in t.SessionsByUse)
         {
             Assert.True(t.Sessions.TryGetValue(key, out var session));
-            var owner = new ModelSessionOwner(
-                key.Kind, key.Id, key.Kind == ActorKind.Key ? key.PublicKey.ToString() : "", key.Client);
-            view.AddSession(
-                owner, session.MinSequence, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt);
-            foreach (var (sequence, stored) in session.Outcomes)
-                view.AddOutcome(sequence, stored.Content, new(stored.Code, stored.Revision, stored.Results));
+            view.AddSession(OwnerOf(key), session.MinSequence, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt);
+            foreach (var (sequence, stored) in session.Outcomes) view.AddOutcome(sequence, stored.Content, stored.ToRepeated());
         }
 
+        foreach (var (_, key) in t.KeyedByUse)
+        {
+            Assert.True(t.KeyedOutcomes.TryGetValue(key, out var keyed));
+            view.AddKey(OwnerOf(key), keyed.LastUse, keyed.Outcome.Content, keyed.Outcome.ToRepeated());
+        }
+
+        view.Lines.AddRange(Values(t.Values.Declarations));
+        foreach (var (key, row) in t.Values.Rows) view.Add(new StoredValue(key.Scope, key.Name, row.Content, row.Revision));
         return view.Lines;
     }
 
-    private static void AddNetwork(View view, in Tables t, NetworkId id, Network network)
+    private static ModelSessionOwner OwnerOf(in SessionKey key) => new(key.Kind, key.Id, key.Kind == ActorKind.Key ? key.PublicKey.ToString() : "", key.Client);
+
+    private static void AddNetwork(View view, in Tables t, NetworkId id, Network network, ulong knownSince)
     {
         view.AddNetwork(
             id.Value, network.Name, network.JoinRule, network.Enterprise, network.CreatedAt, network.JoinToken,
@@ -90,11 +109,13 @@ internal static class StateView
         if (t.ExprPolicies.TryGetValue(id, out var document)) view.Add($"  policy {Convert.ToHexString(document.Span)}");
         var (from, to) = Ranges.PreAssignments(id);
         foreach (var (_, waiting) in t.PreAssignments.Between(from, to)) view.Add($"  waits {waiting.ExternalId} {waiting.Role}");
+        view.AddChange(Math.Max(network.ChangedAt, knownSince));
         var (first, last) = Ranges.ByJoin(id);
         foreach (var (_, node) in t.MembersByJoin.Between(first, last))
         {
             Assert.True(t.Members.TryGetValue(id, node, out var member));
             view.AddMember(node.Value, member.Role, member.JoinedAt, member.Tags);
+            view.AddChange(Math.Max(Math.Max(member.JoinRevision, member.ChangedAt), knownSince));
         }
     }
 
@@ -107,7 +128,7 @@ internal static class StateView
     }
 
     /// <summary>The lines of both state machines.</summary>
-    private sealed class View
+    private sealed class View(uint stateVersion)
     {
         public List<object> Lines { get; } = [];
 
@@ -136,7 +157,19 @@ internal static class StateView
             Add(("session", owner, minSequence, lastUse, lastUseRevision, issuedAt));
 
         public void AddOutcome(ulong sequence, Fingerprint content, Outcome outcome) =>
-            Add(("outcome", sequence, content, outcome.Code, outcome.Revision, outcome.Results));
+            Add(("outcome", sequence, content, outcome.Code, outcome.Revision, outcome.Results, outcome.Transaction));
+
+        public void AddKey(ModelSessionOwner owner, long lastUse, Fingerprint content, Outcome outcome)
+        {
+            Add(("key", owner, lastUse));
+            AddOutcome(ulong.MaxValue, content, outcome);
+        }
+
+        /// <summary>Adds the revision since which the record of the previous line is unchanged.</summary>
+        public void AddChange(ulong? revision)
+        {
+            if (stateVersion >= 5) Add(("unchanged since", revision));
+        }
 
         private static string Token(VersionedVerifier? token) =>
             token is { } held ? $"{held.Version}:{held.Verifier.Salt}:{Convert.ToHexString(held.Verifier.Mac.Bytes)}" : "none";

@@ -28,6 +28,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
                 Assert.Equal(step.After.Digest, store.Summary.Digest);
             }
         },
+        ("the steps of a transaction are undone", step => step.IsUndone),
         ("a node is deregistered", step => step.Had<DeregisterNode>(Code.Ok)),
         ("an invite expires", step => step.Emitted<InviteExpired>().Any()));
 
@@ -45,6 +46,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
                 Assert.True(history.Steps.SelectMany(step => step.Outcomes).SequenceEqual(replay.Outcomes), "The outcomes differ.");
                 Assert.Equal(history.State.Digest, replay.State.Digest);
             },
+            ("the steps of a transaction are undone", step => step.IsUndone),
             ("a network is deleted", step => step.Had<DeleteNetwork>(Code.Ok)),
             ("an invite expires", step => step.Emitted<InviteExpired>().Any())));
 
@@ -66,7 +68,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
     public Property Decoding_gives_the_same_request_for_every_command_and_for_invalid_fields() => Prop.ForAll(Logs.Of(200), log =>
     {
         var proposals = log.Entries.SelectMany(entry => entry.Steps).Select(step => step.Proposal).OfType<Proposal>()
-            .Where(proposal => proposal.Mutation is not (UnknownMutation or MalformedMutation)).ToList();
+            .Where(proposal => MembershipModel.Decoding(proposal.Mutation) == Code.Ok).ToList();
         Verify(
             () => proposals.ForEach(sent => AssertEqual(sent, EntryContent.Read(History.Encode(History.Start, [sent]))!.Mutations[0].Proposal)),
             () => Enum.GetValues<MutationKind>().Select(kind => (kind.ToText(), proposals.Count(proposal => proposal.Mutation.Kind == kind))));
@@ -109,14 +111,13 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
     {
         Assert.NotNull(read);
         Assert.True(sent == read with { Mutation = sent.Mutation }, $"Sent {sent}, but read {read}.");
-        Assert.Equal(sent.Mutation.GetType(), read.Mutation.GetType());
-        foreach (var field in sent.Mutation.GetType().GetProperties())
-            Assert.True(Items(field.GetValue(sent.Mutation)).SequenceEqual(Items(field.GetValue(read.Mutation))), $"{field.Name} of {sent.Mutation} differs.");
+        Assert.True(Items(sent.Mutation).SequenceEqual(Items(read.Mutation)), $"Sent {sent.Mutation}, but read {read.Mutation}.");
 
         static IEnumerable<object?> Items(object? value) => value switch
         {
+            Mutation or TransactionStep => value.GetType().GetProperties().SelectMany(field => Items(field.GetValue(value)).Prepend(field)),
             ReadOnlyMemory<byte> bytes => bytes.ToArray().Cast<object>(),
-            IEnumerable list and not string => list.Cast<object>(),
+            IEnumerable list and not string => list.Cast<object>().SelectMany(Items),
             _ => Enumerable.Repeat(value, 1),
         };
     }

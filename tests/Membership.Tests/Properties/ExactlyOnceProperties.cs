@@ -13,6 +13,7 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
         WithCopies(Histories.OfRequests, isSigned: false),
         EqualsHistoryWithoutCopies,
         ("a copy of a success", step => step.Outcomes is [{ Repeated: true, IsOk: true }]),
+        ("a copy of a transaction", step => step.Outcomes is [{ Repeated: true, Transaction: not null }]),
         ("a copy of a rejection", step => step.Outcomes is [{ Repeated: true, IsOk: false }]),
         ("a copy would take effect with a new id", step => step.Outcomes is [{ Repeated: true }] && WouldTakeEffect(step)));
 
@@ -23,8 +24,17 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
         ("a copy gets the stored outcome", step => step.Outcomes is [{ Repeated: true }]),
         ("a copy arrives after its session has ended", step => step.Had<Mutation>(Code.RequestExpired)));
 
-    /// <summary>Gives each request an id, and sends up to two copies of it at any later points.</summary>
-    internal static Arbitrary<History> WithCopies(Arbitrary<History> histories, bool isSigned)
+    // An entry advances session time by at most 10 s, so the keys outlive these histories.
+    [SeededProperty(12)]
+    public Property Copies_with_an_idempotency_key_get_the_first_outcome_and_change_no_record() => ForEvery(
+        WithCopies(Histories.OfValues, isSigned: false, hasKeys: true),
+        EqualsHistoryWithoutCopies,
+        ("a copy of a transaction", step => step.Outcomes is [{ Repeated: true, Transaction: not null }]),
+        ("a copy would take effect with a new id", step => step.Outcomes is [{ Repeated: true }] && WouldTakeEffect(step)),
+        ("a copy arrives five minutes later", step => step.Earlier.Clock - OriginalOf(step)?.Earlier.Clock >= 300_000));
+
+    /// <summary>Gives each request an id or an idempotency key, and sends up to two copies of it at any later points.</summary>
+    internal static Arbitrary<History> WithCopies(Arbitrary<History> histories, bool isSigned, bool hasKeys = false)
     {
         var copied =
             from history in histories.Generator
@@ -32,10 +42,10 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
             select Send(places.SelectMany(place => place).OrderBy(place => place.At).Select(place => place.Command), isSigned);
         return Arb.From(copied, history => Shrink.Commands([.. history.Commands]).Select(commands => Send(commands, isSigned)));
 
-        static Gen<(int At, Command Command)[]> Places(Step step, int at, int end) => step.Command is Request request
+        Gen<(int At, Command Command)[]> Places(Step step, int at, int end) => step.Command is Request request
             ? from count in Gen.Elements(0, 0, 1, 2)
               from later in Gen.Choose(at, end).ArrayOf(count)
-              select later.Prepend(at).Select(place => (place, (Command)(request with { Id = at + 1 }))).ToArray()
+              select later.Prepend(at).Select(place => (place, (Command)(request with { Id = at + 1, HasKey = hasKeys }))).ToArray()
             : Gen.Constant(new[] { (at, step.Command) });
     }
 

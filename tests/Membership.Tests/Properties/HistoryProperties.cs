@@ -11,6 +11,10 @@ public abstract class HistoryProperties(ITestOutputHelper output) : SeededProper
     private protected Property AfterEveryStep(Arbitrary<History> histories, Action<Step> rule, params (string Name, Func<Step, bool> IsAt)[] hardCases) =>
         ForEvery(histories, history => history.Steps.ForEach(rule), hardCases);
 
+    /// <summary>For a rule about what one command changes. The rule gets each step of a successful transaction, and the hard cases get the whole.</summary>
+    private protected Property AfterEveryPart(Arbitrary<History> histories, Action<Step> rule, params (string Name, Func<Step, bool> IsAt)[] hardCases) =>
+        AfterEveryStep(histories, step => step.Parts().ForEach(rule), hardCases);
+
     private protected Property ForEvery(Arbitrary<History> histories, Action<History> rule, params (string Name, Func<Step, bool> IsAt)[] hardCases) =>
         Prop.ForAll(histories, history => Verify(history, () => rule(history), hardCases));
 

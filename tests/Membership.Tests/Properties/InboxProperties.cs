@@ -13,10 +13,11 @@ public sealed class InboxProperties(ITestOutputHelper output) : HistoryPropertie
         Histories.OfInboxes,
         step => Rules.InboxesAreWithinTheirLimits(step.After),
         ("an inbox is full", step => step.After.Nodes().Any(node => step.After.Inbox(node).Length == Rules.InboxMax)),
+        ("a transaction invites a node", step => step.Had<RunTransaction>(Code.Ok) && step.Emitted<InviteCreated>().Any()),
         ("a node is invited to the same network again", step => step.Sent<InviteToNetwork>().Any(sent => sent.Outcome is { IsOk: true, Results.Flag: true })));
 
     [SeededProperty(15)]
-    public Property A_new_invite_is_refused_exactly_when_it_is_the_101st() => AfterEveryStep(
+    public Property A_new_invite_is_refused_exactly_when_it_is_the_101st() => AfterEveryPart(
         Histories.OfInboxes,
         step =>
         {
@@ -37,7 +38,7 @@ public sealed class InboxProperties(ITestOutputHelper output) : HistoryPropertie
             step.Had<InviteToNetwork>(Code.Ok, invite => StillLive(step, invite.Target).Count == Rules.InboxMax)));
 
     [SeededProperty(40)]
-    public Property An_invite_ends_after_exactly_30_days() => AfterEveryStep(
+    public Property An_invite_ends_after_exactly_30_days() => AfterEveryPart(
         Histories.OfInboxes,
         step =>
         {

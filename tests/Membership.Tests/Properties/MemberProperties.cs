@@ -17,6 +17,7 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
         },
         ("a node tries to join a full network", step => step.Had<JoinNetwork>(Code.NetworkFull)),
         ("a node accepts an invite to a full network", step => step.Had<RespondInvite>(Code.NetworkFull)),
+        ("a transaction sets a limit", step => step.Had<RunTransaction>(Code.Ok) && step.Emitted<NetworkPolicyChanged>().Any()),
         ("a new limit is below the number of members", step => step.Had<SetNetworkPolicy>(Code.MaxMembersBelowCount)));
 
     [SeededProperty(60)]
@@ -46,7 +47,7 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
         ("an invited node becomes a member", step => step.Had<RespondInvite>(Code.Ok, answer => answer.Accept)));
 
     [SeededProperty(60)]
-    public Property Only_members_have_tags_and_a_new_member_has_none() => AfterEveryStep(
+    public Property Only_members_have_tags_and_a_new_member_has_none() => AfterEveryPart(
         Histories.OfMembers,
         step =>
         {
@@ -60,7 +61,7 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
                 }
             }
         },
-        ("a request tags a node that is not a member", step => step.Had<SetMemberTags>(Code.NotAMember)),
+        ("a request tags a node that is not a member", step => step.Had<SetMemberTags>(Code.NotAMember) || step.Had<AddMemberTags>(Code.NotAMember)),
         ("a tagged member leaves", step => step.Emitted<NetworkLeft>().Any(e => step.Before.Member(e.Network, e.Node) is { Tags.IsEmpty: false })),
         ("a node that had tags joins again", step => step.Emitted<NetworkJoined>().Any(joined => step.Earlier.Steps
             .SelectMany(earlier => earlier.Emitted<MemberTagsChanged>()).Any(e => (e.Network, e.Target) == (joined.Network, joined.Node)))));

@@ -18,10 +18,12 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
         ("a member is kicked", step => step.Had<KickMember>(Code.Ok)),
         ("a request tries to kick the owner", step => step.Had<KickMember>(Code.CannotKickOwner)),
         ("the ownership is transferred", step => step.Had<TransferOwnership>(Code.Ok)),
+        ("a transaction changes an owner", step =>
+            step.Had<RunTransaction>(Code.Ok) && (step.Emitted<OwnerChanged>().Any() || step.Emitted<OwnershipTransferred>().Any())),
         ("a node joins an empty network", step => step.Had<JoinNetwork>(Code.Ok, join => step.Before.Members(join.Network).IsEmpty)));
 
     [SeededProperty(70)]
-    public Property An_owner_stays_until_a_transfer_and_is_succeeded_by_the_first_admin_or_else_the_first_member() => AfterEveryStep(
+    public Property An_owner_stays_until_a_transfer_and_is_succeeded_by_the_first_admin_or_else_the_first_member() => AfterEveryPart(
         Histories.OfRoles,
         step =>
         {
@@ -36,6 +38,7 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
         },
         ("a plain member succeeds", step => Successions(step).Any(change => step.Before.Member(change.Network, change.NewOwner)?.Role == Role.Member)),
         ("an admin succeeds", step => Successions(step).Any(change => step.Before.Member(change.Network, change.NewOwner)?.Role == Role.Admin)),
+        ("a member succeeds within a transaction", step => step.Had<RunTransaction>(Code.Ok) && Successions(step).Any()),
         ("the successor is one of several members", step => Successions(step).Any(change => step.After.Members(change.Network).Length > 1)),
         ("the ownership is transferred", step => step.Had<TransferOwnership>(Code.Ok)));
 

@@ -18,6 +18,10 @@ public sealed class PrintedScenarioProperties(ITestOutputHelper output) : Histor
     public Property A_history_with_copies_runs_as_a_scenario() =>
         ForEvery(ExactlyOnceProperties.WithCopies(Histories.OfEverything, isSigned: true), RunsAsScenario);
 
+    [SeededProperty(8)]
+    public Property A_history_with_transactions_and_keys_runs_as_a_scenario() =>
+        ForEvery(ExactlyOnceProperties.WithCopies(Histories.OfTransactions, isSigned: true, hasKeys: true), RunsAsScenario);
+
     private static void RunsAsScenario(History history)
     {
         var runner = new ScenarioRunner("printed");

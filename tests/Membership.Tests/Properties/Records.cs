@@ -1,10 +1,12 @@
+using Membership.Events;
 using Membership.Queries;
 using Membership.State;
+using Membership.Tests.Model;
 using Xunit;
 
 namespace Membership.Tests.Properties;
 
-/// <summary>All records that the public queries show, one on each line. Cluster time, the revision, sessions and the audit trail are not records.</summary>
+/// <summary>All records that the public queries show, one on each line. Cluster time, revisions, sessions and the trails are not records.</summary>
 internal static class Records
 {
     public static List<string> Of(MembershipState state)
@@ -28,8 +30,14 @@ internal static class Records
             lines.AddRange((admin.GetRbacPreassignments(id).Answer?.Roles ?? []).Select(role => $"network {id}: {role}"));
         }
 
+        lines.AddRange(admin.ListValueDeclarations().Answer!.Select(declaration => $"{declaration}"));
+        lines.AddRange(state.Values().Select(value => $"{value.Scope}: {value.Name} is {value.Content.Kind} {value.Content}"));
         return lines;
     }
+
+    /// <summary>Returns an event as text, because events compare their lists by reference. The text lacks the version of the actor's credential.</summary>
+    public static string LineOf(AppliedEvent e) =>
+        $"{e.Revision} at {e.Time} by {e.Actor} {e.Actor.Level} as {e.ActorRole} for {e.RequestId}: {EventText.Of(e.Event.Action, e.Event.ReadAttributes())}";
 
     /// <summary>Fails with the records that differ.</summary>
     public static void AssertEqual(MembershipState expected, MembershipState actual)

@@ -10,7 +10,7 @@ public sealed class RejectionProperties(ITestOutputHelper output) : HistoryPrope
     private static readonly Code[] HardCodes =
     [
         Code.NetworkFull, Code.NameTaken, Code.CannotLeave, Code.CannotKickOwner, Code.CannotChangeOwner, Code.AlreadyOwner, Code.AlreadyMember,
-        Code.TagInvalid, Code.NotAMember, Code.NotAuthorized, Code.EnterpriseRequired,
+        Code.TagInvalid, Code.NotAMember, Code.NotAuthorized, Code.EnterpriseRequired, Code.ValueTaken,
     ];
 
     [SeededProperty(70)]
@@ -19,6 +19,7 @@ public sealed class RejectionProperties(ITestOutputHelper output) : HistoryPrope
         HasNoEffectIfRejected,
         [
             ("an invite to a full network is accepted", step => step.Had<RespondInvite>(Code.NetworkFull)),
+            ("the steps of a transaction are undone", step => step.IsUndone),
             .. HardCodes.Select(code => (code.ToName(), (Func<Step, bool>)(step => step.Had<Mutation>(code)))),
         ]);
 

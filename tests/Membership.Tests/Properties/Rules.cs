@@ -50,5 +50,8 @@ internal static class AdminQueries
 
     public static MemberAnswer? Member(this MembershipState state, NetworkId network, NodeId node) => state.AsAdmin().GetMember(network, node).Answer;
 
+    /// <summary>Returns all values of a state with less than a page of them.</summary>
+    public static IEnumerable<StoredValue> Values(this MembershipState state) => state.AsAdmin().ListValues(new(Scope.Cluster) { Nested = true }).Answer!.Items;
+
     public static ImmutableArray<InboxAnswer> Inbox(this MembershipState state, NodeId node) => state.AsAdmin().PollInvites(node).Answer?.Items ?? [];
 }

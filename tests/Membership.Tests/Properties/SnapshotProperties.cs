@@ -29,6 +29,8 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
             }
         },
         ("the follower has an invite that has ended", step => IsSnapshot(step) && Invites(StateOfFollower(step)).Except(Invites(step.After)).Any()),
+        ("the follower has other values", step =>
+            IsSnapshot(step) && StateOfFollower(step).Values().ToList() is [_, ..] old && !old.SequenceEqual(step.After.Values())),
         ("the follower lacks an invite", step => IsSnapshot(step) && Invites(step.After).Except(Invites(StateOfFollower(step))).Any()),
         ("the follower has a member that has left", step => IsSnapshot(step) && Members(StateOfFollower(step)).Except(Members(step.After)).Any()));
 

@@ -13,6 +13,9 @@ internal sealed record CommandRow(MutationKind Kind, bool MayChangeNothing, Immu
     private static ImmutableArray<Code> RoleGate { get; } =
         [InvalidArgument, Backbone, NetworkNotFound, ActorNotAMember, RoleRequired, NotAuthorized];
 
+    private static ImmutableArray<Code> WriterGate { get; } =
+        [UnknownCommand, InvalidArgument, Backbone, ValueNameInvalid, NotAuthorized, NetworkNotFound, NodeNotFound, NotAMember];
+
     public static ImmutableArray<CommandRow> All { get; } =
     [
         Row(
@@ -63,6 +66,16 @@ internal sealed record CommandRow(MutationKind Kind, bool MayChangeNothing, Immu
         Row(MutationKind.RespondInvite, [InvalidArgument, Backbone, NotAuthorized, InviteNotFound, NetworkFull]),
         Gated(MutationKind.RevokeInvite, [InviteNotFound]),
         Row(MutationKind.CorrectClusterTime, [UnknownCommand, AdminRequired], mayChangeNothing: true),
+        Row(MutationKind.AddMemberTags, [UnknownCommand, .. RoleGate, TooManyTags, TagInvalid, NotAMember], mayChangeNothing: true),
+        Row(MutationKind.RemoveMemberTags, [UnknownCommand, .. RoleGate, TooManyTags, TagInvalid, NotAMember], mayChangeNothing: true),
+        Row(
+            MutationKind.DeclareValue,
+            [UnknownCommand, InvalidArgument, AdminRequired, ValueNameInvalid, ValueTooLarge, ValueNameInUse, TooManyValues],
+            mayChangeNothing: true),
+        Row(MutationKind.SetValue, [.. WriterGate, ValueTooLarge, ValueInvalid, ValueTaken, TooManyValues, ValuesFull], mayChangeNothing: true),
+        Row(MutationKind.RemoveValue, WriterGate, mayChangeNothing: true),
+        // name_taken stands for the checks of the steps.
+        Row(MutationKind.RunTransaction, [UnknownCommand, InvalidArgument, Backbone, NotAuthorized, ConditionFailed, NameTaken], mayChangeNothing: true),
     ];
 
     private static CommandRow Row(MutationKind kind, ImmutableArray<Code> rejections, bool mayChangeNothing = false) =>

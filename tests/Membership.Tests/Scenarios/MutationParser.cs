@@ -6,7 +6,7 @@ using Membership.State;
 namespace Membership.Tests.Scenarios;
 
 /// <summary>Creates the mutation of a command line, in the same way as a replica creates one from a request.</summary>
-internal sealed class MutationParser(ScenarioNames names, ScenarioTokens tokens)
+internal sealed partial class MutationParser(ScenarioNames names, ScenarioTokens tokens)
 {
     public static readonly IReadOnlyDictionary<string, MutationKind> Commands =
         Enum.GetValues<MutationKind>().ToDictionary(kind => kind.ToText());
@@ -53,6 +53,12 @@ internal sealed class MutationParser(ScenarioNames names, ScenarioTokens tokens)
         MutationKind.RespondInvite => new RespondInvite(Node(a), Network(a), a.Choice("accept", "refuse")),
         MutationKind.RevokeInvite => new RevokeInvite(Network(a), Node(a), Claimed(a)),
         MutationKind.CorrectClusterTime => new CorrectClusterTime(),
+        MutationKind.AddMemberTags => new AddMemberTags(Network(a), Node(a), [.. a.Rest()], Claimed(a)),
+        MutationKind.RemoveMemberTags => new RemoveMemberTags(Network(a), Node(a), [.. a.Rest()], Claimed(a)),
+        MutationKind.DeclareValue => new DeclareValue(Declaration(a)),
+        MutationKind.SetValue => new SetValue(ParseScope(a), a.Next("the name"), Content(a)) { Verdict = Verdict(a) },
+        MutationKind.RemoveValue => new RemoveValue(ParseScope(a), a.Next("the name")),
+        MutationKind.RunTransaction => new RunTransaction([]),
         _ => throw new ScenarioException($"the scenarios do not know {kind} yet: add it here"),
     };
 
@@ -60,7 +66,7 @@ internal sealed class MutationParser(ScenarioNames names, ScenarioTokens tokens)
     {
         Enterprise = a.Flag("enterprise"),
         Name = a.Next("the name"),
-        Creator = names.Node(a.Required("creator")),
+        Creator = NodeNamed(a.Required("creator")),
         JoinRule = Rule(a.Named("rule") ?? "open"),
         JoinToken = Verifier(a, "token"),
         AdminToken = Verifier(a, "admin_token"),
@@ -80,9 +86,10 @@ internal sealed class MutationParser(ScenarioNames names, ScenarioTokens tokens)
 
     private JoinNetwork JoinNetwork(Arguments a, MembershipState state)
     {
-        var (node, network) = (Node(a), Network(a));
-        var version = a.Number<ulong>("version");
+        var (node, name) = (Node(a), a.Next("the network"));
+        var (network, version) = (NetworkNamed(name), a.Number<ulong>("version"));
         if (a.Named("token") is not { } token) return new(node, network);
+        if (_newTokens.TryGetValue(name, out var set)) return new(node, network, new(TokenProof.OfEarlierStep, ScenarioTokens.Mac(set.Salt, token)));
 
         // Without a verifier there is no proof.
         if (!state.Tables.Networks.TryGetValue(network, out var held) || held.JoinToken is not { } verifier) return new(node, network);
@@ -92,14 +99,14 @@ internal sealed class MutationParser(ScenarioNames names, ScenarioTokens tokens)
     private InviteToNetwork InviteToNetwork(Arguments a, Actor actor)
     {
         var inviter = a.Named("inviter");
-        return new(Network(a), inviter is null ? actor.Node : names.Node(inviter), Node(a));
+        return new(Network(a), inviter is null ? actor.Node : NodeNamed(inviter), Node(a));
     }
 
-    private NodeId Node(Arguments a) => names.Node(a.Next("the node"));
+    private NodeId Node(Arguments a) => NodeNamed(a.Next("the node"));
 
-    private NetworkId Network(Arguments a) => names.Network(a.Next("the network"));
+    private NetworkId Network(Arguments a) => NetworkNamed(a.Next("the network"));
 
-    private NodeId? Claimed(Arguments a) => a.Named("node_id") is { } name ? names.Node(name) : null;
+    private NodeId? Claimed(Arguments a) => a.Named("node_id") is { } name ? NodeNamed(name) : null;
 
     private TokenVerifier? Verifier(Arguments a, string name) =>
         a.Named(name) is { Length: > 0 } token ? tokens.Verifier(token) : null;

@@ -11,10 +11,17 @@ namespace Membership.Tests.Scenarios;
 /// <summary>Formats outcomes and events with names instead of ids.</summary>
 internal sealed class OutcomeText(ScenarioNames names)
 {
-    /// <summary>Returns <c>ok</c> with the results of the command, or <c>rejected: code</c>.</summary>
-    public string Of(MutationKind kind, Outcome outcome)
+    /// <summary>Returns <c>ok</c> with the results of the command, or <c>rejected: code</c>. The results of each step are in brackets.</summary>
+    public string Of(Request request, Outcome outcome)
     {
-        var text = outcome.IsOk ? $"ok{Results(kind, outcome.Results)}" : $"rejected: {CodeName(outcome.Code)}";
+        var text = outcome switch
+        {
+            { Transaction.FailedStep: { } step } => $"rejected: {CodeName(outcome.Code)} step={step}",
+            { Transaction.FailedCondition: { } condition } => $"rejected: {CodeName(outcome.Code)} condition={condition}",
+            { IsOk: false } => $"rejected: {CodeName(outcome.Code)}",
+            { Transaction: null } => $"ok{Results(request.Kind, outcome.Results)}",
+            _ => $"ok revision={outcome.Revision}{string.Concat(request.Parts(outcome).Select(step => $" [{Results(step.Kind, step.Results).Trim()}]"))}",
+        };
         return outcome.Repeated ? string.Create(CultureInfo.InvariantCulture, $"{text} (stored at revision {outcome.Revision})") : text;
     }
 
@@ -70,6 +77,7 @@ internal sealed class OutcomeText(ScenarioNames names)
         MutationKind.JoinNetwork or MutationKind.RespondInvite or MutationKind.PromoteMember or MutationKind.DemoteMember =>
             r.Role == Role.None ? "" : $" role={r.Role.ToText()}",
         MutationKind.TransferOwnership => $" old_owner={names.TextOf(r.Node)}",
+        MutationKind.SetValue or MutationKind.RemoveValue => $" existing={(r.Flag ? "true" : "false")}",
         MutationKind.InviteToNetwork => r.Flag ? " status=already_invited" : "",
         _ => r == default ? "" : $" {r}",
     };

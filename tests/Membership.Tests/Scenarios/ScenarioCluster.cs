@@ -8,13 +8,16 @@ namespace Membership.Tests.Scenarios;
 /// <summary>The cluster of a scenario: its state, its log and the leader's clock. Every invariant is checked after each entry.</summary>
 internal sealed class ScenarioCluster(Limits limits)
 {
-    private readonly List<byte[]> _log = [];
+    private readonly List<(long Term, byte[] Bytes)> _log = [];
     private readonly MembershipStore _follower = new(Found(limits));
 
     public MembershipState State { get; private set; } = Found(limits);
 
     /// <summary>The leader's clock for the next entry, Unix ms.</summary>
     public long ClockMs { get; set; } = ScenarioTime.StartMs;
+
+    /// <summary>The term of the next entry.</summary>
+    public long Term { get; set; } = 1;
 
     public int LogLength => _log.Count;
 
@@ -30,8 +33,8 @@ internal sealed class ScenarioCluster(Limits limits)
     public AppliedEntry Apply(byte[] entry)
     {
         var before = State;
-        var applied = StateMachine.Apply(before, before.AppliedIndex + 1, term: 1, new(entry));
-        _log.Add(entry);
+        var applied = StateMachine.Apply(before, before.AppliedIndex + 1, Term, new(entry));
+        _log.Add((Term, entry));
         State = applied.State;
         if (Invariants.Check(State).Concat(Invariants.CheckStep(before, State)).FirstOrDefault() is { } violation)
             throw new ScenarioException($"after this the state is broken: {violation}");
@@ -56,7 +59,7 @@ internal sealed class ScenarioCluster(Limits limits)
     public StateDigest Replay()
     {
         var state = Found(limits);
-        foreach (var entry in _log) state = StateMachine.Apply(state, state.AppliedIndex + 1, term: 1, new(entry)).State;
+        foreach (var (term, entry) in _log) state = StateMachine.Apply(state, state.AppliedIndex + 1, term, new(entry)).State;
         return state.Digest;
     }
 

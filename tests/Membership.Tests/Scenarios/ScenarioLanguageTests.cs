@@ -27,6 +27,10 @@ public sealed class ScenarioLanguageTests
     [InlineData("as admin: rename_network #1 \"", "the quote \" at column 19 does not end")]
     [InlineData("as admin: rename_network #1 'open end", "the quote ' at column 19 does not end")]
     [InlineData("as admin: rename_network #1 a*", "after * stands a number")]
+    [InlineData("as admin: set_value color", "text=… is missing")]
+    [InlineData("as admin: declare_value color readers=all", "'all' is not admins, holder or viewers")]
+    [InlineData("as admin: run_transaction\n  if present node=#1", "there is no check 'present'; there are exists,")]
+    [InlineData("as admin: deregister_node #1\n  deregister_node #2", "only run_transaction has indented lines")]
     [InlineData("advance soon", "'soon' is not a duration")]
     [InlineData("reset NodesMax=3", "unexpected argument 'NodesMax=3'")]
     public void Errors_in_a_line_suggest_a_correct_form(string line, string problem)

@@ -51,6 +51,13 @@ internal sealed class ScenarioNames
         return client;
     }
 
+    public RequestId IdOfKey(string key)
+    {
+        var id = RequestId.ForKey(key);
+        _clients[id.Client] = key;
+        return id;
+    }
+
     public string TextOf(NodeId id) => _nodes.FirstOrDefault(pair => pair.Value == id).Key ?? $"#{id}";
 
     public string TextOf(NetworkId id) => _networks.FirstOrDefault(pair => pair.Value == id).Key ?? $"#{id}";

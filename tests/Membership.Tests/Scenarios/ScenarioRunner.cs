@@ -32,6 +32,7 @@ internal sealed class ScenarioRunner
             ["rewind"] = a => MoveClock(a, -1),
             ["tick"] = _ => Apply([]),
             ["version"] = RaiseVersion,
+            ["term"] = BeginTerm,
             ["bytes"] = ApplyBytes,
             ["show"] = Show,
             ["audit"] = ShowAudit,
@@ -76,7 +77,7 @@ internal sealed class ScenarioRunner
 
     // The lines "as SENDER: COMMAND …" of a block form one log entry.
     private List<string> Propose(ImmutableArray<string> lines) =>
-        Apply([.. lines.SelectMany(RequestParser.Expand).Select(line => _requests.Parse(line, _cluster.State))]);
+        Apply([.. RequestParser.Split(lines).Select(line => _requests.Parse(line, _cluster.State))]);
 
     private List<string> Apply(ImmutableArray<Request> requests)
     {
@@ -89,14 +90,14 @@ internal sealed class ScenarioRunner
         if (swept.Count > 0) output.Add("sweep");
         output.AddRange(swept.Select(e => $"  {text.Of(e.Event)}"));
 
-        // The events of a mutation are those with its revision.
-        var revision = _cluster.State.Revision - (ulong)requests.Length;
+        // The events of a mutation are those with its last revision.
+        var revision = _cluster.State.Revision - (ulong)applied.Outcomes.Sum(RevisionsOf);
         foreach (var (request, outcome) in requests.Zip(applied.Outcomes))
         {
-            revision++;
+            revision += (ulong)RevisionsOf(outcome);
             var events = applied.Events.Where(e => e.Revision == revision).ToList();
             _runs.Add(new(request.Kind, outcome, events.Count));
-            output.Add(text.Of(request.Kind, outcome));
+            output.Add(text.Of(request, outcome));
             output.AddRange(events.Select(e => $"  {text.Of(e.Event)}"));
         }
 
@@ -106,9 +107,14 @@ internal sealed class ScenarioRunner
     private void Name(Request request, Outcome outcome)
     {
         if (!outcome.IsOk || outcome.Repeated) return;
-        if (request.Kind == MutationKind.RegisterNode && !outcome.Results.Flag) _names.Name(request.NewName, outcome.Results.Node);
-        if (request.Kind == MutationKind.CreateNetwork) _names.Name(request.NewName, outcome.Results.Network);
+        foreach (var (kind, results, name) in request.Parts(outcome))
+        {
+            if (kind == MutationKind.RegisterNode && !results.Flag) _names.Name(name, results.Node);
+            if (kind == MutationKind.CreateNetwork) _names.Name(name, results.Network);
+        }
     }
+
+    private static int RevisionsOf(Outcome outcome) => outcome is { Repeated: false, Transaction.Steps.Length: > 1 and var steps } ? steps : 1;
 
     // reset [Limit=value …] starts another cluster. Other limits are those of production.
     private IEnumerable<string> Reset(Arguments a)
@@ -145,6 +151,13 @@ internal sealed class ScenarioRunner
         yield return string.Create(CultureInfo.InvariantCulture, $"the state version is {_cluster.State.Version}");
     }
 
+    // term N gives the next entries this term.
+    private IEnumerable<string> BeginTerm(Arguments a)
+    {
+        _cluster.Term = (long)ScenarioNumber.Parse(a.Next("the term"));
+        return [string.Create(CultureInfo.InvariantCulture, $"the term is {_cluster.Term}")];
+    }
+
     // bytes HEX applies the bytes as a log entry.
     private IEnumerable<string> ApplyBytes(Arguments a)
     {
@@ -156,10 +169,11 @@ internal sealed class ScenarioRunner
     private IEnumerable<string> Show(Arguments a)
     {
         var text = new StateText(_names);
-        var what = a.Next("a network, 'node', 'sessions' or 'counters'");
+        var what = a.Next("a network, 'node', 'values', 'sessions' or 'counters'");
         var shown = what switch
         {
             "sessions" => text.Sessions(_cluster.State),
+            "values" => text.Values(_cluster.State),
             "counters" => StateText.Counters(_cluster.State),
             "node" => text.Node(_cluster.State, _names.Node(a.Next("the node"))),
             _ => text.Network(_cluster.State, _names.Network(what)),

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Membership.State;
+using Membership.Tests.Properties;
 
 namespace Membership.Tests.Scenarios;
 
@@ -58,6 +59,12 @@ internal sealed class StateText(ScenarioNames names)
 
         return lines;
     }
+
+    public IEnumerable<string> Values(MembershipState state) =>
+        from value in state.Values()
+        let network = value.Scope.Network is { } id ? $" network={names.TextOf(id)}" : ""
+        let node = value.Scope.Node is { } id ? $" node={names.TextOf(id)}" : ""
+        select $"{value.Name}{network}{node} {value.Content.Kind}={OutcomeText.Quoted(value.Content.ToString())} revision={Number(value.Revision)}";
 
     public IEnumerable<string> Sessions(MembershipState state)
     {

@@ -20,7 +20,7 @@ public sealed class StoreProperties(ITestOutputHelper output) : SeededProperties
         {
             var bytes = entry.Encode();
             var index = store.AppliedIndex + 1;
-            store.Apply(index, term: 1 + index / 7, bytes);
+            store.Apply(index, Replayer.TermOf(index), bytes);
             pure.Apply([bytes]);
             Assert.Equal(pure.State.Digest, store.Summary.Digest);
         }

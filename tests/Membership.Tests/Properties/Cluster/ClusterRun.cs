@@ -1,3 +1,4 @@
+using System.Text;
 using Membership.Replication;
 using Membership.State;
 using Xunit;
@@ -22,6 +23,7 @@ internal sealed class ClusterRun(FaultyHistory faulty, Action<MembershipState> r
     {
         await using var group = new ReplicaGroup(null, 3) { Configure = options => options.SnapshotBytes = SnapshotBytes };
         await group.StartAllAsync();
+        await Wait.UntilAsync(() => group.Running.All(replica => replica.State.Version == MembershipState.NewestVersion), "the newest state version");
         var steps = new Queue<Step>(faulty.History.Steps.Skip(1));
         foreach (var command in faulty.Commands)
         {
@@ -43,7 +45,7 @@ internal sealed class ClusterRun(FaultyHistory faulty, Action<MembershipState> r
         foreach (var replica in group.Running)
         {
             rule(replica.State);
-            Assert.Equal(RolesAndInvites(faulty.History.State), RolesAndInvites(replica.State));
+            Assert.Equal(TimelessRecords(faulty.History.State), TimelessRecords(replica.State));
         }
     }
 
@@ -54,10 +56,11 @@ internal sealed class ClusterRun(FaultyHistory faulty, Action<MembershipState> r
         Assert.Equal(step.Outcomes.Select(outcome => outcome.Code), outcomes.Select(outcome => outcome.Code));
     }
 
-    // The times of records differ between a history and a cluster.
-    private static IEnumerable<string> RolesAndInvites(MembershipState state) =>
+    // The times and revisions of records differ between a history and a cluster.
+    private static IEnumerable<string> TimelessRecords(MembershipState state) =>
         state.Networks().SelectMany(network => state.Members(network.Id)).Select(member => $"{member.Address} is {member.Role}")
-            .Concat(state.Nodes().SelectMany(node => state.Inbox(node).Select(invite => $"{node} is invited to {invite.Network}")));
+            .Concat(state.Nodes().SelectMany(node => state.Inbox(node).Select(invite => $"{node} is invited to {invite.Network}")))
+            .Concat(state.Values().Select(value => $"{value.Name} of {value.Scope} is {value.Content}"));
 
     private IEnumerable<MembershipReplica> Healthy(ReplicaGroup group) => group.Running.Where(replica => replica.Status.ReplicaId != _victim);
 
@@ -80,7 +83,7 @@ internal sealed class ClusterRun(FaultyHistory faulty, Action<MembershipState> r
     private async Task OutrunAsync(ReplicaGroup group, MembershipReplica leader, MembershipReplica victim)
     {
         var (lacked, replacements) = (leader.Status.LastIndex + 2, victim.StateReplacements);
-        var filler = new SetExprPolicy(new(60_000), new byte[SnapshotBytes / 4]);
+        var filler = new SetExprPolicy(new(60_000), Encoding.UTF8.GetBytes(Request.ExprPolicy(new('x', SnapshotBytes / 4))));
         using var limit = new CancellationTokenSource(Wait.Limit);
         while (!(leader.Engine.Snapshots.Published?.Index > lacked))
             Assert.Equal(Code.NetworkNotFound, (await leader.ProposeAsync(filler, Actor.Admin(), limit.Token)).Code);

@@ -43,12 +43,12 @@ internal sealed record ForClubs(int Count, Func<string, Request> Request) : Comm
 }
 
 /// <summary>A request of a node or of <see cref="Admin"/>, as text and as a function that creates its mutation.</summary>
-internal sealed record Request(string Sender, string Text, Func<Lookup, Mutation> Mutation) : Command
+internal sealed partial record Request(string Sender, string Text, Func<Lookup, Mutation> Mutation) : Command
 {
     public const string Admin = "admin";
 
     // The state machine only compares verifiers, so any bytes can stand for a token.
-    private static readonly TokenVerifier Token = new(new(0, 1), new(new byte[32]));
+    public static TokenVerifier Token { get; } = new(new(0, 1), new(new byte[32]));
 
     /// <summary>The name of the node or network that the request creates.</summary>
     public string? NewName { get; init; }
@@ -56,10 +56,14 @@ internal sealed record Request(string Sender, string Text, Func<Lookup, Mutation
     /// <summary>Requests with the same id are copies of one request. A request without an id is sent once.</summary>
     public int? Id { get; init; }
 
+    /// <summary>True when <see cref="Id"/> stands for an idempotency key.</summary>
+    public bool HasKey { get; init; }
+
     /// <summary>The time of the signature, in seconds since the start; null for a request without a signature.</summary>
     public long? Issued { get; init; }
 
-    public override string ToString() => $"as {Sender}{(Id is null ? "" : $" id=client:{Id}")}{(Issued is null ? "" : $" issued={Issued}s")}: {Text}";
+    public override string ToString() =>
+        $"as {Sender}{(Id is null ? "" : HasKey ? $" idempotency_key={Id}" : $" id=client:{Id}")}{(Issued is null ? "" : $" issued={Issued}s")}: {Text}";
 
     public static Request Register(string node) => new(Admin, $"register_node {node}", _ => new RegisterNode(Names.Key(node))) { NewName = node };
 
@@ -98,8 +102,13 @@ internal sealed record Request(string Sender, string Text, Func<Lookup, Mutation
     public static Request LimitMembers(string network, int max) => new(
         Admin, $"set_network_policy {network} max_members={max}", ids => new SetNetworkPolicy { Network = ids.Network(network), MaxMembers = (uint)max });
 
-    public static Request SetExprPolicy(string network, string document) => new(
-        Admin, $"set_expr_policy {network} expr_policy={document}", ids => new SetExprPolicy(ids.Network(network), Encoding.UTF8.GetBytes(document)));
+    public static Request SetExprPolicy(string network, string rule) => new(
+        Admin,
+        $"set_expr_policy {network} expr_policy='{ExprPolicy(rule)}'",
+        ids => new SetExprPolicy(ids.Network(network), Encoding.UTF8.GetBytes(ExprPolicy(rule))));
+
+    /// <summary>Returns a document that a replica accepts.</summary>
+    public static string ExprPolicy(string rule) => $$"""{"version":1,"rules":[{"name":"{{rule}}"}]}""";
 
     public static Request PreAssign(string network, string id, Role role) => new(
         Admin, $"set_rbac_preassignments {network} {id}:{role.ToText()}", ids => new SetRbacPreassignments(ids.Network(network), [new(id, role)]));

@@ -7,7 +7,7 @@ using Membership.State;
 namespace Membership.Tests.Properties;
 
 /// <summary>Generates the next command from the state after a history. Most commands fit this state, and the others are rejected for one reason.</summary>
-internal sealed class CommandGenerator(History history)
+internal sealed partial class CommandGenerator(History history)
 {
     /// <summary>The number of networks for a full inbox, with some to spare.</summary>
     public const int Clubs = Rules.InboxMax + 8;
@@ -53,6 +53,10 @@ internal sealed class CommandGenerator(History history)
             Mostly.Select(isOn => Request.SetEnterprise(network, isOn)),
             Gen.Zip(ExternalId, Gen.Elements(Role.Admin, Role.Member, Role.Owner), (id, role) => Request.PreAssign(network, id, role)))).SelectMany(Send));
 
+    /// <summary>Opens a network that is not open, and closes an open one.</summary>
+    public Gen<Command> OpenOrClose() => Managing(
+        Network(), network => Gen.Constant(Request.SetJoinRule(network, Find(network)?.JoinRule == JoinRule.Open ? JoinRule.Token : JoinRule.Open)));
+
     /// <summary>Sets the limit to about the number of members.</summary>
     public Gen<Command> LimitMembers() => Managing(
         Gen.OneOf(Network(network => network.Enterprise), Network(network => network.JoinRule == JoinRule.Invite)),
@@ -95,7 +99,10 @@ internal sealed class CommandGenerator(History history)
         network =>
             from node in Gen.Frequency((4, Member(network)), (1, Node()))
             from tag in Gen.Elements("web", "db", "web", "Bad")
-            select Request.Tag(network, node, tag));
+            from request in State.Version < 5
+                ? Gen.Constant(Request.Tag(network, node, tag))
+                : Gen.Elements(Request.Tag, Request.AddTag, Request.AddTag, Request.RemoveTag).Select(change => change(network, node, tag))
+            select request);
 
     public Gen<Command> Invite() =>
         from network in Network(network => network.JoinRule == JoinRule.Invite)

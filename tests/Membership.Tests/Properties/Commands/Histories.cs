@@ -54,21 +54,61 @@ internal static class Histories
     public static Arbitrary<History> OfEverything { get; } = Of(
         Village, length: 30, [.. EveryRequest, (5, g => g.Wait()), (3, g => g.WaitForExpiry()), (8, _ => Gen.Constant<Command>(new SendSnapshot()))]);
 
+    /// <summary>Half of the commands are transactions, whose conditions also compare revisions.</summary>
+    public static Arbitrary<History> OfTransactions { get; } = Of(
+        Village, length: 20, new Mix(Transactions: 50, Values: 15, IsAlwaysNewest: true, ComparesRevisions: true),
+        [.. EveryRequest, (8, g => g.Register()), (12, g => g.Create()), (5, g => g.ChangeNode()), (6, g => g.OpenOrClose()), (2, g => g.WaitForExpiry())]);
+
+    /// <summary>Values collide, and their scopes come and go.</summary>
+    public static Arbitrary<History> OfValues { get; } = Of(
+        Village, length: 35, new Mix(Transactions: 15, Values: 45, IsAlwaysNewest: true),
+        (3, g => g.Register()), (3, g => g.Create()), (8, g => g.Join()), (9, g => g.SetValueOfMember()), (9, g => g.EndScope()),
+        (2, g => g.Respond()), (2, g => g.Wait()), (1, g => g.WaitForExpiry()));
+
+    /// <summary>Every request, while networks open and close.</summary>
+    public static Arbitrary<History> OfEvents { get; } = Of(
+        Village, length: 35, new Mix(Transactions: 15, Values: 25, IsAlwaysNewest: true), [.. EveryRequest, (18, g => g.OpenOrClose())]);
+
     private static IEnumerable<Command> Nodes(int count) => Enumerable.Range(1, count).Select(number => Request.Register($"n{number}"));
 
-    private static Arbitrary<History> Of(Command[] opening, int length, params (int Weight, Move Move)[] weights)
+    private static Arbitrary<History> Of(Command[] opening, int length, params (int Weight, Move Move)[] weights) =>
+        Of(opening, length, new Mix(Transactions: 18, Values: 12), weights);
+
+    private static Arbitrary<History> Of(Command[] opening, int length, Mix mix, params (int Weight, Move Move)[] weights)
     {
         var moves = Gen.Frequency(weights.Select(row => (row.Weight, Gen.Constant(row.Move))));
 
-        // Histories never change, so all cases can share their openings. There is an opening for each state version.
-        var openings = new Lazy<History[]>(() =>
-            [History.Of(opening), .. Enumerable.Range(2, (int)MembershipState.NewestVersion - 1).Select(v => History.Of([new Upgrade((uint)v), .. opening]))]);
+        // Histories never change, so all cases can share their openings. There is an opening for each state version, and half of the cases have the newest.
+        var openings = new Lazy<History[]>(() => [.. Enumerable.Range(1, (int)MembershipState.NewestVersion).Select(v => History.Of(OpeningOf((uint)v)))]);
         return Arb.From(
-            Gen.Constant(openings).SelectMany(all => Gen.Elements(all.Value)).SelectMany(history => Continue(history, length)),
+            from all in Gen.Constant(openings)
+            from isNewest in Gen.Elements(true, mix.IsAlwaysNewest)
+            from first in isNewest ? Gen.Constant(all.Value[^1]) : Gen.Elements(all.Value[..^1])
+            from history in Continue(first, length)
+            select history,
             history => Shrink.Commands([.. history.Commands]).Select(History.Of));
 
-        Gen<History> Continue(History history, int left) => left == 0
-            ? Gen.Constant(history)
-            : moves.SelectMany(move => move(new(history))).SelectMany(command => Continue(history.Then(command), left - 1));
+        Command[] OpeningOf(uint version) => version switch
+        {
+            1 => opening,
+            < 5 => [new Upgrade(version), .. opening],
+            _ => [new Upgrade(version), .. opening, Request.Declare("host", unique: true), Request.SetValue(new(Node: "n3"), "host", "1")],
+        };
+
+        Gen<History> Continue(History history, int left) =>
+            left == 0 ? Gen.Constant(history) : Next(history).SelectMany(command => Continue(history.Then(command), left - 1));
+
+        Gen<Command> Next(History history) => Gen.Choose(0, 99).SelectMany(roll =>
+            history.State.Version >= 5 && roll < mix.Transactions ? new CommandGenerator(history).Transaction(Single, mix.ComparesRevisions) : Single(history));
+
+        Gen<Command> Single(History history) => Gen.Choose(0, 99).SelectMany(roll =>
+            history.State.Version >= 5 && roll < mix.Values ? new CommandGenerator(history).ChangeValue() : moves.SelectMany(move => move(new(history))));
     }
+
+    /// <summary>What a history has in addition to its weights, since state version 5.</summary>
+    /// <param name="Transactions">The percentage of transactions. Their steps are generated like the other commands.</param>
+    /// <param name="Values">The percentage of commands for values among the other commands.</param>
+    /// <param name="IsAlwaysNewest">True when every history has the newest state version.</param>
+    /// <param name="ComparesRevisions">True when conditions may be <c>unchanged</c>.</param>
+    private sealed record Mix(int Transactions, int Values, bool IsAlwaysNewest = false, bool ComparesRevisions = false);
 }

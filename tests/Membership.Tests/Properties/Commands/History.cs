@@ -64,7 +64,9 @@ internal sealed record History(MembershipState State, Names Names, long Clock, I
     // Each mutation raises the revision, so the revision gives a new id to each request that has none.
     private Proposal Propose(Call call, int position)
     {
-        RequestId id = call.Request.Id is { } given ? new(2, (ulong)given) : new(1, State.Revision + (ulong)position + 1);
+        var id = call.Request.Id is not { } given ? new(1, State.Revision + (ulong)position + 1)
+            : call.Request.HasKey ? RequestId.ForKey($"{given}")
+            : new RequestId(2, (ulong)given);
         return new(id, new(id.Client, id.Sequence), call.Actor, call.Mutation) { IssuedAt = Start / 1000 + call.Request.Issued };
     }
 }
@@ -80,6 +82,25 @@ internal sealed record Step(History Earlier, Command Command, ImmutableArray<Pro
     public ImmutableArray<Outcome> Outcomes { get; init; } = [];
 
     public ImmutableArray<AppliedEvent> Events { get; init; } = [];
+
+    /// <summary>True for a transaction that was rejected after one or more successful steps.</summary>
+    public bool IsUndone => Outcomes is [{ Repeated: false, Transaction.FailedStep: > 0 }];
+
+    /// <summary>Sends the steps of a transaction as single requests instead, each in an entry of its own. Stop at the first rejection.</summary>
+    public IEnumerable<Step> OneByOne()
+    {
+        var (transaction, history) = ((Request)Command, Earlier);
+        foreach (var request in transaction.Steps!) yield return (history = history.Then(request with { Sender = transaction.Sender })).Steps[^1];
+    }
+
+    /// <summary>Returns the steps of a successful transaction one by one. The last one ends in the transaction's state. Other commands are one part.</summary>
+    public List<Step> Parts()
+    {
+        if (Outcomes is not [{ IsOk: true, Repeated: false, Transaction.Steps.Length: > 0 }]) return [this];
+        var parts = OneByOne().ToList();
+        parts[^1] = parts[^1] with { After = After };
+        return parts;
+    }
 
     /// <summary>Returns the mutations of a type with their outcomes.</summary>
     public IEnumerable<(T Mutation, Outcome Outcome)> Sent<T>()

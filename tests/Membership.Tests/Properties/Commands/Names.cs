@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
+using Membership.Protocol.Signing;
 using Membership.Queries;
 using Membership.State;
 
@@ -9,11 +11,18 @@ namespace Membership.Tests.Properties;
 /// <summary>Turns commands into mutations and actors. As in a scenario, a name refers to the latest node or network that was created with it.</summary>
 internal sealed record Names(ImmutableSortedDictionary<string, NodeId> Nodes, ImmutableSortedDictionary<string, NetworkId> Networks)
 {
+    private static readonly ConcurrentDictionary<string, PublicKey> Keys = new();
+
     public static Names None { get; } = new(
         ImmutableSortedDictionary.Create<string, NodeId>(StringComparer.Ordinal),
         ImmutableSortedDictionary.Create<string, NetworkId>(StringComparer.Ordinal));
 
-    public static PublicKey Key(string name) => new(SHA256.HashData(Encoding.UTF8.GetBytes($"key {name}")));
+    /// <summary>Returns a point on the curve, because replicas refuse other keys.</summary>
+    public static PublicKey Key(string name) => Keys.GetOrAdd(name, static name =>
+    {
+        using var key = NodeKey.FromSeed(SHA256.HashData(Encoding.UTF8.GetBytes($"key {name}")));
+        return key.PublicKey;
+    });
 
     /// <summary>Returns the mutations of a command. The list is empty when the command is not a request, or uses a name that nothing has got.</summary>
     /// <param name="command">The command.</param>
@@ -26,11 +35,17 @@ internal sealed record Names(ImmutableSortedDictionary<string, NodeId> Nodes, Im
         return ids.HasMissed ? [] : calls;
     }
 
-    /// <summary>Adds the name of the node or network that a call has created.</summary>
-    public Names After(Call call, Outcome outcome) => (call.Request.NewName, call.Mutation) switch
+    /// <summary>Adds the names of the nodes and networks that a call has created.</summary>
+    public Names After(Call call, Outcome outcome) =>
+        !outcome.IsOk ? this
+        : call.Mutation is not RunTransaction transaction ? With(call.Request.NewName, call.Mutation, outcome.Results)
+        : call.Request.Steps!.Zip(transaction.Steps, outcome.Transaction!.Steps)
+            .Aggregate(this, (known, step) => known.With(step.First.NewName, step.Second.Mutation, step.Third));
+
+    private Names With(string? newName, Mutation mutation, Results results) => (newName, mutation) switch
     {
-        ({ } name, RegisterNode) when outcome.IsOk => this with { Nodes = Nodes.SetItem(name, outcome.Results.Node) },
-        ({ } name, CreateNetwork) when outcome.IsOk => this with { Networks = Networks.SetItem(name, outcome.Results.Network) },
+        ({ } name, RegisterNode) => this with { Nodes = Nodes.SetItem(name, results.Node) },
+        ({ } name, CreateNetwork) => this with { Networks = Networks.SetItem(name, results.Network) },
         _ => this,
     };
 }
@@ -41,15 +56,42 @@ internal sealed record Call(Request Request, Actor Actor, Mutation Mutation);
 /// <summary>Finds the ids and credentials for one command, and notes whether a name was unknown.</summary>
 internal sealed class Lookup(Names names, CredentialRecords credentials)
 {
+    // What the earlier steps of a transaction create, by name.
+    private readonly Dictionary<string, int> _newNodes = [];
+    private readonly Dictionary<string, int> _newNetworks = [];
+    private readonly HashSet<string> _newTokens = [];
+    private string? _lastNetwork;
+
     public bool HasMissed { get; private set; }
 
-    public NodeId Node(string name) => Find(names.Nodes, name);
+    public NodeId Node(string name) => _newNodes.TryGetValue(name, out var step) ? TransactionStep.NodeOf(step) : Find(names.Nodes, name);
 
-    public NetworkId Network(string name) => Find(names.Networks, name);
+    public NetworkId Network(string name) => _newNetworks.ContainsKey(_lastNetwork = name) ? TransactionStep.NewNetwork : Find(names.Networks, name);
+
+    /// <summary>In a step, the name of a node or network that an earlier step creates becomes a link to that step.</summary>
+    public RunTransaction Transaction(IEnumerable<Check> checks, IEnumerable<Request> steps)
+    {
+        ImmutableArray<Condition> conditions = [.. checks.Select(check => check.In(this))];
+        return new([.. steps.Select(StepOf)]) { Conditions = conditions };
+    }
 
     public Actor Sender(string name) => name == Request.Admin ? Actor.Admin() : Actor.ForNode(Node(name), credentials.PresentKey(Node(name))?.Version ?? 1);
 
-    public TokenProof? Proof(string network) => credentials.JoinToken(Network(network)) is { } token ? new(token.Version, token.Verifier.Mac) : null;
+    public TokenProof? Proof(string network) =>
+        _newTokens.Contains(network) ? new(TokenProof.OfEarlierStep, Request.Token.Mac)
+        : credentials.JoinToken(Network(network)) is { } token ? new(token.Version, token.Verifier.Mac)
+        : null;
+
+    private TransactionStep StepOf(Request request, int index)
+    {
+        _lastNetwork = null;
+        var mutation = request.Mutation(this);
+        var step = new TransactionStep(mutation) { NetworkFrom = _newNetworks.TryGetValue(_lastNetwork ?? "", out var from) ? from : null };
+        if (mutation is RegisterNode) _newNodes[request.NewName!] = index;
+        if (mutation is CreateNetwork) _newNetworks[request.NewName!] = index;
+        if (mutation is CreateNetwork { JoinToken: not null } or SetJoinRule { Token: not null }) _newTokens.Add(request.NewName ?? _lastNetwork!);
+        return step;
+    }
 
     private T Find<T>(ImmutableSortedDictionary<string, T> ids, string name)
         where T : struct

@@ -24,6 +24,11 @@ internal static class Shrink
     {
         ForClubs { Count: 1 } clubs => clubs.Requests,
         ForClubs clubs => [clubs with { Count = clubs.Count / 2 }, clubs with { Count = clubs.Count - 1 }],
+        Request { Steps: { } steps } transaction =>
+        [
+            .. transaction.Conditions.Select((_, at) => transaction.With(transaction.Conditions.RemoveAt(at), steps)),
+            .. steps.Select((_, at) => transaction.With(transaction.Conditions, steps.RemoveAt(at))),
+        ],
         Request { Sender: not Request.Admin, Id: null } request => [request with { Sender = Request.Admin }],
         _ => [],
     };

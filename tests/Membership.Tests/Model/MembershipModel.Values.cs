@@ -1,0 +1,127 @@
+using System.Text.Unicode;
+
+namespace Membership.Tests.Model;
+
+// The commands for values, and who may read and write a value.
+internal sealed partial class MembershipModel
+{
+    public List<ValueDeclaration> Declarations { get; private set; } = [];
+
+    public List<StoredValue> Values { get; private set; } = [];
+
+    /// <summary>The members of deleted networks that no entry has removed yet (2.5), in join order. No answer shows them, but they still have values.</summary>
+    private List<(ushort Network, uint Node)> Leftovers { get; set; } = [];
+
+    public ValueDeclaration RulesOf(string name) => Declarations.Find(declaration => declaration.Name == name) ?? new(name);
+
+    private StoredValue? Value(Scope scope, string name) => Values.Find(value => value.Scope == scope && value.Name == name);
+
+    private Code Declare(DeclareValue m)
+    {
+        var rules = m.Declaration;
+        if (!IsAdmin) return Code.AdminRequired;
+        if (!IsValueName(rules.Name)) return Code.ValueNameInvalid;
+        if (rules.MaxBytes > Limits.ValueBytesMax) return Code.ValueTooLarge;
+        var old = RulesOf(rules.Name);
+        if (old.Unique != rules.Unique && Values.Any(value => value.Name == rules.Name)) return Code.ValueNameInUse;
+        var isDefault = rules == new ValueDeclaration(rules.Name);
+        if (!isDefault && Declarations.Count(other => other.Name != rules.Name) >= Limits.DeclarationsMax) return Code.TooManyValues;
+
+        if (old == rules) return Code.Ok;
+        Declarations.Remove(old);
+        if (!isDefault) Declarations.Add(rules);
+        Own(
+            "value.declared", ("name", rules.Name), ("unique", rules.Unique), ("readers", rules.Readers.ToText()), ("writers", rules.Writers.ToText()),
+            ("max_bytes", rules.MaxBytes), ("quiet", rules.Quiet));
+        return Code.Ok;
+    }
+
+    private Code Set(SetValue m)
+    {
+        if (WriterGate(m.Scope, m.Name) is not Code.Ok and var refusal) return refusal;
+        var (rules, (kind, bytes)) = (RulesOf(m.Name), m.Content);
+        if (bytes.Length > (rules.MaxBytes == 0 ? Limits.ValueBytesMax : rules.MaxBytes)) return Code.ValueTooLarge;
+        if (rules.Unique && bytes.Length > Limits.UniqueValueBytesMax) return Code.ValueTooLarge;
+        if (!Enum.IsDefined(kind) || (kind == ValueKind.Text && !Utf8.IsValid(bytes.Span))) return Code.ValueInvalid;
+        if (kind == ValueKind.Json && (m.Verdict == Code.ValueInvalid || rules.Unique)) return Code.ValueInvalid;
+
+        var (old, added) = (Value(m.Scope, m.Name), new StoredValue(m.Scope, m.Name, m.Content, Revision));
+        _results = new(Flag: old is not null);
+        if (old?.Content == m.Content) return Code.Ok;
+        var others = Values.FindAll(value => value != old);
+        if (rules.Unique && others.Any(other => Collide(other, added))) return Code.ValueTaken;
+        if (!m.Scope.IsCluster && others.Count(other => other.Scope == m.Scope) >= Limits.ScopeValuesMax) return Code.TooManyValues;
+        if (others.Append(added).Sum(value => value.Name.Length + value.Content.Bytes.Length + 128) > Limits.ValuesBytesMax) return Code.ValuesFull;
+
+        Values = [.. others, added];
+        OwnOfValue("value.set", added);
+        return Code.Ok;
+    }
+
+    private Code Remove(RemoveValue m)
+    {
+        if (WriterGate(m.Scope, m.Name) is not Code.Ok and var refusal) return refusal;
+        if (Value(m.Scope, m.Name) is not { } value) return Code.Ok;
+
+        _results = new(Flag: true);
+        Values.Remove(value);
+        OwnOfValue("value.removed", value);
+        return Code.Ok;
+    }
+
+    private Code WriterGate(Scope scope, string name)
+    {
+        if (Fields(scope.Network, scope.Node) is not Code.Ok and var fault) return fault;
+        if (!IsValueName(name)) return Code.ValueNameInvalid;
+        return HasLevel(RulesOf(name).Writers, scope) ? Absence(scope) : Code.NotAuthorized;
+    }
+
+    /// <summary>Returns the code for a scope that does not exist, or <see cref="Code.Ok"/>.</summary>
+    private Code Absence(Scope scope)
+    {
+        if (scope.Network is not { } id) return scope.Node is { } single && Node(single) is null ? Code.NodeNotFound : Code.Ok;
+        if (Network(id) is not { } network) return Code.NetworkNotFound;
+        return scope.Node is { } node && network.Member(node.Value) is null ? Code.NotAMember : Code.Ok;
+    }
+
+    private bool HasLevel(ValueAccess level, Scope scope) =>
+        IsAdmin
+        || (level >= ValueAccess.Holder && IsHolder(scope))
+        || (level == ValueAccess.Viewers && (scope.Network is not { } network || IsViewer(network)));
+
+    private bool IsHolder(Scope scope) =>
+        (scope.Node is { } node && _actor.Is(node))
+        || (scope.Network is { } network && (IsNetworkAdminOf(network) || ActorAsMember(network) is { Role: Role.Owner or Role.Admin }));
+
+    private bool IsViewer(NetworkId network) =>
+        IsAdmin || IsNetworkAdminOf(network) || Network(network)?.JoinRule == JoinRule.Open || ActorAsMember(network) is not null;
+
+    private ModelMember? ActorAsMember(NetworkId network) => _actor.Kind == ActorKind.Node ? Network(network)?.Member(_actor.Id) : null;
+
+    /// <summary>I13: the values of members are compared within their network, and all other values with each other.</summary>
+    private static bool Collide(StoredValue one, StoredValue other) =>
+        one.Name == other.Name && one.Content.Bytes.Span.SequenceEqual(other.Content.Bytes.Span) && Circle(one.Scope) == Circle(other.Scope);
+
+    private static NetworkId? Circle(Scope scope) => scope.Node is null ? null : scope.Network;
+
+    private static bool IsValueName(string name) =>
+        name.Length is >= 1 and <= 128 && name.All(c => "abcdefghijklmnopqrstuvwxyz0123456789._-/:".Contains(c, StringComparison.Ordinal));
+
+    private void OwnOfValue(string action, StoredValue value)
+    {
+        if (RulesOf(value.Name).Quiet) return;
+        List<(string, object)> attributes = [("name", value.Name)];
+        if (value.Scope.Network is { } network) attributes.Add(("network_id", network));
+        if (value.Scope.Node is { } node) attributes.Add(("node_id", node));
+        Own(action, [.. attributes]);
+    }
+
+    private void RemoveLeftovers()
+    {
+        Leftovers = [.. Leftovers.OrderBy(member => member.Network).Skip(Limits.DeletedMembersMax)];
+        EndValuesWithoutScope();
+    }
+
+    private void EndValuesWithoutScope() => Values.RemoveAll(value =>
+        Absence(value.Scope) != Code.Ok && !(value.Scope is ({ } network, { } node) && Leftovers.Contains((network.Value, node.Value))));
+}
