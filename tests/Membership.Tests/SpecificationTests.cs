@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Membership.Events;
 using Membership.State;
 using Membership.Tests.Golden;
 using Membership.Tests.Model;
@@ -25,11 +26,12 @@ public sealed partial class SpecificationTests
     public void The_model_has_outcomes_for_each_mutation() =>
         Assert.Empty(MutationTable.Rows.Select(row => row.Name).Except(SpecPairs.Required.Select(pair => pair.Row)));
 
+    // The events of values have a trail of their own.
     [Fact]
     public void The_page_for_operators_finds_each_event_in_the_audit_trail()
     {
         var page = Read("src", "Membership.Web", "Page", "records.js");
-        Assert.All(Actions(), action => Assert.Contains($"\"{action}\"", page, StringComparison.Ordinal));
+        Assert.All(GoldenEvents.All.Values.Where(e => e is not ValueEvent), e => Assert.Contains($"\"{e.Action}\"", page, StringComparison.Ordinal));
     }
 
     [Fact]

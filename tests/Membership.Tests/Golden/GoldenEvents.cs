@@ -46,5 +46,11 @@ internal static class GoldenEvents
         ["invite.revoked"] = new InviteRevoked(Net, Bob, InviteRevokeCause.InviterDemoted),
         ["invite.expired"] = new InviteExpired(Net, Bob),
         ["cluster.time_corrected"] = new ClusterTimeCorrected(1_763_907_200_123, 1_763_900_000_123),
+        ["value.set.cluster"] = new ValueSet(Scope.Cluster, "motd"),
+        ["value.set.member"] = new ValueSet(Scope.Of(Net, Bob), "dns/host:v4"),
+        ["value.removed.network"] = new ValueRemoved(Net, "motd"),
+        ["value.removed.node"] = new ValueRemoved(Bob, "motd"),
+        ["value.declared"] = new ValueDeclared(
+            new("host") { Unique = true, Readers = ValueAccess.Viewers, Writers = ValueAccess.Holder, MaxBytes = 65_536, Quiet = false }),
     };
 }

@@ -67,6 +67,19 @@ internal static class GoldenProposals
         ["respond_invite.refuse"] = Signed(Actor.ForNode(new(2)), new RespondInvite(new(2), new(1), false)),
         ["revoke_invite.plain"] = By(Actor.ForNode(new(1)), new RevokeInvite(new(1), new(2))),
         ["correct_cluster_time.plain"] = By(Actor.Admin(), new CorrectClusterTime()),
+        ["add_member_tags.some"] = By(Actor.ForNode(new(1)), new AddMemberTags(new(1), new(2), ["web", "db"], new NodeId(1))),
+        ["remove_member_tags.by_current_key"] = By(Actor.ForNode(new(1), keyVersion: 0), new RemoveMemberTags(new(1), new(2), ["web"])),
+        ["declare_value.least"] = By(Actor.Admin(), new DeclareValue(new("host"))),
+        ["declare_value.most"] = By(
+            Actor.Admin(),
+            new DeclareValue(new("host") { Unique = true, Readers = ValueAccess.Viewers, Writers = ValueAccess.Holder, MaxBytes = 65_536, Quiet = true })),
+        ["set_value.text_of_cluster"] = By(Actor.Admin(), new SetValue(Scope.Cluster, "motd", "one räck")),
+        ["set_value.json_of_network"] = By(Actor.Admin(), new SetValue(new NetworkId(300), "motd", ValueContent.FromJson("{\"a\":[1]}"))),
+        ["set_value.bytes_of_member"] = By(Actor.Admin(), new SetValue(Scope.Of(new(300), new(70_000)), "dns/host:v4", ValueContent.FromBytes([0, 255]))),
+        ["set_value.invalid"] = By(Actor.Admin(), new SetValue(new NodeId(1), "motd", ValueContent.FromJson("{")) { Verdict = Code.ValueInvalid }),
+        ["remove_value.with_key"] = Signed(Actor.ForNode(new(1)), new RemoveValue(new NodeId(1), "motd")) with { RequestId = RequestId.ForKey("räck-1") },
+        ["run_transaction.empty"] = By(Actor.Admin(), new RunTransaction([])),
+        ["run_transaction.most"] = By(Actor.Admin(), Linked),
     };
 
     private static RuleSet Rules => new(
@@ -89,6 +102,20 @@ internal static class GoldenProposals
         Enterprise = true,
         Rules = Rules,
         ExprPolicy = ExprPolicy,
+    };
+
+    private static RunTransaction Linked => new(
+    [
+        new RegisterNode(Key(7)),
+        Managed with { Creator = TransactionStep.NodeOf(0) },
+        new(new JoinNetwork(new(1), TransactionStep.NewNetwork, new(TokenProof.OfEarlierStep, Verifier(1).Mac))) { NetworkFrom = 1 },
+    ])
+    {
+        Conditions =
+        [
+            Condition.Exists(new NodeId(1)), Condition.Absent(Scope.Cluster, "motd"), Condition.UnchangedSince(70_000, Scope.Of(new(300), new(2))),
+            Condition.LeaderTerm(7),
+        ],
     };
 
     private static Proposal By(Actor actor, Mutation mutation) => new(Id, Content, actor, mutation);

@@ -4,7 +4,7 @@ using static Membership.Tests.Golden.GoldenValues;
 namespace Membership.Tests.Golden;
 
 /// <summary>A log whose state has records of every kind.</summary>
-internal static class GoldenStory
+internal static partial class GoldenStory
 {
     private const long StartMs = 1_763_900_000_000;
 

@@ -4,6 +4,7 @@ using Membership.Audit;
 using Membership.Events;
 using Membership.Snapshots;
 using Membership.State;
+using Membership.Tests.Model;
 using Xunit;
 
 namespace Membership.Tests.Golden;
@@ -16,6 +17,15 @@ public sealed class GoldenTests
     private const long EntryTimeMs = 1_763_900_000_123;
 
     private static readonly StateCheckpoint Checkpoint = new(123_456_789, new(new(0x0123456789abcdef, 0xfedcba9876543210)));
+
+    private static readonly Dictionary<string, byte[][]> Stories = new()
+    {
+        ["story"] = GoldenStory.Log,
+        ["story.version4"] = GoldenStory.LogOfVersion4,
+        ["story.version5"] = GoldenStory.LogOfVersion5,
+    };
+
+    public static TheoryData<string> StoryNames => [.. Stories.Keys];
 
     public static TheoryData<string> Proposals => [.. GoldenProposals.All.Keys];
 
@@ -97,11 +107,24 @@ public sealed class GoldenTests
 
     [Theory]
     [MemberData(nameof(Events))]
-    public void An_audit_record_has_the_same_bytes_as_before(string name)
+    public void The_record_of_an_event_has_the_same_bytes_as_before(string name)
     {
         var header = new StateHeader { LastAuditNumber = 299, AuditHead = new(GoldenValues.Run(1, AuditHash.Length)) };
-        var record = Record(ref header, GoldenEvents.All[name], Actor.ForNode(new(70_000)), "owner", GoldenValues.Id);
-        GoldenFile.Demand($"event.{name}", record);
+        var (e, actor) = (GoldenEvents.All[name], Actor.ForNode(new(70_000)));
+        var record = e is ValueEvent
+            ? new AuditChain().EncodeValueEvent(300, 299, new(42, EntryTimeMs, actor, "owner", GoldenValues.Id, e)).ToArray()
+            : Record(ref header, e, actor, "owner", GoldenValues.Id);
+        GoldenFile.Demand(FileOfEvent(name), record);
+    }
+
+    [Theory]
+    [MemberData(nameof(Events))]
+    public void A_record_gives_its_event_again(string name)
+    {
+        var expected = GoldenEvents.All[name];
+        var read = new RecordedEvent(GoldenFile.Read(FileOfEvent(name))).Read();
+        Assert.Equal(new AppliedEvent(42, EntryTimeMs, Actor.ForNode(new(70_000)), "owner", GoldenValues.Id, expected), read with { Event = expected });
+        Assert.Equal((expected.GetType(), EventText.Of(expected)), (read.Event.GetType(), EventText.Of(read.Event)));
     }
 
     [Fact]
@@ -146,24 +169,27 @@ public sealed class GoldenTests
         Assert.All(GoldenEvents.All, pair => Assert.StartsWith(pair.Value.Action, pair.Key, StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void The_released_log_gives_the_released_snapshot()
+    [Theory]
+    [MemberData(nameof(StoryNames))]
+    public void The_released_log_gives_the_released_snapshot(string story)
     {
-        GoldenFile.Demand("story.log", GoldenStory.Log);
-        GoldenFile.Demand("story.snapshot", Snapshot(Play(GoldenStory.Log)));
+        GoldenFile.Demand($"{story}.log", Stories[story]);
+        GoldenFile.Demand($"{story}.snapshot", Snapshot(Play(Stories[story])));
     }
 
-    [Fact]
-    public void The_released_snapshot_has_the_state_of_its_log()
+    [Theory]
+    [MemberData(nameof(StoryNames))]
+    public void The_released_snapshot_has_the_state_of_its_log(string story)
     {
-        var state = SnapshotReader.Read(new MemoryStream(GoldenFile.Read("story.snapshot")));
-        Assert.Equal(Play(GoldenFile.ReadLines("story.log")).Digest, state.Digest);
+        var state = SnapshotReader.Read(new MemoryStream(GoldenFile.Read($"{story}.snapshot")));
+        Assert.Equal(Play(GoldenFile.ReadLines($"{story}.log")).Digest, state.Digest);
     }
 
-    [Fact]
-    public void A_snapshot_is_written_again()
+    [Theory]
+    [MemberData(nameof(StoryNames))]
+    public void A_snapshot_is_written_again(string story)
     {
-        var bytes = GoldenFile.Read("story.snapshot");
+        var bytes = GoldenFile.Read($"{story}.snapshot");
         var state = SnapshotReader.Read(new MemoryStream(bytes));
         Assert.Equal(Convert.ToHexStringLower(bytes), Convert.ToHexStringLower(Snapshot(state)));
     }
@@ -195,6 +221,20 @@ public sealed class GoldenTests
         Assert.Equal([Code.StaleCredential, Code.ActorNotAMember], codes.Where(code => code != Code.Ok));
         Assert.Equal((23ul, 4, 5, 2), (state.Revision, state.MemberCount, state.NodeCount, state.NetworkCount));
     }
+
+    [Fact]
+    public void The_story_of_version_5_has_the_intended_outcomes_and_records()
+    {
+        var store = new MembershipStore(Play(GoldenStory.LogOfVersion4));
+        var outcomes = GoldenStory.LogOfVersion5.Skip(GoldenStory.LogOfVersion4.Length)
+            .SelectMany(entry => store.Apply(store.AppliedIndex + 1, term: 1, new(entry)).Outcomes).ToList();
+        Assert.Equal([Code.NameTaken, Code.ConditionFailed], outcomes.Select(outcome => outcome.Code).Where(code => code != Code.Ok));
+
+        var t = SnapshotReader.Read(new MemoryStream(GoldenFile.Read("story.version5.snapshot"))).Tables;
+        Assert.Equal((2, 4, 5, 2), (t.Values.Declarations.Count, t.Values.Rows.Count, t.Values.Events.Count, t.KeyedOutcomes.Count));
+    }
+
+    private static string FileOfEvent(string name) => GoldenEvents.All[name] is ValueEvent ? $"trail.{name}" : $"event.{name}";
 
     private static byte[] Entry(params string[] proposals) => Written(output =>
         EntryFormat.Write(output, EntryTimeMs, [.. proposals.Select(name => (ReadOnlyMemory<byte>)GoldenProposals.All[name].Encode())]));
