@@ -1,4 +1,5 @@
 using System.Buffers;
+using Membership.Queries;
 using Membership.Snapshots;
 using Membership.State;
 using Membership.Tests.Model;
@@ -83,6 +84,7 @@ public sealed class HostileSnapshotTests(ITestOutputHelper output)
             {
                 // This check includes the derived indexes, which the reader builds without checking them.
                 Assert.Empty(Invariants.Check(state));
+                Assert.All(EventHistory.Of(state, fromRevision: 0).Events, e => new Viewer(state, requester: null).MaySee(e));
                 foreach (var entry in sample.NextEncoded)
                     state = StateMachine.Apply(state, state.AppliedIndex + 1, 1, new ReadOnlySequence<byte>(entry)).State;
                 taken++;

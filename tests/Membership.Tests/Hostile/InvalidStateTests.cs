@@ -50,6 +50,20 @@ public sealed class InvalidStateTests
             new(ActorKind.Admin, 0, default, 77), AnySession(d, lastUse: 1_000)),
         ["I11 audit chain with another head"] = d => d.Header.AuditHead = default,
         ["I11 audit chain with a record of another chain"] = AnotherChain,
+        ["I9 two keys used at once"] = d => Array.ForEach([77, 78], client => PutKey(d, client, lastUse: 1)),
+        ["I10 key used in the future"] = d => PutKey(d, 77, lastUse: 1_000),
+        ["I10 value from the future"] = d => d.PutValue(new(Owner, "a"), new(ValueKind.Text, [], 1_000)),
+        ["I10 event of a value from the future"] = d => AppendValueEvent(d, number: 1, revision: 1_000),
+        ["I10 no number left for events of values"] = d => AppendValueEvent(d, number: ulong.MaxValue - 1, revision: 1),
+        ["I12 value without node"] = d => PutValue(d, new NodeId(9), "a"),
+        ["I12 value without network"] = d => PutValue(d, new NetworkId(2), "a"),
+        ["I12 value without member"] = d => PutValue(d, Scope.Of(One, Invited), "a"),
+        ["I12 value name invalid"] = d => PutValue(d, Owner, "A"),
+        ["I12 value too large"] = d => PutValue(d, Owner, "a", bytes: 65_537),
+        ["I12 declared name invalid"] = d => d.PutDeclaration(new("A") { Quiet = true }),
+        ["I12 declaration permits too large values"] = d => d.PutDeclaration(new("a") { MaxBytes = 65_537 }),
+        ["I13 node and network with one content"] = d => PutUniqueValues(d, Owner, One),
+        ["I13 two members with one content"] = d => PutUniqueValues(d, Scope.Of(One, Owner), Scope.Of(One, Admin)),
     };
 
     public static TheoryData<string> Names => [.. Damages.Keys];
@@ -78,6 +92,17 @@ public sealed class InvalidStateTests
         Assert.True(draft.TryRestoreAudit(last.Key + 1, last.Value.Revision, last.Value.Encoded.Span));
         var exception = Assert.Throws<SnapshotFormatException>(() => Restore(draft.Publish(sound.AppliedIndex, sound.AppliedTerm)));
         Assert.Contains("audit records with a gap", exception.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_snapshot_with_a_gap_in_the_value_trail_is_rejected()
+    {
+        var sound = SoundState();
+        var draft = new Draft(sound);
+        AppendValueEvent(draft, number: 1, revision: 1);
+        Assert.True(draft.TryAppendValueEvent(2, 1, ValueEvent(number: 3, revision: 1)));
+        var exception = Assert.Throws<SnapshotFormatException>(() => Restore(draft.Publish(sound.AppliedIndex, sound.AppliedTerm)));
+        Assert.Contains("events of values with a gap", exception.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Creates a network with an owner and an admin, an invited node, and a node without networks.</summary>
@@ -132,6 +157,23 @@ public sealed class InvalidStateTests
         d.Header.LastAuditNumber = entry.Number;
         d.Header.AuditHead = new(SHA256.HashData(encoded.WrittenSpan));
     }
+
+    private static void PutKey(Draft d, int client, ulong lastUse) =>
+        d.PutKeyedOutcome(new(ActorKind.Admin, 0, default, (ulong)client), new(default, d.SessionNow, lastUse));
+
+    private static void PutValue(Draft d, Scope scope, string name, int bytes = 1) => d.PutValue(new(scope, name), new(ValueKind.Bytes, new byte[bytes], 1));
+
+    private static void PutUniqueValues(Draft d, params Scope[] scopes)
+    {
+        d.PutDeclaration(new("host") { Unique = true });
+        foreach (var scope in scopes) PutValue(d, scope, "host");
+    }
+
+    private static void AppendValueEvent(Draft d, ulong number, ulong revision) =>
+        Assert.True(d.TryAppendValueEvent(number, revision, ValueEvent(number, revision)));
+
+    private static byte[] ValueEvent(ulong number, ulong revision) =>
+        new AuditChain().EncodeValueEvent(number, 1, new(revision, 1, Actor.Admin(), "admin", null, new Events.ValueSet(Owner, "a"))).ToArray();
 
     private static Network Network(Draft d)
     {

@@ -71,6 +71,16 @@ public sealed class CodeTextTests
         invite_not_found: not found or expired
         answer_too_large: too long
         audit_truncated: not found
+        condition_failed:
+        value_not_found: not found
+        value_name_invalid: invalid
+        value_invalid: invalid
+        value_too_large:
+        value_taken:
+        too_many_values: too many
+        values_full:
+        value_name_in_use:
+        value_not_unique:
         replica_not_found: not found
         replica_in_use: already
         replica_not_ready: cannot

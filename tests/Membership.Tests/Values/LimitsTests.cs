@@ -40,6 +40,14 @@ public sealed class LimitsTests
             FreshnessAheadMs = 60_000,
             SessionFloorLagMs = 10_000,
             AuditRecordsMax = 65_536,
+            ValueEventsMax = 65_536,
+            ValueBytesMax = 65_536,
+            UniqueValueBytesMax = 256,
+            ValuesBytesMax = 268_435_456,
+            ScopeValuesMax = 64,
+            DeclarationsMax = 10_000,
+            IdempotencyKeyTtlMs = 86_400_000,
+            IdempotencyKeysKept = 262_144,
         },
         Limits.Production);
 
@@ -52,7 +60,7 @@ public sealed class LimitsTests
     public void Production_limits_cannot_be_configured()
     {
         var properties = typeof(Limits).GetProperties(BindingFlags.Instance | BindingFlags.Public);
-        Assert.All(properties, property => Assert.Contains(
+        Assert.All(properties.Where(property => property.CanWrite), property => Assert.Contains(
             typeof(System.Runtime.CompilerServices.IsExternalInit),
             property.SetMethod!.ReturnParameter.GetRequiredCustomModifiers()));
         Assert.Null(typeof(Limits).GetProperty(nameof(Limits.Production))!.SetMethod);

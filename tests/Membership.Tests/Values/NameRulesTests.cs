@@ -4,6 +4,32 @@ namespace Membership.Tests.Values;
 
 public sealed class NameRulesTests
 {
+    public static TheoryData<string?, string?> NetworkNames => new()
+    {
+        { "a", null }, { "a--0", null }, { new('n', 63), null }, { null, "empty" }, { "", "empty" }, { new('n', 64), "more than 63" }, { "-a", "hyphen" },
+        { "a-", "ends with a hyphen" }, { "Ops", "character" }, { "a\n", "character" }, { "backbone", "reserved" },
+    };
+
+    [Theory]
+    [MemberData(nameof(NetworkNames))]
+    public void A_network_name_has_a_problem_exactly_when_the_state_machine_rejects_it(string? name, string? words)
+    {
+        var local = new LocalState();
+        local.Register(1);
+        var problem = NameRules.FindNetworkNameProblem(name);
+        Assert.Equal(problem is null, local.Send(new CreateNetwork { Creator = new(1), Name = name ?? "" }).IsOk);
+        if (words is null) Assert.Null(problem);
+        else Assert.Contains(words, problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_value_name_has_1_to_128_of_the_specified_characters()
+    {
+        var allowed = Enumerable.Range(0, 0x300).Select(c => $"{(char)c}").Where(NameRules.IsValueName);
+        Assert.Equal("-./0123456789:_abcdefghijklmnopqrstuvwxyz", string.Concat(allowed));
+        Assert.Equal([true, false, false, false], new[] { new('v', 128), new string('v', 129), "", null }.Select(NameRules.IsValueName));
+    }
+
     [Theory]
     [InlineData("a")]
     [InlineData("0")]
