@@ -55,7 +55,9 @@ internal static class TransactionCommand
 
         byte[] request = [.. "{\"type\":\"run_transaction\","u8, .. file.Root.Raw.Span[1..]];
         if (new RequestParser().Strict.TryParse(request, out _, out var fault)) return fields;
-        var problem = fault.Field is null ? fault.Code.ToText() : ErrorAnswer.From(fault).Detail ?? $"{fault.Field} is missing or invalid";
+        var problem = fault.Code == Code.UnknownCommand ? "type must name a change, such as join_network"
+            : fault.Field is null ? fault.Code.ToText()
+            : ErrorAnswer.From(fault).Detail ?? $"{fault.Field} is missing or invalid";
         throw file.Wrong(FindCulprit(fields, fault.Step, fault.Condition) ?? file.Root, problem);
     }
 

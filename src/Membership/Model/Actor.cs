@@ -87,7 +87,7 @@ public readonly record struct Actor
     public static Actor NetworkAdmin(NetworkId network, ulong version, Role level = Role.Admin) =>
         new(ActorKind.NetworkAdmin, network.Value, version, level, null);
 
-    /// <summary>A node with its current key, whatever the version of that key is when the replica applies the change.</summary>
+    /// <summary>A node with the key that it has when the replica applies the change.</summary>
     public static Actor ForNode(NodeId node) => new(ActorKind.Node, node.Value, 1, default, null) { MeansCurrentKey = true };
 
     /// <summary>A node that signed with the key of this version. Since state version 5, the version 0 stands for the current key.</summary>

@@ -15,7 +15,7 @@ public sealed record TransactionStep(Mutation Mutation)
     /// <summary>The network to write into a mutation that has <see cref="NetworkFrom"/>.</summary>
     public static NetworkId NewNetwork => new(ushort.MaxValue);
 
-    /// <summary>The index of an earlier step that creates a network. That network replaces the one in the mutation. Null for no replacement.</summary>
+    /// <summary>The index of an earlier step that creates a network. The new network replaces the one in the mutation. Null for no replacement.</summary>
     public int? NetworkFrom { get; init; }
 
     /// <summary>The existing network that the step names; null when it names none.</summary>

@@ -15,6 +15,9 @@ internal static class TransactionsBenchmark
     // With this size, the values of one transaction nearly fill a request.
     private const int LargeValueBytes = 4000;
 
+    // Four processes compile their code on the same cores. This takes much longer than one round of transactions.
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(20);
+
     private static readonly Figure Gain = new("transaction_joins_vs_single", "x", "3", "5");
 
     // The first node owns all networks.
@@ -26,6 +29,7 @@ internal static class TransactionsBenchmark
         await using var cluster = await LoadedCluster.StartAsync(options);
         var port = await cluster.LeaderPortAsync();
         MembershipClient[] clients = [.. Enumerable.Range(0, 4).Select(_ => LoadProcess.Connect(port))];
+        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < WarmUp;) await JoinInTransactionsAsync(clients);
         if (options.Wants("joins")) await CompareJoinsAsync(clients, options.Rounds(full: 5, quick: 2));
         if (options.Wants("delay"))
         {
@@ -39,26 +43,35 @@ internal static class TransactionsBenchmark
         return 0;
     }
 
-    // The first round warms the processes up.
+    // The first round is the warm-up for single joins.
     private static async Task CompareJoinsAsync(MembershipClient[] clients, int rounds)
     {
         List<(double Single, double Together)> rates = [];
         for (var round = 0; round <= rounds; round++)
         {
             var single = await TimeAsync(Pairs, callers: 256, async (pair, i) => (await clients[i % clients.Length].JoinNetworkAsync(pair.Node, pair.Network)).Require());
-            await InTransactionsAsync((all, pair) => all.LeaveNetwork(pair.Node, pair.Network));
-            var together = await InTransactionsAsync((all, pair) => all.JoinNetwork(pair.Node, pair.Network));
-            await InTransactionsAsync((all, pair) => all.LeaveNetwork(pair.Node, pair.Network));
+            await LeaveAsync(clients);
+            var together = await JoinInTransactionsAsync(clients);
             if (round > 0) rates.Add((Pairs.Length / single.TotalSeconds, Pairs.Length / together.TotalSeconds));
         }
 
         Console.WriteLine($"single joins a second, 256 callers: {new Spread(rates.Select(rate => rate.Single)).ToText()}");
         Console.WriteLine($"joins a second in transactions of 100, 16 callers: {new Spread(rates.Select(rate => rate.Together)).ToText()}");
         Gain.Print(new Spread(rates.Select(rate => rate.Together / rate.Single)));
-
-        Task<TimeSpan> InTransactionsAsync(Func<Transaction, (NodeId Node, NetworkId Network), Transaction> add) => TimeAsync(
-            [.. Pairs.Chunk(100)], callers: 16, async (some, i) => (await clients[i % clients.Length].RunTransactionAsync(some.Aggregate(new Transaction(), add))).Require());
     }
+
+    // Only the joins are timed.
+    private static async Task<TimeSpan> JoinInTransactionsAsync(MembershipClient[] clients)
+    {
+        var time = await InTransactionsAsync(clients, (all, pair) => all.JoinNetwork(pair.Node, pair.Network));
+        await LeaveAsync(clients);
+        return time;
+    }
+
+    private static Task<TimeSpan> LeaveAsync(MembershipClient[] clients) => InTransactionsAsync(clients, (all, pair) => all.LeaveNetwork(pair.Node, pair.Network));
+
+    private static Task<TimeSpan> InTransactionsAsync(MembershipClient[] clients, Func<Transaction, (NodeId Node, NetworkId Network), Transaction> add) => TimeAsync(
+        [.. Pairs.Chunk(100)], callers: 16, async (some, i) => (await clients[i % clients.Length].RunTransactionAsync(some.Aggregate(new Transaction(), add))).Require());
 
     private static async Task<TimeSpan> TimeAsync<T>(T[] items, int callers, Func<T, int, Task> send)
     {

@@ -34,7 +34,7 @@ public sealed class TransactionTests(RunningCluster cluster)
     [Theory]
     [InlineData("{\"steps\": [],\n\"if\": []}", "line 2: if is unknown")]
     [InlineData("{\"steps\": [\n{\"type\": \"join_network\", \"node_id\": 1}]}", "line 2: network_id")]
-    [InlineData("{\"steps\": [\n\n{\"type\": \"get_node\", \"node_id\": 1}]}", "line 3: unknown")]
+    [InlineData("{\"steps\": [\n\n{\"type\": \"get_node\", \"node_id\": 1}]}", "line 3: type must name a change")]
     [InlineData("{}", "the steps are missing")]
     public async Task A_mistake_in_the_file_is_reported_with_its_line(string text, string expected) => Assert.Contains(
         expected, (await cluster.RunAsync($"transaction run {cluster.Write(text)}")).Failed(ExitCode.WrongArgument, "wrong_argument").Error, StringComparison.Ordinal);

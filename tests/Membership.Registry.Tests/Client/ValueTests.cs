@@ -31,7 +31,7 @@ public sealed class ValueTests(SharedReplica shared)
 
     [Theory]
     [MemberData(nameof(Ways))]
-    public async Task A_declaration_sets_who_reads_and_writes(Way way)
+    public async Task A_declaration_sets_the_readers_and_writers(Way way)
     {
         await using var at = await Entrance.OpenAsync(shared.Host, way);
         var (holder, other, name) = (await at.RegisterAsync(), await at.RegisterAsync(), Entrance.NewName());

@@ -62,7 +62,7 @@ public sealed class VectorRequestTests
         {
             while (next < id)
             {
-                // The checks of so many keys would take seconds, so the fillers go directly to the leader.
+                // The checks of 70 000 keys would take seconds, so the fillers go directly to the leader.
                 var many = Enumerable.Range((int)next, (int)Math.Min(1_000, id - next)).ToArray();
                 var fillers = new Proposal(new(next, 1), default, Actor.Admin(), new RunTransaction([.. many.Select(i => new TransactionStep(new RegisterNode(Filler(i))))]));
                 Assert.True((await CallerProposal.RunAsync(host.Replica.Engine.Proposals, fillers.Encode(), canGoElsewhere: false, CancellationToken.None)).IsOk);

@@ -2,7 +2,7 @@ using System.Text.Unicode;
 
 namespace Membership.Tests.Model;
 
-// The commands for values, and who may read and write a value.
+// The commands for values, and the readers and writers of a value.
 internal sealed partial class MembershipModel
 {
     public List<ValueDeclaration> Declarations { get; private set; } = [];

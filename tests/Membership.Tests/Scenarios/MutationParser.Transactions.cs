@@ -6,7 +6,7 @@ namespace Membership.Tests.Scenarios;
 // Transactions, conditions and values.
 internal sealed partial class MutationParser
 {
-    // What the earlier steps of the present transaction create, by name.
+    // The nodes and networks that the earlier steps of the present transaction create, by name.
     private readonly Dictionary<string, int> _newNodes = [];
     private readonly Dictionary<string, int> _newNetworks = [];
     private readonly Dictionary<string, TokenVerifier> _newTokens = [];

@@ -105,7 +105,7 @@ internal static class Histories
             history.State.Version >= 5 && roll < mix.Values ? new CommandGenerator(history).ChangeValue() : moves.SelectMany(move => move(new(history))));
     }
 
-    /// <summary>What a history has in addition to its weights, since state version 5.</summary>
+    /// <summary>The settings of a history in addition to its weights, since state version 5.</summary>
     /// <param name="Transactions">The percentage of transactions. Their steps are generated like the other commands.</param>
     /// <param name="Values">The percentage of commands for values among the other commands.</param>
     /// <param name="IsAlwaysNewest">True when every history has the newest state version.</param>

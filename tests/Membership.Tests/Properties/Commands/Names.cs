@@ -56,7 +56,7 @@ internal sealed record Call(Request Request, Actor Actor, Mutation Mutation);
 /// <summary>Finds the ids and credentials for one command, and notes whether a name was unknown.</summary>
 internal sealed class Lookup(Names names, CredentialRecords credentials)
 {
-    // What the earlier steps of a transaction create, by name.
+    // The nodes and networks that the earlier steps of a transaction create, by name.
     private readonly Dictionary<string, int> _newNodes = [];
     private readonly Dictionary<string, int> _newNetworks = [];
     private readonly HashSet<string> _newTokens = [];
