@@ -28,7 +28,8 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
     private readonly int _open = lastNetwork + 1;
     private readonly int _closed = lastNetwork + 2;
 
-    public IEnumerable<string> Requests() => [.. Nodes(), .. Networks(), .. Refusals(), .. Policies(), .. Members(), .. Invites(), .. Repetitions(), .. Ends()];
+    public IEnumerable<string> Requests() =>
+        [.. Nodes(), .. Networks(), .. Refusals(), .. Policies(), .. Members(), .. Invites(), .. Values(), .. Transactions(), .. Repetitions(), .. Ends()];
 
     private IEnumerable<string> Nodes()
     {
@@ -111,6 +112,8 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
         (string, object?)[] target = [("network_id", _open), ("target_node_id", _stranger.Id)];
         foreach (var change in new[] { "promote_member", "promote_member", "demote_member" }) yield return client.Signed(_owner, change, target);
         yield return client.Signed(_admin, "set_member_tags", [.. target, ("tags", Tags)]);
+        yield return client.Signed(_admin, "remove_member_tags", [.. target, ("tags", Tags[..1])]);
+        yield return client.Signed(_admin, "add_member_tags", [.. target, ("tags", Tags)]);
         foreach (var query in new[] { "get_member_role", "get_member_tags" }) yield return Admin(query, target);
         yield return Admin("get_member_tags", ("network_id", _open));
         yield return Admin("list_nodes", ("network_id", _open));
@@ -137,6 +140,37 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
 
         yield return client.Signed(_stranger, "leave_network", ("node_id", _stranger.Id), ("network_id", _open));
         yield return client.Signed(_owner, "set_join_rule", ("network_id", _open), ("join_rule", "open"));
+    }
+
+    private IEnumerable<string> Values()
+    {
+        (string, object?)[] host = [("node_id", _owner.Id), ("name", "host")];
+        yield return client.Signed(_owner, "set_value", [.. host, ("text", "gate")]);
+        yield return Admin("declare_value", ("name", "host"), ("unique", true), ("readers", "holder"), ("writers", "holder"));
+        yield return client.Signed(_owner, "set_value", [.. host, ("text", "gate")]);
+        yield return client.Signed(_admin, "set_value", ("node_id", _admin.Id), ("name", "host"), ("text", "gate"));
+        foreach (var reader in new[] { _owner, _stranger }) yield return client.Signed(reader, "get_value", host);
+        yield return Admin("find_value", ("name", "host"), ("text", "gate"));
+        yield return Admin("list_values", ("nested", true));
+        yield return Admin("list_value_declarations");
+        yield return client.Signed(_owner, "remove_value", host);
+        yield return Admin("declare_value", ("name", "host"));
+    }
+
+    // The second attempt fails at its condition, and the third one at its first step.
+    private IEnumerable<string> Transactions()
+    {
+        object[] steps =
+        [
+            new { type = "join_network", node_id = _member.Id, network_id = _open },
+            new { type = "set_network_policy", network_id = _open, description = "joined" },
+            new { type = "set_value", network_id = _open, node_id = _member.Id, name = "seat", text = "7" },
+        ];
+        object[] conditions = [new { check = "exists", network_id = _open }, new { check = "absent", network_id = _open, node_id = _member.Id }];
+        foreach (var required in new[] { conditions, conditions, [] })
+        {
+            foreach (var type in new[] { "dry_run", "run_transaction" }) yield return Admin(type, ("steps", steps), ("conditions", required));
+        }
     }
 
     // The answer to a repeated request describes the network's current content. The query after the repetition waits for all earlier answers.

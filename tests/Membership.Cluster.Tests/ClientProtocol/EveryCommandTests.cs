@@ -43,6 +43,8 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
             await MembersAsync(net, alice, bob, carol);
             await NetworkQueriesAsync(net, alice);
             await InvitesAsync(alice, bob, carol);
+            await ValuesAsync(alice);
+            await TransactionsAsync(alice);
             await OperatorQueriesAsync(group.Replicas.ClusterId, replica.Status.ReplicaId, replica.Status.Leader!);
             await EndsAsync(net, alice, carol);
         }
@@ -118,6 +120,8 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
         await SignedAsync(alice, "promote_member", $"""{about},"role":"admin" """, target);
         await SignedAsync(alice, "demote_member", $"""{about},"role":"member" """, target);
         await SignedAsync(bob, "set_member_tags", $"""{about},"tags":["a","b"] """, [.. target, ("tags", TagsAB)]);
+        await SignedAsync(bob, "remove_member_tags", about, [.. target, ("tags", TagsAB[1..])]);
+        await SignedAsync(bob, "add_member_tags", about, [.. target, ("tags", TagsAB)]);
         await MemberQueriesAsync(net, about, target);
         await SignedAsync(bob, "kick_member", about, target);
         await SignedAsync(
@@ -181,6 +185,31 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
                 accepts ? """ "network_id":1,"accepted":true,"address":"1:0001.0000.0002","role":"member" """ : """ "network_id":1,"accepted":false """,
                 ("node_id", guest.Id), ("network_id", 1), ("accept", accepts));
         }
+    }
+
+    private async Task ValuesAsync(WireNode alice)
+    {
+        const string Value = """{"node_id":1,"name":"host","text":"gate","revision":"*"}""";
+        (string, object?)[] host = [("node_id", alice.Id), ("name", "host")];
+        await AdminAsync("declare_value", """ "name":"host" """, ("name", "host"), ("unique", true), ("readers", "viewers"), ("writers", "holder"), ("max_bytes", 9));
+        await AdminAsync(
+            "list_value_declarations", """ "declarations":[{"name":"host","unique":true,"readers":"viewers","writers":"holder","max_bytes":9,"quiet":false}] """);
+        await SignedAsync(alice, "set_value", """ "name":"host","existing":false """, [.. host, ("text", "gate")]);
+        await SignedAsync(alice, "get_value", $""" "value":{Value} """, host);
+        await SignedAsync(alice, "find_value", $""" "value":{Value} """, ("name", "host"), ("text", "gate"));
+        await SignedAsync(alice, "list_values", $""" "values":[{Value}] """, ("node_id", alice.Id));
+        await SignedAsync(alice, "remove_value", """ "name":"host","existing":true """, host);
+    }
+
+    private async Task TransactionsAsync(WireNode alice)
+    {
+        const string Answers = """ "steps":[{"type":"set_value_ok","name":"host","existing":false}] """;
+        const string Event = """{"revision":"*","time":"*","actor":"*","actor_role":"*","action":"value.set","request_id":"*","""
+            + """ "attributes":{"node_id":1,"name":"host"}}""";
+        object[] steps = [new { type = "set_value", node_id = alice.Id, name = "host", text = "door" }];
+        object[] conditions = [new { check = "absent", node_id = alice.Id, name = "host" }];
+        await SignedAsync(alice, "dry_run", $"""{Answers},"events":[{Event}] """, ("steps", steps), ("conditions", conditions));
+        await SignedAsync(alice, "run_transaction", Answers, ("steps", steps), ("conditions", conditions));
     }
 
     private async Task OperatorQueriesAsync(string cluster, string replica, string leader)
