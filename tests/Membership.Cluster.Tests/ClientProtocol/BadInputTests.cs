@@ -52,7 +52,7 @@ public sealed class BadInputTests(ITestOutputHelper output)
         await group.StartAllAsync();
         var replica = byLeader ? await group.LeaderAsync() : await group.FollowerAsync();
         var lane = replica.OpenLane();
-        var tooLong = new SetExprPolicy(new(1), new byte[Limits.Production.MutationBytesMax]);
+        var tooLong = Registrations.Ballast(Limits.Production.MutationBytesMax);
         var outcomes = await Task.WhenAll(Enumerable.Range(0, 90).Select(
             i => i % 3 == 1 ? lane.ProposeAsync(tooLong, Actor.Admin()) : lane.ProposeAsync(Registrations.New(), Actor.Admin())));
         for (var i = 0; i < outcomes.Length; i++) Assert.Equal(i % 3 == 1 ? Code.InvalidArgument : Code.Ok, outcomes[i].Code);

@@ -81,8 +81,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
         var acknowledged = 0;
         while (!replica.Fault.IsCompleted)
         {
-            // This document is too long for the state, but the log stores it.
-            await replica.ProposeAsync(new SetExprPolicy(new(1), new byte[LargeBytes]), Actor.Admin());
+            await replica.ProposeAsync(Registrations.Ballast(LargeBytes), Actor.Admin());
             if ((await replica.RegisterAsync()).IsOk) acknowledged++;
         }
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
 using Membership.Cluster.Tests.Replicas;
 using Membership.Cluster.Tests.Support;
 using ThreeNodeCluster;
@@ -75,20 +74,18 @@ public sealed class DurableAnswerTests(ITestOutputHelper output)
         private uint _version = 1;
 
         public static async Task<RotatedKey> RegisterAsync(ClusterClient client) =>
-            new(client, (await client.SendAsync(client.Make(Actor.Admin(), new RegisterNode(FreshKey())))).Results.Node);
+            new(client, (await client.SendAsync(client.Make(Actor.Admin(), new RegisterNode(Registrations.NewKey())))).Results.Node);
 
         /// <summary>Rotates the key and returns how long the acknowledgement took.</summary>
         public async Task<TimeSpan> RotateAsync()
         {
-            var proposal = client.Make(Actor.Admin(), new RotateNodeKey(node, FreshKey()));
+            var proposal = client.Make(Actor.Admin(), new RotateNodeKey(node, Registrations.NewKey()));
             var clock = Stopwatch.StartNew();
             var outcome = await client.SendAsync(proposal);
             Assert.Equal(Code.Ok, outcome.Code);
             Assert.Equal(++_version, outcome.Results.Number);
             return clock.Elapsed;
         }
-
-        private static PublicKey FreshKey() => new(RandomNumberGenerator.GetBytes(PublicKey.Length));
     }
 
     private sealed class HeldDisks : IAsyncDisposable

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Security.Cryptography;
+using Membership.Cluster.Tests.Replicas;
 using ThreeNodeCluster;
 
 namespace Membership.Cluster.Tests.Processes;
@@ -36,7 +36,7 @@ internal sealed class Load : IAsyncDisposable
     public static async Task<Load> StartAsync(ProcessCluster cluster, int workers)
     {
         var ids = new RequestIds();
-        var owner = await cluster.Client.SendAsync(ids.Make(Actor.Admin(), new RegisterNode(FreshKey())));
+        var owner = await cluster.Client.SendAsync(ids.Make(Actor.Admin(), new RegisterNode(Registrations.NewKey())));
         var network = await cluster.Client.SendAsync(
             ids.Make(Actor.Admin(), new CreateNetwork { Creator = owner.Results.Node, Name = "load" }));
         var load = new Load(cluster, network.Results.Network);
@@ -86,10 +86,10 @@ internal sealed class Load : IAsyncDisposable
     private async Task WorkAsOneNodeAsync()
     {
         var ids = new RequestIds();
-        var node = (await SendAsync(ids, new RegisterNode(FreshKey()))).Results.Node;
+        var node = (await SendAsync(ids, new RegisterNode(Registrations.NewKey()))).Results.Node;
         for (var version = 2u; !_stop.IsCancellationRequested; version++)
         {
-            var rotated = await SendAsync(ids, new RotateNodeKey(node, FreshKey()));
+            var rotated = await SendAsync(ids, new RotateNodeKey(node, Registrations.NewKey()));
             if (rotated.Results.Number != version)
                 _violations.Enqueue($"node {node}: key version {rotated.Results.Number} where {version} was due");
             await SendAsync(ids, new JoinNetwork(node, _network));
@@ -111,6 +111,4 @@ internal sealed class Load : IAsyncDisposable
 
         return outcome;
     }
-
-    private static PublicKey FreshKey() => new(RandomNumberGenerator.GetBytes(PublicKey.Length));
 }

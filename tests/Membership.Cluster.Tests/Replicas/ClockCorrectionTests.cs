@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -111,12 +110,12 @@ public sealed class ClockCorrectionTests(ITestOutputHelper output)
         foreach (var clock in group.Clocks.Values) clock.Offset = TimeSpan.FromMinutes(minutes);
     }
 
-    private static RotateNodeKey Rotation(NodeId node) => new(node, new(RandomNumberGenerator.GetBytes(PublicKey.Length)));
+    private static RotateNodeKey Rotation(NodeId node) => new(node, Registrations.NewKey());
 
     // Sends a signed request from a client whose clock is wrong by the given number of minutes.
     private Task<Outcome> RegisterSignedAsync(MembershipReplica replica, double minutes = 0)
     {
-        var key = new PublicKey(RandomNumberGenerator.GetBytes(PublicKey.Length));
+        var key = Registrations.NewKey();
         return replica.ProposeAsync(new Proposal(new(77, ++_sequence), default, Actor.ForKey(key), new RegisterNode(key))
         {
             IssuedAt = DateTimeOffset.UtcNow.AddMinutes(minutes).ToUnixTimeSeconds(),

@@ -24,7 +24,7 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
         var leader = await group.LeaderAsync();
         var behind = group.Running.First(replica => replica != leader).Status.ReplicaId;
         await group.StopAsync(behind);
-        for (var i = 0; i < 12; i++) await Task.WhenAll(Enumerable.Range(0, 25).Select(_ => leader.ProposeAsync(Document(40_000), Actor.Admin())));
+        for (var i = 0; i < 12; i++) await Task.WhenAll(Enumerable.Range(0, 25).Select(_ => leader.ProposeAsync(Registrations.Ballast(40_000), Actor.Admin())));
         var (last, term) = (leader.Status.LastIndex, leader.Status.Term);
 
         group.Links.Throttle(behind, 4 * Megabyte);
@@ -67,7 +67,7 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
         foreach (var address in group.Addresses) group.Links.Throttle(address.Id, Megabyte);
 
         // The network does not exist, so the change is refused, but only after a majority has stored it.
-        var largest = Document(Limits.Production.MutationBytesMax - 100);
+        var largest = Registrations.Ballast(Limits.Production.MutationBytesMax - 4_000);
         foreach (var replica in new[] { leader, await group.FollowerAsync() })
         {
             var outcome = await replica.ProposeAsync(largest, Actor.Admin());
@@ -152,8 +152,6 @@ public sealed class LinkSpeedTests(ITestOutputHelper output)
             Assert.True((await replica.ProposeAsync(new SetExprPolicy(created.Results.Network, document), Actor.Admin())).IsOk);
         }
     }
-
-    private static SetExprPolicy Document(int bytes) => new(new(1), new byte[bytes]);
 
     private ReplicaGroup Group(Action<MembershipReplicaOptions>? configure = null) => new(output, 3, Real.Timeouts)
     {

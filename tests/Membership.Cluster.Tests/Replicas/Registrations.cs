@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Membership.Protocol.Signing;
 using Membership.Replication;
 using Xunit;
 
@@ -7,8 +8,21 @@ namespace Membership.Cluster.Tests.Replicas;
 /// <summary>Creates proposals.</summary>
 internal static class Registrations
 {
+    /// <summary>Returns a new valid key. Half of all random keys are valid, and the check is cheaper than a key pair.</summary>
+    public static PublicKey NewKey()
+    {
+        Span<byte> bytes = stackalloc byte[PublicKey.Length];
+        do RandomNumberGenerator.Fill(bytes);
+        while (!KeyValidity.IsValid(bytes));
+        return new(bytes);
+    }
+
+    /// <summary>Returns a change that takes about this many bytes in the log. The state refuses it, because its network does not exist.</summary>
+    public static RunTransaction Ballast(int bytes) =>
+        new([.. new byte[bytes].Chunk(60_000).Select(part => new TransactionStep(new SetValue(Scope.Of(new NetworkId(60_000)), "b", ValueContent.FromBytes(part))))]);
+
     /// <summary>Returns the registration of a new key by an admin, which always succeeds.</summary>
-    public static RegisterNode New() => new(new PublicKey(RandomNumberGenerator.GetBytes(PublicKey.Length)));
+    public static RegisterNode New() => new(NewKey());
 
     /// <summary>Returns a registration with the given request id.</summary>
     public static Proposal New(ulong client, ulong sequence) =>

@@ -50,7 +50,7 @@ public sealed class ThreeReplicasTests(ITestOutputHelper output)
         await using var group = new ReplicaGroup(output, 3);
         await group.StartAllAsync();
         var replicas = new[] { await group.LeaderAsync(), await group.FollowerAsync() };
-        var tooLong = new SetExprPolicy(new(1), new byte[Limits.Production.MutationBytesMax]);
+        var tooLong = Registrations.Ballast(Limits.Production.MutationBytesMax);
         foreach (var replica in replicas) Assert.Equal(Code.InvalidArgument, (await replica.ProposeAsync(tooLong, Actor.Admin())).Code);
     }
 

@@ -39,6 +39,14 @@ internal static class Changes
         return last;
     }
 
+    /// <summary>Changes one value more often than the state's trail of values can hold.</summary>
+    public static async Task OverflowValueTrailAsync(this MembershipReplica replica)
+    {
+        var steps = Limits.Production.TransactionStepsMax;
+        var changes = new RunTransaction([.. Enumerable.Range(0, steps).Select(i => new TransactionStep(new SetValue(Scope.Cluster, "v", $"{i}")))]);
+        for (var events = 0; events <= Limits.Production.ValueEventsMax + steps; events += steps) await replica.ChangeAsync(changes);
+    }
+
     private static Outcome Ok(Outcome outcome)
     {
         Assert.True(outcome.IsOk, $"{outcome}");

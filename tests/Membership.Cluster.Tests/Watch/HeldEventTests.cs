@@ -31,7 +31,7 @@ public sealed class HeldEventTests
         }
     }
 
-    private static IEnumerable<Type> KindsOf() => typeof(Event).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Event)));
+    private static IEnumerable<Type> KindsOf() => typeof(Event).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Event)) && !type.IsAbstract);
 
     // Returns arguments of which no two of the same type are equal, so that a mix-up shows.
     private static IEnumerable<object> Arguments(Type kind, bool flag) => kind.GetConstructors().Single().GetParameters().Select((parameter, i) =>
@@ -47,6 +47,8 @@ public sealed class HeldEventTests
             var type when type == typeof(string) => $"text {i}",
             var type when type == typeof(ImmutableArray<string>) => ImmutableArray.Create("a", "b"),
             var type when type == typeof(NetworkPolicy) => new NetworkPolicy(i, [], ""),
+            var type when type == typeof(Scope) => Scope.Of(new NetworkId(500), new NodeId(600)),
+            var type when type == typeof(ValueDeclaration) => new ValueDeclaration("name") { Unique = true },
             var type => (object)Activator.CreateInstance(type)!,
         });
 }

@@ -106,8 +106,10 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         foreach (var replica in group.Running) Assert.Equal(watched.Events, replica.ReadEvents(0, 100_000, _ => true).Events);
     }
 
-    [Fact]
-    public async Task A_watch_during_a_snapshot_install_reports_lost_events_and_recovers()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_watch_during_a_snapshot_install_loses_only_events_beyond_the_trails(bool isBeyond)
     {
         await using var group = Group();
         await group.StartAllAsync();
@@ -119,6 +121,7 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         await Wait.UntilAsync(() => group.Running.Any(replica => replica != behind && replica.Status.Role == ReplicaRole.Leader), "a leader of the others");
         var leader = group.Running.First(replica => replica != behind && replica.Status.Role == ReplicaRole.Leader);
         var following = watched.FollowAsync(behind.WatchAsync(watched.NextRevision, token: _limit.Token), first + 1);
+        if (isBeyond) await leader.OverflowValueTrailAsync();
         await leader.FillAsync(snapshots: 3);
 
         group.Links.Mend();
@@ -127,7 +130,8 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         var last = await leader.LiveAsync("after", rounds: 3);
         await watched.FollowAsync(behind.WatchAsync(watched.NextRevision, token: _limit.Token), last);
         Assert.Contains(group.Log.Lines, line => line.Contains($"{behind.Status.ReplicaId} MembershipReplica Information: Installed the snapshot", StringComparison.Ordinal));
-        Assert.InRange(watched.GoneCount, 1, 2);
+        if (isBeyond) Assert.InRange(watched.GoneCount, 1, 2);
+        else Assert.Equal(leader.ReadEvents(0, int.MaxValue, _ => true).Events, watched.Events);
         watched.AssertShows(behind.State);
     }
 
@@ -247,7 +251,9 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
     private ReplicaGroup Group()
     {
         var group = new ReplicaGroup(output, 3);
-        group.Configure = options => options.SnapshotBytes = 64 << 10;
+
+        // The buffer is larger than the trails of the state, so that only the trails limit a watch.
+        group.Configure = options => (options.SnapshotBytes, options.WatchEventsMax, options.WatchBytesMax) = (64 << 10, 1 << 20, 1 << 30);
         return group;
     }
 
