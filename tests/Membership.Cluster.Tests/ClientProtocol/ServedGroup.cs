@@ -5,6 +5,7 @@ using Membership.Protocol.Tokens;
 using Membership.Registry;
 using Membership.Registry.Wire;
 using Membership.Replication;
+using ThreeNodeCluster;
 using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.ClientProtocol;
@@ -16,6 +17,7 @@ internal sealed class ServedGroup : IAsyncDisposable
 
     private readonly ClusterSecret _secret = new([.. Enumerable.Range(1, ClusterSecret.Bytes).Select(i => (byte)i)]);
     private readonly Dictionary<string, RegistryServer> _servers = [];
+    private readonly Dictionary<string, IPEndPoint> _keptPorts = [];
     private readonly Action<RegistryOptions>? _configure;
     private readonly WireOptions? _wire;
 
@@ -27,9 +29,10 @@ internal sealed class ServedGroup : IAsyncDisposable
     /// <summary>Starts the replicas, and returns when there is a leader that the others follow.</summary>
     public static async Task<ServedGroup> StartAsync(
         ITestOutputHelper output, Real real = Real.None, Action<RegistryOptions>? configure = null, WireOptions? wire = null,
-        Action<MembershipReplicaOptions>? replicas = null)
+        Action<MembershipReplicaOptions>? replicas = null, bool keepsPorts = false)
     {
         var group = new ServedGroup(new(output, 3, real) { Configure = replicas }, configure, wire);
+        foreach (var address in keepsPorts ? group.Replicas.Addresses : []) group._keptPorts[address.Id] = LoopbackPorts.Take(1)[0];
         await group.Replicas.StartAllAsync();
         foreach (var replica in group.Replicas.Running) await group.ServeAsync(replica);
         return group;
@@ -40,16 +43,17 @@ internal sealed class ServedGroup : IAsyncDisposable
     public Task<WireClient> ConnectAsync(MembershipReplica replica) => WireClient.ConnectAsync(ServerOf(replica).EndPoint, Replicas.ClusterId);
 
     /// <summary>Returns an admin's client that begins at this replica.</summary>
-    public Client.MembershipClient ClientOf(MembershipReplica replica) => new(
-        new()
-        {
-            Cluster = Replicas.ClusterId,
-            Replicas = [new("127.0.0.1", ServerOf(replica).EndPoint.Port)],
-            RequestLimit = Wait.Limit,
-            AnswerLimit = Wait.Limit,
-            ConnectLimit = Wait.Limit,
-        },
-        Client.ClientIdentity.AdminToken(AdminToken));
+    public Client.MembershipClient ClientOf(MembershipReplica replica) => ClientOf([ServerOf(replica)]);
+
+    /// <summary>Returns an admin's client that knows all replicas. The number selects the replica at which it begins.</summary>
+    public Client.MembershipClient ClientOfAll(int number) => ClientOf(_servers.Values.Concat(_servers.Values).Skip(number % _servers.Count).Take(_servers.Count));
+
+    /// <summary>Stops a replica without a hand-over, and only then its server. So the requests under way get no outcome.</summary>
+    public async Task KillAsync(string id)
+    {
+        await Replicas.KillAsync(id);
+        if (_servers.Remove(id, out var server)) await server.DisposeAsync();
+    }
 
     /// <summary>Stops a replica and its server for clients.</summary>
     public async Task StopAsync(string id)
@@ -58,7 +62,7 @@ internal sealed class ServedGroup : IAsyncDisposable
         await Replicas.StopAsync(id);
     }
 
-    /// <summary>Restarts a stopped replica with another port for clients.</summary>
+    /// <summary>Restarts a stopped replica with another port for clients, unless the group keeps its ports.</summary>
     public async Task<MembershipReplica> StartAsync(string id)
     {
         var replica = await Replicas.StartAsync(id, bootstrap: false);
@@ -73,13 +77,25 @@ internal sealed class ServedGroup : IAsyncDisposable
         _secret.Dispose();
     }
 
+    private Client.MembershipClient ClientOf(IEnumerable<RegistryServer> servers) => new(
+        new()
+        {
+            Cluster = Replicas.ClusterId,
+            Replicas = [.. servers.Select(server => new Client.ReplicaEndPoint("127.0.0.1", server.EndPoint.Port))],
+            RequestLimit = Wait.Limit,
+            AnswerLimit = Wait.Limit,
+            ConnectLimit = Wait.Limit,
+        },
+        Client.ClientIdentity.AdminToken(AdminToken));
+
     private async Task ServeAsync(MembershipReplica replica)
     {
         var id = replica.Status.ReplicaId;
         var options = new RegistryOptions { AdminTokens = { AdminToken }, Registration = RegistrationMode.Proof };
         _configure?.Invoke(options);
         var handlers = new RegistryHandlers(replica, options, _secret, Replicas.Clocks[id]);
-        var server = new RegistryServer(handlers, _wire ?? new() { EndPoint = new(IPAddress.Loopback, 0) }, Replicas.Log.For(id));
+        var endPoint = _keptPorts.GetValueOrDefault(id) ?? new(IPAddress.Loopback, 0);
+        var server = new RegistryServer(handlers, _wire ?? new() { EndPoint = endPoint }, Replicas.Log.For(id));
         await server.StartAsync();
         _servers[id] = server;
     }

@@ -30,6 +30,17 @@ internal static class Registrations
 
     public static Task<Outcome> RegisterAsync(this MembershipReplica replica) => replica.ProposeAsync(New(), Actor.Admin());
 
+    /// <summary>Restarts a replica that is far behind, and returns when it has caught up by a snapshot.</summary>
+    public static async Task<MembershipReplica> StartByInstallAsync(this ReplicaGroup group, string id)
+    {
+        var revision = (await group.LeaderAsync()).Status.Revision;
+        var replica = await group.StartAsync(id, bootstrap: false);
+        await group.AgreeAsync(revision);
+        await Wait.UntilAsync(
+            () => group.Log.Events.Any(one => one.Replica == id && one.Message.StartsWith("Installed the snapshot", StringComparison.Ordinal)), "the install");
+        return replica;
+    }
+
     /// <summary>Registers nodes until a replica has taken the given number of snapshots. A larger state needs more changes for each.</summary>
     public static async Task FillAsync(this MembershipReplica replica, int snapshots)
     {
