@@ -19,10 +19,12 @@ internal sealed class ProcessCluster : IAsyncDisposable
     private readonly SortedDictionary<string, ReplicaProcess> _processes = new(StringComparer.Ordinal);
 
     private readonly string[] _more;
+    private readonly string[] _first;
     private string? _program;
 
-    private ProcessCluster(string clusterId, string? program, string[] more)
+    private ProcessCluster(string clusterId, string? program, string[] first, string[] more)
     {
+        _first = first;
         _clusterId = clusterId;
         _program = program;
         _more = more;
@@ -38,14 +40,18 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public IEnumerable<string> Ids => _ports.Keys;
 
     /// <summary>Starts all three replicas with the given additional arguments.</summary>
-    public static Task<ProcessCluster> StartAsync(string clusterId, params string[] more) => StartAsync(clusterId, program: null, more);
+    public static Task<ProcessCluster> StartAsync(string clusterId, params string[] more) => StartAsync(clusterId, program: null, [], more);
 
     /// <summary>Starts all three replicas with the program of an earlier release.</summary>
-    public static Task<ProcessCluster> StartFormerAsync(string clusterId, string program) => StartAsync(clusterId, program, []);
+    public static Task<ProcessCluster> StartFormerAsync(string clusterId, string program) => StartAsync(clusterId, program, [], []);
 
-    private static async Task<ProcessCluster> StartAsync(string clusterId, string? program, string[] more)
+    /// <summary>Starts all three replicas with the leader job of <c>Membership.FaultReplica</c>.</summary>
+    public static Task<ProcessCluster> StartWithJobAsync(string clusterId) =>
+        StartAsync(clusterId, Path.Combine(AppContext.BaseDirectory, "Membership.FaultReplica"), ["--fenced-job"], []);
+
+    private static async Task<ProcessCluster> StartAsync(string clusterId, string? program, string[] first, string[] more)
     {
-        var cluster = new ProcessCluster(clusterId, program, more);
+        var cluster = new ProcessCluster(clusterId, program, first, more);
         foreach (var (id, ports) in AllIds.Zip(ReplicaPorts.Free(AllIds.Length))) cluster._ports[id] = ports;
         foreach (var id in cluster.Ids)
         {
@@ -123,7 +129,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     {
         List<string> arguments =
         [
-            "--id", id, "--cluster", _clusterId, "--replicas", ReplicaPorts.List(_ports), "--data", FolderOf(id),
+            .. _first, "--id", id, "--cluster", _clusterId, "--replicas", ReplicaPorts.List(_ports), "--data", FolderOf(id),
             "--secret-file", SecretFile, "--election-ms", "500-1000",
             "--listen-wire", $"{WireOf(id)}", .. _more,
         ];
