@@ -34,7 +34,7 @@ var routes = app.MapGroup("/").AddEndpointFilter(async (context, next) =>
     }
     catch (MembershipRequestException e)
     {
-        return Results.Json(new { code = e.CodeName, e.Step }, statusCode: e.Code?.ToHttpStatus() ?? StatusCodes.Status502BadGateway);
+        return Results.Json(new { code = e.CodeName, e.Step }, statusCode: e.Code.ToHttpStatus());
     }
 });
 

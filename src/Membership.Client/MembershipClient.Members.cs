@@ -10,7 +10,7 @@ public sealed partial class MembershipClient
     /// <summary>Adds a node to a network. Allowed for the node itself and registry admins.</summary>
     /// <param name="node">The node.</param>
     /// <param name="network">The network.</param>
-    /// <param name="token">The join token, if the join rule of the network is <see cref="JoinRule.Token"/>; otherwise null.</param>
+    /// <param name="token">The join token, if the join rule of the network is <see cref="JoinRule.Token"/>. Admins need it, too.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>
     /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>join_token_invalid</c>, <c>invite_only</c>,
@@ -60,6 +60,7 @@ public sealed partial class MembershipClient
         MutateAsync(Changes.TransferOwnership(network, newOwner), cancel);
 
     /// <summary>Replaces a member's tags. An empty list removes them. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <remarks>A member has up to 10 tags. Each has 1 to 32 characters of <c>a-z 0-9 -</c>, and neither starts nor ends with <c>-</c>.</remarks>
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.
     /// </returns>
@@ -68,6 +69,7 @@ public sealed partial class MembershipClient
         MutateAsync(Changes.SetMemberTags(network, target, tags), cancel);
 
     /// <summary>Adds tags to a member, and keeps its other tags. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <remarks><see cref="SetMemberTagsAsync"/> has the rules for tags.</remarks>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.</returns>
     public Task<ClientOutcome<TargetOfNetwork>> AddMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>

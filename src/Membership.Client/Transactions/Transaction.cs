@@ -91,7 +91,7 @@ public sealed class Transaction
     /// <summary>Makes another member the owner of an enterprise network.</summary>
     public Transaction TransferOwnership(NetworkRef network, NodeId newOwner) => Add(Changes.TransferOwnership(network, newOwner));
 
-    /// <summary>Replaces a member's tags.</summary>
+    /// <summary>Replaces a member's tags: up to 10, each 1 to 32 characters of <c>a-z 0-9 -</c>.</summary>
     public Transaction SetMemberTags(NetworkRef network, NodeId target, IReadOnlyList<string> tags) => Add(Changes.SetMemberTags(network, target, tags));
 
     /// <summary>Adds tags to a member.</summary>

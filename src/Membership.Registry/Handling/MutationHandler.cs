@@ -107,10 +107,11 @@ internal sealed class MutationHandler(
     {
         // The proof of a join token depends on the state, so the state must be current.
         if (command.ShowsJoinToken) await replica.ConfirmForClientAsync(token);
-        var (outcome, events) = await replica.DryRunAsync(
-            Complete(command), actor, request.IssuedAt, canGoElsewhere: true, run => [.. run.Events.Where(new Viewer(run.After, actor, options.DirectoryAccess).MaySee)], token);
+        var (outcome, events) = await replica.DryRunAsync(Complete(command), actor, request.IssuedAt, canGoElsewhere: true, Visible, token);
         if (outcome.IsOk) writer.WriteDryRun(request, outcome, events);
         else await _answers.WriteAsync(request, command, outcome, actor, writer, token);
+
+        Events.AppliedEvent[] Visible(DryRun run) => [.. run.Events.Where(new Viewer(run.After, actor, options.DirectoryAccess).MaySee)];
     }
 
     // Called when the credential was replaced after its check. Checks the credential against a confirmed state, and proposes the mutation again with the same

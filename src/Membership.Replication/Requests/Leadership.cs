@@ -9,6 +9,6 @@ namespace Membership;
 /// <param name="Ended">Cancelled when this replica stops leading, begins to hand leadership over, or stops.</param>
 public sealed record Leadership(long Term, CancellationToken Ended)
 {
-    /// <summary>A condition for transactions. It fails once another leader was elected.</summary>
+    /// <summary>A condition for transactions. It fails unless the transaction comes before all changes of later leaders.</summary>
     public Condition Fence => Condition.LeaderTerm(Term);
 }
