@@ -12,7 +12,7 @@ public sealed partial class ExampleTests : IDisposable
     private static readonly string Folder = Path.Combine(SourceTree.Root, "src", "docs", "embed");
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("membership-manual-");
 
-    public static TheoryData<string> Pages => [.. Directory.GetFiles(Folder, "*.md").Select(file => Path.GetFileNameWithoutExtension(file)).Except(["host"])];
+    public static TheoryData<string> Pages => [.. Directory.GetFiles(Folder, "*.md").Select(file => Path.GetFileNameWithoutExtension(file))];
 
     [Theory]
     [MemberData(nameof(Pages))]
@@ -45,7 +45,7 @@ public sealed partial class ExampleTests : IDisposable
         [
             $"--contentRoot={_root.FullName}", $"--Registry:SecretFile={secret}", $"--Membership:DataFolder={Path.Combine(_root.FullName, "data")}",
             $"--Membership:Replicas:0:Raft={ports[0]}", $"--Membership:Replicas:0:Peer={ports[1]}", "--Logging:LogLevel:Default=None",
-            "--hostBuilder:reloadConfigOnChange=false",
+            "--hostBuilder:reloadConfigOnChange=false", "--urls=http://127.0.0.1:0",
         ];
     }
 
