@@ -69,6 +69,7 @@ internal sealed partial class Draft
         Add(_hasher.Hash(key, keyed));
         Tables.KeyedOutcomes = Tables.KeyedOutcomes.Set(key, keyed, _mark);
         Tables.KeyedByUse = Tables.KeyedByUse.Set(keyed.LastUseRevision, key, _mark);
+        Tables.KeyedWeight += keyed.Weight;
     }
 
     public void RemoveKeyedOutcome(in SessionKey key, in KeyedOutcome keyed)
@@ -76,6 +77,7 @@ internal sealed partial class Draft
         Subtract(_hasher.Hash(key, keyed));
         Tables.KeyedOutcomes = Tables.KeyedOutcomes.Remove(key, _mark);
         Tables.KeyedByUse = Tables.KeyedByUse.Remove(keyed.LastUseRevision, _mark);
+        Tables.KeyedWeight -= keyed.Weight;
     }
 
     /// <summary>Updates the indexes and the digest for all used sessions. Must be called before anything reads the session indexes.</summary>

@@ -227,6 +227,7 @@ public static partial class Invariants
             RequireSame(_t.SessionsByUse, r.SessionsByUse, "sessions by use");
             RequireSame(_t.SessionsByExpiry, r.SessionsByExpiry, "sessions by expiry");
             RequireSame(_t.KeyedByUse, r.KeyedByUse, "idempotency keys by use");
+            Require(_t.KeyedWeight == r.KeyedWeight, "I9: the weight of the idempotency keys does not match their outcomes");
             CheckDerivedValues(r.Values);
             Require(rebuilt.Digest == state.Digest, "I11: the digest does not match the records");
         }

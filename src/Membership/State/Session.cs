@@ -76,7 +76,11 @@ internal readonly record struct StoredOutcome(Fingerprint Content, ulong Revisio
 /// <param name="Outcome">The outcome.</param>
 /// <param name="LastUse">The session time of the last request with the key, in Unix ms.</param>
 /// <param name="LastUseRevision">The revision of that request. Unique among keys.</param>
-internal readonly record struct KeyedOutcome(StoredOutcome Outcome, long LastUse, ulong LastUseRevision);
+internal readonly record struct KeyedOutcome(StoredOutcome Outcome, long LastUse, ulong LastUseRevision)
+{
+    /// <summary>The number of keys for which this one counts. The results of ten steps need about as much memory as a key.</summary>
+    public int Weight => 1 + ((Outcome.Transaction?.Steps.Length ?? 0) / 10);
+}
 
 /// <summary>
 /// Identifies a session by its actor and client. The key ignores token ids and key versions. All admin tokens therefore share their sessions, and a

@@ -55,6 +55,9 @@ internal struct Tables
     public OrderedMap<ExpiryKey, SessionKey> SessionsByExpiry;
 
     public OrderedMap<ulong, SessionKey> KeyedByUse;
+
+    /// <summary>The sum of <see cref="KeyedOutcome.Weight"/> over all idempotency keys.</summary>
+    public long KeyedWeight;
 }
 
 /// <summary>The values of the state that are not in a map. Revision, session time and id counters never decrease (invariant I10).</summary>

@@ -33,13 +33,15 @@ internal sealed partial class MembershipModel
         if (proposal.IssuedAt is not null) (_lastSigned, _hasSigned) = ((Time, SessionTime), true);
     }
 
+    private static int WeightOf(ModelKey key) => 1 + ((key.Stored.Outcome.Transaction?.Steps.Length ?? 0) / 10);
+
     private void RemoveEndedKeys()
     {
         while (Keys is [var oldest, ..])
         {
             var age = SessionTime - oldest.LastUse;
             if (age > Limits.IdempotencyKeyTtlMs) Hits.Add("session", "key gone by age");
-            else if (age > CrowdedKeyLifeMs && Keys.Count > Limits.IdempotencyKeysKept) Hits.Add("session", "key crowded out");
+            else if (age > CrowdedKeyLifeMs && Keys.Sum(WeightOf) > Limits.IdempotencyKeysKept) Hits.Add("session", "key crowded out");
             else return;
             Keys.RemoveAt(0);
         }

@@ -71,6 +71,19 @@ public sealed class IdempotencyKeyTests
         Assert.Equal("a d", Kept("a", "b", "c", "d"));
     }
 
+    [Theory]
+    [InlineData(9, "a b")]
+    [InlineData(10, "b")]
+    public void Each_ten_steps_of_a_transaction_count_as_a_further_key(int steps, string kept)
+    {
+        Begin(new() { IdempotencyKeysKept = 2 });
+        Send("a");
+        var transaction = new RunTransaction([.. Enumerable.Repeat(new TransactionStep(new SetTaskExec(Alice.Node, true)), steps)]);
+        _local.Send(new Proposal(RequestId.ForKey("b"), default, Actor.Admin(), transaction));
+        _local.Pass(5 * Minute);
+        Assert.Equal(kept, Kept("a", "b"));
+    }
+
     [Fact]
     public void A_copy_of_a_signed_request_is_too_old_when_its_key_was_crowded_out()
     {
