@@ -226,6 +226,10 @@ internal sealed class ClusterChanges(
                 throw new ClusterChangeException(
                     Code.ReplicaNotReady, $"'{replicaId}' has another cluster secret. Start it with the secret file of the others.");
             if (await peer.AdmitAsync(new(status.Incarnation, version), token)) return;
+
+            // The replica has a vote. An earlier attempt may have given it this vote, by an entry that the leader had not applied when this attempt began.
+            await log.WaitForApplyAsync(log.LastCommittedEntryIndex, token);
+            if (IsVoter(replica, await configuration.ReadVotersAsync(token))) return;
             throw new ClusterChangeException(
                 Code.ReplicaNotReady, $"'{replicaId}' runs on a folder with a vote in it. Stop it, empty the folder and start it again.");
         }
