@@ -161,6 +161,9 @@ internal sealed class FaultRun(int seed, int faults, string folder, RunCounts co
         var operations = clients.Operations;
         counts.Add(Counted.Operations, operations.Count);
         counts.Add(Counted.ReadsChecked, operations.Count(operation => operation.Request.IsRead && operation.Answer is not null));
+        var transactions = operations.Where(operation => operation.Request.Command == Command.Transaction).ToArray();
+        counts.Add(Counted.TransactionsDone, transactions.Count(operation => operation.Reply.Kind == ReplyKind.Done));
+        counts.Add(Counted.TransactionsRefused, transactions.Count(operation => operation.Reply.Kind == ReplyKind.Refused));
         counts.Add(Counted.UnknownOutcomes, operations.Count(operation => operation.Reply.Kind == ReplyKind.Unknown));
         var clock = Stopwatch.StartNew();
         foreach (var violation in HistoryCheck.FindViolations(workload, operations, end)) _violations.Enqueue(violation);

@@ -21,7 +21,7 @@ internal sealed class RegistryClient(MembershipClient admin, IReadOnlyDictionary
         return request.Command switch
         {
             Command.Join => await ToReplyAsync(
-                client, client.JoinNetworkAsync(node, network, network.Value == 1 ? JoinToken : null), answer => NetworkModel.NameOf(answer.Role)),
+                client, client.JoinNetworkAsync(node, network, TokenOf(network)), answer => NetworkModel.NameOf(answer.Role)),
             Command.Leave => await ToReplyAsync(client, client.LeaveNetworkAsync(node, network)),
             Command.Kick => await ToReplyAsync(client, client.KickMemberAsync(network, node)),
             Command.Promote => await ToReplyAsync(client, client.PromoteMemberAsync(network, node)),
@@ -31,6 +31,10 @@ internal sealed class RegistryClient(MembershipClient admin, IReadOnlyDictionary
             Command.SetDescription => await ToReplyAsync(client, client.SetNetworkPolicyAsync(network, new() { Description = request.Value })),
             Command.SetMaxMembers => await ToReplyAsync(
                 client, client.SetNetworkPolicyAsync(network, new() { MaxMembers = uint.Parse(request.Value, CultureInfo.InvariantCulture) })),
+            Command.Transaction => await ToReplyAsync(
+                client,
+                client.RunTransactionAsync(ToTransaction(request, network)),
+                answer => $"ok: {string.Join(' ', answer.Steps.Select(step => step is Admission joined ? NetworkModel.NameOf(joined.Role) : "ok"))}"),
             Command.RotateKey => await RotateAsync(client, node),
             Command.ListMembers => await ToReplyAsync(client, client.ListNodesAsync(network), page => string.Join(' ', page.Items.Select(ToText))),
             Command.GetRole => await ToReplyAsync(client, client.GetMemberRoleAsync(network, node), answer => NetworkModel.NameOf(answer.Role)),
@@ -42,6 +46,28 @@ internal sealed class RegistryClient(MembershipClient admin, IReadOnlyDictionary
     }
 
     public ValueTask DisposeAsync() => admin.DisposeAsync();
+
+    private static string? TokenOf(NetworkId network) => network.Value == Workload.TokenNetwork ? JoinToken : null;
+
+    private static Transaction ToTransaction(Request request, NetworkId network)
+    {
+        var transaction = new Transaction();
+        foreach (var (node, isMember) in request.Conditions)
+            transaction.Require(isMember ? Condition.Exists(Scope.Of(network, new(node))) : Condition.Absent(Scope.Of(network, new(node))));
+        return request.Steps.Aggregate(transaction, (steps, step) => step.Command switch
+        {
+            Command.Join => steps.JoinNetwork(new(step.Node), network, TokenOf(network)),
+            Command.Leave => steps.LeaveNetwork(new(step.Node), network),
+            Command.Kick => steps.KickMember(network, new(step.Node)),
+            Command.Promote => steps.PromoteMember(network, new(step.Node)),
+            Command.Demote => steps.DemoteMember(network, new(step.Node)),
+            Command.Transfer => steps.TransferOwnership(network, new(step.Node)),
+            Command.SetTags => steps.SetMemberTags(network, new(step.Node), [step.Value]),
+            Command.SetDescription => steps.SetNetworkPolicy(network, new() { Description = step.Value }),
+            Command.SetMaxMembers => steps.SetNetworkPolicy(network, new() { MaxMembers = uint.Parse(step.Value, CultureInfo.InvariantCulture) }),
+            _ => throw new ArgumentOutOfRangeException(nameof(request), step, "Not a step."),
+        });
+    }
 
     private static async Task<Reply> RotateAsync(MembershipClient client, NodeId node)
     {
@@ -65,6 +91,8 @@ internal sealed class RegistryClient(MembershipClient admin, IReadOnlyDictionary
             Unknown<T> => new(ReplyKind.Unknown, $"{outcome}", id),
             Rejected<T> { Code: Code.NotLeader or Code.Unavailable or Code.Overloaded or Code.RateLimited or Code.RequestExpired or Code.RequestFromFuture } =>
                 new(ReplyKind.NothingHappened, $"{outcome}", id),
+            Rejected<T> { Step: { } step } rejected => new(ReplyKind.Refused, $"{rejected.CodeName} at step {step}", id),
+            Rejected<T> { Condition: { } condition } rejected => new(ReplyKind.Refused, $"{rejected.CodeName} at condition {condition}", id),
             Rejected<T> { CodeName: var code } => new(ReplyKind.Refused, code ?? "an error without a code", id),
             _ => throw new InvalidOperationException($"Not an outcome: {outcome}"),
         };

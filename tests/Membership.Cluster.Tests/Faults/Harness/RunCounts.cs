@@ -21,6 +21,8 @@ internal enum Counted
     Restarts,
     Operations,
     ReadsChecked,
+    TransactionsDone,
+    TransactionsRefused,
     UnknownOutcomes,
     Violations,
 }
@@ -57,6 +59,8 @@ internal sealed class RunCounts
         Counted.Restarts => "replicas that ended by themselves",
         Counted.Operations => "operations",
         Counted.ReadsChecked => "reads checked",
+        Counted.TransactionsDone => "transactions done",
+        Counted.TransactionsRefused => "transactions refused",
         Counted.UnknownOutcomes => "unknown outcomes",
         _ => "violations",
     };

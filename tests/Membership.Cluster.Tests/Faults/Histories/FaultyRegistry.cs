@@ -36,9 +36,15 @@ internal sealed class FaultyRegistry(Workload workload, Bug bug, int seed) : IRe
             var states = StatesOf(request);
             var id = request.IsRead ? null : $"{++_requests}";
             var (answer, next) = states[^1].Apply(request);
-            var isChange = !next.Equals(states[^1]);
+            var isChange = !next.Equals(states[^1]) || answer.StartsWith("ok:", StringComparison.Ordinal);
             var kind = isChange || request.IsRead || answer == "ok" ? ReplyKind.Done : ReplyKind.Refused;
             if (request.IsRead) answer = Read(request, states, answer);
+            if (request.Steps is [var first, ..] && states[^1].Apply(first).Next is var half && !half.Equals(next))
+            {
+                if (isChange && Strikes(Bug.HalfTransaction, oneIn: 1)) next = half;
+                if (answer.Contains(" at step ", StringComparison.Ordinal) && Strikes(Bug.NoRollBack, oneIn: 1)) states.Add(half);
+            }
+
             if (isChange) Change(request, states, next, id!);
             if (isChange && Strikes(Bug.RefusedAndMade)) return new(ReplyKind.NothingHappened, "unavailable", id);
             if (id is not null && _random.Next(50) == 0) return new(ReplyKind.Unknown, "lost", id);
@@ -69,7 +75,8 @@ internal sealed class FaultyRegistry(Workload workload, Bug bug, int seed) : IRe
 
     private void Change(Request request, List<ISequentialObject> states, ISequentialObject next, string id)
     {
-        _trail.Add(new(id, (ulong)_trail.Count));
+        var records = Math.Max(1, request.Steps.Count);
+        _trail.AddRange(Enumerable.Repeat(new AppliedChange(id, (ulong)_trail.Count), records));
         if (Strikes(Bug.LostAcknowledgement)) return;
         if (Strikes(Bug.WrongOrder))
         {
@@ -82,7 +89,7 @@ internal sealed class FaultyRegistry(Workload workload, Bug bug, int seed) : IRe
         if (Strikes(Bug.Divergence)) _leftOut++;
         if (Strikes(Bug.ForgottenTail)) states.RemoveRange(Math.Max(1, states.Count - TailLength), Math.Min(states.Count - 1, TailLength));
         if (Strikes(Bug.TwiceInTheTrail)) _trail.Add(new(id, (ulong)_trail.Count));
-        if (Strikes(Bug.NotInTheTrail)) _trail.RemoveAt(_trail.Count - 1);
+        if (Strikes(Bug.NotInTheTrail)) _trail.RemoveRange(_trail.Count - records, records);
         foreach (var late in _postponed) StatesOf(late).Add(StatesOf(late)[^1].Apply(late).Next);
         _postponed.Clear();
         if (Strikes(Bug.RepeatedLater)) _postponed.Add(request);
@@ -94,9 +101,9 @@ internal sealed class FaultyRegistry(Workload workload, Bug bug, int seed) : IRe
         return states;
     }
 
-    private bool Strikes(Bug which)
+    private bool Strikes(Bug which, int oneIn = 10)
     {
-        if (which != bug || _random.Next(10) > 0) return false;
+        if (which != bug || _random.Next(oneIn) > 0) return false;
         StrikeCount++;
         return true;
     }
@@ -145,4 +152,10 @@ internal enum Bug
 
     /// <summary>A change is missing from the audit trail.</summary>
     NotInTheTrail,
+
+    /// <summary>A transaction is acknowledged, but only its first step is made.</summary>
+    HalfTransaction,
+
+    /// <summary>The first step of a rejected transaction stays.</summary>
+    NoRollBack,
 }

@@ -64,6 +64,7 @@ internal enum Command
     SetDescription,
     SetMaxMembers,
     RotateKey,
+    Transaction,
     ListMembers,
     GetRole,
     GetPolicy,
@@ -78,13 +79,21 @@ internal enum Command
 /// <param name="Value">The new value: tags, a description or a limit.</param>
 internal sealed record Request(Command Command, uint Network, uint Node = 0, uint Actor = 0, string Value = "")
 {
+    /// <summary>The steps of a transaction. They have its network and its actor.</summary>
+    public IReadOnlyList<Request> Steps { get; init; } = [];
+
+    /// <summary>The conditions of a transaction: nodes that must be members, or must not be members.</summary>
+    public IReadOnlyList<(uint Node, bool IsMember)> Conditions { get; init; } = [];
+
     public bool IsRead => Command >= Command.ListMembers;
 
     /// <summary>The object that the request reads or changes. Requests for different objects do not influence one another.</summary>
     public (uint Network, uint Node) Subject => Network > 0 ? (Network, 0) : (0, Node);
 
     public override string ToString() =>
-        $"{Command} network {Network} node {Node} by {(Actor == 0 ? "admin" : $"node {Actor}")}{(Value.Length > 0 ? $" '{Value}'" : "")}";
+        $"{Command} network {Network} node {Node} by {(Actor == 0 ? "admin" : $"node {Actor}")}{(Value.Length > 0 ? $" '{Value}'" : "")}"
+        + string.Concat(Conditions.Select(condition => $" if {condition.Node} is {(condition.IsMember ? "in" : "out")}"))
+        + string.Concat(Steps.Select(step => $" [{step}]"));
 }
 
 /// <summary>The reply that a client received.</summary>

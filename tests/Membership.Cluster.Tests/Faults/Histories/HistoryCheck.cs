@@ -37,7 +37,7 @@ internal sealed record FinalState(IReadOnlyDictionary<string, string> Digests, I
 
 /// <summary>
 /// Compares the replies to clients with the audit trail, which names the request behind each change. An acknowledged change must appear once, a
-/// refused one never, and one with an unknown outcome at most once.
+/// refused one never, and one with an unknown outcome at most once. All records of a transaction have one revision.
 /// </summary>
 internal static class TrailCheck
 {
@@ -55,11 +55,15 @@ internal static class TrailCheck
                 yield return $"Refused, and applied at revision {applied[0]}: {operation}";
             if (applied.Length == 0 && operation.Reply.Kind == ReplyKind.Done && !MayChangeNothing(operation.Request))
                 yield return $"Acknowledged, and not applied: {operation}";
+            if (applied.Length > 0 && revisions[operation.Reply.RequestId!].Count() < operation.Request.Steps.Count(step => !MayChangeNothing(step)))
+                yield return $"Applied in part at revision {applied[0]}: {operation}";
         }
     }
 
     // Setting a value that is already set succeeds without an audit record.
-    private static bool MayChangeNothing(Request request) => request.Command is Command.SetTags or Command.SetDescription or Command.SetMaxMembers;
+    private static bool MayChangeNothing(Request request) => request.Command == Command.Transaction
+        ? request.Steps.All(MayChangeNothing)
+        : request.Command is Command.SetTags or Command.SetDescription or Command.SetMaxMembers;
 }
 
 /// <summary>A change in the audit trail.</summary>

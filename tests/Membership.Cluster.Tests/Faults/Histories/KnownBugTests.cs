@@ -61,6 +61,29 @@ public sealed class KnownBugTests(ITestOutputHelper output)
     public Task A_change_missing_from_the_audit_trail_is_found() => FindAsync(Bug.NotInTheTrail);
 
     [Fact]
+    public Task A_half_applied_transaction_is_found() => FindAsync(Bug.HalfTransaction);
+
+    [Fact]
+    public Task A_step_of_a_rejected_transaction_that_stays_is_found() => FindAsync(Bug.NoRollBack);
+
+    [Theory]
+    [InlineData("1:owner:", 0, 0)]
+    [InlineData("1:owner: 2:member: 3:member:", 2, 0)]
+    [InlineData("1:owner: 2:member:", 2, 1)]
+    [InlineData("1:owner: 2:member: 3:member:", 1, 1)]
+    public void A_transaction_with_an_unknown_outcome_must_show_wholly_or_not_at_all(string members, int records, int violations)
+    {
+        var joins = new Request(Command.Transaction, 1) { Conditions = [(2, false)], Steps = [new(Command.Join, 1, 2), new(Command.Join, 1, 3)] };
+        Operation[] history =
+        [
+            new(0, joins, new(ReplyKind.Unknown, "lost", "id"), Start: 1, Answered: 2),
+            new(1, new(Command.ListMembers, 1), new(ReplyKind.Done, members, null), Start: 3, Answered: 4),
+        ];
+        var end = new FinalState(new Dictionary<string, string>(), [.. Enumerable.Repeat(new AppliedChange("id", 9), records)]);
+        Assert.Equal(violations, HistoryCheck.FindViolations(Workload, history, end).Count);
+    }
+
+    [Fact]
     public async Task A_check_that_exceeds_its_budget_fails()
     {
         var (registry, clients) = await AskAsync(Bug.None, 1);

@@ -37,6 +37,7 @@ internal sealed class NetworkModel : ISequentialObject
         Command.GetRole => (Find(request.Node) is { } member ? NameOf(member.Role) : NotAMember, this),
         Command.Join => Join(request.Node),
         Command.Leave => Leave(request.Node),
+        Command.Transaction => Run(request),
         _ => Refuse(request) is { } refusal ? (refusal, this) : (Ok, Change(request)),
     };
 
@@ -55,6 +56,28 @@ internal sealed class NetworkModel : ISequentialObject
         Role.Admin => "admin",
         _ => "member",
     };
+
+    // A rejection names its culprit, and leaves the network as it was before the first step.
+    private (string Answer, ISequentialObject Next) Run(Request transaction)
+    {
+        var isViewer = transaction.Network != Workload.TokenNetwork || transaction.Actor == 0 || Find(transaction.Actor) is not null;
+        foreach (var (index, (node, isMember)) in transaction.Conditions.Index())
+        {
+            if (!isViewer && transaction.Actor != node) return ($"not_authorized at condition {index}", this);
+            if (Find(node) is not null != isMember) return ($"condition_failed at condition {index}", this);
+        }
+
+        ISequentialObject next = this;
+        List<string> answers = [];
+        foreach (var (index, step) in transaction.Steps.Index())
+        {
+            (var answer, next) = next.Apply(step);
+            if (answer is not (Ok or "owner" or "member")) return ($"{answer} at step {index}", this);
+            answers.Add(answer);
+        }
+
+        return ($"{Ok}: {string.Join(' ', answers)}", next);
+    }
 
     private (string Answer, ISequentialObject Next) Join(uint node)
     {
