@@ -191,9 +191,11 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
     {
         const string Value = """{"node_id":1,"name":"host","text":"gate","revision":"*"}""";
         (string, object?)[] host = [("node_id", alice.Id), ("name", "host")];
-        await AdminAsync("declare_value", """ "name":"host" """, ("name", "host"), ("unique", true), ("readers", "viewers"), ("writers", "holder"), ("max_bytes", 9));
         await AdminAsync(
-            "list_value_declarations", """ "declarations":[{"name":"host","unique":true,"readers":"viewers","writers":"holder","max_bytes":9,"quiet":false}] """);
+            "declare_value", """ "name":"host" """, ("name", "host"), ("unique", true), ("readers", "viewers"), ("writers", "holder"), ("max_bytes", 9));
+        await AdminAsync(
+            "list_value_declarations",
+            """ "declarations":[{"name":"host","unique":true,"readers":"viewers","writers":"holder","max_bytes":9,"quiet":false}] """);
         await SignedAsync(alice, "set_value", """ "name":"host","existing":false """, [.. host, ("text", "gate")]);
         await SignedAsync(alice, "get_value", $""" "value":{Value} """, host);
         await SignedAsync(alice, "find_value", $""" "value":{Value} """, ("name", "host"), ("text", "gate"));

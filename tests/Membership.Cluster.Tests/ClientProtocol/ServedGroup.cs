@@ -46,7 +46,8 @@ internal sealed class ServedGroup : IAsyncDisposable
     public Client.MembershipClient ClientOf(MembershipReplica replica) => ClientOf([ServerOf(replica)]);
 
     /// <summary>Returns an admin's client that knows all replicas. The number selects the replica at which it begins.</summary>
-    public Client.MembershipClient ClientOfAll(int number) => ClientOf(_servers.Values.Concat(_servers.Values).Skip(number % _servers.Count).Take(_servers.Count));
+    public Client.MembershipClient ClientOfAll(int number) =>
+        ClientOf(_servers.Values.Concat(_servers.Values).Skip(number % _servers.Count).Take(_servers.Count));
 
     /// <summary>Stops a replica without a hand-over, and only then its server. So the requests under way get no outcome.</summary>
     public async Task KillAsync(string id)

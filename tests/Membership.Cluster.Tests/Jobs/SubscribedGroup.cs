@@ -21,7 +21,8 @@ internal sealed class SubscribedGroup : IAsyncDisposable
 
     public Receiver Receiver { get; } = new();
 
-    public static async Task<SubscribedGroup> StartAsync(ITestOutputHelper output, Action<MembershipReplicaOptions>? configure = null, string clusterId = "alpha")
+    public static async Task<SubscribedGroup> StartAsync(
+        ITestOutputHelper output, Action<MembershipReplicaOptions>? configure = null, string clusterId = "alpha")
     {
         var group = new SubscribedGroup(new(output, 3, clusterId: clusterId) { Configure = configure });
         await group.Replicas.StartAllAsync();

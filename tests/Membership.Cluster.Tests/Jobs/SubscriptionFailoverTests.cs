@@ -136,7 +136,8 @@ public sealed class SubscriptionFailoverTests(ITestOutputHelper output)
         async Task<Outcome> SendAsync(Mutation change)
         {
             var key = $"{Guid.NewGuid()}";
-            var outcome = await Wait.ForAsync(() => TryAsync(key, change), outcome => outcome.Code is not (Code.Unavailable or Code.OutcomeUnknown), "an outcome");
+            var outcome = await Wait.ForAsync(
+                () => TryAsync(key, change), outcome => outcome.Code is not (Code.Unavailable or Code.OutcomeUnknown), "an outcome");
             Assert.True(outcome.IsOk, $"{change}: {outcome}");
             _acknowledged.Enqueue(outcome.Revision);
 

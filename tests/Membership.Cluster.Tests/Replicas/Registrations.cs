@@ -18,8 +18,8 @@ internal static class Registrations
     }
 
     /// <summary>Returns a change that takes about this many bytes in the log. The state refuses it, because its network does not exist.</summary>
-    public static RunTransaction Ballast(int bytes) =>
-        new([.. new byte[bytes].Chunk(60_000).Select(part => new TransactionStep(new SetValue(Scope.Of(new NetworkId(60_000)), "b", ValueContent.FromBytes(part))))]);
+    public static RunTransaction Ballast(int bytes) => new(
+        [.. new byte[bytes].Chunk(60_000).Select(part => new TransactionStep(new SetValue(new NetworkId(60_000), "b", ValueContent.FromBytes(part))))]);
 
     /// <summary>Returns the registration of a new key by an admin, which always succeeds.</summary>
     public static RegisterNode New() => new(NewKey());

@@ -43,7 +43,8 @@ public sealed class IdempotencyKeyTests(ITestOutputHelper output)
         {
             foreach (var replica in group.Running)
             {
-                foreach (var (key, change) in changes) Assert.Equal(first[key] with { Repeated = true }, await replica.ProposeOnceAsync(key, change, Actor.Admin()));
+                foreach (var (key, change) in changes)
+                    Assert.Equal(first[key] with { Repeated = true }, await replica.ProposeOnceAsync(key, change, Actor.Admin()));
                 Assert.Equal(Code.RequestIdReused, (await replica.ProposeOnceAsync("done", Registrations.New(), Actor.Admin())).Code);
                 Assert.Equal(nodes, (await replica.ReadAsync()).NodeCount);
             }

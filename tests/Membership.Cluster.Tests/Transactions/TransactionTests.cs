@@ -80,7 +80,8 @@ public sealed class TransactionTests(ITestOutputHelper output)
             results.Add((outcome.Code, outcome.Transaction!.FailedStep, outcome.Transaction.FailedCondition));
         }
 
-        Assert.Equal([(Code.Ok, null, null), (Code.NameTaken, 1, null), (Code.KeyInvalid, 1, null), (Code.ConditionFailed, null, 1), (Code.Ok, null, null)], results);
+        Assert.Equal(
+            [(Code.Ok, null, null), (Code.NameTaken, 1, null), (Code.KeyInvalid, 1, null), (Code.ConditionFailed, null, 1), (Code.Ok, null, null)], results);
     }
 
     [Fact]

@@ -106,10 +106,8 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         foreach (var replica in group.Running) Assert.Equal(watched.Events, replica.ReadEvents(0, 100_000, _ => true).Events);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_watch_during_a_snapshot_install_loses_only_events_beyond_the_trails(bool isBeyond)
+    [Fact]
+    public async Task A_watch_during_a_snapshot_install_loses_no_event()
     {
         await using var group = Group();
         await group.StartAllAsync();
@@ -121,7 +119,6 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         await Wait.UntilAsync(() => group.Running.Any(replica => replica != behind && replica.Status.Role == ReplicaRole.Leader), "a leader of the others");
         var leader = group.Running.First(replica => replica != behind && replica.Status.Role == ReplicaRole.Leader);
         var following = watched.FollowAsync(behind.WatchAsync(watched.NextRevision, token: _limit.Token), first + 1);
-        if (isBeyond) await leader.OverflowValueTrailAsync();
         await leader.FillAsync(snapshots: 3);
 
         group.Links.Mend();
@@ -130,8 +127,35 @@ public sealed class WatchTests(ITestOutputHelper output) : IDisposable
         var last = await leader.LiveAsync("after", rounds: 3);
         await watched.FollowAsync(behind.WatchAsync(watched.NextRevision, token: _limit.Token), last);
         Assert.Contains(group.Log.Lines, line => line.Contains($"{behind.Status.ReplicaId} MembershipReplica Information: Installed the snapshot", StringComparison.Ordinal));
-        if (isBeyond) Assert.InRange(watched.GoneCount, 1, 2);
-        else Assert.Equal(leader.ReadEvents(0, int.MaxValue, _ => true).Events, watched.Events);
+        await group.AgreeAsync(last);
+        Assert.Equal(0, watched.GoneCount);
+        Assert.Equal(leader.ReadEvents(0, int.MaxValue, _ => true).Events, watched.Events);
+        watched.AssertShows(behind.State);
+    }
+
+    [Fact]
+    public async Task A_watch_during_a_snapshot_install_reports_events_beyond_the_trails_as_lost_and_recovers()
+    {
+        await using var group = Group();
+        await group.StartAllAsync();
+        var (leader, behind) = (await group.LeaderAsync(), await group.FollowerAsync());
+        var (watched, id) = (new WatchedState(), behind.Status.ReplicaId);
+        var first = await behind.LiveAsync("before", rounds: 3);
+        await watched.FollowAsync(behind.WatchAsync(0, token: _limit.Token), first);
+
+        // A replica behind a cut link could still receive an early snapshot and the entries after it, so this replica is stopped.
+        await group.StopAsync(id);
+        await leader.OverflowValueTrailAsync();
+        await leader.FillAsync(snapshots: 3);
+        group.Links.Isolate(id);
+        behind = await group.StartAsync(id, bootstrap: false);
+        var following = watched.FollowAsync(behind.WatchAsync(watched.NextRevision, token: _limit.Token), first + 1);
+
+        group.Links.Mend();
+        await following;
+        var last = await leader.LiveAsync("after", rounds: 3);
+        await watched.FollowAsync(behind.WatchAsync(watched.NextRevision, token: _limit.Token), last);
+        Assert.InRange(watched.GoneCount, 1, 2);
         watched.AssertShows(behind.State);
     }
 
