@@ -25,6 +25,7 @@ public sealed class MembershipJsonConverter : JsonConverterFactory
         new OutcomeConverter(),
         new ResultsConverter(),
         new RuleSetConverter(),
+        new ValueContentConverter(),
     }.ToFrozenDictionary(converter => converter.Type!);
 
     /// <inheritdoc/>

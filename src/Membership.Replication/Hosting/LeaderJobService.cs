@@ -1,4 +1,5 @@
 using Membership.Replication.Jobs;
+using Membership.Replication.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -13,11 +14,22 @@ namespace Membership.Replication.Hosting;
 /// <param name="run">Does the work of one leadership.</param>
 internal sealed class LeaderJobService(string name, IServiceProvider services, Func<Leadership, JobRetries, Task> run) : BackgroundService, IHealthCheck
 {
+    private static readonly TimeSpan UsualStopMax = TimeSpan.FromSeconds(2);
+
+    private readonly ILogger _logger = services.GetService<ILogger<MembershipReplica>>() ?? NullLogger<MembershipReplica>.Instance;
+    private readonly TimeProvider _time = services.GetService<TimeProvider>() ?? TimeProvider.System;
     private volatile JobRetries? _retries;
 
     /// <inheritdoc/>
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(_retries?.Problem is { } problem ? HealthCheckResult.Degraded($"{name} fails and is retried: {problem}") : HealthCheckResult.Healthy());
+
+    /// <inheritdoc/>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await using var slow = _time.CreateTimer(_ => _logger.JobDelaysStop(name), null, UsualStopMax, Timeout.InfiniteTimeSpan);
+        await base.StopAsync(cancellationToken);
+    }
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -29,8 +41,7 @@ internal sealed class LeaderJobService(string name, IServiceProvider services, F
         if (stoppingToken.IsCancellationRequested) return;
 
         var replica = services.GetRequiredService<MembershipReplica>();
-        var logger = services.GetService<ILogger<MembershipReplica>>() ?? NullLogger<MembershipReplica>.Instance;
-        var retries = _retries = new(name, replica.Meter, services.GetService<TimeProvider>() ?? TimeProvider.System, logger);
+        var retries = _retries = new(name, replica.Meter, _time, _logger);
         await replica.RunAsLeaderAsync(leadership => retries.RunAsync(() => run(leadership, retries), leadership.Ended), stoppingToken);
     }
 }

@@ -336,6 +336,11 @@ internal static partial class ReplicaLog
     [LoggerMessage(210, LogLevel.Warning, "The job or subscription {Name} failed. It is tried again in {Seconds} s.")]
     public static partial void JobFails(this ILogger logger, string name, double seconds, Exception exception);
 
+    /// <summary>The host waits for the application's code.</summary>
+    [OperatorAction("Pass the cancellation token to every call in that code.")]
+    [LoggerMessage(211, LogLevel.Warning, "The job or subscription {Name} has not ended yet, and delays the stop.")]
+    public static partial void JobDelaysStop(this ILogger logger, string name);
+
     // Load.
 
     /// <summary>Until the load falls, a lost leader is replaced more slowly.</summary>

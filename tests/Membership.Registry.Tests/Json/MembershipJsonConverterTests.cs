@@ -31,6 +31,15 @@ public sealed class MembershipJsonConverterTests
     }
 
     [Fact]
+    public void The_content_of_a_value_has_the_form_of_requests()
+    {
+        AssertJson("""{"text":"gate"}""", ValueContent.FromText("gate"));
+        AssertJson("""{"json":[80,443]}""", ValueContent.FromJson("[80,443]"));
+        AssertJson("""{"bytes":"AP8="}""", ValueContent.FromBytes([0, 255]));
+        Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<ValueContent>("""{"text":"a","bytes":""}""", Web));
+    }
+
+    [Fact]
     public void Query_answers_have_numbers_for_ids_and_texts_for_keys()
     {
         AssertJson(
