@@ -1,6 +1,6 @@
 namespace Membership.Client;
 
-/// <summary>A network in a <see cref="Transaction"/>: an existing one, or one that an earlier step creates. A <see cref="NetworkId"/> converts to it.</summary>
+/// <summary>A network in a transaction: an existing one, or one that an earlier step creates. A <see cref="NetworkId"/> converts to it.</summary>
 public readonly record struct NetworkRef
 {
     internal NetworkId Id { get; private init; }
@@ -18,7 +18,7 @@ public readonly record struct NetworkRef
     public override string ToString() => Step is { } step ? $"the network of step {step}" : Id.ToString();
 }
 
-/// <summary>The scope of a value in a <see cref="Transaction"/>. A <see cref="Scope"/>, a node and a network convert to it.</summary>
+/// <summary>The scope of a value in a transaction. A <see cref="Scope"/>, a node and a network convert to it.</summary>
 public readonly record struct ScopeRef
 {
     internal ScopeRef(NetworkRef? network, NodeId? node) => (Network, Node) = (network, node);
