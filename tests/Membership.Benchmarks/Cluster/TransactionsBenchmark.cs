@@ -9,14 +9,15 @@ namespace Membership.Benchmarks.Cluster;
 /// <summary>Measures joins in transactions beside single joins, and the time for which a transaction at the limit delays another caller.</summary>
 internal static class TransactionsBenchmark
 {
+    private const int Callers = 256;
     private const int Nodes = 400;
     private const int StepsMax = 1000;
 
     // With this size, the values of one transaction nearly fill a request.
     private const int LargeValueBytes = 4000;
 
-    // Four processes compile their code on the same cores. This takes much longer than one round of transactions.
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(20);
+    // Four processes compile their code on the same cores. This takes several rounds.
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(45);
 
     private static readonly Figure Gain = new("transaction_joins_vs_single", "x", "3", "5");
 
@@ -29,7 +30,7 @@ internal static class TransactionsBenchmark
         await using var cluster = await LoadedCluster.StartAsync(options);
         var port = await cluster.LeaderPortAsync();
         MembershipClient[] clients = [.. Enumerable.Range(0, 4).Select(_ => LoadProcess.Connect(port))];
-        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < WarmUp;) await JoinInTransactionsAsync(clients);
+        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < WarmUp;) await RunRoundAsync(clients);
         if (options.Wants("joins")) await CompareJoinsAsync(clients, options.Rounds(full: 5, quick: 2));
         if (options.Wants("delay"))
         {
@@ -43,40 +44,34 @@ internal static class TransactionsBenchmark
         return 0;
     }
 
-    // The first round is the warm-up for single joins.
     private static async Task CompareJoinsAsync(MembershipClient[] clients, int rounds)
     {
         List<(double Single, double Together)> rates = [];
-        for (var round = 0; round <= rounds; round++)
-        {
-            var single = await TimeAsync(Pairs, callers: 256, async (pair, i) => (await clients[i % clients.Length].JoinNetworkAsync(pair.Node, pair.Network)).Require());
-            await LeaveAsync(clients);
-            var together = await JoinInTransactionsAsync(clients);
-            if (round > 0) rates.Add((Pairs.Length / single.TotalSeconds, Pairs.Length / together.TotalSeconds));
-        }
-
-        Console.WriteLine($"single joins a second, 256 callers: {new Spread(rates.Select(rate => rate.Single)).ToText()}");
-        Console.WriteLine($"joins a second in transactions of 100, 16 callers: {new Spread(rates.Select(rate => rate.Together)).ToText()}");
+        while (rates.Count < rounds) rates.Add(await RunRoundAsync(clients));
+        Console.WriteLine($"single joins a second, {Callers} callers: {new Spread(rates.Select(rate => rate.Single)).ToText()}");
+        Console.WriteLine($"joins a second in transactions of 100, {Callers} callers: {new Spread(rates.Select(rate => rate.Together)).ToText()}");
         Gain.Print(new Spread(rates.Select(rate => rate.Together / rate.Single)));
     }
 
-    // Only the joins are timed.
-    private static async Task<TimeSpan> JoinInTransactionsAsync(MembershipClient[] clients)
+    // Returns the joins a second of both kinds. The members leave again, which is not timed.
+    private static async Task<(double Single, double Together)> RunRoundAsync(MembershipClient[] clients)
     {
-        var time = await InTransactionsAsync(clients, (all, pair) => all.JoinNetwork(pair.Node, pair.Network));
+        var single = await TimeAsync(Pairs, async (pair, i) => (await clients[i % clients.Length].JoinNetworkAsync(pair.Node, pair.Network)).Require());
         await LeaveAsync(clients);
-        return time;
+        var together = await InTransactionsAsync(clients, (all, pair) => all.JoinNetwork(pair.Node, pair.Network));
+        await LeaveAsync(clients);
+        return (Pairs.Length / single.TotalSeconds, Pairs.Length / together.TotalSeconds);
     }
 
     private static Task<TimeSpan> LeaveAsync(MembershipClient[] clients) => InTransactionsAsync(clients, (all, pair) => all.LeaveNetwork(pair.Node, pair.Network));
 
     private static Task<TimeSpan> InTransactionsAsync(MembershipClient[] clients, Func<Transaction, (NodeId Node, NetworkId Network), Transaction> add) => TimeAsync(
-        [.. Pairs.Chunk(100)], callers: 16, async (some, i) => (await clients[i % clients.Length].RunTransactionAsync(some.Aggregate(new Transaction(), add))).Require());
+        [.. Pairs.Chunk(100)], async (some, i) => (await clients[i % clients.Length].RunTransactionAsync(some.Aggregate(new Transaction(), add))).Require());
 
-    private static async Task<TimeSpan> TimeAsync<T>(T[] items, int callers, Func<T, int, Task> send)
+    private static async Task<TimeSpan> TimeAsync<T>(T[] items, Func<T, int, Task> send)
     {
         var (start, next) = (Stopwatch.GetTimestamp(), -1);
-        await Task.WhenAll(Enumerable.Range(0, callers).Select(caller => Task.Run(async () =>
+        await Task.WhenAll(Enumerable.Range(0, Callers).Select(caller => Task.Run(async () =>
         {
             while (Interlocked.Increment(ref next) is var place && place < items.Length) await send(items[place], caller);
         })));
