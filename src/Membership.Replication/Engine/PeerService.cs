@@ -30,6 +30,9 @@ internal sealed class PeerService : IPeerService
         _time = time;
         Handlers = new PeerHandlers()
             .On(PeerCalls.ConfirmReadIndex, (_, token) => ConfirmReadIndexAsync(token))
+            .OnCaller(PeerCalls.ConfirmReadWithTerm, (caller, term, token) =>
+                _engine?.Reads.TryConfirmWith(caller.ReplicaId, term) is { } confirmed ? new(confirmed) : ConfirmReadIndexAsync(token))
+            .On(PeerCalls.NoteCommit, NoteCommit)
             .On(PeerCalls.GetStatus, (_, token) => GetStatusAsync(token))
             .On(PeerCalls.GetClock, _ => time.GetUtcNow().ToUnixTimeMilliseconds())
             .On(PeerCalls.HasSnapshot, hash => HasSnapshot(new(hash)))
@@ -97,7 +100,9 @@ internal sealed class PeerService : IPeerService
         if (_engine is not { } engine) return ForwardResult.Refused("not started");
         if (engine.Quarantine.IsActive) return ForwardResult.Refused("its state is in doubt");
         if (engine.Leadership.Current is not { } proposer) return ForwardResult.NotLeader(engine.LeaderId);
-        var pending = proposals.Select(proposal => new PendingProposal(proposal)).ToArray();
+
+        // The thread that applies the entry also sends the answer.
+        var pending = proposals.Select(proposal => new PendingProposal(proposal, TaskCreationOptions.None)).ToArray();
         Enqueue(proposer, pending, groups);
         try
         {
@@ -123,16 +128,18 @@ internal sealed class PeerService : IPeerService
         using var end = new TimeLimit(AnswerLimit, _time, cancellationToken);
         try
         {
-            // The follower must apply the confirmed entries, so it must know that they are committed.
-            engine.Commits.Send();
-            var index = await engine.Reads.TryConfirmIndexAsync(end.Token);
-            engine.Commits.Send();
-            return new(index);
+            return await engine.Reads.TryConfirmIndexAsync(end.Token) is { } index ? new(index, engine.Log.Find(index)?.Term ?? 0) : new(null);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             return new(null);
         }
+    }
+
+    private ValueTuple NoteCommit((long Index, long Term) entry)
+    {
+        _engine?.Log.NoteCommit(new(entry.Index, entry.Term));
+        return default;
     }
 
     private async ValueTask<ClusterChangeAnswer> ChangeClusterAsync(ClusterChange change, CancellationToken cancellationToken)

@@ -156,13 +156,12 @@ internal sealed partial class ReplicaEngine
         _clock = new(_cluster, _peers, IsVoter, _eligibility, _options, _time, _logger);
         var upgrade = new VersionUpgrade(_cluster, Store, _options.Limits, IsVoter, _self.Proof?.KeyId, _logger);
         var own = new LeaderEntries(Store, upgrade, Checkpoints);
-        var pacing = new EntryPacing(_time);
-        Commits = new(_cluster, _log);
+        var notice = new CommitNotice(_cluster, _log, voter => _peers.Find(_directory.FindIdByRaftEndPoint(voter.EndPoint)));
         Leadership = new(
-            _cluster, _log, (epoch, clock) => new(_cluster, epoch, clock, own, pacing, Commits, _options, _time, _meter), MayLeadAsync,
+            _cluster, _log, (epoch, clock) => new(_cluster, epoch, clock, own, notice, _options, _time, _meter), MayLeadAsync,
             OnLeadershipChanged, _time, _logger);
         var witness = new TermWitness(() => Leadership.Current?.Term, () => Term, OtherVoters, AskTermAsync);
-        Reads = new(_cluster, witness, pacing, _log, _peers, () => LeaderId, _leaderTracker, Quarantine, _options, _time, _stopped.Token);
+        Reads = new(_cluster, witness, _log, _peers, () => LeaderId, _leaderTracker, Quarantine, _options, _time, _stopped.Token);
         var forwarder = new LeaderForwarder(_peers, () => LeaderId, _leaderTracker, _options.ForwardLimit);
         Proposals = new(Leadership, forwarder, _leaderTracker, Quarantine, _options.Limits, _options.RequestLimit, _time, _stopped.Token)
         {

@@ -101,7 +101,6 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
     public FaultSignal Fault { get; }
     public DiskProbe Disk { get; }
     public LeadershipLoop Leadership { get; private set; } = null!;
-    public CommitNotice Commits { get; private set; } = null!;
 
     public ReadBarrier Reads { get; private set; } = null!;
     public ClusterChanges Changes { get; private set; } = null!;

@@ -17,9 +17,6 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
     private List<Caller> _served = [];
     private bool _isRunning;
 
-    /// <summary>Called after each call with the number of its callers.</summary>
-    public Action<int>? Answered { get; init; }
-
     /// <summary>Returns the answer of a call that starts after this method was called.</summary>
     /// <param name="token">Ends the wait of this caller. The call itself continues.</param>
     /// <exception cref="OperationCanceledException">There was no answer in time, or the token was cancelled.</exception>
@@ -50,12 +47,10 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
             var continuations = new ContinuationTracker();
             foreach (var caller in _served) caller.End(answer, continuations);
             continuations.Close();
-            var count = _served.Count;
             _served.Clear();
 
             // Callers often ask again at once. Wait a moment for their new requests, so that the next call answers these, too.
             await continuations.WaitAsync(ContinuationTracker.WaitMax, time, stop);
-            Answered?.Invoke(count);
         }
     }
 

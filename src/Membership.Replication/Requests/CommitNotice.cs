@@ -1,28 +1,44 @@
 using Membership.Replication.Raft;
 using Membership.Replication.Storage;
+using Membership.Replication.Transport;
 
 namespace Membership.Replication.Requests;
 
 /// <summary>
 /// Tells the followers that an entry is committed. The Raft package would send this news only with the next entry or heartbeat. Until then, a follower could
-/// neither answer a read nor deliver the events of the entry.
+/// not deliver the events of the entry.
 /// </summary>
-/// <remarks>Thread-safe.</remarks>
-internal sealed class CommitNotice(ReplicaCluster cluster, DurableLog log)
+/// <remarks>The notice uses the peer channel, because the next entry would have to wait for a round of the package. Not thread-safe.</remarks>
+/// <param name="cluster">The cluster.</param>
+/// <param name="log">The log.</param>
+/// <param name="channelTo">Returns the channel to a voter; null for an unknown one.</param>
+internal sealed class CommitNotice(ReplicaCluster cluster, DurableLog log, Func<Voter, PeerClient?> channelTo)
 {
-    /// <summary>The time for which an idle leader waits for another proposal, whose entry would carry the news without a further request.</summary>
-    public static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(1);
-
     private long _sent;
 
-    /// <summary>True when followers may not know the last commit.</summary>
-    public bool IsDue => Volatile.Read(ref _sent) < log.LastCommittedEntryIndex && cluster.Members.Count > 1;
-
-    /// <summary>Starts a replication round, unless one was started since the last commit.</summary>
+    /// <summary>Sends the last commit, unless it was sent before.</summary>
     public void Send()
     {
-        if (!IsDue) return;
-        Volatile.Write(ref _sent, log.LastCommittedEntryIndex);
-        cluster.StartRound();
+        if (log.LastCommittedEntryIndex <= _sent) return;
+        var committed = log.ReadLastCommitted();
+        _sent = committed.Index;
+        foreach (var voter in cluster.Members)
+        {
+            if (voter.IsRemote && voter.Silence < cluster.RequestTimeout && channelTo(voter) is { } peer) _ = SendAsync(peer, committed);
+        }
+    }
+
+    // A follower of an older release, or one without a working peer channel, learns the commit from a round.
+    private async Task SendAsync(PeerClient peer, EntryId committed)
+    {
+        try
+        {
+            if (peer.Lacks(PeerCalls.NoteCommit)) cluster.StartRound();
+            else await peer.NotifyAsync(PeerCalls.NoteCommit, (committed.Index, committed.Term));
+        }
+        catch (PeerUnavailableException)
+        {
+            cluster.StartRound();
+        }
     }
 }

@@ -23,9 +23,6 @@ internal sealed class Proposer
     // The time between entries while members of deleted networks or expired records wait. Each entry removes some of them.
     private static readonly TimeSpan RemovalPeriodMax = TimeSpan.FromMilliseconds(50);
 
-    private const int TurnsMax = 8;
-    private static readonly TimeSpan GatherMax = TimeSpan.FromMilliseconds(2);
-
     private readonly ReplicaCluster _cluster;
     private readonly LeadershipEpoch _epoch;
     private readonly EpochClock _clock;
@@ -36,7 +33,6 @@ internal sealed class Proposer
     private readonly ArrayBufferWriter<byte> _entry = new();
     private readonly List<ReadOnlyMemory<byte>> _mutations = [];
     private readonly LeaderEntries _own;
-    private readonly EntryPacing _pacing;
     private readonly CommitNotice _notice;
     private readonly TimeProvider _time;
     private readonly ReplicaMeter _meter;
@@ -44,14 +40,13 @@ internal sealed class Proposer
     private volatile bool _isClosed;
 
     public Proposer(
-        ReplicaCluster cluster, LeadershipEpoch epoch, EpochClock clock, LeaderEntries own, EntryPacing pacing, CommitNotice notice,
+        ReplicaCluster cluster, LeadershipEpoch epoch, EpochClock clock, LeaderEntries own, CommitNotice notice,
         MembershipReplicaOptions options, TimeProvider time, ReplicaMeter meter)
     {
         _cluster = cluster;
         _epoch = epoch;
         _clock = clock;
         _own = own;
-        _pacing = pacing;
         _notice = notice;
         _time = time;
         _meter = meter;
@@ -98,8 +93,6 @@ internal sealed class Proposer
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_epoch.Token, stop);
         while (await WaitForWorkAsync(end.Token))
         {
-            await _pacing.WaitAsync(() => Waiting);
-            await GatherAsync();
             var batch = await ReplicateAsync(_queue.Take(), end.Token);
 
             // An entry of this leadership was applied, so the state here is the latest.
@@ -126,19 +119,6 @@ internal sealed class Proposer
         while (!_queue.IsEmpty)
         {
             foreach (var proposal in _queue.Take()) proposal.TryAnswer(new(Code.NotLeader, 0));
-        }
-    }
-
-    // Lets callers that are ready to run add their proposals before the entry is written, because even a small entry is expensive for every replica. The
-    // loop ends when a turn adds no proposal.
-    private async Task GatherAsync()
-    {
-        var length = 0;
-        var began = _time.GetTimestamp();
-        for (var turn = 0; turn < TurnsMax && _queue.Length > length && _time.GetElapsedTime(began) < GatherMax; turn++)
-        {
-            length = _queue.Length;
-            await Task.Yield();
         }
     }
 
@@ -169,11 +149,11 @@ internal sealed class Proposer
         while (_queue.IsEmpty && !_isClosed && !_own.AreDue && !_own.IsTimeDue(_clock.NowMs) && !IsTimeFarBehind && _time.GetElapsedTime(since) < EntryPeriod)
         {
             end.ThrowIfCancellationRequested();
+            _notice.Send();
             if (_arrival.IsCompleted) _arrival = _queue.WaitAsync(CancellationToken.None).AsTask();
             var work = check is null ? _arrival : Task.WhenAny(_arrival, check);
-            var pause = _notice.IsDue ? CommitNotice.Delay : EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod;
+            var pause = EntryPeriod < _idlePeriod ? EntryPeriod : _idlePeriod;
             await _time.PauseUntilAsync(work, pause, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (_queue.IsEmpty) _notice.Send();
             check = _own.NextUpgradeCheck;
         }
 
@@ -186,9 +166,7 @@ internal sealed class Proposer
         using var entry = ProposalTrace.Entry(proposals, _epoch.Term);
         if (proposals.Count > 0) _meter.CommitBatch.Record(proposals.Count);
         var batch = new Batch(_epoch.Term, proposals) { Entry = entry };
-        var began = _time.GetTimestamp();
         await ReplicateAsync(Write(proposals), batch, end);
-        _pacing.OnEntry(proposals.Count, _time.GetElapsedTime(began));
         return batch;
     }
 

@@ -37,7 +37,6 @@ internal sealed class ReadBarrier
     public ReadBarrier(
         ReplicaCluster cluster,
         TermWitness witness,
-        EntryPacing pacing,
         DurableLog log,
         PeerSet peers,
         Func<string?> leader,
@@ -58,7 +57,7 @@ internal sealed class ReadBarrier
         _retryDelay = new(time);
         _time = time;
         _stopped = stopped;
-        _confirm = new(ConfirmIndexAsync, _limit, time, stopped) { Answered = pacing.OnReads };
+        _confirm = new(ConfirmIndexAsync, _limit, time, stopped);
         _ask = new(AskLeaderAsync, _limit, time, stopped);
     }
 
@@ -98,6 +97,16 @@ internal sealed class ReadBarrier
     /// <param name="token">Ends the wait.</param>
     /// <exception cref="OperationCanceledException">There was no answer in time, or the replica stops.</exception>
     public Task<long?> TryConfirmIndexAsync(CancellationToken token) => _confirm.CallAsync(token);
+
+    /// <summary>On the leader, confirms the reads of a follower by that follower's own term. Returns null when further voters must confirm.</summary>
+    /// <inheritdoc cref="TermWitness.IsConfirmedBy" path="/param"/>
+    public ReadIndexResult? TryConfirmWith(string voter, long term)
+    {
+        var leadership = _cluster.Leadership;
+        var committed = _log.ReadLastCommitted();
+        var isConfirmed = _witness.IsConfirmedBy(voter, term) && !leadership.IsCancellationRequested && !_quarantine.IsActive;
+        return isConfirmed ? new(committed.Index, committed.Term) : null;
+    }
 
     private async ValueTask<long?> ConfirmIndexAsync(CancellationToken token)
     {
@@ -140,7 +149,11 @@ internal sealed class ReadBarrier
         using var end = CancellationTokenSource.CreateLinkedTokenSource(token, leaderChanged);
         try
         {
-            return (await peer.ConfirmReadIndexAsync(end.Token)).Index;
+            var answer = await (_cluster.IsVoter && !peer.Lacks(PeerCalls.ConfirmReadWithTerm)
+                ? peer.ConfirmReadWithTermAsync(((IPersistentState)_log).Term, end.Token)
+                : peer.ConfirmReadIndexAsync(end.Token));
+            if (answer.Index is { } index) _log.NoteCommit(new(index, answer.Term));
+            return answer.Index;
         }
         catch (PeerUnavailableException)
         {

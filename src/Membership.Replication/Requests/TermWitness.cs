@@ -17,6 +17,12 @@ internal sealed class TermWitness(
 {
     private List<string> _last = [];
 
+    /// <summary>Returns true when this replica and one other voter are a majority, and both have the term of this leadership. Thread-safe.</summary>
+    /// <param name="voter">The other replica.</param>
+    /// <param name="term">A term that the other replica had after the read request arrived.</param>
+    public bool IsConfirmedBy(string voter, long term) =>
+        leadership() == term && present() == term && voters().ToList() is { Count: <= 2 } others && others.Contains(voter);
+
     /// <summary>Returns false when the other voters did not confirm the leadership. A replication round of the Raft package can still confirm it.</summary>
     public async ValueTask<bool> TryConfirmAsync(CancellationToken token)
     {

@@ -53,10 +53,6 @@ internal sealed class MemoryConnection : Stream, INetworkConnection
 
     public Stream OpenStream() => this;
 
-    public void ExpectConcurrentCalls()
-    {
-    }
-
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         !cancellationToken.IsCancellationRequested && HasBytesNow() ? new(Take(buffer)) : WaitAndReadAsync(buffer, cancellationToken);
 

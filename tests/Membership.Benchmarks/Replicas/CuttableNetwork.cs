@@ -53,8 +53,6 @@ internal sealed class CuttableNetwork(IList<ReplicaAddress> replicas) : IReplica
 
         public Stream OpenStream() => this;
 
-        public void ExpectConcurrentCalls() => inner.ExpectConcurrentCalls();
-
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
             var count = await _stream.ReadAsync(buffer, cancellationToken);

@@ -24,6 +24,21 @@ public sealed class BatchingForwarderTests
     }
 
     [Fact]
+    public async Task The_scheduler_of_one_caller_does_not_stop_the_others()
+    {
+        await using var pair = new PeerPair();
+        await using var forwarder = new BatchingForwarder(pair.NewClient().ForwardAsync);
+        await forwarder.ForwardAsync([new byte[8]], PeerPair.Deadline);
+        var schedulers = new ConcurrentExclusiveSchedulerPair();
+
+        await Task.Factory.StartNew(
+            () => { _ = forwarder.ForwardAsync([new byte[8]], PeerPair.Deadline); }, CancellationToken.None, TaskCreationOptions.None, schedulers.ExclusiveScheduler);
+        schedulers.Complete();
+
+        Assert.Equal(ForwardVerdict.Decided, (await forwarder.ForwardAsync([new byte[8]], PeerPair.Deadline)).Verdict);
+    }
+
+    [Fact]
     public async Task Waiting_proposals_share_batches_within_the_limits()
     {
         var gate = new TaskCompletionSource();

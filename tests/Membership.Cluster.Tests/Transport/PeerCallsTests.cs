@@ -32,6 +32,7 @@ public sealed class PeerCallsTests
         Assert.Equal(ForwardVerdict.Refused, (await client.ForwardAsync(PeerPair.Batch(1, 2), [1, 1], PeerPair.Deadline)).Verdict);
         await FailAsync(
             "It takes no part in the cluster.",
+            client.ConfirmReadWithTermAsync(1), client.NotifyAsync(PeerCalls.NoteCommit, (1, 1)),
             client.ConfirmReadIndexAsync(), client.HasSnapshotAsync(default), client.ReadSnapshotChunkAsync(default, 0, 1),
             client.HandOverAsync(new(7, 1, "r1")), client.GetCheckpointsAsync(), client.RequestCheckpointAsync(), client.OfferSnapshotAsync(0),
             client.TakeEntryPartAsync(new(1, 1), 1, 0, default), client.FetchSnapshotAsync(1, default), client.NotifyRemovedAsync(new(1, 1)));
@@ -60,6 +61,36 @@ public sealed class PeerCallsTests
         var call = new PeerCall<string, bool>(name, PeerValues.Text, PeerValues.Flag);
         var problem = await Assert.ThrowsAsync<PeerUnavailableException>(() => pair.NewClient().CallAsync(call, "text", default));
         Assert.Equal(code, Assert.IsType<RpcException>(problem.InnerException).Code);
+    }
+
+    [Fact]
+    public async Task A_connection_remembers_which_calls_the_peer_lacks()
+    {
+        await using var pair = new PeerPair();
+        var (client, later) = (pair.NewClient(), new PeerCall<string, bool>("LaterAsync", PeerValues.Text, PeerValues.Flag));
+        await client.GetClockAsync();
+        Assert.False(client.Lacks(later));
+
+        await Assert.ThrowsAsync<PeerUnavailableException>(() => client.CallAsync(later, "text", default));
+
+        Assert.Equal((true, false), (client.Lacks(later), client.Lacks(PeerCalls.GetClock)));
+    }
+
+    [Fact]
+    public async Task A_notice_waits_for_no_answer_once_the_peer_has_answered_one()
+    {
+        await using var pair = new PeerPair();
+        var client = pair.NewClient();
+        await client.GetClockAsync();
+        await client.NotifyAsync(PeerCalls.NoteCommit, (1, 1));
+
+        Assert.True(client.NotifyAsync(PeerCalls.NoteCommit, (2, 1)).IsCompletedSuccessfully);
+        await client.GetClockAsync();
+        pair.Service.HasMembers = false;
+        await client.NotifyAsync(PeerCalls.NoteCommit, (3, 1));
+        await client.GetClockAsync();
+
+        Assert.Equal([1, 2], pair.Service.Commits);
     }
 
     private static async Task FailAsync(string message, params Task[] calls)

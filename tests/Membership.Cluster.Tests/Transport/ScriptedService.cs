@@ -14,6 +14,8 @@ internal sealed class ScriptedService : IPeerService
 
     public ScriptedService() => Handlers = new PeerHandlers()
         .On(PeerCalls.ConfirmReadIndex, (_, token) => OnReadIndex(token))
+        .On(PeerCalls.ConfirmReadWithTerm, (_, token) => OnReadIndex(token))
+        .On(PeerCalls.NoteCommit, OnCommit)
         .On(PeerCalls.GetStatus, _ => OnStatus())
         .On(PeerCalls.GetClock, _ => 1_700_000_000_123)
         .On(PeerCalls.HasSnapshot, hash => HasSnapshot(new(hash)))
@@ -30,6 +32,9 @@ internal sealed class ScriptedService : IPeerService
         .On(PeerCalls.OfferSnapshot, index => Snapshots?.Newest is { } file && file.Index >= index ? SnapshotPointer.To(file, "127.0.0.1:1").Encode() : null);
 
     public PeerHandlers Handlers { get; }
+
+    /// <summary>The indexes of the reported commits.</summary>
+    public ConcurrentQueue<long> Commits { get; } = [];
 
     public Func<IReadOnlyList<ReadOnlyMemory<byte>>, TimeSpan, CancellationToken, ValueTask<ForwardResult>> OnForward { get; set; } =
         (proposals, _, _) => ValueTask.FromResult(Echo(proposals));
@@ -100,6 +105,12 @@ internal sealed class ScriptedService : IPeerService
     private ValueTuple OnRemoved(RemovedNotice notice)
     {
         Removed = notice;
+        return default;
+    }
+
+    private ValueTuple OnCommit((long Index, long Term) entry)
+    {
+        Commits.Enqueue(entry.Index);
         return default;
     }
 }

@@ -61,6 +61,20 @@ public sealed class TermWitnessTests
         Assert.Equal(isConfirmed, await Open().TryConfirmAsync(CancellationToken.None));
     }
 
+    [Fact]
+    public void A_follower_confirms_its_own_reads_only_if_it_makes_a_majority_with_the_leader()
+    {
+        var witness = Open();
+        Assert.True(witness.IsConfirmedBy("r2", Term));
+        Assert.False(witness.IsConfirmedBy("r2", Term + 1));
+        Assert.False(witness.IsConfirmedBy("r2", Term - 1));
+        Assert.False(witness.IsConfirmedBy("r4", Term));
+        _present = Term + 1;
+        Assert.False(witness.IsConfirmedBy("r2", Term));
+        (_present, _voters) = (Term, ["r2", "r3", "r4"]);
+        Assert.False(witness.IsConfirmedBy("r2", Term));
+    }
+
     private TermWitness Open() => new(() => _leadership, () => _present, () => _voters, (voter, _) =>
     {
         _asked.Add(voter);

@@ -71,8 +71,6 @@ internal sealed class ProcessNetwork(IReplicaNetwork network, SimulatedProcess p
 
         public Stream OpenStream() => this;
 
-        public void ExpectConcurrentCalls() => inner.ExpectConcurrentCalls();
-
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
             // Each throw takes as long as many messages, so a failure passes through this method only once.

@@ -11,6 +11,7 @@ internal sealed partial class DurableLog : IPersistentState
     private static readonly TimeSpan NotePeriod = TimeSpan.FromMilliseconds(50);
 
     private readonly ITimer _noteTimer;
+    private EntryId _reported;
     private long _notedCommit;
     private long _notedWhenScheduled;
     private bool _isNoteScheduled;
@@ -35,6 +36,37 @@ internal sealed partial class DurableLog : IPersistentState
             await written.WaitAsync(token);
             return Commit(endIndex);
         }
+    }
+
+    /// <summary>Returns the id of the last committed entry.</summary>
+    public EntryId ReadLastCommitted()
+    {
+        lock (_sync)
+        {
+            var index = _apply.Committed;
+            return new(index, _entries.TryGetTerm(index, out var term) ? term : 0);
+        }
+    }
+
+    /// <summary>
+    /// Commits an entry that a leader has reported as committed, as soon as this log has it on the disk. Two logs with the same entry also have the same earlier
+    /// entries. So an entry with the same index but another term commits nothing.
+    /// </summary>
+    public void NoteCommit(EntryId entry)
+    {
+        lock (_sync)
+        {
+            if (entry.Index > _reported.Index && entry.Term > 0) _reported = entry;
+        }
+
+        CommitReported();
+    }
+
+    private void CommitReported()
+    {
+        LogEntry? entry;
+        lock (_sync) entry = !_isClosed && _reported.Index > _apply.Committed && IsKnown(_reported.Index, _reported.Term) ? _entries[_reported.Index] : null;
+        if (entry is not null && _writer.WaitAsync(entry.End).IsCompletedSuccessfully) Commit(entry.Index);
     }
 
     private long Commit(long index)

@@ -215,6 +215,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
 
         // Wait even when no entry was new. The existing entries may come from a cancelled append that is still being written.
         await FlushAsync(token);
+        CommitReported();
     }
 
     ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, long startIndex, CancellationToken token) =>

@@ -39,7 +39,4 @@ internal interface INetworkConnection : IDisposable
 
     /// <summary>Returns the stream of the connection. Call it once. Disposing the stream closes the connection.</summary>
     Stream OpenStream();
-
-    /// <summary>Prepares the stream for large messages and for writes during a read. No read may be in progress.</summary>
-    void ExpectConcurrentCalls();
 }

@@ -3,11 +3,9 @@ using System.Net.Sockets;
 
 namespace Membership.Replication.Transport;
 
-/// <summary>A connection of <see cref="TcpNetwork"/>. An accepted connection reads on a thread of its own, see <see cref="BlockingStream"/>.</summary>
+/// <summary>A connection of <see cref="TcpNetwork"/>.</summary>
 internal sealed class TcpConnection(Socket socket, bool isAccepted) : INetworkConnection
 {
-    private Stream? _stream;
-
     public Socket Socket => socket;
 
     public IPEndPoint? RemoteEndPoint { get; } = RemoteOf(socket);
@@ -16,12 +14,9 @@ internal sealed class TcpConnection(Socket socket, bool isAccepted) : INetworkCo
 
     public Stream OpenStream()
     {
-        if (!isAccepted) return _stream = new NetworkStream(socket, ownsSocket: true);
-        TcpNetwork.Configure(socket);
-        return _stream = new BlockingStream(socket);
+        if (isAccepted) TcpNetwork.Configure(socket);
+        return new NetworkStream(socket, ownsSocket: true);
     }
-
-    public void ExpectConcurrentCalls() => (_stream as BlockingStream)?.ContinueAsynchronously();
 
     public void Dispose() => socket.Dispose();
 

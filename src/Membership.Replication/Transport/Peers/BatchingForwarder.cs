@@ -12,7 +12,10 @@ internal delegate Task<ForwardResult> SendBatch(
 /// Combines the proposals of many callers into batches for one peer. Each batch contains all proposals that are waiting, up to the maximum size. So batches
 /// grow with the load, and a single proposal is sent without delay.
 /// </summary>
-/// <remarks>Thread-safe. The proposals of one group keep their order. The order of different groups can change.</remarks>
+/// <remarks>
+/// Thread-safe. The proposals of one group keep their order. The order of different groups can change. The caller's thread sends a batch if
+/// it can, and the caller continues on the thread that reads the answer. So the caller must be quick.
+/// </remarks>
 internal sealed class BatchingForwarder : IAsyncDisposable
 {
     private readonly SendBatch _send;
@@ -33,7 +36,7 @@ internal sealed class BatchingForwarder : IAsyncDisposable
         _send = send;
         _time = time ?? TimeProvider.System;
         _waiting = Channel.CreateBounded<ForwardedGroup>(
-            new BoundedChannelOptions(options.ForwardsWaitingMax) { SingleReader = true });
+            new BoundedChannelOptions(options.ForwardsWaitingMax) { SingleReader = true, AllowSynchronousContinuations = true });
         _inFlightMax = options.ForwardBatchesInFlightMax;
         _inFlight = new(_inFlightMax);
         _running = Task.Run(RunAsync);
@@ -79,8 +82,11 @@ internal sealed class BatchingForwarder : IAsyncDisposable
     {
         try
         {
-            while (await _waiting.Reader.WaitToReadAsync(_stop.Token))
+            while (await _waiting.Reader.WaitToReadAsync())
             {
+                // The loop may be on a caller's thread now. It serves all callers, so it must not stay in the context or the scheduler of one.
+                if (SynchronizationContext.Current is not null || TaskScheduler.Current != TaskScheduler.Default)
+                    await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
                 await _inFlight.WaitAsync(_stop.Token);
 
                 // Check again: the wait may have ended because the stop cancelled a batch.
@@ -168,7 +174,7 @@ internal sealed class ForwardedGroup(IReadOnlyList<ReadOnlyMemory<byte>> proposa
     private const int Sent = 1;
     private const int Abandoned = 2;
 
-    private readonly TaskCompletionSource<ForwardResult> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ForwardResult> _result = new();
     private readonly long _since = time.GetTimestamp();
     private int _stage = Waiting;
 

@@ -56,8 +56,10 @@ internal sealed class MessageSender(Stream stream)
 
     private async Task SendAllAsync()
     {
-        while (TryTake(out var sent))
+        for (var isFirst = true; TryTake(out var sent); isFirst = false)
         {
+            // Continue on another thread. Otherwise the caller that sent the first message might also have to send the messages of other callers.
+            if (!isFirst) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             try
             {
                 await stream.WriteAsync(_sending.WrittenMemory);
@@ -74,9 +76,6 @@ internal sealed class MessageSender(Stream stream)
             if (_sending.Capacity > KeptBytesMax) _sending = new();
             else _sending.ResetWrittenCount();
             sent.SetResult();
-
-            // Continue on another thread. Otherwise the caller that sent the first message might also have to send the messages of other callers.
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
     }
 

@@ -16,6 +16,9 @@ internal sealed record PeerCall<TArguments, TResult>(string Name, PeerValue<TArg
     /// <summary>True when a replica that is not a member of the cluster may call. Otherwise such a replica receives an error.</summary>
     public bool IsOpen { get; init; }
 
+    /// <summary>True when the caller continues on the thread that reads the answers, which saves a thread switch. Such a caller must be quick.</summary>
+    public bool ContinuesInline { get; init; }
+
     /// <summary>Throws when the arguments exceed a limit. The answering replica runs this check before the handler.</summary>
     public Action<TArguments>? Check { get; init; }
 

@@ -23,11 +23,12 @@ internal abstract class PeerCalls(PeerAddress address)
     /// Sends a <see cref="ProposalBatch"/> as one group, and returns the bytes of a <see cref="ForwardResult"/>. A batch has its own deadline, so the client
     /// does not use <see cref="CallAsync"/>. <see cref="PeerCallHandler.ForwardAsync"/> checks the caller and the batch, because a refusal is a result.
     /// </summary>
-    public static readonly PeerCall<(byte[] Batch, int DeadlineMs), byte[]> Forward = new("ForwardAsync", Arguments(Bytes, I32), Bytes) { IsOpen = true };
+    public static readonly PeerCall<(byte[] Batch, int DeadlineMs), byte[]> Forward =
+        new("ForwardAsync", Arguments(Bytes, I32), Bytes) { IsOpen = true, ContinuesInline = true };
 
     /// <summary>Does the same as <see cref="Forward"/>, and also sends the lengths of the groups. The first releases do not have this call.</summary>
     public static readonly PeerCall<(byte[] Batch, int[]? Groups, int DeadlineMs), byte[]> ForwardGroups =
-        new("ForwardGroupsAsync", Arguments(Bytes, Optional(ArrayOf(I32)), I32), Bytes) { IsOpen = true };
+        new("ForwardGroupsAsync", Arguments(Bytes, Optional(ArrayOf(I32)), I32), Bytes) { IsOpen = true, ContinuesInline = true };
 
     public static readonly PeerCall<ValueTuple, ReadIndexResult> ConfirmReadIndex = new("ConfirmReadIndexAsync", NoArguments, ReadIndexResult.Format);
 
@@ -36,6 +37,17 @@ internal abstract class PeerCalls(PeerAddress address)
     /// leads.
     /// </summary>
     public Task<ReadIndexResult> ConfirmReadIndexAsync(CancellationToken token = default) => CallAsync(ConfirmReadIndex, default, token);
+
+    public static readonly PeerCall<long, ReadIndexResult> ConfirmReadWithTerm = new("ConfirmReadWithTermAsync", I64, ReadIndexResult.Format) { ContinuesInline = true };
+
+    /// <summary>
+    /// Does the same as <see cref="ConfirmReadIndexAsync"/>, but the caller's term counts as one voter's confirmation. The caller must read its term after the
+    /// reads have arrived. The first releases do not have this call.
+    /// </summary>
+    public Task<ReadIndexResult> ConfirmReadWithTermAsync(long term, CancellationToken token = default) => CallAsync(ConfirmReadWithTerm, term, token);
+
+    /// <summary>Reports to the peer that an entry is committed. The caller uses <see cref="PeerClient.NotifyAsync"/>. The first releases do not have this call.</summary>
+    public static readonly PeerCall<(long Index, long Term), ValueTuple> NoteCommit = new("NoteCommitAsync", Arguments(I64, I64), NoResult);
 
     public static readonly PeerCall<ValueTuple, PeerStatus> GetStatus = new("GetStatusAsync", NoArguments, PeerStatus.Format) { IsOpen = true };
 

@@ -49,15 +49,35 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
     public PeerIdentity? Peer { get; private set; }
 
     /// <summary>True when a connection is open. It stays true until a broken connection is detected.</summary>
-    public bool IsConnected
+    public bool IsConnected => OpenConnection is not null;
+
+    string ISnapshotSource.Name => Address.ToString();
+
+    private PeerConnection? OpenConnection
     {
         get
         {
-            lock (_sync) return _connection is { IsCompletedSuccessfully: true } open && open.Result.IsOpen;
+            lock (_sync) return _connection is { IsCompletedSuccessfully: true } open && open.Result.IsOpen ? open.Result : null;
         }
     }
 
-    string ISnapshotSource.Name => Address.ToString();
+    /// <summary>Returns true when the peer has answered on the open connection that its release does not have a call.</summary>
+    public bool Lacks<TArguments, TResult>(PeerCall<TArguments, TResult> call) => OpenConnection?.Has(call) is false;
+
+    /// <summary>Makes a call without a result. Once the peer has answered such a call on the connection, later ones need no answer.</summary>
+    /// <inheritdoc cref="CallAsync" path="/exception"/>
+    public async Task NotifyAsync<TArguments>(PeerCall<TArguments, ValueTuple> call, TArguments arguments)
+    {
+        var connection = OpenConnection;
+        if (connection?.Has(call) is true)
+        {
+            connection.Calls.Notify(call, arguments);
+            return;
+        }
+
+        await CallAsync(call, arguments, CancellationToken.None);
+        connection?.SetHas(call, true);
+    }
 
     /// <summary>Forwards a batch that consists of one group.</summary>
     /// <inheritdoc cref="ForwardAsync(IReadOnlyList{ReadOnlyMemory{byte}}, IReadOnlyList{int}, TimeSpan, CancellationToken)"/>
@@ -162,7 +182,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
 
     private static async Task<byte[]> SendBatchAsync(PeerConnection connection, byte[] batch, IReadOnlyList<int> groups, int deadlineMs)
     {
-        if (groups.Count > 1 && connection.TakesGroups)
+        if (groups.Count > 1 && connection.Has(ForwardGroups) is not false)
         {
             try
             {
@@ -172,7 +192,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
             {
                 // The cluster is being upgraded: this peer still has an older release, and did nothing. Repeat the call without the groups. The next connection
                 // tries the call with groups again.
-                connection.TakesGroups = false;
+                connection.SetHas(ForwardGroups, false);
             }
         }
 
@@ -196,6 +216,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         }
         catch (Exception e) when (e is RpcException or IOException or ObjectDisposedException)
         {
+            if (e is RpcException { IsUnknownCall: true }) connection.SetHas(call, false);
             throw new PeerUnavailableException($"{Address}: {e.Message}", e);
         }
     }

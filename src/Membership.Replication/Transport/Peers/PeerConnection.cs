@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Membership.Replication.Peers;
 using Membership.Replication.Storage;
 
@@ -6,6 +7,7 @@ namespace Membership.Replication.Transport;
 /// <summary>An open connection to a peer. Calls on it run concurrently.</summary>
 internal sealed class PeerConnection : IDisposable
 {
+    private readonly ConcurrentDictionary<object, bool> _hasCall = new(ReferenceEqualityComparer.Instance);
     private long _batchBytes;
 
     private PeerConnection(PeerLink link)
@@ -20,9 +22,6 @@ internal sealed class PeerConnection : IDisposable
     /// <summary>Makes calls without a time limit.</summary>
     public RpcClient Calls { get; }
 
-    /// <summary>False when the peer's release is known not to support groups in a batch.</summary>
-    public bool TakesGroups { get; set; } = true;
-
     /// <summary>The size of the batches that were not answered yet. Later calls may have to wait until these bytes are transferred.</summary>
     public long BatchBytes => Interlocked.Read(ref _batchBytes);
 
@@ -32,6 +31,12 @@ internal sealed class PeerConnection : IDisposable
     public static async Task<PeerConnection> OpenAsync(
         PeerAddress peer, PeerIdentity self, ReplicaTls? tls, PeerOptions options, TimeProvider time, CancellationToken cancellationToken) =>
         new(await PeerHandshake.OpenAsync(peer, PreambleProtocol.Peer, self, tls, options, time, cancellationToken));
+
+    /// <summary>Returns whether the peer's release has a call; null until the peer has answered such a call.</summary>
+    public bool? Has<TArguments, TResult>(PeerCall<TArguments, TResult> call) => _hasCall.TryGetValue(call, out var has) ? has : null;
+
+    /// <summary>Records whether the peer's release has a call.</summary>
+    public void SetHas<TArguments, TResult>(PeerCall<TArguments, TResult> call, bool has) => _hasCall[call] = has;
 
     /// <summary>Called before a batch is sent.</summary>
     public void BeginBatch(int bytes) => Interlocked.Add(ref _batchBytes, bytes);

@@ -26,6 +26,10 @@ internal sealed class PeerHandlers
     public PeerHandlers On<TArguments, TResult>(PeerCall<TArguments, TResult> call, Func<TArguments, TResult> handler) =>
         On(call, (arguments, _) => new(handler(arguments)));
 
+    /// <summary>Adds a handler that needs to know the caller, for a call without a guard.</summary>
+    public PeerHandlers OnCaller<TArguments, TResult>(
+        PeerCall<TArguments, TResult> call, Func<PeerCallHandler, TArguments, CancellationToken, ValueTask<TResult>> handler) => Add(call, handler);
+
     /// <summary>Returns null when no call has this name and this number of arguments.</summary>
     public Route? Find(string name, int argumentCount) => _routes.GetValueOrDefault((name, argumentCount));
 

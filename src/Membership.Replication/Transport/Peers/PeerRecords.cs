@@ -7,11 +7,13 @@ namespace Membership.Replication.Transport;
 
 /// <summary>The answer to a request for a read index.</summary>
 /// <param name="Index">The index that must be applied before the read; null when the peer could not confirm that it leads.</param>
-internal sealed record ReadIndexResult(long? Index)
+/// <param name="Term">The term of the entry at that index; 0 when the peer does not name it.</param>
+internal sealed record ReadIndexResult(long? Index, long Term = 0)
 {
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<ReadIndexResult> Format = new PeerRecord<ReadIndexResult>(new(Index: null))
         .With(nameof(Index), OptionalNumber(I64), r => r.Index, (r, value) => r with { Index = value })
+        .With(nameof(Term), I64, r => r.Term, (r, value) => r with { Term = value })
         .Build();
 }
 

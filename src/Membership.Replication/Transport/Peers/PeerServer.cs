@@ -138,7 +138,6 @@ internal sealed class PeerServer : IAsyncDisposable
             return;
         }
 
-        connection.ExpectConcurrentCalls();
         var peer = new PeerCallHandler(_service, link.Peer, _logger, _stop.Token);
         await new RpcServer(stream, peer, _options.RequestsPerConnectionMax).RunAsync(_stop.Token);
     }

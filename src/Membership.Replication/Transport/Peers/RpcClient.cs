@@ -33,7 +33,7 @@ internal sealed class RpcClient : IDisposable
     /// <exception cref="IOException">The connection is closed, or the answer cannot be read.</exception>
     public async Task<TResult> CallAsync<TArguments, TResult>(PeerCall<TArguments, TResult> declared, TArguments arguments, CancellationToken cancellationToken)
     {
-        var call = new PendingCall<TResult>(declared.Result.Read);
+        var call = new PendingCall<TResult>(declared.Result.Read, declared.ContinuesInline);
         var id = Interlocked.Increment(ref _lastId);
         _calls[id] = call;
         if (_isOver) EndCalls(null);
@@ -42,6 +42,10 @@ internal sealed class RpcClient : IDisposable
         if (!cancellationToken.CanBeCanceled) return await call.Task;
         await using (cancellationToken.UnsafeRegister(_ => GiveUp(id, cancellationToken), null)) return await call.Task;
     }
+
+    /// <summary>Sends a call that the other end does not answer.</summary>
+    public void Notify<TArguments>(PeerCall<TArguments, ValueTuple> declared, TArguments arguments) =>
+        _ = _sender.SendAsync((ref w) => RpcMessage.WriteCall(ref w, id: null, declared, arguments, origin: null));
 
     /// <summary>Closes the connection. The calls in progress fail.</summary>
     public void Dispose() => _stream.Dispose();
@@ -91,8 +95,8 @@ internal sealed class RpcClient : IDisposable
         void Fail(Exception problem);
     }
 
-    private sealed class PendingCall<T>(PeerFormat.ValueReader<T> read)
-        : TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously), IPendingCall
+    private sealed class PendingCall<T>(PeerFormat.ValueReader<T> read, bool continuesInline)
+        : TaskCompletionSource<T>(continuesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously), IPendingCall
     {
         public void End(in RpcMessage answer)
         {

@@ -54,12 +54,12 @@ internal readonly record struct RpcMessage
         return isWhole ? message : throw new InvalidDataException("neither a call nor an answer");
     });
 
-    /// <summary>Writes a call.</summary>
+    /// <summary>Writes a call. A call without an id is a notification, which has no answer.</summary>
     public static void WriteCall<TArguments, TResult>(
-        ref MessagePackWriter w, long id, PeerCall<TArguments, TResult> call, TArguments arguments, Activity? origin)
+        ref MessagePackWriter w, long? id, PeerCall<TArguments, TResult> call, TArguments arguments, Activity? origin)
     {
         var traceFields = origin is null ? 0 : origin.TraceStateString is { Length: > 0 } ? 2 : 1;
-        Begin(ref w, 4 + traceFields, id);
+        Begin(ref w, (id is null ? 3 : 4) + traceFields, id);
         w.Write("method");
         w.Write(call.Name);
         w.Write("params");

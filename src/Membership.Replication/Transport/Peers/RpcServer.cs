@@ -37,6 +37,11 @@ internal sealed class RpcServer(Stream stream, PeerCallHandler peer, int callsMa
                 {
                     Cancel(PeerFormat.Read(call.Content, "cancellation", CancelledId.Read));
                 }
+                else
+                {
+                    // A notification has no answer, so its errors are ignored.
+                    await ((Task)CallAsync(call, end.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                }
             }
         }
         finally
