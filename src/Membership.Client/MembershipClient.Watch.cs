@@ -67,8 +67,7 @@ public sealed partial class MembershipClient
     private async Task<(WatchPage Page, FollowingAnswers? Following)> BeginAsync(RequestSender sender, WatchFilter filter, ulong from, CancellationToken cancel)
     {
         var command = filter.ToCommand(from, isFollowed: true);
-        var result = await sender.SendAsync(
-            () => Seal(command, stamp: null), mayHaveHappened: false, Limit + filter.Wait, cancel);
+        var result = await sender.AskAsync(_ => Seal(command, stamp: null), Limit + filter.Wait, cancel);
         return (ToOutcome(result, ReadWatch, sent: null).Require(), result.Following);
     }
 

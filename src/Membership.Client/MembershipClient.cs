@@ -159,7 +159,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         if (!id.IsOfKey) _session.Reopen(id);
         try
         {
-            var result = await _sender.SendAsync(() => sent.Request, mayHaveHappened: outcome is not Rejected<T>, LimitOf(sent.Request), cancel);
+            var result = await _sender.SendAsync(sent.Request, mayHaveHappened: outcome is not Rejected<T>, LimitOf(sent.Request), cancel);
             return ToOutcome(result, sent.Read, sent);
         }
         finally
@@ -204,7 +204,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
             try
             {
                 var request = Seal(Explain(change.Command), KeyedId is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
-                var result = await _sender.SendAsync(() => request, mayHaveHappened: false, LimitOf(request), cancel);
+                var result = await _sender.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel);
                 if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
                     return ToOutcome(result, change.Read, new(request, change.Read));
 
@@ -220,10 +220,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         }
     }
 
-    private WireCommand Explain(WireCommand command) => AuditReason is null ? command : WithReason(command, AuditReason);
-
-    private static WireCommand WithReason(WireCommand command, string reason) =>
-        command with { Write = command.Write + (fields => fields.Write(FieldNames.AuditReason, reason)) };
+    private WireCommand Explain(WireCommand command) => AuditReason is null ? command : command.With(fields => fields.Write(FieldNames.AuditReason, AuditReason));
 
     // Replicas of version 0.1.0 would drop the token and leave the network open, so the client does not send such a request.
     private static Task<ClientOutcome<T>> RefuseUnusedToken<T>() => Task.FromResult<ClientOutcome<T>>(new Rejected<T>(
@@ -234,8 +231,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     {
         // Each attempt of a query has a new signature, because a signature is valid for only two minutes. Attempts may differ, because a query has no request
         // id.
-        var result = await sender.SendAsync(
-            () => Seal(command, stamp: null), mayHaveHappened: false, limit, cancel, isAboutReplica);
+        var result = await sender.AskAsync(link => SealQuery(command, link), limit, cancel, isAboutReplica);
         return ToOutcome(result, read, sent: null);
     }
 
@@ -246,21 +242,28 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         {
             write(fields);
             options?.Write(fields);
-        });
+        }) { IsPlainQuery = type is not ("get_certificate" or "cluster_status") };
         return AskAsync(_sender, command, read, Limit, cancel);
     }
 
-    private SealedRequest Seal(WireCommand command, RequestStamp? stamp)
+    // Over TLS, a node signs only until the connection remembers its key. A connection remembers one node, so other nodes that share it always sign.
+    private SealedRequest SealQuery(WireCommand command, ReplicaLink link)
     {
-        var asking = !_learned.ShouldAsk() ? command : command with
-        {
-            Write = fields =>
-            {
-                command.Write(fields);
-                fields.Write(FieldNames.EndPoints, true);
-            },
-        };
-        var request = Identity.Seal(asking, stamp, _options.Cluster, _options.TimeProvider);
+        var remembered = link.Signer;
+        if (_options.Tls is null || Identity.Signer is not { } node || !command.IsPlainQuery || (remembered is not null && remembered.Signer != node))
+            return Seal(command, stamp: null);
+        var isRemembered = remembered == Identity;
+        var request = isRemembered
+            ? Seal(command.With(fields => fields.Write(FieldNames.RememberedSigner, node)), stamp: null, ClientIdentity.Anonymous)
+            : Seal(command.With(fields => fields.Write(FieldNames.RememberSigner, link.ConnectionId)), stamp: null);
+        (request.Proves, request.ReliesOnConnection) = (isRemembered ? null : Identity, isRemembered);
+        return request;
+    }
+
+    private SealedRequest Seal(WireCommand command, RequestStamp? stamp, ClientIdentity? identity = null)
+    {
+        var asking = _learned.ShouldAsk() ? command.With(fields => fields.Write(FieldNames.EndPoints, true)) : command;
+        var request = (identity ?? Identity).Seal(asking, stamp, _options.Cluster, _options.TimeProvider);
         if (request.Frame.Length > Frame.AnonymousBytesMax) request.Introduction = () => Introduce(request);
         return request;
     }

@@ -18,6 +18,12 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
     /// <summary>True when the replica is known to run on this machine.</summary>
     public bool IsWithinMachine => _connection is { IsWithinMachine: true };
 
+    /// <summary>The identity whose key the replica remembers for the queries of this connection; null for none.</summary>
+    public ClientIdentity? Signer { get; set; }
+
+    /// <summary>The id that the replica has given to the connection; empty while it is not known.</summary>
+    public string ConnectionId { get; set; } = "";
+
     /// <summary>Starts to open the connection, and does not wait for it.</summary>
     public void Open()
     {
@@ -94,6 +100,7 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
             {
                 // The next caller starts a new attempt, even after an exception.
                 _opening = null;
+                Signer = null;
                 if (!_disposed.IsCancellationRequested) _connection = opened.Connection;
             }
         }

@@ -1,4 +1,5 @@
 using Membership.Protocol.Answers;
+using Membership.Protocol.Requests;
 
 namespace Membership.Client;
 
@@ -14,13 +15,22 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
     /// <summary>The number of attempts after the first one, for all requests together.</summary>
     public long RetryCount => Interlocked.Read(ref _retryCount);
 
-    /// <param name="next">Returns the request for the next attempt. For a mutation it is always the same object.</param>
+    /// <summary>Sends a mutation. All attempts have the same bytes.</summary>
+    public Task<SendResult> SendAsync(SealedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel) =>
+        SendAsync(_ => mutation, mutation.Turn, mayHaveHappened, limit, isAboutReplica: false, cancel);
+
+    /// <summary>Sends a query. Each attempt has its own bytes.</summary>
+    public Task<SendResult> AskAsync(Func<ReplicaLink, SealedRequest> next, TimeSpan limit, CancellationToken cancel, bool isAboutReplica = false) =>
+        SendAsync(next, turn: null, mayHaveHappened: false, limit, isAboutReplica, cancel);
+
+    /// <param name="next">Returns the request for the next attempt, which uses the given link.</param>
+    /// <param name="turn">The place of a mutation among those of its client; null for a request that needs no order.</param>
     /// <param name="mayHaveHappened">Whether the mutation was sent earlier and may have taken effect. False for queries, which change nothing.</param>
     /// <param name="limit">The time for all attempts together.</param>
-    /// <param name="cancel">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <param name="isAboutReplica">Whether the answer is about the replica that sends it.</param>
-    public async Task<SendResult> SendAsync(
-        Func<SealedRequest> next, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel, bool isAboutReplica = false)
+    /// <param name="cancel">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
+    private async Task<SendResult> SendAsync(
+        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
     {
         using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
         var reason = Rejection.From(Code.Unavailable);
@@ -29,8 +39,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         for (var attempts = 1; !deadline.IsOver; attempts++)
         {
             if (attempts > 1) Interlocked.Increment(ref _retryCount);
-            var request = next();
-            if (request.Turn is { Earlier: { IsCompleted: false } earlier })
+            if (turn is { Earlier: { IsCompleted: false } earlier })
             {
                 await earlier.WaitAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!earlier.IsCompleted) break;
@@ -38,6 +47,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
 
             var replica = isAboutReplica ? replicas.Single : replicas.Current;
             var link = replica.Next();
+            var request = next(link);
             Attempt attempt;
             try
             {
@@ -50,6 +60,13 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             }
 
             replicas.LearnFrom(link, attempt);
+            if (attempt.Answer is { } answer && !LearnSigner(link, request, answer))
+            {
+                // The next attempt has a signature, and this one does not count.
+                if (attempts-- > 1) Interlocked.Decrement(ref _retryCount);
+                continue;
+            }
+
             if (attempt.Answer is { IsError: false } success) return new(success, null) { Following = attempt.Following };
             failures.Add(replica.Replica, attempt, deadline.IsOver);
             if (attempt.Answer is { } error)
@@ -72,6 +89,19 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
 
         cancel.ThrowIfCancellationRequested();
         return Decide(reason with { Failures = failures.Among(options.Replicas) }, mayHaveHappened);
+    }
+
+    // Returns false when a query has relied on a signer that the replica did not use. The connection may be new, and a replica of an older release then answers
+    // as it would answer anybody.
+    private static bool LearnSigner(ReplicaLink link, SealedRequest request, Answer answer)
+    {
+        if (request is { Proves: null, ReliesOnConnection: false }) return true;
+        var isRemembered = answer.Number(FieldNames.RememberedSigner) is not null && answer.Code != Code.StaleCredential;
+        if (answer.Text(FieldNames.ConnectionId) is { } id) link.ConnectionId = id;
+        if (request.Proves is { } signer && isRemembered) link.Signer = signer;
+        if (isRemembered || !request.ReliesOnConnection) return true;
+        link.Signer = null;
+        return false;
     }
 
     // The replicas store the outcome of a mutation. After a lost answer, only the code of a stored outcome tells whether the mutation took effect. Any other

@@ -23,7 +23,7 @@ public abstract class ClientIdentity
     {
         ArgumentNullException.ThrowIfNull(key);
         if (node.IsNobody) throw new ArgumentException("Node 0 does not exist.", nameof(node));
-        return new KeyIdentity(node, key);
+        return new KeyIdentity(node, key) { Signer = node };
     }
 
     /// <summary>
@@ -65,6 +65,9 @@ public abstract class ClientIdentity
 
     /// <summary>The caller of <see cref="FromActor"/>; null for other identities.</summary>
     internal Actor? Caller { get; private init; }
+
+    /// <summary>The registered node that signs; null for other identities.</summary>
+    internal NodeId? Signer { get; private init; }
 
     /// <summary>Creates the final bytes of a request, including the credential.</summary>
     /// <param name="command">The command.</param>

@@ -13,6 +13,12 @@ internal sealed record WireCommand(string Type, Action<RequestWriter> Write)
 {
     /// <summary>True when the fields have a join key, which needs the same protection as a token.</summary>
     public bool ShowsKey { get; init; }
+
+    /// <summary>True for a query that a node may ask without a signature, on a connection that remembers the node.</summary>
+    public bool IsPlainQuery { get; init; }
+
+    /// <summary>Returns the command with further fields.</summary>
+    public WireCommand With(Action<RequestWriter> more) => this with { Write = Write + more };
 }
 
 /// <summary>Writes the fields of a request. Omits fields whose value is null.</summary>

@@ -73,6 +73,12 @@ internal sealed class SealedRequest
     /// <summary>True for a signed request. Replicas of every release reject it when it is too old.</summary>
     public bool IsSigned { get; init; }
 
+    /// <summary>The identity that the request asks the connection to remember; null for none.</summary>
+    public ClientIdentity? Proves { get; set; }
+
+    /// <summary>True for a query without a signature that relies on the signer that its connection remembers.</summary>
+    public bool ReliesOnConnection { get; set; }
+
     /// <summary>The time when the bytes were created, as a timestamp of the client's clock.</summary>
     public long SealedAt { get; init; }
 

@@ -52,6 +52,12 @@ public sealed partial class AnswerWriter : IDisposable
     /// <summary>The endpoints of all replicas; null when the client did not ask for them.</summary>
     internal IEnumerable<string>? EndPoints { get; set; }
 
+    /// <summary>The remembered signer, if this request has proved or used it; otherwise null.</summary>
+    internal NodeId? RememberedSigner { get; set; }
+
+    /// <summary>The id of the connection; null when the client did not ask for it.</summary>
+    internal string? ConnectionId { get; set; }
+
     /// <summary>
     /// Returns whether the replica lacks a vote. Called when the answer is <see cref="Code.Unavailable"/>. Null when the replica always has a vote.
     /// </summary>
@@ -203,6 +209,8 @@ public sealed partial class AnswerWriter : IDisposable
     private void Close()
     {
         if (EndPoints is { } endPoints) _json.WriteTexts(FieldNames.EndPoints, endPoints);
+        if (ConnectionId is { } connection) _json.WriteString(FieldNames.ConnectionId, connection);
+        if (RememberedSigner is { } signer) _json.WriteNumber(FieldNames.RememberedSigner, signer.Value);
         if (Call is { } call) _json.WriteNumber(FieldNames.Call, call);
         _json.WriteEndObject();
         _json.Flush();

@@ -131,6 +131,7 @@ public sealed class RequestParser
         var (id, settled) = ReadIdentity(f);
         var issuedAt = id is null ? null : ReadIssuedAt(f, command);
         var (adminToken, signature) = ReadCredentials(f);
+        var remembered = adminToken is null && signature is null && !f.IsAbsent(FieldNames.RememberedSigner) ? f.AnyNode(FieldNames.RememberedSigner) : (NodeId?)null;
         if (HasFault(f, ref fault)) return false;
         var content = id is { IsOfKey: true }
             ? RequestContent.OfFields(parsed, AttemptFields)
@@ -145,6 +146,7 @@ public sealed class RequestParser
             IssuedAt = issuedAt,
             AdminToken = adminToken,
             LegacySignature = signature,
+            RememberedSigner = remembered,
         };
         return true;
     }
@@ -160,6 +162,7 @@ public sealed class RequestParser
         var (id, settled) = ReadIdentity(f);
         if (id is null && command is MutationCommand { IsDryRun: false }) f.Refuse(FieldNames.RequestId);
         if (!f.IsAbsent(FieldNames.AdminToken)) f.Refuse(FieldNames.AdminToken);
+        var rememberOn = f.OptionalText(FieldNames.RememberSigner);
         if (HasFault(f, ref fault)) return false;
         request = new(definition, command, id is { IsOfKey: true } ? RequestContent.OfFields(payload, AttemptFields) : RequestContent.Signed(envelope.Payload))
         {
@@ -170,6 +173,7 @@ public sealed class RequestParser
             IsInAnyOrder = isInAnyOrder,
             IssuedAt = claims.IssuedAt,
             Claims = claims,
+            RememberOn = rememberOn,
         };
         return true;
     }

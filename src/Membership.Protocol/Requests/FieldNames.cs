@@ -7,6 +7,9 @@ internal static class FieldNames
     public const string Call = "call";
     public const string AnyOrder = "any_order";
     public const string EndPoints = "endpoints";
+    public const string ConnectionId = "connection_id";
+    public const string RememberSigner = "remember_signer";
+    public const string RememberedSigner = "remembered_signer";
     public const string RequestId = "request_id";
     public const string Settled = "settled";
     public const string IdempotencyKey = "idempotency_key";

@@ -42,8 +42,14 @@ public sealed class Request
     /// <summary>Determines which other requests of the connection may run at the same time.</summary>
     internal CommandOrder Order => Command is MutationCommand command ? command.Order : Definition.Order;
 
-    /// <summary>The caller, as the application in the same process has authenticated it; null when the request must show a credential.</summary>
+    /// <summary>The caller, as the application in this process or the connection has authenticated it; null when the request must show a credential.</summary>
     internal Actor? Caller { get; set; }
+
+    /// <summary>The id of the connection that a signed query asks to remember its signer; empty to ask for that id, and null for neither.</summary>
+    internal string? RememberOn { get; init; }
+
+    /// <summary>The node in whose name a query without a credential asks, because its connection remembers that node; otherwise null.</summary>
+    internal NodeId? RememberedSigner { get; init; }
 
     /// <summary>True when the client asks for the endpoints of all replicas.</summary>
     internal bool WantsEndPoints { get; init; }

@@ -54,30 +54,8 @@ public static class KeyValidity
         return IsSquare((y2 - 1 + Prime) * (CurveD * y2 + 1) % Prime);
     }
 
-    // By Euler's criterion, a number is a square if and only if its power of (p − 1) / 2 is 1. This exponent is 2^254 − 10, or 16 · (2^250 − 1) + 6.
-    private static bool IsSquare(BigInteger number)
-    {
-        Span<byte> bytes = stackalloc byte[PublicKey.Length];
-        bytes.Clear();
-        number.TryWriteBytes(bytes, out _, isUnsigned: true);
-        var x = FieldElement.Read(bytes);
-        var x5 = x.SquareTimes(1) * x;
-        x5 = x5.SquareTimes(2) * x5;
-        x5 = x5.SquareTimes(1) * x;
-
-        // The power of 2^n − 1 for n = 10, 20, 40, 50, 100, 200 and 250.
-        var x10 = x5.SquareTimes(5) * x5;
-        var x20 = x10.SquareTimes(10) * x10;
-        var x40 = x20.SquareTimes(20) * x20;
-        var x50 = x40.SquareTimes(10) * x10;
-        var x100 = x50.SquareTimes(50) * x50;
-        var x200 = x100.SquareTimes(100) * x100;
-        var x250 = x200.SquareTimes(50) * x50;
-
-        var power = x250.SquareTimes(4) * (x.SquareTimes(1) * x).SquareTimes(1);
-        power.Write(bytes);
-        return (new BigInteger(bytes, isUnsigned: true) % Prime).IsOne;
-    }
+    // Euler's criterion.
+    private static bool IsSquare(BigInteger number) => BigInteger.ModPow(number, (Prime - 1) / 2, Prime).IsOne;
 
     private static BigInteger FromHex(string littleEndian) => new(Convert.FromHexString(littleEndian), isUnsigned: true);
 }

@@ -1,6 +1,4 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Membership.Protocol.Requests;
@@ -18,9 +16,6 @@ namespace Membership.Registry.Authentication;
 /// </summary>
 internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret, TimeProvider time, ILogger logger) : IClientCredentials
 {
-    // The size of a padded token: its length, its bytes, and zeros up to the maximum length.
-    private const int PaddedBytes = sizeof(ulong) + ClusterSecret.TokenBytesMax;
-
     private readonly ImmutableArray<string> _configured = [.. options.AdminTokens];
     private readonly ImmutableArray<string> _readOnly = [.. options.ReadOnlyTokens];
     private readonly Role _level = options.NetworkAdminCountsAsOwner ? Role.Owner : Role.Admin;
@@ -93,7 +88,7 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
         return present.Tokens;
     }
 
-    private IEnumerable<Token> TokensOf(string[] texts, bool isReadOnly) => texts.Select(text => new Token(Pad(text), secret.AdminTokenId(text), isReadOnly));
+    private IEnumerable<Token> TokensOf(string[] texts, bool isReadOnly) => texts.Select(text => new Token(HashOf(text), secret.AdminTokenId(text), isReadOnly));
 
     private void LogChange(AdminTokensFile? file, FileContent before, FileContent now)
     {
@@ -101,45 +96,21 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
         if (now.Tokens != before.Tokens) logger.AdminTokensChanged(file!.FilePath, now.Tokens.Length);
     }
 
-    // All tokens are padded to the same length, and each one is compared. The time therefore reveals neither the length of a configured token nor which one is
-    // equal.
+    // The hash of each token is compared. The time therefore reveals neither the length of a configured token nor which one is equal.
     private Token? Find(string token)
     {
-        Span<byte> given = stackalloc byte[PaddedBytes];
-        if (!TryPad(token, given)) return null;
+        if (token.Length == 0 || Encoding.UTF8.GetByteCount(token) > ClusterSecret.TokenBytesMax) return null;
+        var given = HashOf(token);
         Token? found = null;
         foreach (var valid in ValidTokens())
         {
-            if (valid.Padded.Length > 0 && Difference(given, valid.Padded) == 0) found = valid;
+            if (CryptographicOperations.FixedTimeEquals(given, valid.Hash)) found = valid;
         }
 
-        return token.Length == 0 ? null : found;
+        return found;
     }
 
-    // Returns 0 for equal tokens. No branch depends on their bytes. The method is not inlined, so the compiler must compute the whole result.
-    // FixedTimeEquals of .NET compares single bytes in unoptimized code, which costs more than answering a query.
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private static ulong Difference(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
-    {
-        var difference = 0UL;
-        for (var at = 0; at < PaddedBytes; at += sizeof(ulong)) difference |= BitConverter.ToUInt64(left[at..]) ^ BitConverter.ToUInt64(right[at..]);
-        return difference;
-    }
-
-    // Returns an empty array for a configured token that is too long. This array does not match any token in a request.
-    private static byte[] Pad(string token)
-    {
-        var padded = new byte[PaddedBytes];
-        return TryPad(token, padded) ? padded : [];
-    }
-
-    private static bool TryPad(string token, Span<byte> padded)
-    {
-        padded.Clear();
-        if (!Encoding.UTF8.TryGetBytes(token, padded[sizeof(ulong)..], out var length)) return false;
-        BinaryPrimitives.WriteUInt64BigEndian(padded, (ulong)length);
-        return true;
-    }
+    private static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 
     // For an unknown network name, returns the backbone, because it has no token.
     private static NetworkId? NetworkOf(Command command, CredentialRecords records) => command switch
@@ -155,7 +126,7 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
         return ValidTokens().IsEmpty && !couldBeOfNetwork ? Code.AdminDisabled : Code.AdminTokenInvalid;
     }
 
-    private sealed record Token(byte[] Padded, uint Id, bool IsReadOnly);
+    private sealed record Token(byte[] Hash, uint Id, bool IsReadOnly);
 
     private sealed record TokenCache(ImmutableArray<Token> Tokens, FileContent Admins, FileContent Readers);
 

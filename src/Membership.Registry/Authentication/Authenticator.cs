@@ -11,10 +11,15 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
 {
     private readonly SignatureQueue _signatures = new();
 
-    /// <summary>Checks whether the request has the kind of credential that its command requires. The credential itself is not checked yet.</summary>
+    /// <summary>
+    /// Checks whether the request has the kind of credential that its command requires. The credential itself is not checked yet. A signer that the connection
+    /// remembers becomes the request's caller.
+    /// </summary>
     public Code CheckRequiredCredential(Request request, RequestSource source)
     {
+        if (request.RememberedSigner is { } signer && ConnectionSigner.Covers(request.Command)) request.Caller ??= source.Signer?.Find(signer, replica.Credentials);
         if (request.Caller is not null) return Code.Ok;
+        if (request.RememberedSigner is not null) return Code.SignatureRequired;
         var isShown = request.Claims is not null || request.LegacySignature is not null || request.AdminToken is not null;
         var isSecret = isShown || request.Command is MutationCommand { CarriesToken: true };
         if (isSecret && !source.IsPrivate && !options.InsecurePlaintext) return Code.TlsRequired;

@@ -21,13 +21,17 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     public async ValueTask<Identity> HandleAsync(
         Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
+        writer.RememberedSigner = request.RememberedSigner;
+
         // Most queries are linearizable. They wait here, because each further method that waits allocates its own state.
         if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token);
         var (identity, isAnswered) = await IdentifyAsync(request, query, source, writer, token);
         if (isAnswered) return identity;
+        if (request.RememberOn is { } connection && identity.Actor is { Kind: ActorKind.Node } node) source.Signer?.Remember(node, connection, writer);
         var reader = (writer, request, identity.Actor, options.DirectoryAccess);
         if (query.AtRevision is not { } revision) return replica.Read(reader, TryWrite) ? identity : Identity.Refused(writer.Code);
-        if (_held.Take(revision, query.MinRevision ?? 0, out var isFull) is { } held) Write(held, reader);
+        if (Authenticator.IsReplaced(identity.Actor, replica.Credentials)) writer.WriteError(new(Code.StaleCredential));
+        else if (_held.Take(revision, query.MinRevision ?? 0, out var isFull) is { } held) Write(held, reader);
         else writer.WriteError(isFull ? new(Code.Overloaded) : new(Code.InvalidArgument) { Field = "at_revision" });
         return identity;
     }

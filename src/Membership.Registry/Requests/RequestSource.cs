@@ -1,4 +1,5 @@
 using System.Net;
+using Membership.Registry.Authentication;
 using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
 
@@ -20,6 +21,9 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
 
     /// <summary>The history of the connection; null for a caller within the process.</summary>
     internal ConnectionHistory? History { get; init; }
+
+    /// <summary>The remembered signer; null unless the request came over a TLS connection of the wire protocol.</summary>
+    internal ConnectionSigner? Signer { get; init; }
 
     /// <summary>Sends an answer that is not the last answer to its request. Null when each request has exactly one answer.</summary>
     internal Func<ReadOnlyMemory<byte>, ValueTask>? SendPage { get; init; }

@@ -49,11 +49,13 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
-        var source = new RequestSource(AddressOf(connection), IsEncrypted: connection.Features.Get<ITlsHandshakeFeature>() is not null)
+        var isEncrypted = connection.Features.Get<ITlsHandshakeFeature>() is not null;
+        var source = new RequestSource(AddressOf(connection), isEncrypted)
         {
             MutationRate = _services.Limits.Rate,
             Limits = _services.Limits.Sources,
             History = new(),
+            Signer = isEncrypted ? new() : null,
         };
         using var client = new WireConnection(connection, source, connection.Features.Get<SourceLease>(), _services);
         _connections[client] = true;

@@ -49,6 +49,7 @@ internal static class FieldDescriptions
         new("commit", Number(), "The last committed index of the log.", "40"),
         new("condition", Number(), "The failed condition of a transaction, from 0.", "0"),
         new("conditions", List(Map(true)), "The transaction takes effect only if all of these hold.", "[]"),
+        new("connection_id", Text(), "The id of the connection, which only clients of the wire protocol ask for.", Quoted("5d0c1a7e")),
         new("consistency", Text(), "How fresh the answer must be. The default is linearizable.", Quoted("linearizable")),
         new("count", Number(), "The number of pre-assigned roles.", "1"),
         new("created", Number(), "The time of creation, in Unix seconds.", "1763900000"),
@@ -145,6 +146,7 @@ internal static class FieldDescriptions
         new("readers", Text(), "Who reads the value: admins, holder or viewers.", Quoted("admins")),
         new("reason", Text(), "Why the replica is unavailable, such as no_vote.", Quoted("no_vote")),
         new("registered_at", Number(), "The time of registration, in Unix seconds.", "1763900000"),
+        new("remembered_signer", Number(), "The node that the connection remembers, which only clients of the wire protocol ask for.", "2"),
         new("renewal", Text(), "Present when a certificate needs renewal: soon or urgent.", Quoted("soon")),
         new("replica", Text(), "The id of the replica.", Quoted("a")),
         new(

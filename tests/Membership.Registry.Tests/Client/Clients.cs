@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Membership.Client;
 using Membership.Protocol.Signing;
 
@@ -24,4 +26,16 @@ internal static class Clients
     public static MembershipClient Signing(params ScriptedReplica[] replicas) => new(Options(replicas), ClientIdentity.Node(Alice, Key));
 
     public static MembershipClient Admin(params ScriptedReplica[] replicas) => new(Options(replicas), ClientIdentity.AdminToken("secret"));
+
+    /// <summary>Returns a self-signed certificate for the name <c>replica.test</c>.</summary>
+    public static X509Certificate2 MakeCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=replica.test", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName("replica.test");
+        request.CertificateExtensions.Add(names.Build());
+        using var made = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), null);
+    }
 }

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Membership.Client;
 
 namespace Membership.Registry.Tests.Client;
@@ -132,7 +130,7 @@ public sealed class ConnectionTests
     [Fact]
     public async Task TLS_checks_the_authority_and_the_name()
     {
-        using var certificate = MakeCertificate();
+        using var certificate = Clients.MakeCertificate();
         await using var replica = ScriptedReplica.Start(r => r.Ok("\"network_id\":7"), certificate);
         var trusted = new ClientTls { Authorities = [certificate], ServerName = "replica.test" };
         foreach (var (tls, expected) in new[]
@@ -167,15 +165,4 @@ public sealed class ConnectionTests
     [InlineData("::1:80")]
     [InlineData("[host]:80")]
     public void Invalid_endpoint_is_rejected(string text) => Assert.False(ReplicaEndPoint.TryParse(text, out _));
-
-    private static X509Certificate2 MakeCertificate()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=replica.test", key, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName("replica.test");
-        request.CertificateExtensions.Add(names.Build());
-        using var made = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), null);
-    }
 }

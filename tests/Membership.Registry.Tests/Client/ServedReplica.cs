@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Membership.Client;
 using Membership.Registry.Tests.Handlers;
 
@@ -19,16 +20,17 @@ internal sealed class ServedReplica : IAsyncDisposable
 
     public MembershipClient Admin { get; }
 
-    public static async Task<ServedReplica> StartAsync(ReplicaHost host)
+    public static async Task<ServedReplica> StartAsync(ReplicaHost host, X509Certificate2? certificate = null)
     {
         var registry = new RegistryOptions { Registration = RegistrationMode.Proof, AdminTokens = { RegistryClient.AdminToken } };
         var handlers = new RegistryHandlers(host.Replica, registry, host.Secret, host.Time);
-        var server = new RegistryServer(handlers, new() { EndPoint = new(IPAddress.Loopback, 0) });
+        var server = new RegistryServer(handlers, new() { EndPoint = new(IPAddress.Loopback, 0), Certificate = certificate });
         await server.StartAsync();
         var options = new MembershipClientOptions
         {
             Cluster = ReplicaHost.ClusterId,
             Replicas = [new(server.EndPoint.Address.ToString(), server.EndPoint.Port)],
+            Tls = certificate is null ? null : new() { Authorities = [certificate], ServerName = "replica.test" },
             TimeProvider = host.Time,
             RequestLimit = Wait.Limit,
             AnswerLimit = Wait.Limit,

@@ -5,6 +5,27 @@ namespace Membership.Registry.Tests.Handlers;
 public sealed class SignatureQueueTests
 {
     [Fact]
+    public async Task A_check_that_is_alone_runs_at_once_but_one_caller_cannot_keep_its_thread()
+    {
+        var (queue, caller, atOnce) = (new SignatureQueue(), Environment.CurrentManagedThreadId, 0);
+        using var release = new ManualResetEventSlim();
+
+        var checks = Enumerable.Range(0, 100).Select(_ => queue.RunAsync(Check, CancellationToken.None)).ToArray();
+        var counted = atOnce;
+        release.Set();
+
+        await Task.WhenAll(checks);
+        Assert.InRange(counted, 1, 32);
+
+        Identity Check()
+        {
+            if (Environment.CurrentManagedThreadId == caller) atOnce++;
+            else release.Wait();
+            return Identity.Nobody;
+        }
+    }
+
+    [Fact]
     public async Task Other_work_overtakes_waiting_checks_and_cancelled_checks_are_skipped()
     {
         var queue = new SignatureQueue();

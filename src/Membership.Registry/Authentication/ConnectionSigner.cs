@@ -1,0 +1,32 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Membership.Protocol.Answers;
+using Membership.Protocol.Requests;
+using Membership.Queries;
+
+namespace Membership.Registry.Authentication;
+
+/// <summary>The node that has proved its key on a TLS connection. Later queries of the connection can name this node instead of carrying a signature.</summary>
+/// <remarks>Source: command specification, section 5. Thread-safe.</remarks>
+internal sealed class ConnectionSigner
+{
+    private readonly string _id = RandomNumberGenerator.GetHexString(32, lowercase: true);
+    private volatile StrongBox<Actor>? _node;
+
+    /// <summary>Returns true for the queries that a remembered signer may ask. A certificate is a credential, so its request needs a signature.</summary>
+    public static bool Covers(Command command) => command is Query and not (Protocol.Requests.Watch or GetStatus or OperatorCommand or GetCertificate);
+
+    /// <summary>
+    /// Remembers a node if its valid signature covers the id of this connection. Otherwise the answer reports that id. So a recorded request proves nothing on
+    /// another connection.
+    /// </summary>
+    public void Remember(Actor node, string signedId, AnswerWriter answer)
+    {
+        if (signedId == _id) (_node, answer.RememberedSigner) = (new(node), node.Node);
+        else answer.ConnectionId = _id;
+    }
+
+    /// <summary>Returns the remembered node if it has this id, and if its key is still the one that it has proved; otherwise null.</summary>
+    public Actor? Find(NodeId node, CredentialRecords records) =>
+        _node?.Value is { } known && known.Node == node && !Authenticator.IsReplaced(known, records) ? known : null;
+}
