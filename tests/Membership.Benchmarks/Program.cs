@@ -3,6 +3,7 @@ using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.MachineLimits;
 using Membership.Benchmarks.Micro;
+using Membership.Benchmarks.Real;
 using Membership.Benchmarks.Recovery;
 using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
@@ -15,6 +16,7 @@ try
 {
     return name switch
     {
+        "real" => await RealBenchmark.RunAsync(Options.Parse(rest)),
         "cluster" => await ClusterBenchmark.RunAsync(Options.Parse(rest)),
         "signed" => await SignedBenchmark.RunAsync(Options.Parse(rest)),
         "limits" => await LimitsBenchmark.RunAsync(Options.Parse(rest)),
@@ -34,9 +36,10 @@ try
         // The modes of the processes that benchmarks start.
         ReplicaProcess.Mode => await ReplicaProcess.RunAsync(rest[0]),
         LoadProcess.Mode => await LoadProcess.RunAsync(),
+        RealLoad.Mode => await RealLoad.RunAsync(rest[0]),
         BareRaftProcess.Mode => await BareRaftProcess.RunAsync(rest[0]),
         WatchProcess.Mode => await WatchProcess.RunAsync(),
-        LoopbackLimit.Mode => await LoopbackLimit.EchoAsync(),
+        Echo.Mode => await Echo.RunAsync(rest[0]),
         EtcdLoad.Mode => await EtcdLoad.RunAsync(),
         _ => Usage(),
     };
@@ -52,6 +55,7 @@ static int Usage()
     Console.Error.WriteLine($"""
         usage: dotnet run -c Release --project tests/Membership.Benchmarks -- <benchmark> [options]
 
+          real      ratios to etcd with TLS, a credential for each client, and clients at all replicas
           cluster   throughput and latency of three or five replicas by number of clients, compared with etcd when it is installed
           peers     ratios to etcd, which must be installed
           transactions  joins in transactions compared with single joins, and the delay of other callers
@@ -62,7 +66,7 @@ static int Usage()
           bytes     memory per membership and per value
           micro     apply, encode, decode, and write and read a snapshot (BenchmarkDotNet)
           pause     the delay of mutations during a snapshot, the deletion of a large network and a mass expiry
-          restart   the time until a killed replica with a million memberships serves again
+          restart   the time until a killed replica with a million memberships serves again, compared with etcd
           failover  the time without acknowledgements after the loss of the leader
           watch     mutations per second with 5 000 watchers, and the recovery of a watcher that fell behind
           start     the time of one call of the command-line tool, compared with etcdctl

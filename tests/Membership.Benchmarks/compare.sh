@@ -6,7 +6,7 @@ set -uo pipefail
 project="$(cd "$(dirname "$0")" && pwd)"
 quick=()
 folder=artifacts
-benchmarks="cluster signed limits peers transactions watch apply bytes pause restart failover start scale micro"
+benchmarks="real cluster signed limits peers transactions watch apply bytes pause restart failover start scale micro"
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick) quick=(--quick) ;;
@@ -20,16 +20,22 @@ mkdir -p "$folder"
 folder="$(cd "$folder" && pwd)"
 report="$folder/benchmarks.md"
 
-# Unpacks etcd without installing it, because an installed etcd would start as a service.
+# Unpacks etcd without installing it, because an installed etcd would start as a service. Debian's next release has a newer etcd than the present one.
 find_etcd() {
   PATH="$folder/etcd/usr/bin:$PATH"
   command -v etcd >/dev/null && command -v etcdctl >/dev/null && return
   command -v apt-get >/dev/null || return
   apt-cache show etcd-server >/dev/null 2>&1 || apt-get update -qq
+  mkdir -p "$folder/apt/lists/partial"
   (
-    cd "$folder" || exit
-    for package in etcd-server etcd-client; do apt-get download -qq "$package" && dpkg -x "$package"_*.deb etcd && rm "$package"_*.deb; done
+    cd "$folder/apt" || exit
+    mirror="$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | head -1)"
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror testing main" >sources.list
+    testing=(apt-get -qq -o "Dir::Etc::SourceList=$PWD/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$PWD/lists" -o "Dir::Cache=$PWD")
+    { "${testing[@]}" update && "${testing[@]}" download etcd-server etcd-client; } 2>/dev/null || apt-get download -qq etcd-server etcd-client
+    for package in *.deb; do dpkg -x "$package" ../etcd; done
   )
+  rm -rf "$folder/apt"
 }
 
 describe_machine() {

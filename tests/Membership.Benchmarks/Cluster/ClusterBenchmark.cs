@@ -35,7 +35,7 @@ internal static class ClusterBenchmark
 
     public static async Task<int> RunAsync(Options options)
     {
-        var version = EtcdGroup.FindVersion();
+        var version = EtcdGroup.Version;
         var cases = FindCases(options, hasEtcd: version is not null);
         await using var cluster = await LoadedCluster.StartAsync(options);
         await using var etcd = cases.Any(one => one.Path == Etcd) ? await EtcdGroup.StartAsync(options) : null;

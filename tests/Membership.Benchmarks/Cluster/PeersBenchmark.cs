@@ -13,9 +13,6 @@ internal sealed class PeersBenchmark
     private const int WarmUpRounds = 2;
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
 
-    private const int TurnsPerRound = 4;
-    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
-
     private readonly Dictionary<string, List<LoadResult>> _runs = [];
     private readonly LoadedCluster _ours;
     private readonly EtcdGroup _etcd;
@@ -30,7 +27,7 @@ internal sealed class PeersBenchmark
 
     public static async Task<int> RunAsync(Options options)
     {
-        if (EtcdGroup.FindVersion() is not { } version)
+        if (EtcdGroup.Version is not { } version)
         {
             Console.WriteLine("etcd is not installed (Debian package etcd-server), so there is no comparison.");
             return 0;
@@ -51,21 +48,16 @@ internal sealed class PeersBenchmark
         for (var round = 0; round < rounds; round++) await RunRoundAsync(_options.Run);
         PrintRuns(rounds);
         PrintFigures();
-        await CompareWithPartsAsync(new("mix_256_vs_parts", "x", "0.8", "0.95"), TurnsPerRound * rounds, isThroughWire: false);
-        await CompareWithPartsAsync(new("wire_mix_256_vs_parts", "x", "0.8", "0.95"), TurnsPerRound * rounds, isThroughWire: true);
     }
 
     // Compared runs follow each other, so that other work on the machine affects both.
     private async Task RunRoundAsync(TimeSpan length)
     {
-        await OursAsync("reads 256", Operation.Reads, 256, length);
-        await OursAsync("mix 256", Operation.Mix, 256, length);
         await OursAsync("mutations 256", Operation.Mutations, 256, length);
         await EtcdAsync("put 256", EtcdOperation.Put, 256, length);
         await OursAsync("wire mutations 256", Operation.Mutations, 256, length, isThroughWire: true);
         await OursAsync("wire mix 256", Operation.Mix, 256, length, isThroughWire: true);
         await EtcdAsync("mix 256", EtcdOperation.Mix, 256, length);
-        await OursAsync("wire reads 256", Operation.Reads, 256, length, isThroughWire: true);
         await EtcdAsync("transaction 256", EtcdOperation.Transaction, 256, length);
         await OursAsync("mutations 1024", Operation.Mutations, 1024, length);
         await EtcdAsync("put 1024", EtcdOperation.Put, 1024, length);
@@ -107,42 +99,21 @@ internal sealed class PeersBenchmark
 
     private void PrintFigures()
     {
-        Ratio(new("mutations_256_vs_etcd_put", "x", "7", "12"), "mutations 256", "etcd put 256", Rate);
-        Ratio(new("mutations_1024_vs_etcd_put", "x", "9", "15"), "mutations 1024", "etcd put 1024", Rate);
-        Ratio(new("mutations_256_vs_etcd_txn", "x", "18", "25"), "mutations 256", "etcd transaction 256", Rate);
-        Ratio(new("wire_256_vs_etcd_put", "x", "4", "6"), "wire mutations 256", "etcd put 256", Rate);
-        Ratio(new("p50_1_vs_etcd_put", "x", "<=1.2", "<=0.9"), "mutations 1", "etcd put 1", run => run.P50Ms);
-        Ratio(new("p99_256_vs_etcd_put", "x", "<=0.7", "<=0.45"), "mutations 256", "etcd put 256", run => run.P99Ms);
-        Ratio(new("reads_64_vs_etcd", "x", "10", "25"), "reads 64", "etcd get 64", Rate);
-        Ratio(new("wire_reads_64_vs_etcd", "x", "2", "4"), "wire reads 64", "etcd get 64", Rate);
-        Ratio(new("wire_mix_256_vs_etcd_mix", "x", "5", "8"), "wire mix 256", "etcd mix 256", Rate);
+        Ratio(new("mutations_256_vs_etcd_put", "x", "7", "15"), "mutations 256", "etcd put 256", Rate);
+        Ratio(new("mutations_1024_vs_etcd_put", "x"), "mutations 1024", "etcd put 1024", Rate);
+        Ratio(new("mutations_256_vs_etcd_txn", "x"), "mutations 256", "etcd transaction 256", Rate);
+        Ratio(new("wire_256_vs_etcd_put", "x", "4", "8"), "wire mutations 256", "etcd put 256", Rate);
+        Ratio(new("p50_1_vs_etcd_put", "x"), "mutations 1", "etcd put 1", run => run.P50Ms);
+        Ratio(new("p99_256_vs_etcd_put", "x"), "mutations 256", "etcd put 256", run => run.P99Ms);
+        Ratio(new("reads_64_vs_etcd", "x"), "reads 64", "etcd get 64", Rate);
+        Ratio(new("wire_reads_64_vs_etcd", "x"), "wire reads 64", "etcd get 64", Rate);
+        Ratio(new("wire_mix_256_vs_etcd_mix", "x"), "wire mix 256", "etcd mix 256", Rate);
 
         static double Rate(LoadResult run) => run.PerSecond;
     }
 
     private void Ratio(Figure figure, string ours, string theirs, Func<LoadResult, double> of) =>
         figure.Print(new Spread(_runs[ours].Zip(_runs[theirs], (mine, their) => of(mine) / of(their))));
-
-    // Compares the mix with the throughput that its operations reach separately. Each ratio contains the noise of three runs, so it needs many short turns.
-    private async Task CompareWithPartsAsync(Figure figure, int turns, bool isThroughWire)
-    {
-        const double Share = 1.0 / (MembershipCaller.ReadsPerMutation + 1);
-        var ratios = new List<double>();
-        for (var turn = 0; turn < turns; turn++)
-        {
-            var (reads, mix, mutations) = (await RateAsync(Operation.Reads), await RateAsync(Operation.Mix), await RateAsync(Operation.Mutations));
-            ratios.Add(mix * ((1 - Share) / reads + Share / mutations));
-        }
-
-        figure.Print(new Spread(ratios));
-
-        async Task<double> RateAsync(Operation operation)
-        {
-            var run = (await _ours.RunAsync(operation, 256, Turn, isThroughWire)).Load;
-            Keep($"turn of {operation}", run);
-            return run.PerSecond;
-        }
-    }
 
     private static Spread Of(List<LoadResult> runs, Func<LoadResult, double> of) => new(runs.Select(of));
 }

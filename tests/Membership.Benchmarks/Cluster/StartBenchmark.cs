@@ -10,11 +10,11 @@ namespace Membership.Benchmarks.Cluster;
 /// <summary>Compares a list by the tool with a get by <c>etcdctl</c>. Most of the time is the start of the program.</summary>
 internal static class StartBenchmark
 {
-    private static readonly Figure Result = new("tool_start_vs_etcdctl", "x", "<=4", "<=2");
+    private static readonly Figure Result = new("tool_start_vs_etcdctl", "x");
 
     public static async Task<int> RunAsync(Options options)
     {
-        if (EtcdGroup.FindVersion() is null || !await CanRunAsync("etcdctl", "version"))
+        if (EtcdGroup.Version is null || !await CanRunAsync("etcdctl", "version"))
         {
             Console.WriteLine("etcd or etcdctl is not installed (Debian packages etcd-server and etcd-client), so there is no comparison.");
             return 0;

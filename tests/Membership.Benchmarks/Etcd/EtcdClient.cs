@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Text;
+using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Replicas;
 
 namespace Membership.Benchmarks.Etcd;
@@ -10,12 +12,20 @@ internal sealed class EtcdClient : IDisposable
     /// <summary>The number of keys that are written before they are read.</summary>
     public const int StandingKeys = 10_000;
 
+    /// <summary>The user that etcd needs for its administration.</summary>
+    public const string Root = "root";
+
+    /// <summary>The greatest number of operations in a transaction of etcd.</summary>
+    public const int StepsMax = 128;
+
+    private const int ReadWrite = 2;
     private const int ValueBytes = 100;
     private const int CompareCreateRevision = 1;
 
     private static readonly byte[] Value = new byte[ValueBytes];
 
     private readonly GrpcConnection _connection;
+    private readonly string _authority;
     private readonly GrpcMethod _put;
     private readonly GrpcMethod _range;
     private readonly GrpcMethod _transact;
@@ -24,14 +34,54 @@ internal sealed class EtcdClient : IDisposable
     private EtcdClient(GrpcConnection connection, string authority)
     {
         _connection = connection;
+        _authority = authority;
         _put = new("/etcdserverpb.KV/Put", authority);
         _range = new("/etcdserverpb.KV/Range", authority);
         _transact = new("/etcdserverpb.KV/Txn", authority);
         _status = new("/etcdserverpb.Maintenance/Status", authority);
     }
 
-    public static async Task<EtcdClient> ConnectAsync(int port) =>
-        new(await GrpcConnection.OpenAsync(ReplicaPlan.Loopback(port)), $"127.0.0.1:{port}");
+    /// <summary>Opens a connection. With TLS, the certificate of the user authenticates all requests.</summary>
+    public static async Task<EtcdClient> ConnectAsync(int port, CertificateFolder? tls = null, string user = Root) =>
+        new(await GrpcConnection.OpenAsync(ReplicaPlan.Loopback(port), tls?.ToClientOptions(user)), $"127.0.0.1:{port}");
+
+    /// <summary>Creates users that may read and write all keys, and turns the check of users on.</summary>
+    public async Task RequireUsersAsync(IEnumerable<string> users)
+    {
+        var permission = new ProtobufWriter().Number(1, ReadWrite).Bytes(2, "a"u8).Bytes(3, "z"u8);
+        await AdministerAsync("RoleAdd", new ProtobufWriter().Bytes(1, "root"u8));
+        await AdministerAsync("RoleAdd", new ProtobufWriter().Bytes(1, "node"u8));
+        await AdministerAsync("RoleGrantPermission", new ProtobufWriter().Bytes(1, "node"u8).Message(2, permission));
+        foreach (var user in users.Append(Root))
+        {
+            // The user has no password.
+            var name = Encoding.UTF8.GetBytes(user);
+            await AdministerAsync("UserAdd", new ProtobufWriter().Bytes(1, name).Message(3, new ProtobufWriter().Number(1, 1)));
+            await AdministerAsync("UserGrantRole", new ProtobufWriter().Bytes(1, name).Bytes(2, user == Root ? "root"u8 : "node"u8));
+        }
+
+        await AdministerAsync("AuthEnable", new());
+    }
+
+    /// <summary>Writes 100 bytes to each of the first keys, in large transactions.</summary>
+    public Task FillAsync(int keys) => Parallel.ForEachAsync(Enumerable.Range(0, keys).Chunk(StepsMax), async (part, _) =>
+    {
+        var transaction = new ProtobufWriter();
+        foreach (var key in part) transaction.Message(2, new ProtobufWriter().Message(2, PutOf(KeyOf('k', (ulong)key), Value)));
+        if (await _connection.CallAsync(_transact, transaction.Written) is null) throw new InvalidOperationException("etcd refused a transaction.");
+    });
+
+    /// <summary>Watches a key until the connection is closed. Returns when the watch has begun.</summary>
+    public Task WatchAsync(int key, Action onChange)
+    {
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var request = new ProtobufWriter().Message(1, new ProtobufWriter().Bytes(1, KeyOf('k', (ulong)key)));
+        _ = _connection.CallAsync(new("/etcdserverpb.Watch/Watch", _authority), request.Written, answer =>
+        {
+            if (!begun.TrySetResult() && !ProtobufFields.Bytes(answer, 11).IsEmpty) onChange();
+        });
+        return begun.Task;
+    }
 
     /// <summary>Writes 100 bytes to one of the prepared keys.</summary>
     public async Task<string?> PutAsync(int key) =>
@@ -67,6 +117,12 @@ internal sealed class EtcdClient : IDisposable
     }
 
     public void Dispose() => _connection.Dispose();
+
+    private async Task AdministerAsync(string method, ProtobufWriter request)
+    {
+        if (await _connection.CallAsync(new($"/etcdserverpb.Auth/{method}", _authority), request.Written) is null)
+            throw new InvalidOperationException($"etcd refused {method}.");
+    }
 
     private static ProtobufWriter PutOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => new ProtobufWriter().Bytes(1, key).Bytes(2, value);
 

@@ -30,8 +30,6 @@ internal static class EtcdLoad
     // etcd is fastest with about this number, among 4, 16, 32, 64 and 256.
     private const int ClientsPerConnection = 64;
 
-    private const int FillAtATime = 256;
-
     private static long s_member;
 
     public static async Task<int> RunAsync()
@@ -45,15 +43,6 @@ internal static class EtcdLoad
                 while (open.Count < needed) open.Add(await EtcdClient.ConnectAsync(order.Port));
                 var clients = Enumerable.Range(0, order.Clients).Select(i => ToClient(open[i % needed], order.Operation)).ToList();
                 return await ClosedLoop.RunAsync(clients, TimeSpan.FromSeconds(order.Seconds));
-            })
-            .On<int>("fill", async port =>
-            {
-                using var client = await EtcdClient.ConnectAsync(port);
-                await Parallel.ForAsync(0, EtcdClient.StandingKeys, new ParallelOptions { MaxDegreeOfParallelism = FillAtATime }, async (key, _) =>
-                {
-                    if (await client.PutAsync(key) is { } failure) throw new InvalidOperationException(failure);
-                });
-                return true;
             })
             .RunAsync(ready: true);
         return 0;

@@ -2,13 +2,14 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 
 namespace Membership.Benchmarks.Etcd;
 
 /// <summary>
-/// An HTTP/2 connection for unary gRPC calls with as little overhead as possible, so that the benchmark measures the server. Concurrent calls share
+/// An HTTP/2 connection for gRPC calls with as little overhead as possible, so that the benchmark measures the server. Concurrent calls share
 /// the connection and its writes.
 /// </summary>
 /// <remarks>
@@ -23,7 +24,7 @@ internal sealed class GrpcConnection : IDisposable
     private const int GrantAt = 1 << 24;
 
     private readonly Lock _gate = new();
-    private readonly NetworkStream _stream;
+    private readonly Stream _stream;
     private readonly Dictionary<int, Call> _calls = [];
     private ArrayBufferWriter<byte> _pending = new();
     private ArrayBufferWriter<byte> _writing = new();
@@ -33,9 +34,9 @@ internal sealed class GrpcConnection : IDisposable
     private bool _isWriting;
     private Exception? _failure;
 
-    private GrpcConnection(Socket socket)
+    private GrpcConnection(Stream stream)
     {
-        _stream = new(socket, ownsSocket: true);
+        _stream = stream;
         lock (_gate)
         {
             _pending.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
@@ -51,19 +52,27 @@ internal sealed class GrpcConnection : IDisposable
         _ = ReadAsync();
     }
 
-    public static async Task<GrpcConnection> OpenAsync(IPEndPoint server)
+    public static async Task<GrpcConnection> OpenAsync(IPEndPoint server, SslClientAuthenticationOptions? tls)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         await socket.ConnectAsync(server);
-        return new(socket);
+        var stream = new NetworkStream(socket, ownsSocket: true);
+        if (tls is null) return new(stream);
+        var secured = new SslStream(stream);
+        tls.ApplicationProtocols = [SslApplicationProtocol.Http2];
+        await secured.AuthenticateAsClientAsync(tls);
+        return new(secured);
     }
 
     /// <summary>Calls a method.</summary>
+    /// <param name="method">The method.</param>
+    /// <param name="message">The request.</param>
+    /// <param name="onMessage">Receives each small message of a method that answers with a stream, up to 1 MiB in all; null for a unary method.</param>
     /// <returns>The message of the answer, or null when the server returned an error.</returns>
     /// <exception cref="IOException">The connection is broken.</exception>
-    public Task<byte[]?> CallAsync(GrpcMethod method, ReadOnlySpan<byte> message)
+    public Task<byte[]?> CallAsync(GrpcMethod method, ReadOnlySpan<byte> message, Action<byte[]>? onMessage = null)
     {
-        var call = new Call();
+        var call = new Call { OnMessage = onMessage };
         lock (_gate)
         {
             if (_failure is not null) throw new IOException("The connection is broken.", _failure);
@@ -74,7 +83,7 @@ internal sealed class GrpcConnection : IDisposable
             // The server extends the window after a quarter is used, so small requests never fill it.
             if (_sendWindow < 0) throw new InvalidOperationException("The server's window is full.");
             WriteFrame(FrameKind.Headers, FrameFlags.EndHeaders, stream, method.HeaderBlock);
-            WriteFrameHeader(FrameKind.Data, FrameFlags.EndStreamOrAcknowledged, stream, MessageHeader + message.Length);
+            WriteFrameHeader(FrameKind.Data, onMessage is null ? FrameFlags.EndStreamOrAcknowledged : FrameFlags.None, stream, MessageHeader + message.Length);
             var prefix = _pending.GetSpan(MessageHeader);
             prefix[0] = 0;
             BinaryPrimitives.WriteInt32BigEndian(prefix[1..], message.Length);
@@ -196,7 +205,7 @@ internal sealed class GrpcConnection : IDisposable
     {
         lock (_gate)
         {
-            if (_calls.TryGetValue(stream, out var call)) call.Message = [.. call.Message, .. payload.ToArray()];
+            if (_calls.TryGetValue(stream, out var call)) call.Add(payload.ToArray());
             _received += payload.Length;
             if (_received < GrantAt) return;
             WriteWindowUpdate((int)_received);
@@ -275,7 +284,20 @@ internal sealed class GrpcConnection : IDisposable
     {
         public TaskCompletionSource<byte[]?> Answered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public byte[] Message { get; set; } = [];
+        public Action<byte[]>? OnMessage { get; init; }
+
+        public byte[] Message { get; private set; } = [];
+
+        public void Add(byte[] bytes)
+        {
+            Message = [.. Message, .. bytes];
+            while (OnMessage is not null && Message.Length >= MessageHeader
+                && MessageHeader + BinaryPrimitives.ReadInt32BigEndian(Message.AsSpan(1)) is var end && end <= Message.Length)
+            {
+                OnMessage(Message[MessageHeader..end]);
+                Message = Message[end..];
+            }
+        }
     }
 }
 

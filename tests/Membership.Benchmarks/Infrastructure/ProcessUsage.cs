@@ -16,6 +16,13 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long BytesToDisk
         return new(process.TotalProcessorTime.TotalSeconds, ReadBytesToDisk($"/proc/{processId}/io"));
     }
 
+    /// <summary>Returns the resident memory of a process in bytes, with the pages of its program files.</summary>
+    public static long ResidentBytesOf(int processId)
+    {
+        using var process = Process.GetProcessById(processId);
+        return process.WorkingSet64;
+    }
+
     public static ProcessUsage operator -(ProcessUsage after, ProcessUsage before) =>
         new(after.CpuSeconds - before.CpuSeconds, after.BytesToDisk - before.BytesToDisk);
 

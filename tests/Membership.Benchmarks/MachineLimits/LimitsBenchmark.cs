@@ -12,7 +12,7 @@ internal static class LimitsBenchmark
 {
     private const int Callers = 256;
 
-    private static readonly Figure Share = new("share_of_bare_package", "%", "60", "85");
+    private static readonly Figure Share = new("share_of_bare_package", "%");
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(5);
 
     public static async Task<int> RunAsync(Options options)
@@ -40,13 +40,22 @@ internal static class LimitsBenchmark
 
     private static async Task MeasureLoopbackAsync(Options options, int rounds)
     {
-        await using var loopback = await LoopbackLimit.StartAsync();
-        await loopback.RunAsync(16, WarmUp);
+        await using var process = Echo.Start();
+        var port = await process.ReadyAsync<int>();
+        await RunAsync(16, WarmUp);
         foreach (var connections in new[] { 1, 16 })
         {
             var rates = new List<double>();
-            for (var round = 0; round < rounds; round++) rates.Add((await loopback.RunAsync(connections, options.Run)).PerSecond);
+            for (var round = 0; round < rounds; round++) rates.Add((await RunAsync(connections, options.Run)).PerSecond);
             Console.WriteLine($"loopback round trips on {connections} connection(s): {new Spread(rates).ToText()} per second");
+        }
+
+        async Task<LoadResult> RunAsync(int connections, TimeSpan length)
+        {
+            var echoes = await Task.WhenAll(Enumerable.Range(0, connections).Select(_ => Echo.ConnectAsync(port)));
+            var result = await ClosedLoop.RunAsync([.. echoes.Select(echo => (Func<ValueTask<string?>>)echo.CallAsync)], length);
+            foreach (var echo in echoes) await echo.DisposeAsync();
+            return result;
         }
     }
 

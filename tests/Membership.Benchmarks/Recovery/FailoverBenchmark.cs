@@ -26,7 +26,7 @@ internal sealed class FailoverBenchmark : IAsyncDisposable
 
     public static async Task<int> RunAsync(Options options)
     {
-        var replicas = await ReplicaGroup.StartAsync(options, canBeCut: options.Wants("cut"));
+        var replicas = await ReplicaGroup.StartAsync(options, new(CanBeCut: options.Wants("cut")));
         var leader = await replicas.LeaderAsync();
         await replicas.Processes[leader].AskAsync<bool>("seed", new SeedOrder([], 1 + Acknowledgements.Callers, Acknowledgements.Networks));
         var load = Acknowledgements.Start(Enumerable.Range(0, replicas.Count).Select(replicas.WirePortOf));

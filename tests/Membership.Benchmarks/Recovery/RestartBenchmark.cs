@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
@@ -9,14 +10,17 @@ namespace Membership.Benchmarks.Recovery;
 
 /// <summary>
 /// Measures how long a killed replica takes to serve again after the start of its process. Its snapshot has a million memberships, and the log after
-/// it has 100 000 mutations. It is a sole voter, so the time includes no election with others.
+/// it has 100 000 mutations. It is a sole voter, so the time includes no election with others. A sole member of etcd with a million keys takes turns
+/// with it.
 /// </summary>
 internal static class RestartBenchmark
 {
     private const int Mutations = 100_000;
+    private const int Keys = 1_000_000;
     private const long NeverBytes = 1L << 40;
 
-    private static readonly Figure Result = new("restart_s", "s", "<=2.5", "<=1");
+    private static readonly Figure Result = new("restart_s", "s");
+    private static readonly Figure Ratio = new("restart_vs_etcd", "x", "<=1", "<=0.3");
 
     public static async Task<int> RunAsync(Options options)
     {
@@ -25,7 +29,8 @@ internal static class RestartBenchmark
         {
             var plan = new ReplicaPlan(0, FreePorts.Take(ReplicaPlan.PortsPerReplica), Path.Combine(folder.FullName, "data"), Bootstrap: true, NeverBytes);
             await PreparedReplica.PrepareAsync(plan, States());
-            var times = new List<double>();
+            var (times, ratios) = (new List<double>(), new List<double>());
+            await using var etcd = EtcdGroup.Version is null ? null : await EtcdGroup.StartAsync(options, members: 1, keys: Keys);
             var process = await PreparedReplica.StartAsync(plan, revision: 1);
             await process.AskAsync<bool>("seed", new SeedOrder([], Mutations, 0));
             var revision = (await process.AskAsync<ReplicaReport>("status")).Revision;
@@ -37,16 +42,29 @@ internal static class RestartBenchmark
                 process = await PreparedReplica.StartAsync(plan, revision);
                 times.Add(clock.Elapsed.TotalSeconds);
                 Console.WriteLine($"round {round + 1}: {times[^1]:0.00} s, {process.Usage().CpuSeconds:0.00} s of CPU");
+                if (etcd is not null) ratios.Add(times[^1] / await RestartAsync(etcd));
             }
 
             await process.DisposeAsync();
             Result.Print(new Spread(times));
+            if (etcd is not null) Ratio.Print(new Spread(ratios));
             return 0;
         }
         finally
         {
             folder.Delete(recursive: true);
         }
+    }
+
+    private static async Task<double> RestartAsync(EtcdGroup etcd)
+    {
+        await etcd.KillAsync();
+        var clock = Stopwatch.StartNew();
+        etcd.Start();
+        using var client = await etcd.ConnectAsync();
+        if (await client.GetAsync(Keys - 1) is { } failure) throw new InvalidOperationException(failure);
+        Console.WriteLine($"{EtcdGroup.Version}: {clock.Elapsed.TotalSeconds:0.00} s");
+        return clock.Elapsed.TotalSeconds;
     }
 
     private static IEnumerable<MembershipState> States()

@@ -15,14 +15,21 @@ internal sealed class ReplicaGroup : IAsyncDisposable
     private readonly DirectoryInfo _folder;
     private readonly int[] _ports;
     private readonly ChildProcess[] _processes;
-    private readonly bool _canBeCut;
+    private readonly GroupSetup _setup;
+    private readonly int[][]? _behindRelays;
+    private readonly List<DelayRelay> _relays = [];
 
-    private ReplicaGroup(int count, DirectoryInfo folder, bool canBeCut)
+    private ReplicaGroup(int count, DirectoryInfo folder, GroupSetup setup)
     {
-        _ports = FreePorts.Take(count * ReplicaPlan.PortsPerReplica);
+        var ports = FreePorts.Take(count * (ReplicaPlan.PortsPerReplica + 2));
+        _ports = ports[..(count * ReplicaPlan.PortsPerReplica)];
         _processes = new ChildProcess[count];
         _folder = folder;
-        _canBeCut = canBeCut;
+        _setup = setup;
+        if (setup.RoundTrip == TimeSpan.Zero) return;
+        _behindRelays = [.. ports[_ports.Length..].Chunk(2)];
+        for (var i = 0; i < count; i++)
+            _relays.AddRange(_behindRelays[i].Select((port, kind) => new DelayRelay(_ports[ReplicaPlan.PortsPerReplica * i + kind], port, setup.RoundTrip)));
     }
 
     public int Count => _processes.Length;
@@ -30,9 +37,9 @@ internal sealed class ReplicaGroup : IAsyncDisposable
     public IReadOnlyList<ChildProcess> Processes => _processes;
 
     /// <summary>Starts new replicas, and returns when one of them leads.</summary>
-    public static async Task<ReplicaGroup> StartAsync(Options options, bool canBeCut = false)
+    public static async Task<ReplicaGroup> StartAsync(Options options, GroupSetup? setup = null)
     {
-        var group = new ReplicaGroup(options.Voters, options.MakeFolder(), canBeCut);
+        var group = new ReplicaGroup(options.Voters, options.MakeFolder(), setup ?? new());
         for (var i = 0; i < group.Count; i++) group.Start(i, bootstrap: true);
         await Task.WhenAll(group._processes.Select(process => process.ReadyAsync<bool>()));
         await group.LeaderAsync();
@@ -80,6 +87,7 @@ internal sealed class ReplicaGroup : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         foreach (var process in _processes) await process.DisposeAsync();
+        _relays.ForEach(relay => relay.Dispose());
         _folder.Delete(recursive: true);
     }
 
@@ -87,5 +95,5 @@ internal sealed class ReplicaGroup : IAsyncDisposable
         _processes[index] = ChildProcess.Start(ReplicaPlan.IdOf(index), ReplicaProcess.Mode, PlanOf(index, bootstrap));
 
     private ReplicaPlan PlanOf(int index, bool bootstrap) =>
-        new(index, _ports, Path.Combine(_folder.FullName, ReplicaPlan.IdOf(index)), bootstrap, SnapshotBytes, _canBeCut);
+        new(index, _ports, Path.Combine(_folder.FullName, ReplicaPlan.IdOf(index)), bootstrap, SnapshotBytes) { Setup = _setup, BehindRelays = _behindRelays?[index] };
 }

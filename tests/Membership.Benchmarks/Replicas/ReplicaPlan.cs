@@ -1,5 +1,7 @@
 using System.Net;
+using Membership.Benchmarks.Infrastructure;
 using Membership.Replication;
+using Membership.Replication.Peers;
 
 namespace Membership.Benchmarks.Replicas;
 
@@ -9,12 +11,16 @@ namespace Membership.Benchmarks.Replicas;
 /// <param name="Folder">The data folder.</param>
 /// <param name="Bootstrap">Whether the replica starts a new cluster.</param>
 /// <param name="SnapshotBytes">The size of the log after which a snapshot is taken.</param>
-/// <param name="CanBeCut">Whether the replica's links can be cut, which adds a layer to them.</param>
-internal sealed record ReplicaPlan(int Index, int[] Ports, string Folder, bool Bootstrap, long SnapshotBytes, bool CanBeCut = false)
+internal sealed record ReplicaPlan(int Index, int[] Ports, string Folder, bool Bootstrap, long SnapshotBytes)
 {
     public const string ClusterId = "bench";
     public const string AdminToken = "bench-admin";
     public const int PortsPerReplica = 3;
+
+    public GroupSetup Setup { get; init; } = new();
+
+    /// <summary>The ports at which the replica listens when relays have its Raft port and its peer port; otherwise null.</summary>
+    public int[]? BehindRelays { get; init; }
 
     public static string IdOf(int index) => $"r{index}";
 
@@ -29,6 +35,9 @@ internal sealed record ReplicaPlan(int Index, int[] Ports, string Folder, bool B
             DataFolder = Folder,
             Bootstrap = Bootstrap,
             SnapshotBytes = SnapshotBytes,
+            Tls = Setup.Tls is { } tls ? ReplicaTls.FromPemFiles(tls.CertificateOf(IdOf(Index)), tls.KeyOf(IdOf(Index)), tls.Authority) : null,
+            RaftListenEndPoint = BehindRelays is [var raft, _] ? Loopback(raft) : null,
+            PeerListenEndPoint = BehindRelays is [_, var peers] ? Loopback(peers) : null,
         };
         for (var i = 0; i < Ports.Length / PortsPerReplica; i++)
             options.Replicas.Add(new(IdOf(i), Loopback(Ports[PortsPerReplica * i]), Loopback(Ports[PortsPerReplica * i + 1])));

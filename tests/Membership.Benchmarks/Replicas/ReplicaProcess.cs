@@ -26,13 +26,13 @@ internal static class ReplicaProcess
         // With cut links the package logs an error for each request. Faults that stop a replica are in its status.
         using var loggers = LoggerFactory.Create(log => log
             .SetMinimumLevel(LogLevel.Error)
-            .AddFilter("DotNext", plan.CanBeCut ? LogLevel.None : LogLevel.Error)
+            .AddFilter("DotNext", plan.Setup.CanBeCut ? LogLevel.None : LogLevel.Error)
             .AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace));
         using var secret = new ClusterSecret(new byte[ClusterSecret.Bytes]);
         var options = plan.ToOptions();
         options.SecretId = secret.Id;
         var links = new CuttableNetwork(options.Replicas);
-        if (plan.CanBeCut) options.Peers = new() { Network = links };
+        if (plan.Setup.CanBeCut) options.Peers = new() { Network = links };
         await using var replica = new MembershipReplica(options, loggers);
         await replica.StartAsync();
         await using var server = Serve(replica, secret, plan, loggers);
@@ -60,9 +60,11 @@ internal static class ReplicaProcess
     {
         var registry = new RegistryOptions();
         registry.AdminTokens.Add(ReplicaPlan.AdminToken);
+        var id = ReplicaPlan.IdOf(plan.Index);
         var wire = new WireOptions
         {
             EndPoint = ReplicaPlan.Loopback(plan.WirePort),
+            CertificateFiles = plan.Setup.Tls is { } tls ? new(tls.CertificateOf(id), tls.KeyOf(id)) : null,
             // A benchmark has few nodes, and each represents many.
             NodeMutationsPerSecond = 1_000_000,
             NodeMutationsBurst = 10_000_000,

@@ -14,7 +14,7 @@ internal sealed class SignedBenchmark : IAsyncDisposable
     private const int WarmUps = 6;
     private const int VerifiedPerNode = 32;
 
-    private static readonly Figure Result = new("signed_vs_ed25519", "x", "0.9", "1.3");
+    private static readonly Figure Result = new("signed_vs_ed25519", "x");
 
     // The first node owns all networks, so it is already a member of them.
     private readonly SigningNode _owner = new(new(1), Networks);

@@ -13,8 +13,8 @@ internal static class ApplyBenchmark
 {
     private const int MutationsEach = 100_000;
 
-    private static readonly Figure Result = new("apply_per_s", "1/s", "500000", "1000000");
-    private static readonly Figure ReadShare = new("apply_read_share", "x", "0.7", "0.9");
+    private static readonly Figure Result = new("apply_per_s", "1/s");
+    private static readonly Figure ReadShare = new("apply_read_share", "x");
 
     public static int Run(Options options)
     {

@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Membership.Benchmarks.Infrastructure;
+
+/// <summary>Passes the TCP connections of one loopback port on to another port, and delays the bytes of both directions. It needs no privileges.</summary>
+internal sealed class DelayRelay : IDisposable
+{
+    private readonly TcpListener _listener;
+    private readonly int _target;
+    private readonly long _delay;
+
+    /// <param name="port">The port that callers use.</param>
+    /// <param name="target">The port of the server.</param>
+    /// <param name="roundTrip">The delay of both directions together.</param>
+    public DelayRelay(int port, int target, TimeSpan roundTrip)
+    {
+        (_listener, _target, _delay) = (new(IPAddress.Loopback, port), target, PreciseSleep.TicksOf(roundTrip / 2));
+        _listener.Start();
+        Run(AcceptAll);
+    }
+
+    /// <summary>Stops listening. Each connection ends when one of its ends is closed.</summary>
+    public void Dispose() => _listener.Dispose();
+
+    private static void Run(Action loop) => new Thread(() => UntilClosed(loop)) { IsBackground = true }.Start();
+
+    private static void UntilClosed(Action loop)
+    {
+        try
+        {
+            loop();
+        }
+        catch (Exception e) when (e is SocketException or InvalidOperationException)
+        {
+            // A socket was closed.
+        }
+    }
+
+    private void AcceptAll()
+    {
+        while (true)
+        {
+            var caller = _listener.AcceptSocket();
+            caller.NoDelay = true;
+            Run(() => Serve(caller));
+        }
+    }
+
+    private void Serve(Socket accepted)
+    {
+        using var caller = accepted;
+        using var server = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        server.Connect(IPAddress.Loopback, _target);
+        Run(() => Pass(server, caller));
+        Pass(caller, server);
+    }
+
+    private void Pass(Socket from, Socket to)
+    {
+        using var held = new BlockingCollection<(long Due, byte[] Bytes)>();
+        Run(() =>
+        {
+            var buffer = new byte[64 << 10];
+            UntilClosed(() =>
+            {
+                while (from.Receive(buffer) is > 0 and var count) held.Add((Stopwatch.GetTimestamp() + _delay, buffer[..count]));
+            });
+            held.CompleteAdding();
+        });
+        foreach (var (due, bytes) in held.GetConsumingEnumerable())
+        {
+            PreciseSleep.Until(due);
+            to.Send(bytes);
+        }
+
+        to.Shutdown(SocketShutdown.Both);
+    }
+}

@@ -1,0 +1,133 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Threading.Channels;
+using Membership.Benchmarks.Etcd;
+using Membership.Benchmarks.Infrastructure;
+using Membership.Benchmarks.Load;
+using Membership.Benchmarks.MachineLimits;
+
+namespace Membership.Benchmarks.Real;
+
+/// <summary>The loads of real use.</summary>
+internal enum RealOperation
+{
+    /// <summary>All clients make nine reads for each change: as fast as they can, or at a fixed rate.</summary>
+    Mix,
+
+    /// <summary>One client at a follower makes a change and then a read.</summary>
+    ChangeAndRead,
+
+    /// <summary>One client at the leader makes changes. The time ends when a watcher at a follower has the event.</summary>
+    Event,
+
+    /// <summary>One client at the leader makes changes.</summary>
+    Change,
+}
+
+/// <summary>The settings of one run.</summary>
+/// <param name="Operation">The load.</param>
+/// <param name="Seconds">The length of the run.</param>
+/// <param name="PerSecond">The rate of arrivals of the mix; 0 for a closed loop.</param>
+/// <param name="PauseMsMax">A single client pauses for a random time up to this one after each operation.</param>
+/// <param name="Leader">The index of the leader.</param>
+internal sealed record RealOrder(RealOperation Operation, double Seconds, double PerSecond = 0, int PauseMsMax = 0, int Leader = 0);
+
+/// <summary>The systems that are compared.</summary>
+internal enum SystemKind
+{
+    Membership,
+    Etcd,
+    Echo,
+}
+
+/// <summary>The system that a process of clients calls.</summary>
+internal sealed record RealPlan(SystemKind Kind, int[] Ports, CertificateFolder Tls);
+
+/// <summary>The hidden mode <c>real-load</c>: the same loads for the clients of all systems.</summary>
+internal sealed class RealLoad(RealPlan plan)
+{
+    public const string Mode = "real-load";
+
+    /// <summary>The number of clients that make changes. Their numbers begin at 1.</summary>
+    public const int Clients = 256;
+
+    private readonly Dictionary<int, IRealClient> _clients = [];
+
+    public static async Task<int> RunAsync(string planText)
+    {
+        var load = new RealLoad(JsonSerializer.Deserialize<RealPlan>(planText)!);
+        await new CommandLoop().On<RealOrder>("load", async order => await load.RunAsync(order)).RunAsync(ready: true);
+        return 0;
+    }
+
+    private static Func<ValueTask<string?>> Mix(IRealClient client, int turn) =>
+        () => ++turn % (MembershipCaller.ReadsPerMutation + 1) == 0 ? client.ChangeAsync() : client.ReadAsync();
+
+    // The operation counts itself, so that it can leave out a part of its time.
+    private static async Task<LoadResult> RepeatAsync(RealOrder order, Func<Tally, long, Task> operation)
+    {
+        var (tally, clock) = (new Tally(), Stopwatch.StartNew());
+        while (clock.Elapsed.TotalSeconds < order.Seconds)
+        {
+            await operation(tally, Stopwatch.GetTimestamp());
+            if (order.PauseMsMax > 0) await Task.Delay(1 + Random.Shared.Next(order.PauseMsMax));
+        }
+
+        return tally.ToResult(clock.Elapsed);
+    }
+
+    private async Task<LoadResult> RunAsync(RealOrder order)
+    {
+        var follower = (order.Leader + 1) % plan.Ports.Length;
+        if (order.Operation == RealOperation.Mix) return await MixAsync(order);
+        if (order.Operation == RealOperation.Event) return await WatchAsync(order, follower);
+        var client = await ClientAsync(IndexAt(order.Operation == RealOperation.Change ? order.Leader : follower));
+        return await RepeatAsync(order, async (tally, began) =>
+            tally.Add(began, await client.ChangeAsync() ?? (order.Operation == RealOperation.Change ? null : await client.ReadAsync())));
+    }
+
+    private async Task<LoadResult> MixAsync(RealOrder order)
+    {
+        var clients = new List<Func<ValueTask<string?>>>();
+        for (var i = 1; i <= Clients; i++) clients.Add(Mix(await ClientAsync(i), turn: i));
+        var length = TimeSpan.FromSeconds(order.Seconds);
+        return await (order.PerSecond > 0 ? OpenLoop.RunAsync(clients, order.PerSecond, length) : ClosedLoop.RunAsync(clients, length));
+    }
+
+    private async Task<LoadResult> WatchAsync(RealOrder order, int follower)
+    {
+        var changes = Channel.CreateUnbounded<bool>();
+        var writer = await ClientAsync(IndexAt(order.Leader));
+        await using var watcher = await ConnectAsync(0, plan.Ports[follower]);
+        await watcher.WatchAsync(IndexAt(order.Leader), () => changes.Writer.TryWrite(true));
+
+        // The first change waits for the watcher's connection, so it does not count.
+        await ChangeAsync(new(), 0);
+        return await RepeatAsync(order, ChangeAsync);
+
+        async Task ChangeAsync(Tally tally, long began)
+        {
+            var change = writer.ChangeAsync();
+            await changes.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(10));
+            tally.Add(began, failure: null);
+            if (await change is { } failure) tally.Add(began, failure);
+        }
+    }
+
+    // Client i calls replica i modulo the number of replicas.
+    private int IndexAt(int replica) => plan.Ports.Length + replica;
+
+    private async Task<IRealClient> ClientAsync(int index)
+    {
+        if (_clients.TryGetValue(index, out var client)) return client;
+        _clients[index] = client = await ConnectAsync(index, plan.Ports[index % plan.Ports.Length]);
+        return await client.ReadAsync() is { } failure ? throw new InvalidOperationException(failure) : client;
+    }
+
+    private async Task<IRealClient> ConnectAsync(int index, int port) => plan.Kind switch
+    {
+        SystemKind.Etcd => new EtcdUser(await EtcdClient.ConnectAsync(port, plan.Tls, EtcdUser.NameOf(index)), index),
+        SystemKind.Echo => new EchoClient(await Echo.ConnectAsync(port, plan.Tls)),
+        _ => new NodeClient(index, port, plan.Tls),
+    };
+}
