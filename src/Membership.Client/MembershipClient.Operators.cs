@@ -15,7 +15,7 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<StatusAnswer>> GetStatusAsync(CancellationToken cancel = default) =>
         AskAsync(_sender, Status, ReadStatus, Limit, cancel, isAboutReplica: true);
 
-    /// <summary>Lists all replicas with their status: voters, replicas that wait for a vote, and removed ones. Registry admins only.</summary>
+    /// <summary>Lists all replicas with their status: voters, readers, replicas that wait for a vote, and removed ones. Registry admins only.</summary>
     /// <remarks><see cref="ReplicaAnswer.ToleranceOf"/> computes from the answer how many more failures the cluster survives.</remarks>
     /// <returns>Rejected: <c>admin_required</c>.</returns>
     public Task<ClientOutcome<ImmutableArray<ReplicaAnswer>>> GetClusterStatusAsync(CancellationToken cancel = default) =>
@@ -35,7 +35,18 @@ public sealed partial class MembershipClient
         string replica, string raftAddress, string peerAddress, CancellationToken cancel = default) => ChangeClusterAsync(
         "cluster_add", f => f.Write("replica", replica).Write("raft_address", raftAddress).Write("peer_address", peerAddress), cancel);
 
-    /// <summary>Removes a replica from the cluster. Registry admins only.</summary>
+    /// <summary>Lists a replica as a reader, or stores the new address of a reader. The reader can start before or after. Registry admins only.</summary>
+    /// <param name="replica">The reader's id.</param>
+    /// <param name="address">The reader's address for other replicas, as <c>host:port</c>.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <returns>
+    /// The current revision of the registry. Rejected without a change: <c>admin_required</c>, <c>too_many_readers</c>, <c>replica_in_use</c>,
+    /// <c>change_in_progress</c>, and <c>unknown_command</c> until every voter has a release with readers. After <c>unavailable</c>, send the request again.
+    /// </returns>
+    public Task<ClientOutcome<ulong>> AddReaderAsync(string replica, string address, CancellationToken cancel = default) =>
+        ChangeClusterAsync("cluster_add_reader", f => f.Write("replica", replica).Write("peer_address", address), cancel);
+
+    /// <summary>Removes a voter or a reader from the cluster. Registry admins only.</summary>
     /// <returns>
     /// The current revision of the registry. Rejected without a change: <c>admin_required</c>, <c>replica_not_found</c>, <c>last_voter</c>,
     /// <c>not_caught_up</c>, <c>change_in_progress</c>. After <c>unavailable</c> (the answer may have been lost), send the request again. The change then
@@ -151,6 +162,9 @@ public sealed partial class MembershipClient
         ClientAddress = a.OptionalText("client_address"),
         Role = a.Text("role"),
         IsVoter = a.Flag("voter"),
+        IsReader = a.Flag("reader"),
+        Source = a.OptionalText("source"),
+        AgeMs = a.OptionalInt64("age_ms"),
         Progress = a.OptionalInt64("term") is null ? null : ReadProgress(a),
         SecretId = a.OptionalText("secret_id"),
         AdminTokens = a.OptionalText("admin_tokens"),

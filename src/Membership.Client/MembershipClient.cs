@@ -307,8 +307,10 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
 
     private static ClientOutcome<T> ToOutcome<T>(SendResult result, Func<AnswerReader, T> read, SentMutation<T>? sent) => result switch
     {
-        { Success: { } success } => new Done<T>(read(new(success.Json)), success.Revision, sent),
+        { Success: { } success } => new Done<T>(read(new(success.Json)), success.Revision, sent) { Age = sent is null ? AgeOf(new(success.Json)) : null },
         { Rejection: { } reason } => new Rejected<T>(reason, sent),
         _ => new Unknown<T>(sent),
     };
+
+    private static TimeSpan? AgeOf(AnswerReader answer) => answer.OptionalInt64("age_ms") is { } age ? TimeSpan.FromMilliseconds(age) : null;
 }

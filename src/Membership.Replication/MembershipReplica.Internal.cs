@@ -72,6 +72,9 @@ public sealed partial class MembershipReplica
     /// <summary>True while the replica waits for its vote in an existing cluster.</summary>
     internal bool WaitsForVote => _engine is { WaitsForVote: true };
 
+    /// <inheritdoc cref="ReplicaEngine.WaitsForState"/>
+    internal bool WaitsForState => _engine is { WaitsForState: true };
+
     /// <summary>
     /// Changes the cluster for an admin. The caller has checked the admin's token, except while this replica waits for its vote. In that case the leader checks
     /// the token.

@@ -300,8 +300,8 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     }
 
     /// <summary>
-    /// Removes a replica's vote. The request goes to the leader. The removed replica is informed and stops with a fault. This is the first step of replacing a
-    /// replica. If the replica to remove is the leader, it first hands leadership over. Does nothing when the replica has no vote.
+    /// Removes a reader, or a replica's vote. The request goes to the leader. The removed replica is informed and stops with a fault. This is the first step of
+    /// replacing a replica. If the replica to remove is the leader, it first hands leadership over. Does nothing for a former voter.
     /// </summary>
     /// <param name="replicaId">The replica.</param>
     /// <param name="token">Ends the wait. The change may still happen.</param>
@@ -350,5 +350,5 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <param name="token">Ends the wait.</param>
     /// <returns>The reports, ordered by replica id. They include the report of this replica.</returns>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
-    public Task<ImmutableArray<ReplicaReport>> ClusterStatusAsync(CancellationToken token = default) => Engine.Report.AskAsync(token);
+    public Task<ImmutableArray<ReplicaReport>> ClusterStatusAsync(CancellationToken token = default) => Engine.Report.AskAsync(withReaders: true, token);
 }

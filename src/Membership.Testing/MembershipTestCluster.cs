@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Membership.Client;
 using Membership.Protocol.Signing;
@@ -28,7 +29,9 @@ public sealed class MembershipTestCluster : IAsyncDisposable
     private readonly MembershipTestClusterOptions _options;
     private readonly ShiftedTime _time = new();
     private readonly ConcurrentBag<NodeKey> _keys = [];
+    private volatile ImmutableList<TestReplica> _readers = [];
     private int _lastKey;
+    private int _lastReader;
 
     private MembershipTestCluster(int count, MembershipTestClusterOptions options)
     {
@@ -44,8 +47,11 @@ public sealed class MembershipTestCluster : IAsyncDisposable
             ?? Replicas.FirstOrDefault(replica => replica.IsRunning))?.Handlers);
     }
 
-    /// <summary>All replicas, including those that were killed. Their ids are <c>r1</c>, <c>r2</c> and so on.</summary>
+    /// <summary>All voters, including those that were killed. Their ids are <c>r1</c>, <c>r2</c> and so on.</summary>
     public IReadOnlyList<TestReplica> Replicas { get; }
+
+    /// <summary>The readers of <see cref="AddReaderAsync"/>, including those that were killed. Their ids are <c>reader1</c>, <c>reader2</c> and so on.</summary>
+    public IReadOnlyList<TestReplica> Readers => _readers;
 
     /// <summary>The replica that leads a majority.</summary>
     /// <exception cref="InvalidOperationException">No replica does. The message describes each replica.</exception>
@@ -53,7 +59,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
         ? Replicas.First(replica => replica.Id == id)
         : throw new InvalidOperationException($"The cluster has no leader. {this}");
 
-    /// <summary>The replicas that run and reach the leader.</summary>
+    /// <summary>The voters that run and reach the leader.</summary>
     /// <exception cref="InvalidOperationException">The cluster has no leader.</exception>
     public IReadOnlyList<TestReplica> Followers => [.. Replicas.Except([Leader]).Where(replica => Topology.HasMajority(replica.Id))];
 
@@ -90,6 +96,22 @@ public sealed class MembershipTestCluster : IAsyncDisposable
             await cluster.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Adds a reader, which is a replica without a vote. Returns when the reader has applied all committed changes.</summary>
+    /// <param name="sources">The voters or readers from which the reader prefers to copy the log; none for any voter.</param>
+    /// <exception cref="InvalidOperationException">The cluster has no majority.</exception>
+    /// <exception cref="ClusterChangeException">The cluster already has 100 readers.</exception>
+    public async Task<TestReplica> AddReaderAsync(params TestReplica[] sources)
+    {
+        ArgumentNullException.ThrowIfNull(sources);
+        TestReplica? reader = null;
+        await Topology.AddReaderAsync(() => (reader = new(this, $"reader{++_lastReader}")).Id, [.. sources.Select(source => source.Id)], replica =>
+        {
+            _readers = _readers.Add(reader!);
+            Serve(replica);
+        });
+        return reader!;
     }
 
     /// <summary>Returns a new key, which the cluster disposes. Each cluster returns the same keys in the same order, so they are not secret.</summary>
@@ -184,7 +206,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
         var options = new RegistryOptions { AdminTokens = { AdminToken } };
         _options.ConfigureRegistry?.Invoke(options);
         replica.Intercept = Failures.InterceptAsync;
-        Replicas.First(known => known.Id == replica.Status.ReplicaId).Handlers = new(replica, options, Secret, _time);
+        Replicas.Concat(Readers).First(known => known.Id == replica.Status.ReplicaId).Handlers = new(replica, options, Secret, _time);
     }
 
     private void Configure(MembershipReplicaOptions options)

@@ -49,11 +49,20 @@ internal static class ClusterCommands
             }),
 
         new RegistryCommand(
-            "cluster remove", "Removes a replica from the cluster permanently.", [Replica, CommonOptions.Yes],
+            "cluster add-reader", "Lets a replica that runs with --reader copy the log. It has no vote, and can start before or after.", [NewReplica, RaftAddress],
+            (context, registry) =>
+            {
+                var replica = context.Get(NewReplica);
+                return ChangeAsync(
+                    context, registry, replica, $"adding {replica}", client => client.AddReaderAsync(replica, context.Get(RaftAddress), context.Cancel));
+            }),
+
+        new RegistryCommand(
+            "cluster remove", "Removes a voter or a reader from the cluster permanently.", [Replica, CommonOptions.Yes],
             (context, registry) =>
             {
                 var replica = context.Get(Replica);
-                context.Confirm($"replica {replica} will lose its vote, and its data folder cannot be used again");
+                context.Confirm($"replica {replica} will leave the cluster, and its data folder cannot be used again");
                 return ChangeAsync(context, registry, replica, $"removing {replica}", client => client.RemoveReplicaAsync(replica, context.Cancel));
             }),
 
@@ -97,6 +106,8 @@ internal static class ClusterCommands
     {
         var replica = (await client.GetClusterStatusAsync(cancel)).Require().FirstOrDefault(known => known.Replica == id)
             ?? throw new ToolException(ExitCode.Refused, Code.ReplicaNotFound.ToName(), $"no replica '{id}' is known, see 'membership peers'");
+        if (replica.IsReader)
+            throw new ToolException(ExitCode.Refused, Code.ReplicaNotReady.ToName(), $"'{id}' is a reader, which needs no command after the loss of its folder");
         if (replica.Role is not ("standby" or "follower" or "leader"))
             throw new ToolException(ExitCode.Refused, Code.ReplicaNotReady.ToName(), $"'{id}' is {replica.Role}, start it on an empty folder first");
         if (replica.Role == "standby" && await client.RemoveReplicaAsync(id, cancel) is { IsDone: false } refused) return refused;

@@ -16,7 +16,7 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromMinutes(1);
 
     // A replica that waits for its vote ("standby") or was removed is not a problem of the cluster.
-    private static readonly string[] HealthyRoles = ["leader", "follower", "standby", Removed];
+    private static readonly string[] HealthyRoles = ["leader", "follower", "reader", "standby", Removed];
 
     /// <summary>True when the problem is only a recommendation. The cluster is healthy anyway.</summary>
     public bool IsAdvice { get; init; }
@@ -68,8 +68,11 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
     {
         foreach (var replica in replicas)
         {
-            yield return new("takes_part", replica.Replica, HealthyRoles.Contains(replica.Role) ? null : replica.Role);
-            if (replica.Role != Removed) yield return new("is_well", replica.Replica, replica.Health.IsEmpty ? null : string.Join(",", replica.Health));
+            // The cluster does not depend on a reader, so the problem of a reader must not hold up an upgrade.
+            var isReader = replica.IsReader || replica.Role == "reader";
+            yield return new("takes_part", replica.Replica, HealthyRoles.Contains(replica.Role) ? null : replica.Role) { IsAdvice = isReader };
+            if (replica.Role == Removed) continue;
+            yield return new("is_well", replica.Replica, replica.Health.IsEmpty ? null : string.Join(",", replica.Health)) { IsAdvice = isReader };
         }
 
         // The checks above fail for each voter that is not healthy, so this one only tells the consequence.
@@ -93,8 +96,10 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
             yield return new("certificates_valid", replica.Replica, replica.Renewal is null ? null : problem) { IsAdvice = replica.Renewal != "urgent" };
         }
 
-        // Digests are comparable only at the same revision.
-        var digests = replicas.Select(replica => replica.Progress).OfType<ReplicaProgress>().GroupBy(progress => progress.Revision);
+        // Digests are comparable only at the same revision. A reader can lack later entries that changed only the time, so it needs the same index, too.
+        var voters = replicas.Where(replica => replica.Role != "reader").Select(replica => replica.Progress).OfType<ReplicaProgress>();
+        var all = replicas.Select(replica => replica.Progress).OfType<ReplicaProgress>();
+        IEnumerable<ReplicaProgress>[] digests = [.. voters.GroupBy(one => one.Revision), .. all.GroupBy(one => (one.Revision, one.AppliedIndex))];
         var differences = digests.Select(same => DifferenceIn(same.Select(progress => progress.Digest)));
         yield return new("same_digest", Cluster, differences.FirstOrDefault(problem => problem is not null));
     }

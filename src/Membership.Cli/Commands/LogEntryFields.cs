@@ -24,6 +24,7 @@ internal static class LogEntryFields
         { "mutations", (IReadOnlyList<Fields>)[.. (entry.Content?.Mutations ?? []).Select(Of)] },
         { "checkpoint", entry.Content?.Checkpoint is { } checkpoint ? new Fields { { "index", checkpoint.Index }, { "digest", checkpoint.Digest } } : null },
         { "version", entry.Content?.StateVersion },
+        { "reader", entry.Content?.Reader is { } reader ? new Fields { { "replica", reader.Id }, { "address", reader.Address } } : null },
     };
 
     private static Fields Of(EntryMutation mutation) => mutation.Proposal is { } proposal

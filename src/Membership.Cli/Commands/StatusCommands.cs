@@ -16,7 +16,7 @@ internal static class StatusCommands
         new RegistryCommand("health", "Checks the cluster for problems. Without a token, checks only the replicas in --endpoints.", [], HealthAsync),
         new RegistryCommand("peers", "Lists all replicas of the cluster. Registry admins only.", [], PeersAsync),
         new RegistryCommand(
-            "cluster status", "Shows the leader, the voters, and how many more failures the cluster survives. Registry admins only.", [], SumUpAsync),
+            "cluster status", "Shows the leader, the voters, the readers, and how many more failures the cluster survives. Registry admins only.", [], SumUpAsync),
     ];
 
     private static async Task StatusAsync(CommandContext context, RegistryConnection registry)
@@ -94,7 +94,10 @@ internal static class StatusCommands
     {
         var done = await registry.Client.GetClusterStatusAsync(context.Cancel).DoneAsync();
         var leader = done.Answer.Where(replica => replica.Role == "leader").MaxBy(replica => replica.Progress?.Term);
-        context.Show(new Fields { { "leader", leader?.Replica }, { "revision", done.Revision } }.With(ToFields(ReplicaAnswer.ToleranceOf(done.Answer))));
+        var summary = new Fields { { "leader", leader?.Replica }, { "revision", done.Revision } }.With(ToFields(ReplicaAnswer.ToleranceOf(done.Answer)));
+        var readers = done.Answer.Where(replica => replica.IsReader).Select(ToFields).ToList();
+        if (readers.Count == 0) context.Show(summary);
+        else await context.ShowAsync(new("readers", ["replica", "role", "source", "lag", "age_ms", "health"], readers) { Header = summary });
     }
 
     private static Fields ToFields(FaultTolerance? tolerance) => new()
@@ -109,6 +112,9 @@ internal static class StatusCommands
         { "replica", replica.Replica },
         { "role", replica.Role },
         { "voter", replica.IsVoter },
+        { "reader", replica.IsReader },
+        { "source", replica.Source },
+        { "age_ms", replica.AgeMs },
         { "raft_address", replica.RaftAddress },
         { "peer_address", replica.PeerAddress },
         { "client_address", replica.ClientAddress },

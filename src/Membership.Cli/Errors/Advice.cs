@@ -57,7 +57,7 @@ internal static class Advice
         Code.TooManyValues or Code.ValuesFull or Code.ValueNameInUse => "remove values first: 'membership value remove'",
         Code.AnswerTooLarge => "request fewer items",
         Code.AuditTruncated => "start at a later revision: --from-revision",
-        Code.ReplicaNotFound or Code.ReplicaInUse or Code.TooManyVoters or Code.LastVoter => "see 'membership peers'",
+        Code.ReplicaNotFound or Code.ReplicaInUse or Code.TooManyVoters or Code.TooManyReaders or Code.LastVoter => "see 'membership peers'",
         Code.ReplicaNotReady => "check that the replica runs; to be added, it also needs an empty data folder",
         Code.ChangeInProgress => "wait and try again; see 'membership peers'",
         Code.NotCaughtUp => "see 'membership peers'",

@@ -19,6 +19,12 @@ public abstract class ClientOutcome<T>
     /// <summary>The revision of a successful mutation, or of the state that answered a query; otherwise 0.</summary>
     public ulong Revision => this is Done<T> done ? done.Revision : 0;
 
+    /// <summary>
+    /// The age of the state from which a reader answered a stale query: the answer contains every change that was acknowledged longer ago than this. Null for
+    /// all other outcomes.
+    /// </summary>
+    public TimeSpan? Age { get; internal init; }
+
     /// <summary>The request id; null for a query.</summary>
     public RequestId? RequestId => Sent?.Request.Id;
 

@@ -145,6 +145,9 @@ public sealed partial class AnswerWriter
             if (replica.ClientAddress is { } clients) _json.WriteString("client_address", clients);
             _json.WriteString(AnswerNames.Role, replica.Role);
             if (replica.IsVoter) _json.WriteBoolean("voter", true);
+            if (replica.IsReader) _json.WriteBoolean("reader", true);
+            if (replica.Source is { } source) _json.WriteString("source", source);
+            if (replica.AgeMs is { } age) _json.WriteNumber("age_ms", age);
             if (replica.Progress is { } progress) WriteProgress(progress);
             if (replica.SecretId is { } secret) _json.WriteString("secret_id", secret);
             if (replica.AdminTokens is { } tokens) _json.WriteString("admin_tokens", tokens);
@@ -185,7 +188,7 @@ public sealed partial class AnswerWriter
         End();
     }
 
-    /// <summary>Writes a success without further fields, for <c>cluster_add</c>, <c>cluster_remove</c> and <c>cluster_transfer</c>.</summary>
+    /// <summary>Writes a success without further fields, for a change of the cluster.</summary>
     public void WriteDone(Request request, ulong revision)
     {
         Begin(request, revision);

@@ -57,6 +57,9 @@ public sealed partial class AnswerWriter : IDisposable
     /// </summary>
     internal Func<bool>? LacksVote { get; set; }
 
+    /// <summary>The age of the state from which a reader answers a stale query; null for other answers.</summary>
+    internal TimeSpan? Age { get; set; }
+
     /// <summary>The join keys that the request has created; null when it has created none.</summary>
     internal JoinKeySecrets? JoinKeys { get; set; }
 
@@ -189,6 +192,7 @@ public sealed partial class AnswerWriter : IDisposable
         _json.WriteStartObject();
         _json.WriteString(FieldNames.Type, request.Type + "_ok");
         _json.WriteNumber(AnswerNames.Revision, revision);
+        if (Age is { } age) _json.WriteNumber("age_ms", (long)Math.Ceiling(age.TotalMilliseconds));
     }
 
     /// <summary>Ends the answer. Returns false when it was too large and was replaced by the error <see cref="Code.AnswerTooLarge"/>.</summary>

@@ -64,7 +64,7 @@ public sealed record ReplicaAnswer
     /// <summary>The endpoint for clients, as <c>host:port</c>; null when the replica serves no clients or does not report it.</summary>
     public string? ClientAddress { get; init; }
 
-    /// <summary>The role: <c>leader</c>, <c>follower</c>, <c>standby</c>, <c>stopped</c>, <c>removed</c> or <c>unreachable</c>.</summary>
+    /// <summary>The role: <c>leader</c>, <c>follower</c>, <c>reader</c>, <c>standby</c>, <c>stopped</c>, <c>removed</c> or <c>unreachable</c>.</summary>
     public required string Role { get; init; }
 
     /// <summary>
@@ -72,6 +72,15 @@ public sealed record ReplicaAnswer
     /// report this.
     /// </summary>
     public bool IsVoter { get; init; }
+
+    /// <summary>True when the cluster lists the replica as a reader, even if the replica is down.</summary>
+    public bool IsReader { get; init; }
+
+    /// <summary>The replica from which a reader copies the log; null for a voter, and while no replica serves the reader.</summary>
+    public string? Source { get; init; }
+
+    /// <summary>The age of a reader's state in ms; null for a voter, and for a reader that does not answer or has no state.</summary>
+    public long? AgeMs { get; init; }
 
     /// <summary>The replica's progress; null when the replica does not answer.</summary>
     public ReplicaProgress? Progress { get; init; }

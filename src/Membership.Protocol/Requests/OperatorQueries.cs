@@ -22,6 +22,11 @@ public sealed record ClusterStatus : OperatorCommand;
 /// <param name="PeerAddress">The replica's endpoint for requests between replicas, except Raft messages, as <c>host:port</c>.</param>
 public sealed record ClusterAdd(string Replica, string RaftAddress, string PeerAddress) : OperatorCommand;
 
+/// <summary>The command <c>cluster_add_reader</c>.</summary>
+/// <param name="Replica">The reader's id.</param>
+/// <param name="PeerAddress">The reader's endpoint for other replicas, as <c>host:port</c>.</param>
+public sealed record ClusterAddReader(string Replica, string PeerAddress) : OperatorCommand;
+
 /// <summary>The command <c>cluster_remove</c>.</summary>
 /// <param name="Replica">The replica's id.</param>
 public sealed record ClusterRemove(string Replica) : OperatorCommand;

@@ -39,6 +39,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
             var change = request.Command switch
             {
                 ClusterAdd add => ClusterChange.Add(AddressOf(add)),
+                ClusterAddReader add => ClusterChange.AddReader(new(add.Replica, ReplicaAddress.TryParseEndPoint(add.PeerAddress)!)),
                 ClusterRemove remove => ClusterChange.Remove(remove.Replica),
                 ClusterTransfer transfer => ClusterChange.Transfer(transfer.Replica),
                 _ => throw new ArgumentException($"{request.Type} does not change the cluster.", nameof(request)),
@@ -64,6 +65,8 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
         ClusterAdd add when !State.MembershipState.IsClusterId(add.Replica) => "replica",
         ClusterAdd add when ReplicaAddress.TryParseEndPoint(add.RaftAddress) is null => "raft_address",
         ClusterAdd add when ReplicaAddress.TryParseEndPoint(add.PeerAddress) is null => "peer_address",
+        ClusterAddReader add when !State.MembershipState.IsClusterId(add.Replica) => "replica",
+        ClusterAddReader add when ReplicaAddress.TryParseEndPoint(add.PeerAddress) is null => "peer_address",
         _ => null,
     };
 
@@ -75,6 +78,9 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
         ClientAddress = report.ClientAddress,
         Role = report.Role.ToString().ToLowerInvariant(),
         IsVoter = report.IsVoter,
+        IsReader = report.IsReader,
+        Source = report.Source,
+        AgeMs = (long?)report.StateAge?.TotalMilliseconds,
         Progress = report.Digest is not { } digest ? null : new()
         {
             Term = report.Term,

@@ -67,7 +67,7 @@ internal sealed class OperatorHandler(MembershipReplica replica, Authenticator a
             Revision = status.Revision,
             Digest = status.Digest.ToString(),
             Lag = Math.Max(0, status.CommitIndex - status.AppliedIndex),
-            LagMs = isFresh || status.Role == ReplicaRole.Leader ? 0 : LagSince(status.ClusterTime),
+            LagMs = isFresh || status.Role == ReplicaRole.Leader ? 0 : (long?)status.StateAge?.TotalMilliseconds ?? LagSince(status.ClusterTime),
             Version = status.StateVersion,
             ClusterTime = status.ClusterTime,
             Clock = time.GetUtcNow().ToUnixTimeMilliseconds(),

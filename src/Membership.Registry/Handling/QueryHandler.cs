@@ -23,8 +23,10 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     {
         // Most queries are linearizable. They wait here, because each further method that waits allocates its own state.
         if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token);
+        else if (replica.WaitsForState) throw new ReplicaUnavailableException("The reader has not copied the state yet.");
         var (identity, isAnswered) = await IdentifyAsync(request, query, source, writer, token);
         if (isAnswered) return identity;
+        if (query is { Consistency: Consistency.Stale, AtRevision: null or 0 }) writer.Age = replica.StateAge;
         var reader = (writer, request, identity.Actor, options.DirectoryAccess);
         if (query.AtRevision is not { } revision) return replica.Read(reader, TryWrite) ? identity : Identity.Refused(writer.Code);
         if (_held.Take(revision, query.MinRevision ?? 0, out var isFull) is { } held) Write(held, reader);
@@ -135,7 +137,9 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
 
     // Cluster time shows when the state was last known to be equal to the leader's state. In a cluster without changes, that may be long ago although the
     // state is current. The method then returns false, and the caller confirms the state. The method also returns false when cluster time is far ahead of the
-    // clock, because cluster time then does not show the age of the state.
+    // clock, because cluster time then does not show the age of the state. A reader measures the age of its state, and needs no cluster time.
     private bool IsWithinLag(uint? maxLagMs) =>
-        maxLagMs is not { } max || Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - replica.Read(0, static (state, _) => state.ClusterTime)) <= max;
+        maxLagMs is not { } max
+        || (replica.StateAge?.TotalMilliseconds
+            ?? Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - replica.Read(0, static (state, _) => state.ClusterTime))) <= max;
 }

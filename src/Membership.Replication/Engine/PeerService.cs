@@ -36,13 +36,14 @@ internal sealed class PeerService : IPeerService
             .On(PeerCalls.ReadSnapshotChunk, (chunk, token) => ReadSnapshotChunkAsync(new(chunk.Hash), chunk.Offset, chunk.Length, token))
             .On(PeerCalls.ChangeCluster, ChangeClusterAsync)
             .On(PeerCalls.NotifyRemoved, OnRemovedAsync)
-            .On(PeerCalls.ExchangeReplicas, known => _engine?.ExchangeReplicas(known) ?? [])
-            .On(PeerCalls.HandOver, async (notice, token) => _engine is { } engine && await engine.Elections.OnHandOverAsync(notice, token))
-            .On(PeerCalls.Admit, async (offer, token) => offer.Incarnation == self.Incarnation && _engine is { } engine && await engine.AdmitAsync(offer, token))
+            .On(PeerCalls.ExchangeReplicas, known => Voter?.ExchangeReplicas(known) ?? [])
+            .On(PeerCalls.HandOver, async (notice, token) => Voter is { } engine && await engine.Elections.OnHandOverAsync(notice, token))
+            .On(PeerCalls.Admit, async (offer, token) => offer.Incarnation == self.Incarnation && Voter is { } engine && await engine.AdmitAsync(offer, token))
             .On(PeerCalls.GetCheckpoints, _ => _engine?.Checkpoints.Own.Select(PeerCheckpoint.Of).ToArray() ?? [])
             .On(PeerCalls.RequestCheckpoint, _ => RequestCheckpoint())
-            .On(PeerCalls.TakeEntryPart, entry => _engine?.TakeEntryPart(new(entry.Index, entry.Term), entry.Length, entry.Offset, entry.Part) ?? 0)
+            .On(PeerCalls.TakeEntryPart, entry => Voter?.TakeEntryPart(new(entry.Index, entry.Term), entry.Length, entry.Offset, entry.Part) ?? 0)
             .On(PeerCalls.FetchSnapshot, (fetch, _) => FetchSnapshotAsync(fetch.Term, SnapshotPointer.Decode(new(fetch.Pointer))))
+            .On(PeerCalls.Pull, (request, token) => _engine?.Source.AnswerAsync(request, token) ?? new(new PullAnswer(PullVerdict.Unavailable)))
             .On(PeerCalls.OfferSnapshot, async (index, token) => _engine is { } engine ? (await engine.OfferSnapshotAsync(index, token))?.Encode() : null);
     }
 
@@ -52,8 +53,14 @@ internal sealed class PeerService : IPeerService
     /// <inheritdoc/>
     public long Term => _engine?.Term ?? 0;
 
+    // The engine for calls that concern Raft; null on a reader.
+    private ReplicaEngine? Voter => _engine is { IsReader: false } engine ? engine : null;
+
     /// <inheritdoc/>
     public bool IsMember(string replicaId) => _engine?.IsMember(replicaId) ?? true;
+
+    /// <inheritdoc/>
+    public bool IsReader(string replicaId) => _engine?.IsListedReader(replicaId) ?? false;
 
     /// <inheritdoc/>
     public async ValueTask<bool> MayChangeClusterAsync(string? adminToken, CancellationToken cancellationToken)
@@ -115,7 +122,7 @@ internal sealed class PeerService : IPeerService
         _reported?.GetPeerStatusAsync(cancellationToken)
         ?? new(new PeerStatus { ReplicaId = _self.ReplicaId, Incarnation = _self.Incarnation, IsClosed = true });
 
-    private ValueTask<bool> FetchSnapshotAsync(long term, SnapshotPointer pointer) => _engine?.FetchSnapshotAsync(term, pointer) ?? new(false);
+    private ValueTask<bool> FetchSnapshotAsync(long term, SnapshotPointer pointer) => Voter?.FetchSnapshotAsync(term, pointer) ?? new(false);
 
     private async ValueTask<ReadIndexResult> ConfirmReadIndexAsync(CancellationToken cancellationToken)
     {
@@ -165,7 +172,7 @@ internal sealed class PeerService : IPeerService
 
     private async ValueTask<ValueTuple> OnRemovedAsync(RemovedNotice notice, CancellationToken token)
     {
-        if (notice.Incarnation == _self.Incarnation && _engine is { } engine) await engine.OnRemovedAsync(notice, token);
+        if (notice.Incarnation == _self.Incarnation && Voter is { } engine) await engine.OnRemovedAsync(notice, token);
         return default;
     }
 

@@ -32,6 +32,7 @@ internal sealed partial class ReplicaEngine
         _options.Joined?.Invoke(this);
         await OpenLoopsAsync(snapshotTransfer, token);
         OpenVotes();
+        await OpenReadingAsync(token);
         _service.Serve(this);
 
         RaftListener ListenForCalls(Action called) => ListenForRaft(handshake, (_, _) => Task.Run(called, CancellationToken.None));
@@ -97,7 +98,7 @@ internal sealed partial class ReplicaEngine
 
     // The replica that sent the pointer comes first, because it keeps the snapshot file available for this fetch.
     private IReadOnlyList<ISnapshotSource> SourcesOf(SnapshotPointer pointer) =>
-        [.. _peers.All.OrderBy(peer => ReplicaAddress.ToText(peer.Address.EndPoint) != pointer.Sender)];
+        [.. SnapshotPeers.OrderBy(peer => ReplicaAddress.ToText(peer.Address.EndPoint) != pointer.Sender)];
 
     private void OpenLog(StateMachineHost stateMachine)
     {
@@ -109,7 +110,7 @@ internal sealed partial class ReplicaEngine
         _log = DurableLog.Open(
             _folder.LogPath, host, _time, faults is null ? null : faults.BeforeWrite, took => _meter.FsyncDuration.Record(took.TotalSeconds),
             _options.SegmentBytes, _options.LogScheduler);
-        _log.IsSoleVoter = () => _configuration.HasSoleFounder;
+        _log.IsSoleVoter = () => !IsReader && _configuration.HasSoleFounder;
         _log.RequestTimeout = _options.RequestTimeout;
         _log.Transfer = new FollowerTransfer(to => _peers.Find(_directory.FindIdByRaftEndPoint(to)), () => ((IPersistentState)_log).Term, _time);
         CommitIndexAtStart = _log.LastCommittedEntryIndex;
@@ -123,7 +124,8 @@ internal sealed partial class ReplicaEngine
         var clock = _time.Running();
         var packageLogger = new PackageLoggers(_loggers, _time).CreateLogger<RaftCluster>();
         _leaderTracker = new(
-            () => _cluster.PresentLeader, () => TimeSpan.FromMilliseconds((_cluster?.Stretch ?? 1) * _options.ElectionTimeoutMaxMs), _time, _stopped.Token);
+            () => IsReader ? _directory.Find(LeaderId)?.RaftEndPoint : _cluster.PresentLeader,
+            () => TimeSpan.FromMilliseconds((_cluster?.Stretch ?? 1) * _options.ElectionTimeoutMaxMs), _time, _stopped.Token);
         Close(_leaderTracker.Dispose);
         _cluster = new(_options, _log, _voteGate, Connect, clock, packageLogger);
         Close(_cluster.DisposeAsync);
@@ -132,11 +134,14 @@ internal sealed partial class ReplicaEngine
         _eligibility = new(_cluster);
         _cluster.IsEligible = () => _eligibility.IsEligible;
         await _cluster.StartAsync(token);
+        Elections = new(_cluster, _log, _options, _logger);
+
+        // On a reader, the package only keeps the list of voters. It receives no request and has no timer.
+        if (IsReader) return;
         var server = new RaftServer(_cluster.AnswerAsync, _directory.IsMember, () => _cluster.RequestTimeout, clock, packageLogger);
         _raftListener = ListenForRaft(handshake, server.ServeAsync);
         Close(_raftListener.DisposeAsync);
         _cluster.Join();
-        Elections = new(_cluster, _log, _options, _logger);
         Run(Elections.RunAsync);
         Run(new Heartbeats(_cluster, _options, _logger).RunAsync);
 
@@ -152,7 +157,7 @@ internal sealed partial class ReplicaEngine
     private async Task OpenLoopsAsync(SnapshotTransfer snapshotTransfer, CancellationToken token)
     {
         _diskWatch = new(_log, _eligibility, _options, Fault, _time, _logger);
-        Run(new StretchWatch(_cluster, _peers, IsVoter, _options, _time, _logger).RunAsync);
+        if (!IsReader) Run(new StretchWatch(_cluster, _peers, IsVoter, _options, _time, _logger).RunAsync);
         _clock = new(_cluster, _peers, IsVoter, _eligibility, _options, _time, _logger);
         var upgrade = new VersionUpgrade(_cluster, Store, _options.Limits, IsVoter, _self.Proof?.KeyId, _logger);
         var own = new LeaderEntries(Store, upgrade, Checkpoints);
@@ -171,14 +176,14 @@ internal sealed partial class ReplicaEngine
         Close(Proposals.Dispose);
 
         // The clocks are compared once before the first leadership, so that a leader with a wrong clock proposes nothing.
-        await _clock.CompareAsync(token);
-        Run(_clock.RunAsync);
+        if (!IsReader) await _clock.CompareAsync(token);
+        if (!IsReader) Run(_clock.RunAsync);
         _poller.Add(VersionUpgrade.Period, upgrade.CheckAsync);
         Run(NewDivergenceWatch(snapshotTransfer).RunAsync);
         _poller.Add(SnapshotStallDetector.Period, new SnapshotStallDetector(_cluster, _log, IsVoter, _time, _logger).CheckAsync);
         OpenRepair();
-        OpenChanges();
-        Run(Leadership.RunAsync);
+        OpenChanges(own);
+        if (!IsReader) Run(Leadership.RunAsync);
         Run(new ReplicaGossip(_cluster, _configuration, _directory, _peers, _time).RunAsync);
         Run(new LogWatch(_log, Fault).RunAsync);
         Run(_diskWatch.WatchAsync);
@@ -203,11 +208,12 @@ internal sealed partial class ReplicaEngine
         Run(repair.RunAsync);
     }
 
-    private void OpenChanges()
+    private void OpenChanges(LeaderEntries own)
     {
         var transfer = new LeadershipTransfer(_cluster, _log, Leadership, _peers, _directory, _options, _time, _logger);
+        var readers = new ReaderChanges(_cluster, Store, _directory, own, Reads, _options.Limits, _time, _logger);
         Changes = new(
-            _cluster, _configuration, _directory, _peers, _log, transfer, _options.SecretId, RequireOwnEntry, () => WarmupRounds,
+            _cluster, _configuration, _directory, _peers, _log, transfer, readers, _options.SecretId, RequireOwnEntry, () => WarmupRounds,
             () => Store.Summary.Version, _time, _logger, _stop.Token);
         ChangeRouter = new(Changes, _cluster, _peers, () => LeaderId, _options.RequestLimit, _time, _stopped.Token);
         Report = new(_directory, _peers, GetPeerStatusAsync);

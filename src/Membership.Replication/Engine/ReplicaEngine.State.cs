@@ -22,6 +22,8 @@ internal sealed partial class ReplicaEngine
                 Role = Role,
                 MissingVote = VoteProblem?.Message,
                 Leader = LeaderId,
+                Source = _puller?.Via.FirstOrDefault(),
+                StateAge = StateAge,
                 Term = ((IPersistentState)_log).Term,
                 LastIndex = _log.LastEntryIndex,
                 CommitIndex = _log.LastCommittedEntryIndex,
@@ -51,8 +53,8 @@ internal sealed partial class ReplicaEngine
     /// <summary>The addresses at which the replicas serve clients.</summary>
     public ClientEndPoints Clients { get; private set; } = null!;
 
-    /// <summary>True while the replica waits for its vote in an existing cluster. It serves no clients until an operator acts.</summary>
-    public bool WaitsForVote => !_cluster.IsVoter && _firstVote.Silent is null;
+    /// <summary>True while the replica waits for its vote in an existing cluster, or for its first state as a reader. It serves no clients meanwhile.</summary>
+    public bool WaitsForVote => IsReader ? WaitsForState : !_cluster.IsVoter && _firstVote.Silent is null;
 
     /// <summary>The term that this replica has reached.</summary>
     public long Term => ((IPersistentState)_log).Term;
@@ -78,6 +80,7 @@ internal sealed partial class ReplicaEngine
     private ReplicaRole Role => this switch
     {
         _ when Fault.Current is not null => ReplicaRole.Stopped,
+        _ when IsReader => ReplicaRole.Reader,
         _ when _cluster.IsLeading => ReplicaRole.Leader,
         _ when _cluster.IsVoter => ReplicaRole.Follower,
         _ => ReplicaRole.Standby,
@@ -109,6 +112,9 @@ internal sealed partial class ReplicaEngine
             Revision = state.Revision,
             Digest = state.Digest.ToArray(),
             IsVoter = _cluster.IsVoter,
+            IsReader = IsReader,
+            Source = _puller?.Via.FirstOrDefault(),
+            AgeMs = (long?)StateAge?.TotalMilliseconds,
             MissingVote = VoteProblem?.Code,
             HasClockSkew = _clock.HasSkew,
             IsDiskPaused = _diskWatch.Pause is not null,
@@ -131,7 +137,7 @@ internal sealed partial class ReplicaEngine
     /// <summary>The reason for the missing vote; null while the replica has a vote.</summary>
     private MissingVote? VoteProblem => this switch
     {
-        _ when _cluster.IsVoter => null,
+        _ when _cluster.IsVoter || IsReader => null,
         _ when _firstVote.Silent is { } silent => MissingVote.WaitsForOthers(silent),
         _ when _directory.ConfiguredSelf is { } former => MissingVote.Moved(former, _directory.Self),
         _ => MissingVote.ToBeAdded,

@@ -50,7 +50,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
     private DurableLog _log = null!;
     private LeaderTracker _leaderTracker = null!;
     private ReplicaCluster _cluster = null!;
-    private RaftListener _raftListener = null!;
+    private RaftListener? _raftListener;
     private ElectionEligibility _eligibility = null!;
     private SlowDiskWatch _diskWatch = null!;
     private ClockAgreement _clock = null!;
@@ -80,7 +80,8 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
             Proof = options.PeerKey.IsEmpty ? null : new(options.PeerKey, () => Store.Summary.Version >= PeerProof.SinceStateVersion),
         };
         _directory = new(options.Self, options.Replicas, folder.ReplicasFile, _logger, time);
-        _peers = new(_directory, options.Tls, _self, options.Peers, time, loggers);
+        _readers = new(Store, _directory);
+        _peers = new(_directory, options.Tls, _self, options.Peers, time, loggers) { Readers = _readers };
         _poller = new(_peers, _directory, TimeSpan.FromMilliseconds(int.Min(options.ElectionTimeoutMaxMs, PollMsMax)), time);
         _service = new(_self, time);
         Close(_stopped.Dispose);
@@ -113,13 +114,13 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
     public ProposalRouter Proposals { get; private set; } = null!;
 
     /// <summary>The id of the leader, as far as this replica knows.</summary>
-    public string? LeaderId => _cluster.LeaderEndPoint is { } endPoint ? _directory.FindIdByRaftEndPoint(endPoint) : null;
+    public string? LeaderId => IsReader ? _puller?.Leader : _cluster.LeaderEndPoint is { } endPoint ? _directory.FindIdByRaftEndPoint(endPoint) : null;
 
     /// <summary>Cancelled when the replica stops, also after a fault.</summary>
     public CancellationToken Stopped { get; }
 
     /// <summary>True while this replica knows a leader.</summary>
-    public bool HasLeader => _cluster.LeaderEndPoint is not null;
+    public bool HasLeader => IsReader ? LeaderId is not null : _cluster.LeaderEndPoint is not null;
 
     /// <summary>Opens the data folder and joins the cluster. Returns when the replica takes part or waits to be added.</summary>
     public static async Task<ReplicaEngine> StartAsync(
@@ -132,7 +133,8 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
         try
         {
             await engine.OpenAsync(token);
-            engine.Join();
+            if (engine._puller is { } puller) engine.JoinAsReader(puller);
+            else engine.Join();
             ReplicaGauges.Add(meter.Meter, engine);
             return engine;
         }
@@ -269,7 +271,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
         await Fault.Raised.WaitAsync(stop);
         await _stopped.CancelAsync();
         _service.Stop();
-        await _raftListener.DisposeAsync();
+        if (_raftListener is not null) await _raftListener.DisposeAsync();
         await _cluster.StopAsync(CancellationToken.None);
     }
 

@@ -11,6 +11,7 @@ internal static class ReplicaGauges
         AddRaft(meter, engine);
         AddState(meter, engine);
         AddTolerance(meter, engine);
+        AddReaders(meter, engine);
         meter.CreateObservableGauge(
             "membership.queue.length", () => engine.Leadership.Current?.Waiting ?? 0, "{proposal}", "Proposals that wait on the leader; 0 on others.");
         meter.CreateObservableGauge("membership.watch.held", () => engine.Events.Bytes, "By", "Events held for watchers.");
@@ -47,6 +48,14 @@ internal static class ReplicaGauges
             _ = engine.Tolerance.RefreshAsync();
             return engine.Tolerance.Last is { } tolerance ? [new(tolerance.Failures)] : [];
         }
+    }
+
+    private static void AddReaders(Meter meter, ReplicaEngine engine)
+    {
+        meter.CreateObservableGauge("membership.readers", () => engine.ReaderCount, "{reader}", "The readers that the cluster lists.");
+        meter.CreateObservableGauge("membership.reader.age", Measure, "s", "The age of a reader's state. Voters have no value.");
+
+        IEnumerable<Measurement<double>> Measure() => engine.StateAge is { } age ? [new(age.TotalSeconds)] : [];
     }
 
     private static void AddState(Meter meter, ReplicaEngine engine)

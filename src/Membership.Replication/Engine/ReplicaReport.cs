@@ -25,6 +25,15 @@ public sealed record ReplicaReport
     /// <summary>True when the cluster's configuration names the replica, even if the replica is down or has lost its folder.</summary>
     public bool IsVoter { get; init; }
 
+    /// <summary>True when the cluster lists the replica as a reader, even if the replica is down.</summary>
+    public bool IsReader { get; init; }
+
+    /// <inheritdoc cref="ReplicaStatus.Source"/>
+    public string? Source { get; init; }
+
+    /// <inheritdoc cref="MembershipReplica.StateAge"/>
+    public TimeSpan? StateAge { get; init; }
+
     /// <summary>The replica's current term.</summary>
     public long Term { get; init; }
 
@@ -77,7 +86,8 @@ public sealed record ReplicaReport
 
     /// <summary>
     /// The replica's problems, by stable names: <c>unreachable</c>, <c>no_vote</c>, <c>no_leader</c>, <c>diverged</c>, <c>clock_skew</c>,
-    /// <c>disk_paused</c>, <c>fetching_snapshot</c>, or the code of the fault that stopped it. Empty when there are none.
+    /// <c>disk_paused</c>, <c>fetching_snapshot</c>, <c>not_listed</c>, <c>stale</c>, or the code of the fault that stopped it.
+    /// Empty when there are none.
     /// </summary>
     public ImmutableArray<string> Health { get; init; } = [];
 
@@ -90,16 +100,24 @@ public sealed record ReplicaReport
 /// <summary>Asks all known replicas for their status.</summary>
 internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, Func<CancellationToken, ValueTask<PeerStatus>> self)
 {
+    /// <summary>The age from which the state of a reader counts as a problem.</summary>
+    public static readonly TimeSpan StaleAge = TimeSpan.FromSeconds(10);
+
     /// <summary>Returns the reports of all known replicas, ordered by id. The call takes up to a second.</summary>
-    public async Task<ImmutableArray<ReplicaReport>> AskAsync(CancellationToken token)
+    /// <param name="withReaders">False to leave out the readers, so that a silent reader cannot delay the result.</param>
+    /// <param name="token">Ends the wait.</param>
+    public async Task<ImmutableArray<ReplicaReport>> AskAsync(bool withReaders, CancellationToken token)
     {
-        var statuses = (await peers.AskStatusesAsync(token)).Append(await self(token)).ToDictionary(status => status.ReplicaId);
+        var readers = (peers.Readers?.All ?? []).ToDictionary(reader => reader.Id);
+        var answers = await Task.WhenAll(peers.AskStatusesAsync(token), withReaders ? peers.AskReadersAsync(token) : Task.FromResult<IReadOnlyList<PeerStatus>>([]));
+        var statuses = answers.SelectMany(some => some).Append(await self(token)).DistinctBy(status => status.ReplicaId).ToDictionary(status => status.ReplicaId);
         var voters = NewestVoters(statuses.Values);
         var committed = statuses.Values.Max(status => status.CommitIndex);
         return
         [
-            .. directory.All.OrderBy(known => known.Address.Id, StringComparer.Ordinal)
-                .Select(known => ReportOf(known.Address, statuses.GetValueOrDefault(known.Address.Id), voters, committed)),
+            .. directory.All.Select(known => known.Address).Where(known => !readers.ContainsKey(known.Id)).Concat(readers.Values.Where(_ => withReaders))
+                .OrderBy(known => known.Id, StringComparer.Ordinal)
+                .Select(known => ReportOf(known, statuses.GetValueOrDefault(known.Id), voters, readers.ContainsKey(known.Id), committed)),
         ];
     }
 
@@ -110,22 +128,25 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             ? [.. KnownReplica.ParseAll(newest.Voters!).Select(voter => voter.Address)]
             : null;
 
-    private static ReplicaReport ReportOf(ReplicaAddress address, PeerStatus? status, ReplicaAddress[]? voters, long committed)
+    private static ReplicaReport ReportOf(ReplicaAddress address, PeerStatus? status, ReplicaAddress[]? voters, bool isReader, long committed)
     {
         // A replica has a vote only at the address that the configuration names.
         var hasVote = voters?.Any(voter => voter.Id == address.Id && voter.RaftEndPoint.Equals(address.RaftEndPoint));
-        var role = RoleOf(status, hasVote);
+        var role = RoleOf(status, hasVote, isReader);
         var report = new ReplicaReport
         {
             Address = address,
             Role = role,
             IsVoter = voters?.Any(voter => voter.Id == address.Id) is true,
             ClientAddress = status?.ClientAddress,
-            Health = [.. HealthOf(status, role)],
+            IsReader = isReader,
+            Health = [.. HealthOf(status, role, isReader)],
         };
         return status is not { Digest.Length: > 0 } answered ? report : report with
         {
             Term = answered.Term,
+            Source = answered.Source,
+            StateAge = answered.AgeMs is { } age ? TimeSpan.FromMilliseconds(age) : null,
             CommitIndex = answered.CommitIndex,
             AppliedIndex = answered.AppliedIndex,
             Lag = Math.Max(0, committed - answered.AppliedIndex),
@@ -142,11 +163,12 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
         };
     }
 
-    private static ReplicaRole RoleOf(PeerStatus? status, bool? hasVote) => status switch
+    private static ReplicaRole RoleOf(PeerStatus? status, bool? hasVote, bool isReader) => status switch
     {
         { Fault: RemovedCode } => ReplicaRole.Removed,
         { Fault: not null } => ReplicaRole.Stopped,
-        not { Digest.Length: > 0 } => hasVote is false ? ReplicaRole.Removed : ReplicaRole.Unreachable,
+        not { Digest.Length: > 0 } => hasVote is false && !isReader ? ReplicaRole.Removed : ReplicaRole.Unreachable,
+        { IsReader: true } => ReplicaRole.Reader,
         { IsLeader: true } => ReplicaRole.Leader,
 
         // The configuration still names a replica that has lost its folder, but the replica itself has no vote.
@@ -154,7 +176,7 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
         _ => ReplicaRole.Follower,
     };
 
-    private static IEnumerable<string> HealthOf(PeerStatus? status, ReplicaRole role)
+    private static IEnumerable<string> HealthOf(PeerStatus? status, ReplicaRole role, bool isReader)
     {
         if (role == ReplicaRole.Unreachable) yield return "unreachable";
         if (role is ReplicaRole.Standby or ReplicaRole.Removed) yield return "no_vote";
@@ -166,6 +188,8 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
         if (status.HasClockSkew) yield return "clock_skew";
         if (status.IsDiskPaused) yield return "disk_paused";
         if (status.IsFetchingSnapshot) yield return "fetching_snapshot";
+        if (role == ReplicaRole.Reader && !isReader) yield return "not_listed";
+        if (role == ReplicaRole.Reader && status.AgeMs > StaleAge.TotalMilliseconds) yield return "stale";
     }
 
     private const string RemovedCode = "removed";

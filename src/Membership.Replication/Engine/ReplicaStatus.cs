@@ -23,6 +23,12 @@ public sealed record ReplicaStatus
     /// <summary>The id of the leader, as far as the replica knows; null when it knows no leader.</summary>
     public required string? Leader { get; init; }
 
+    /// <summary>The replica from which a reader copies the log; null for a voter, and while no replica serves the reader.</summary>
+    public string? Source { get; init; }
+
+    /// <inheritdoc cref="MembershipReplica.StateAge"/>
+    public TimeSpan? StateAge { get; init; }
+
     /// <summary>The current term.</summary>
     public required long Term { get; init; }
 
@@ -101,6 +107,9 @@ public enum ReplicaRole
     /// <summary>The replica was removed from the cluster. Only other replicas report this role.</summary>
     Removed,
 
-    /// <summary>The replica has a vote, but does not answer. Only other replicas report this role.</summary>
+    /// <summary>The replica is a voter or a reader, but does not answer. Only other replicas report this role.</summary>
     Unreachable,
+
+    /// <summary>The replica never has a vote, and copies the log from other replicas.</summary>
+    Reader,
 }

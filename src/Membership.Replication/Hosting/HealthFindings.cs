@@ -44,7 +44,15 @@ internal static class HealthFindings
 
     public static HealthFinding HasLeader(ReplicaStatus status) => new("has_leader", status.Leader is null
         ? "No leader is known: wait for an election. If it lasts, check that a majority of the replicas runs and can reach one another."
+        : null, IsServed: status.Role == ReplicaRole.Reader);
+
+    public static HealthFinding ReaderHasState(bool waits) => new("reader_has_state", waits
+        ? "The reader has not copied the state yet: add it with 'membership cluster add-reader', and check that it reaches a voter."
         : null);
+
+    public static HealthFinding ReaderIsFresh(TimeSpan? age) => new("reader_is_fresh", age > ClusterReport.StaleAge
+        ? $"The reader's state is {age.Value.TotalSeconds:0} s old, and only stale reads work: check the voters, and the links to them."
+        : null, IsServed: true);
 
     public static HealthFinding ClockAgrees(ReplicaStatus status) => new("clock_agrees", status.HasClockSkew
         ? "The clock differs too much from those of a majority: set it by NTP."
@@ -155,7 +163,9 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
             HealthFindings.DiskWritable(await engine.Disk.FindProblemAsync(cancellationToken)),
         ];
+        if (engine.IsReader) findings = [.. findings, HealthFindings.ReaderHasState(engine.WaitsForState), HealthFindings.ReaderIsFresh(status.StateAge)];
         var figures = FiguresOf(status).Concat(FiguresOf(tolerance)).ToDictionary();
+        if (status.StateAge is { } age) figures["age_ms"] = (long)age.TotalMilliseconds;
         return HealthFinding.ToResult(findings, context, figures, status.Fault?.Exception, tolerance?.ToString());
     }
 

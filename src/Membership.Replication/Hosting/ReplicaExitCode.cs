@@ -43,6 +43,7 @@ public static class ReplicaExitCode
         DataFolderProblem.NewerFormat => NeedsOperator,
         DataFolderProblem.OtherCluster => NeedsOperator,
         DataFolderProblem.OtherReplica => NeedsOperator,
+        DataFolderProblem.OtherRole => NeedsOperator,
         DataFolderProblem.OtherSecret => NeedsOperator,
         DataFolderProblem.Removed => NeedsOperator,
         DataFolderProblem.Unfinished => NeedsOperator,

@@ -11,8 +11,9 @@ public sealed class ClusterChangeException(Code code, string message) : Exceptio
 {
     /// <summary>
     /// <see cref="Membership.Code.ReplicaNotFound"/>, <see cref="Membership.Code.ReplicaInUse"/>, <see cref="Membership.Code.ReplicaNotReady"/>,
-    /// <see cref="Membership.Code.ChangeInProgress"/>, <see cref="Membership.Code.TooManyVoters"/>, <see cref="Membership.Code.LastVoter"/> or
-    /// <see cref="Membership.Code.NotCaughtUp"/>.
+    /// <see cref="Membership.Code.ChangeInProgress"/>, <see cref="Membership.Code.TooManyVoters"/>, <see cref="Membership.Code.LastVoter"/>,
+    /// <see cref="Membership.Code.NotCaughtUp"/>, <see cref="Membership.Code.TooManyReaders"/>, <see cref="Membership.Code.UnknownCommand"/> or
+    /// <see cref="Membership.Code.NotAuthorized"/>.
     /// </summary>
     public Code Code => code;
 }
@@ -49,6 +50,7 @@ internal sealed class ChangeRouter(
         end.ThrowIfCancellationRequested();
         var since = time.GetTimestamp();
         var former = leader();
+        var removesReader = change.Kind == (int)ClusterChangeKind.Remove && peers.Readers?.Find(change.ReplicaId) is not null;
         while (true)
         {
             // A transfer that names no successor is done as soon as another replica leads.
@@ -57,6 +59,8 @@ internal sealed class ChangeRouter(
             var answer = await AskAsync(change, end);
             switch ((Code)answer.Code)
             {
+                // A removed reader leaves no trace, and an earlier attempt may have removed it.
+                case Code.ReplicaNotFound when removesReader:
                 case Code.Ok:
                     return;
                 case Code.OutcomeUnknown:

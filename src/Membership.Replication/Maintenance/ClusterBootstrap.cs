@@ -39,9 +39,9 @@ internal sealed class ClusterBootstrap(
         }
 
         var founds = isAlone && !await IsCalledAsync(token);
-        if (!options.Bootstrap || (isAlone && !founds)) logger.FolderEmpty();
+        if (options is { Bootstrap: false, Reader: false } || (isAlone && !founds)) logger.FolderEmpty();
         string[]? founders = founds ? [options.Self.RaftAddress] : null;
-        return new(FolderMeta.Newest, options.ClusterId, options.ReplicaId, incarnation, options.SecretId, founders);
+        return new(FolderMeta.Newest, options.ClusterId, options.ReplicaId, incarnation, options.SecretId, founders) { IsReader = options.Reader };
     }
 
     // Returns whether another replica connects to the Raft port of this one. The options may list only this replica although its cluster has grown. In that

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Membership.Replication.Maintenance;
 
 /// <summary>
-/// Adds and removes voters, one change at a time. Only the leader makes such changes. A cluster has up to five voters, so a full cluster must remove a
+/// Adds and removes voters and readers, one change at a time. Only the leader makes such changes. A cluster has up to five voters, so a full cluster must remove a
 /// voter before it adds one. A change starts only when a majority of the old voters and a majority of the new voters have applied the previous change. This
 /// condition is necessary because each replica uses a new list of voters only after it has applied the list.
 /// </summary>
@@ -21,6 +21,7 @@ internal sealed class ClusterChanges(
     PeerSet peers,
     DurableLog log,
     LeadershipTransfer transfer,
+    ReaderChanges readers,
     string? secretId,
     Action requireOwnEntry,
     Func<int> catchUpRounds,
@@ -59,8 +60,8 @@ internal sealed class ClusterChanges(
             {
                 ClusterChangeKind.Add => AddAsync(KnownReplica.Parse(change.Addresses ?? "").Address, abandoned),
                 ClusterChangeKind.Transfer => transfer.RunAsync(change.ReplicaId, abandoned),
-                ClusterChangeKind.Remove => RemoveAsync(
-                    replica ?? throw new ClusterChangeException(Code.ReplicaNotFound, $"No replica '{change.ReplicaId}' is known.")),
+                ClusterChangeKind.Remove => RemoveAsync(change.ReplicaId, replica),
+                ClusterChangeKind.AddReader => readers.AddAsync(KnownReplica.Parse(change.Addresses ?? "").Address, abandoned),
                 _ => throw new ClusterChangeException(Code.InvalidArgument, "The leader's version of the library does not support this change."),
             });
         }
@@ -68,6 +69,13 @@ internal sealed class ClusterChanges(
         {
             throw new ReplicaUnavailableException("Leadership was lost during the change: check whether it was made.", e);
         }
+    }
+
+    private async Task RemoveAsync(string? replicaId, ReplicaAddress? known)
+    {
+        var wasReader = await readers.RemoveAsync(replicaId, stop);
+        if (known is not null) await RemoveAsync(known);
+        else if (!wasReader) throw new ClusterChangeException(Code.ReplicaNotFound, $"No replica '{replicaId}' is known.");
     }
 
     private async Task RemoveAsync(ReplicaAddress replica)
@@ -106,6 +114,7 @@ internal sealed class ClusterChanges(
             return;
         }
 
+        readers.RequireUnused(replica);
         RequireRoom(voters.Count);
 
         // The new replica counts as if it had applied the previous change, because it receives the whole log before it receives its vote. The replica
@@ -246,6 +255,7 @@ internal sealed class ClusterChanges(
                 throw new ClusterChangeException(
                     Code.ReplicaNotReady, $"'{replicaId}' listens for Raft at {self.RaftEndPoint}, not at {replica.RaftEndPoint}.");
             var status = await peer.GetStatusAsync(token);
+            if (status.IsReader) throw new ClusterChangeException(Code.ReplicaNotReady, $"'{replicaId}' runs as a reader, so it cannot get a vote.");
             if (secretId is not null && status.SecretId is { } theirs && theirs != secretId)
                 throw new ClusterChangeException(
                     Code.ReplicaNotReady, $"'{replicaId}' has another cluster secret. Start it with the secret file of the others.");

@@ -19,6 +19,9 @@ namespace Membership.Replication.Maintenance;
 internal sealed class ConfigurationCatchUp(
     ReplicaCluster cluster, ConfigurationStorage configuration, VoteGate gate, ReplicaDirectory directory, PeerSet peers, ILogger logger)
 {
+    /// <summary>The log index at which the present voters were decided; -1 while this replica knows no voters.</summary>
+    public long Version => configuration.IsEmpty ? -1 : configuration.Version;
+
     /// <summary>Returns the voters and the log index at which they were decided, for a peer that may have missed them.</summary>
     public async ValueTask<(string[] Voters, long Version)> ReadAsync(CancellationToken token)
     {

@@ -74,7 +74,7 @@ internal sealed class JointBootstrap(
             return await FoundAsync([.. blank.Select(status => status.Incarnation)], first, 0, stop);
         }
 
-        var isBesideCluster = statuses.Any(status => !status.IsClosed && !IsBlank(status));
+        var isBesideCluster = statuses.Any(status => status is { IsClosed: false, IsReader: false } && !IsBlank(status));
         if (isBesideCluster && _silent is not null) logger.FolderEmpty();
         _silent = isBesideCluster ? null : Describe(_others.Except(blank.Select(status => status.ReplicaId)));
         return false;
@@ -95,7 +95,8 @@ internal sealed class JointBootstrap(
         return true;
     }
 
-    private bool CanFound(PeerStatus status) => IsBlank(status) && HasOurSecret(status) && VoterCounts.AreSafe(options.Replicas.Count, status.NewestStateVersion);
+    private bool CanFound(PeerStatus status) =>
+        !status.IsReader && IsBlank(status) && HasOurSecret(status) && VoterCounts.AreSafe(options.Replicas.Count, status.NewestStateVersion);
 
     // True when the folder of that replica has never been used: it contains no term, no entry and no configuration.
     private static bool IsBlank(PeerStatus status) => status is { IsClosed: false, Fault: null, Term: 0, LastIndex: 0, Revision: 0, ConfigurationIndex: 0 };

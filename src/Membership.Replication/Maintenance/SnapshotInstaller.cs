@@ -52,6 +52,14 @@ internal sealed class SnapshotInstaller(
         return failure is UnsupportedFormatException;
     }
 
+    /// <summary>Fetches the snapshot for a reader. Returns when the fetch has ended, and <see cref="GetFetchedAsync"/> has its result.</summary>
+    public async Task WaitForFetchAsync(SnapshotPointer pointer, CancellationToken token)
+    {
+        var fetch = await ContinueFetchAsync(pointer);
+        await ((Task)fetch.Result).WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        token.ThrowIfCancellationRequested();
+    }
+
     /// <summary>Returns the snapshot when it is complete and verified.</summary>
     /// <exception cref="SnapshotNotReadyException">The snapshot is not here yet. The fetch continues.</exception>
     /// <exception cref="UnsupportedFormatException">A newer version of the library wrote the snapshot.</exception>

@@ -187,6 +187,7 @@ public sealed class OfflineReplica : IDisposable
     {
         null => StoredEntryKind.Unreadable,
         { Checkpoint: not null } => StoredEntryKind.Checkpoint,
+        { Reader: not null } => StoredEntryKind.Reader,
         { StateVersion: not null } => StoredEntryKind.StateVersion,
         _ => StoredEntryKind.Mutations,
     };
@@ -259,6 +260,9 @@ public enum StoredEntryKind
 
     /// <summary>An entry that cannot be read. It changes nothing.</summary>
     Unreadable,
+
+    /// <summary>A change of the list of readers.</summary>
+    Reader,
 }
 
 /// <summary>A stored log entry. Its hash was checked.</summary>

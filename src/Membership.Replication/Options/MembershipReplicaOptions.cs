@@ -41,6 +41,15 @@ public sealed class MembershipReplicaOptions
     public bool Bootstrap { get; set; }
 
     /// <summary>
+    /// Makes this replica a reader: it has no vote, and copies the log from other replicas after the cluster has added it. <see cref="Replicas"/> needs at
+    /// least one voter. It cannot change during the life of the data folder.
+    /// </summary>
+    public bool Reader { get; set; }
+
+    /// <summary>The ids of the voters or readers from which a reader prefers to copy the log, the best first. The reader falls back to any voter.</summary>
+    public IList<string> ReaderSources { get; } = [];
+
+    /// <summary>
     /// A name for the cluster secret that reveals nothing about it; null for none. It cannot change during the life of the data folder.
     /// </summary>
     public string? SecretId { get; set; }
@@ -190,7 +199,7 @@ public sealed class MembershipReplicaOptions
 
     /// <summary>Locks the data folder and checks that it belongs to this replica.</summary>
     /// <inheritdoc cref="Storage.DataFolder.Open" path="/exception"/>
-    internal DataFolder OpenFolder() => Storage.DataFolder.Open(DataFolder, ClusterId, ReplicaId, SecretId);
+    internal DataFolder OpenFolder() => Storage.DataFolder.Open(DataFolder, ClusterId, ReplicaId, SecretId, Reader);
 
     /// <summary>Checks the range of every option, and checks that the options fit together.</summary>
     /// <exception cref="ArgumentException">At least one option is wrong. The message names each wrong option with its value and the allowed

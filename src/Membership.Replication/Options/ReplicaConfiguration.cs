@@ -18,6 +18,8 @@ internal static class ReplicaConfiguration
         ["RaftListenEndPoint"] = (o, s) => o.RaftListenEndPoint = Listen(s),
         ["PeerListenEndPoint"] = (o, s) => o.PeerListenEndPoint = Listen(s),
         ["Bootstrap"] = (o, s) => o.Bootstrap = Flag(s),
+        ["Reader"] = (o, s) => o.Reader = Flag(s),
+        ["ReaderSources"] = (o, s) => ReadSources(o, s),
         ["SecretId"] = (o, s) => o.SecretId = Text(s),
         ["PeerKey"] = (o, s) => o.PeerKey = Key(s),
         ["Tls"] = (o, s) => o.Tls = ReadTls(s),
@@ -53,6 +55,13 @@ internal static class ReplicaConfiguration
             var (raft, peer) = hasTwo ? ("Raft", "Peer") : ("Address", "Address");
             options.Replicas.Add(new(Text(replica.GetSection("Id")), Address(replica.GetSection(raft)), Address(replica.GetSection(peer))));
         }
+    }
+
+    // The setting is a list, or a text with commas.
+    private static void ReadSources(MembershipReplicaOptions options, IConfigurationSection list)
+    {
+        var ids = list.Value?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? list.GetChildren().Select(Text);
+        foreach (var id in ids) options.ReaderSources.Add(id);
     }
 
     private static ReplicaTls ReadTls(IConfigurationSection tls)

@@ -16,7 +16,7 @@ internal static class ReplicaOptionRules
         [
             .. options.Unread,
             .. IdentityProblems(options).Concat(HasUnread(options, nameof(options.Replicas)) ? [] : ReplicasProblems(options))
-                .Concat(TimeProblems(options)).Concat(SizeProblems(options)).OfType<string>(),
+                .Concat(ReaderProblems(options)).Concat(TimeProblems(options)).Concat(SizeProblems(options)).OfType<string>(),
         ];
 
     // Returns whether a part of this option could not be read. In that case the list of replicas is not checked, because it lacks the unreadable replicas.
@@ -58,6 +58,16 @@ internal static class ReplicaOptionRules
         {
             yield return Of(nameof(o.Replicas), ids, $"a list with '{o.ReplicaId}' in it, or {nameof(o.ReplicaId)} to one of the list");
         }
+    }
+
+    private static IEnumerable<string?> ReaderProblems(Options o)
+    {
+        var sources = string.Join(", ", o.ReaderSources);
+        yield return Unless(!o.Reader || !o.Bootstrap, nameof(o.Bootstrap), o.Bootstrap, "false, as a reader cannot found a cluster");
+        yield return Unless(!o.Reader || o.Replicas.Count != 1, nameof(o.Replicas), o.Replicas.Count, "this reader and at least one voter");
+        yield return Unless(o.Reader || o.ReaderSources.Count == 0, nameof(o.ReaderSources), sources, $"an empty list, or {nameof(o.Reader)} to true");
+        yield return Unless(
+            o.ReaderSources.All(id => MembershipState.IsClusterId(id) && id != o.ReplicaId), nameof(o.ReaderSources), sources, "the ids of other replicas");
     }
 
     private static string? ListenProblem(Options o, string option, IPEndPoint? listen, EndPoint own)

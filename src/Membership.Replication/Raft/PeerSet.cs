@@ -17,8 +17,12 @@ internal sealed class PeerSet(
     private readonly List<Task> _closing = [];
     private bool _isClosed;
 
-    /// <summary>The channels to all other replicas.</summary>
-    public IEnumerable<PeerClient> All => directory.All.Select(known => Find(known.Address.Id)).OfType<PeerClient>();
+    /// <summary>The readers; null for none. They have channels, but only <see cref="AskReadersAsync"/> asks them all.</summary>
+    public ReaderList? Readers { get; init; }
+
+    /// <summary>The channels to all other replicas, except the readers.</summary>
+    public IEnumerable<PeerClient> All =>
+        directory.All.Select(known => known.Address.Id).Where(id => Readers?.Find(id) is null).Select(Find).OfType<PeerClient>();
 
     /// <summary>Returns the channel to a replica; null for this replica and for unknown ones.</summary>
     public PeerClient? Find(string? replicaId) => ChannelTo(replicaId)?.Client;
@@ -37,26 +41,14 @@ internal sealed class PeerSet(
     /// Asks the chosen replicas at the same time, and waits for the usual time or the given limit. The result contains only the answers that arrived. The
     /// method returns early when <paramref name="isEnough"/> returns true for these answers.
     /// </summary>
-    public async Task<IReadOnlyList<T>> AskAllAsync<T>(
+    public Task<IReadOnlyList<T>> AskAllAsync<T>(
         Func<string, bool> isChosen, Func<PeerClient, CancellationToken, Task<T>> ask, CancellationToken token,
-        Func<IReadOnlyList<T>, bool>? isEnough = null, TimeSpan? answerMax = null)
-    {
-        using var limit = new TimeLimit(answerMax ?? options.AnswerTimeout, time, token);
-        var answers = new List<T>();
-        var questions = All.Where(peer => isChosen(peer.Address.ReplicaId)).Select(peer => TryAskAsync(peer, ask, limit.Token)).ToArray();
-        await foreach (var question in Task.WhenEach(questions))
-        {
-            var (isAnswered, answer) = await question;
-            if (!isAnswered) continue;
-            answers.Add(answer!);
-            if (isEnough?.Invoke(answers) is not true) continue;
-            await limit.CancelAsync();
-            break;
-        }
+        Func<IReadOnlyList<T>, bool>? isEnough = null, TimeSpan? answerMax = null) =>
+        AskAsync(All.Where(peer => isChosen(peer.Address.ReplicaId)), ask, isEnough, answerMax, token);
 
-        token.ThrowIfCancellationRequested();
-        return answers;
-    }
+    /// <summary>Asks all readers for their status at the same time. The result has the answers that arrived in the usual time.</summary>
+    public Task<IReadOnlyList<PeerStatus>> AskReadersAsync(CancellationToken token) =>
+        AskAsync((Readers?.All ?? []).Select(reader => Find(reader.Id)).OfType<PeerClient>(), static (peer, t) => peer.GetStatusAsync(t), null, null, token);
 
     /// <summary>
     /// Asks all replicas for their status. When the answers name voters that this replica did not know, the method asks again, so that it reaches these
@@ -89,9 +81,30 @@ internal sealed class PeerSet(
         await Task.WhenAll(_closing);
     }
 
+    private async Task<IReadOnlyList<T>> AskAsync<T>(
+        IEnumerable<PeerClient> asked, Func<PeerClient, CancellationToken, Task<T>> ask, Func<IReadOnlyList<T>, bool>? isEnough, TimeSpan? answerMax,
+        CancellationToken token)
+    {
+        using var limit = new TimeLimit(answerMax ?? options.AnswerTimeout, time, token);
+        var answers = new List<T>();
+        var questions = asked.Select(peer => TryAskAsync(peer, ask, limit.Token)).ToArray();
+        await foreach (var question in Task.WhenEach(questions))
+        {
+            var (isAnswered, answer) = await question;
+            if (!isAnswered) continue;
+            answers.Add(answer!);
+            if (isEnough?.Invoke(answers) is not true) continue;
+            await limit.CancelAsync();
+            break;
+        }
+
+        token.ThrowIfCancellationRequested();
+        return answers;
+    }
+
     private Channel? ChannelTo(string? replicaId)
     {
-        if (replicaId == self.ReplicaId || directory.Find(replicaId) is not { } address) return null;
+        if (replicaId == self.ReplicaId || (Readers?.Find(replicaId) ?? directory.Find(replicaId)) is not { } address) return null;
         lock (_sync)
         {
             if (_isClosed) return null;

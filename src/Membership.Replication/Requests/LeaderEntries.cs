@@ -7,12 +7,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Requests;
 
-/// <summary>Creates the log entries that do not come from proposals: upgrades of the state version, and checkpoints of the leader's state.</summary>
+/// <summary>Creates the log entries that do not come from proposals: upgrades of the state version, changes of readers, and checkpoints of the leader's state.</summary>
 internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrade, Checkpoints checkpoints)
 {
     // While anything has an end, an idle leader writes entries with pauses between these two. Running time would lose a part of a pause of more than 10 s.
     private const long PauseMinMs = 50;
     private const long PauseMaxMs = 5_000;
+
+    private volatile ReaderChange? _reader;
 
     /// <summary>The cluster time in Unix ms; 0 before the first entry.</summary>
     public long ClusterTime => store.Summary.ClusterTime;
@@ -26,7 +28,15 @@ internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrad
         store.Summary is { TimeToNextEnd: > 0 and var left } state && now - state.ClusterTime >= Math.Clamp(left, PauseMinMs, PauseMaxMs);
 
     /// <summary>True when the leader has to write such an entry.</summary>
-    public bool AreDue => upgrade.IsDue(store.Summary) || checkpoints.IsDue(store.Summary);
+    public bool AreDue => upgrade.IsDue(store.Summary) || DueReader is not null || checkpoints.IsDue(store.Summary);
+
+    /// <summary>The requested change of a reader; null when there is none, or when the state already contains it.</summary>
+    public ReaderChange? DueReader => _reader is { } change && store.Readers.FirstOrDefault(reader => reader.Id == change.Id)?.Address != change.Address
+        ? change
+        : null;
+
+    /// <summary>Requests a change of a reader; null withdraws the request.</summary>
+    public void Request(ReaderChange? change) => _reader = change;
 
     /// <summary>Completes when an upgrade may have become due; null when the state has the newest version.</summary>
     public Task? NextUpgradeCheck => upgrade.NextCheck;
@@ -36,6 +46,7 @@ internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrad
     {
         var state = store.Summary;
         if (upgrade.IsDue(state)) EntryFormat.WriteStateVersion(output, upgrade.Target);
+        else if (DueReader is { } reader) EntryFormat.WriteReaderChange(output, reader);
         else if (checkpoints.IsDue(state)) EntryFormat.WriteCheckpoint(output, new(state.AppliedIndex, state.Digest));
         else return false;
         return true;

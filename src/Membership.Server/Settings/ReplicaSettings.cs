@@ -38,6 +38,8 @@ internal static class ReplicaSettings
         options.ClusterId = Require(settings, "cluster");
         options.DataFolder = Require(settings, "data");
         options.Bootstrap = IsOn(settings, "bootstrap");
+        options.Reader = IsOn(settings, "reader");
+        foreach (var source in settings["reader-sources"]?.Split(',', StringSplitOptions.TrimEntries) ?? []) options.ReaderSources.Add(source);
         options.SecretId = secret?.Id;
         options.PeerKey = secret?.MakePeerKey();
         options.Tls = TlsFiles.ReadPeers(settings);

@@ -13,6 +13,8 @@ internal static class SettingTable
         new("replicas", "LIST", "all replicas, including this one: ID=HOST:PORT,… or, with two addresses, ID=RAFT/PEER,…", "Membership:Replicas"),
         new("data", "DIR", "the data folder", "Membership:DataFolder") { IsPrivate = true },
         new("bootstrap", null, "creates a cluster of one, three or five replicas; set it only for their first start", "Membership:Bootstrap"),
+        new("reader", null, "runs a reader: a replica without a vote, which copies the log after 'membership cluster add-reader'", "Membership:Reader"),
+        new("reader-sources", "LIST", "the ids of the replicas from which a reader prefers to copy the log: ID,… (default: any voter)", "Membership:ReaderSources"),
         new("listen", "HOST:PORT", "the listen address for other replicas (default: this replica's address in the list)", "Membership:RaftListenEndPoint"),
         new("listen-peers", "HOST:PORT", "the second listen address of a replica with two addresses (default: PEER)", "Membership:PeerListenEndPoint"),
         new("listen-wire", "HOST:PORT", "the listen address for clients; without it the replica serves no clients", "Registry:EndPoint"),

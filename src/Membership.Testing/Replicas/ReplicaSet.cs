@@ -23,6 +23,7 @@ internal class ReplicaSet : IAsyncDisposable
     private readonly ConcurrentDictionary<string, MembershipReplicaOptions> _optionsOf = new();
     private readonly List<ReplicaAddress> _addresses = [];
     private readonly Dictionary<string, ReplicaAddress[]> _listOf = [];
+    private readonly ConcurrentDictionary<string, string[]> _sourcesOf = new();
     private readonly Func<IPEndPoint>? _takeSocket;
     private readonly Elector? _elector;
 
@@ -93,6 +94,8 @@ internal class ReplicaSet : IAsyncDisposable
         };
         if (_elector is not null) Elector.SwitchTimersOff(options);
         foreach (var address in _listOf.GetValueOrDefault(id) ?? [.. _addresses]) options.Replicas.Add(address);
+        if (_sourcesOf.TryGetValue(id, out var sources)) (options.Reader, options.Bootstrap) = (true, false);
+        foreach (var source in sources ?? []) options.ReaderSources.Add(source);
         Configure?.Invoke(options);
         var raft = options.Replicas.FirstOrDefault(replica => replica.Id == id)?.RaftEndPoint as IPEndPoint;
         if (_takeSocket is null) options.Peers = options.Peers with { Network = Network.For(id, raft?.Port ?? 0) };
@@ -112,6 +115,26 @@ internal class ReplicaSet : IAsyncDisposable
         var address = NewAddress(id);
         _listOf[id] = [address, other];
         return address;
+    }
+
+    /// <summary>Creates a reader with its own ports, without starting or adding it. Its options name the first members.</summary>
+    /// <param name="id">The id of the reader.</param>
+    /// <param name="sources">The replicas from which the reader prefers to copy the log.</param>
+    public ReplicaAddress NewReader(string id, params string[] sources)
+    {
+        var address = NewAddress(id);
+        (_listOf[id], _sourcesOf[id]) = ([address, .. _addresses], sources);
+        return address;
+    }
+
+    /// <summary>Creates, adds and starts a reader. Returns when the reader has a state and knows the leader.</summary>
+    /// <inheritdoc cref="NewReader"/>
+    public async Task<MembershipReplica> AddReaderAsync(string id, params string[] sources)
+    {
+        await (await LeaderAsync()).AddReaderAsync(NewReader(id, sources));
+        var reader = await StartAsync(id);
+        await UntilAsync(() => reader is { WaitsForVote: false, HasLeader: true }, $"the reader {id} to follow");
+        return reader;
     }
 
     /// <summary>Starts one replica, without waiting for others. A sole voter is a whole cluster, so the method waits for its state version.</summary>
@@ -218,11 +241,14 @@ internal class ReplicaSet : IAsyncDisposable
 
     private static bool IsFollowing(MembershipReplica replica) => replica.Status is { Role: ReplicaRole.Follower, Leader: not null };
 
+    private static bool IsReader(MembershipReplica replica) => replica.Engine.IsReader;
+
     private Task ReadyAsync()
     {
         var version = Running.Min(replica => replica.Status.NewestStateVersion);
+        var voters = Running.Where(replica => !IsReader(replica)).ToArray();
         return UntilAsync(
-            () => Running.Any(IsLeader) && Running.All(replica => (IsLeader(replica) || IsFollowing(replica)) && replica.Status.StateVersion >= version),
+            () => voters.Any(IsLeader) && voters.All(replica => (IsLeader(replica) || IsFollowing(replica)) && replica.Status.StateVersion >= version),
             "the cluster to be ready");
     }
 

@@ -20,14 +20,17 @@ internal sealed class Topology(ReplicaSet set) : IAsyncDisposable
     /// <summary>The id of the replica that leads the majority; null for none.</summary>
     public string? Leader => Majority.Select(replica => replica.Status).Where(IsLeader).MaxBy(status => status.Term)?.ReplicaId;
 
-    // The replicas that run and reach one another; empty when they are too few. A sole replica has no links, so a cut does not affect it.
+    // The replicas that run and reach one another; empty when their voters are too few. A sole voter needs no links, so a cut does not affect it.
     private MembershipReplica[] Majority
     {
         get
         {
             var (now, count) = (_now, set.Addresses.Count);
-            MembershipReplica[] linked = [.. now.Running.Where(pair => count == 1 || !now.CutOff.Contains(pair.Key)).Select(pair => pair.Value)];
-            return linked.Length > count / 2 ? linked : [];
+            var linked = now.Running.Where(pair => !pair.Value.Engine.IsReader && (count == 1 || !now.CutOff.Contains(pair.Key))).ToArray();
+            if (linked.Length <= count / 2) return [];
+            var isReachable = linked.Any(pair => !now.CutOff.Contains(pair.Key));
+            var readers = now.Running.Where(pair => isReachable && pair.Value.Engine is { IsReader: true, Fault.Current: null } && !now.CutOff.Contains(pair.Key));
+            return [.. linked.Concat(readers).Select(pair => pair.Value)];
         }
     }
 
@@ -55,6 +58,19 @@ internal sealed class Topology(ReplicaSet set) : IAsyncDisposable
     {
         await set.FoundAsync();
         foreach (var replica in set.Running) Add(replica, prepare);
+    });
+
+    /// <summary>Adds and starts a reader.</summary>
+    /// <param name="newId">Returns the id of the reader. It is called when the cluster has a majority.</param>
+    /// <param name="sources">The replicas from which the reader prefers to copy the log.</param>
+    /// <param name="prepare">Prepares the reader before it gets requests.</param>
+    public Task AddReaderAsync(Func<string> newId, string[] sources, Action<MembershipReplica> prepare) => ChangeAsync(async () =>
+    {
+        var leader = await LeaderAsync();
+        var address = set.NewReader(newId(), sources);
+        set.Clocks[address.Id] = set.Clocks[leader.Status.ReplicaId];
+        await leader.AddReaderAsync(address);
+        Add(await set.StartAsync(address.Id), prepare);
     });
 
     public Task KillAsync(string id) => ChangeAsync(

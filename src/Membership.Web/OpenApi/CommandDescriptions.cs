@@ -34,7 +34,7 @@ internal static class CommandDescriptions
         ["Event"] = EventFields,
         ["AuditRecord"] = $"number {EventFields} previous_hash hash",
         ["Replica"] = "replica raft_address peer_address client_address? role:ReplicaRole voter? term? commit? applied? lag? revision? digest? snapshot? version? "
-            + "secret_id? admin_tokens? weak_tokens? certificate_until? renewal? health",
+            + "reader? source? age_ms? secret_id? admin_tokens? weak_tokens? certificate_until? renewal? health",
         ["EarlierStep"] = "step",
         ["Signature"] = "keyid sig",
         ["Claims"] = "signer cluster issued_at request_id? idempotency_key? settled?",
@@ -117,6 +117,7 @@ internal static class CommandDescriptions
         new("watch", "Waits for events.", "cluster? events:Event[]? next_revision? more? gone? oldest?"),
         new("cluster_status", "Returns the status of all replicas.", "voters? healthy_voters? failures_tolerated? replicas:Replica[]"),
         new("cluster_add", "Gives a running, empty replica a vote.", ""),
+        new("cluster_add_reader", "Lists a replica as a reader, which copies the log and has no vote.", ""),
         new("cluster_remove", "Removes a replica permanently.", ""),
         new("cluster_transfer", "Hands leadership to another replica.", ""),
         new("snapshot_read", "Reads a piece of a snapshot, for a backup.", "index size sha256 offset data more"),

@@ -18,7 +18,7 @@ internal sealed class Components
         Schemas["ReplicaRole"] = new JsonObject
         {
             ["type"] = "string",
-            ["description"] = "One of leader, follower, standby, stopped, removed and unreachable.",
+            ["description"] = "One of leader, follower, reader, standby, stopped, removed and unreachable.",
             ["example"] = "leader",
         };
         Schemas["TagsByNode"] = Map(List(Text()));
@@ -29,7 +29,8 @@ internal sealed class Components
         foreach (var command in CommandDescriptions.All)
         {
             Schemas[RequestOf(command)] = Describe(parsed[command.Name].ToJson());
-            Schemas[AnswerOf(command)] = ObjectOf($"{command.Name}_ok", $"revision {command.Answer} {InEachAnswer}");
+            var age = Schemas[RequestOf(command)]!["properties"]!["max_lag_ms"] is null ? "" : "age_ms?";
+            Schemas[AnswerOf(command)] = ObjectOf($"{command.Name}_ok", $"revision {command.Answer} {age} {InEachAnswer}");
 
             // A client sends next back as after, so both have one type.
             if (Schemas[AnswerOf(command)]!["properties"] is JsonObject answer && answer.ContainsKey("next"))

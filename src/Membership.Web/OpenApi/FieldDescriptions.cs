@@ -26,6 +26,7 @@ internal static class FieldDescriptions
         new("admin_token", Text(), "An admin token of the registry or of the network, instead of the header.", Quoted("secret")),
         new("admin_tokens", Text(), "Equal on replicas that have the same admin tokens.", Quoted("5d0c1a7e")),
         new("after", Text(), "The value of next in the previous page.", Quoted("12")),
+        new("age_ms", Number(), "The age of a reader's state. Only a reader's answer to a stale query and a reader's status have it.", "120"),
         new("alg", Text(), "The algorithm of the signature.", Quoted("EdDSA")),
         new("allowed_ports", List(Number()), "The ports that members may use. An empty list allows all.", "[22,443]"),
         new("applied", Number(), "The last applied index of the log.", "40"),
@@ -142,6 +143,7 @@ internal static class FieldDescriptions
         new("public_key", Text(), "The node's Ed25519 key: 32 bytes in base64.", Quoted("6kpsY+KcUgq+9VB7Ey7F+ZVHdq6+vnuSQh7qaRRG0iw=")),
         new("quiet", Flag(), "True when changes of the value cause no event, so that watchers do not see them.", "false"),
         new("raft_address", Text(), "The address of the replica for other replicas.", Quoted("10.0.0.1:7002")),
+        new("reader", Flag(), "True when the cluster lists the replica as a reader.", "true"),
         new("readers", Text(), "Who reads the value: admins, holder or viewers.", Quoted("admins")),
         new("reason", Text(), "Why the replica is unavailable, such as no_vote.", Quoted("no_vote")),
         new("registered_at", Number(), "The time of registration, in Unix seconds.", "1763900000"),
@@ -167,6 +169,7 @@ internal static class FieldDescriptions
         new("signer", Number(), "The signing node. It is 0 in register_node.", "1001"),
         new("size", Number(), "The size of the snapshot in bytes.", "4096"),
         new("snapshot", Number(), "The log index of the newest snapshot.", "0"),
+        new("source", Text(), "The replica from which a reader copies the log.", Quoted("b")),
         new("status", Text(), "Present as already_invited when the invite existed.", Quoted("already_invited")),
         new("step", Number(), "The step of a transaction, from 0.", "0"),
         new(

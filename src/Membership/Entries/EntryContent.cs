@@ -5,15 +5,15 @@ using Membership.State;
 namespace Membership;
 
 /// <summary>
-/// The content of a log entry, for code that inspects a log without applying it. An entry contains mutations, a checkpoint or a state version.
+/// The content of a log entry, for code that inspects a log without applying it. An entry contains mutations, a checkpoint, a state version or a change of a reader.
 /// </summary>
 /// <remarks>Immutable, so any thread can use it.</remarks>
 public sealed record EntryContent
 {
-    /// <summary>The time of the leader's clock when the leader created the entry, in Unix ms; null for a checkpoint and for a new state version.</summary>
+    /// <summary>The time of the leader's clock when the leader created the entry, in Unix ms; null unless the entry is one for mutations.</summary>
     public long? Time { get; private init; }
 
-    /// <summary>The mutations in order. Empty for a checkpoint, for a new state version, and for an entry that only moves cluster time.</summary>
+    /// <summary>The mutations in order. Empty for the other kinds of entries, and for an entry that only moves cluster time.</summary>
     public ImmutableArray<EntryMutation> Mutations { get; private init; } = [];
 
     /// <summary>The index and digest of the leader's state before this entry; null unless the entry is a checkpoint.</summary>
@@ -21,6 +21,9 @@ public sealed record EntryContent
 
     /// <summary>The new state version; null unless the entry raises it.</summary>
     public uint? StateVersion { get; private init; }
+
+    /// <summary>The change of the list of readers; null unless the entry is such a change.</summary>
+    public ReaderChange? Reader { get; private init; }
 
     /// <summary>Reads an entry.</summary>
     /// <param name="entry">The bytes of the entry, in the form of <see cref="EntryFormat"/>.</param>
@@ -38,6 +41,7 @@ public sealed record EntryContent
             Mutations = frame.Batch is { } batch ? [.. batch.Mutations.Select(bytes => EntryMutation.Read(bytes, limits))] : [],
             Checkpoint = frame.Checkpoint,
             StateVersion = frame.StateVersion,
+            Reader = frame.Reader,
         };
     }
 }

@@ -1,23 +1,25 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
 /// <summary>
 /// The form of a log entry: <c>[format, leader's time in Unix ms, [mutation, …]]</c>. Each mutation is a byte string. An unreadable mutation therefore does not
 /// affect the others, and the leader can add a mutation from a follower to an entry without decoding it. The leader also writes checkpoints
-/// <c>[2, index, digest]</c>, which change nothing, and state versions <c>[3, version]</c>.
+/// <c>[2, index, digest]</c>, which change nothing, state versions <c>[3, version]</c>, and changes of readers <c>[4, id, address]</c>.
 /// </summary>
 /// <remarks>Thread-safe, because it has no state.</remarks>
 public static class EntryFormat
 {
     /// <summary>The newest supported format.</summary>
-    public const uint Newest = StateVersion;
+    public const uint Newest = Reader;
 
     private const uint Mutations = 1;
     private const uint Checkpoint = 2;
     private const uint StateVersion = 3;
+    private const uint Reader = 4;
     private const int DigestLength = 16;
 
     // HeaderBytesMax covers the array header, the format, the time and the list header. MutationHeaderBytesMax covers the header of one mutation.
@@ -66,6 +68,20 @@ public static class EntryFormat
         w.Flush();
     }
 
+    /// <summary>Writes an entry that changes the list of readers. It changes nothing before <see cref="MembershipState.ReadersSinceVersion"/>.</summary>
+    /// <param name="output">Receives the entry.</param>
+    /// <param name="change">The change.</param>
+    public static void WriteReaderChange(IBufferWriter<byte> output, ReaderChange change)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        var w = new FieldWriter(output);
+        w.WriteArrayHeader(3);
+        w.Write(Reader);
+        w.Write(change.Id);
+        w.Write(change.Address);
+        w.Flush();
+    }
+
     /// <summary>Returns true when one entry can contain this number of mutations with this total size in bytes.</summary>
     public static bool Fits(int mutationCount, int mutationBytes, Limits limits)
     {
@@ -99,6 +115,7 @@ public static class EntryFormat
                 (Mutations, 3) => new() { Batch = ReadBatch(ref r, limits, ref buffer) },
                 (Checkpoint, 3) => new() { Checkpoint = ReadCheckpoint(ref r) },
                 (StateVersion, 2) => new() { StateVersion = r.ReadUInt32() },
+                (Reader, 3) => new() { Reader = RecordFormat.ReadReaderChange(ref r) },
                 _ => throw new FormatViolationException("wrong number of fields"),
             };
             r.ReadEnd();
@@ -129,7 +146,7 @@ public static class EntryFormat
 }
 
 /// <summary>The content of an entry, with the mutations still encoded. Only one of the fields has a value.</summary>
-internal readonly record struct EntryFrame(EntryBatch? Batch, StateCheckpoint? Checkpoint, uint? StateVersion);
+internal readonly record struct EntryFrame(EntryBatch? Batch, StateCheckpoint? Checkpoint, uint? StateVersion, ReaderChange? Reader);
 
 /// <summary>The encoded mutations of an entry, and the leader's time.</summary>
 internal readonly record struct EntryBatch(long Time, ArraySegment<ReadOnlyMemory<byte>> Mutations);

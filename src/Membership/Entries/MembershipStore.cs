@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using Membership.Entries;
 using Membership.Snapshots;
 using Membership.State;
@@ -69,6 +70,9 @@ public sealed class MembershipStore
     /// The number of records of each kind. Reading them never delays an entry. While an entry is being applied, the numbers can belong to different moments.
     /// </summary>
     public StateCounts Counts => StateCounts.Of(Volatile.Read(ref _current));
+
+    /// <summary>The readers of the cluster, ordered by id. Reading them never delays an entry.</summary>
+    public ImmutableArray<ListedReader> Readers => Volatile.Read(ref _current).Readers;
 
     /// <summary>Reads the current state.</summary>
     /// <param name="argument">The argument for <paramref name="read"/>.</param>

@@ -98,6 +98,7 @@ public enum Code : ushort
     TooManyVoters = 84,
     LastVoter = 85,
     NotCaughtUp = 86,
+    TooManyReaders = 87,
 
     // Faults of the replica, not of the command. The client can try again.
     NotLeader = 90,
@@ -226,6 +227,7 @@ public static class CodeText
         Code.ReplicaNotReady => ("replica_not_ready", "cannot: the replica does not answer, has stopped, or was not emptied"),
         Code.ChangeInProgress => ("change_in_progress", "cannot: another change of the cluster is in progress"),
         Code.TooManyVoters => ("too_many_voters", "too many voters: remove one first"),
+        Code.TooManyReaders => ("too_many_readers", "too many readers: remove one first"),
         Code.LastVoter => ("last_voter", "cannot remove the last voter"),
         Code.NotCaughtUp => ("not_caught_up", "cannot: too few replicas are ready"),
         Code.NotLeader => ("not_leader", "not the leader"),

@@ -8,7 +8,7 @@ namespace Membership;
 public sealed record Limits
 {
     /// <summary>The value of <see cref="State.MembershipState.NewestVersion"/>.</summary>
-    internal const uint KnownStateVersion = 7;
+    internal const uint KnownStateVersion = 8;
 
     /// <summary>The number of bytes with which each value counts towards <see cref="ValuesBytesMax"/>, in addition to its name and content.</summary>
     internal const int ValueOverheadBytes = 128;
@@ -176,6 +176,9 @@ public sealed record Limits
 
     /// <summary>The number of idempotency keys above which the oldest ones end early, but not before the age of four minutes.</summary>
     public int IdempotencyKeysKept { get; init; } = 262_144;
+
+    /// <summary>The maximum number of readers of a cluster.</summary>
+    public int ReadersMax { get; init; } = 100;
 
     /// <summary>The maximum number of mutations in one entry.</summary>
     public int EntryMutationsMax { get; init; } = 4_096;

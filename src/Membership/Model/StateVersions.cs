@@ -8,4 +8,7 @@ internal static class StateVersions
 
     /// <summary>Adds join keys, expiry, join requests, reasons, <c>set_member</c> and the keys of certificates.</summary>
     public const uint Lifetimes = 7;
+
+    /// <summary>Adds the list of readers.</summary>
+    public const uint Readers = 8;
 }

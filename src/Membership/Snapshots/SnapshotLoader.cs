@@ -132,6 +132,9 @@ internal sealed class SnapshotLoader
                 var request = RecordFormat.ReadTimed(ref r);
                 _draft.AddJoinRequest(request.Network, request.Node, request.Time);
                 break;
+            case RecordKind.Reader:
+                _draft.PutReader(RecordFormat.ReadReader(ref r));
+                break;
             default:
                 throw new FormatViolationException($"unknown record kind {(byte)kind}");
         }

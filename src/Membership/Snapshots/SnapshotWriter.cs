@@ -37,7 +37,7 @@ public static class SnapshotWriter
         long records = 1 + t.Networks.Count + t.ExprPolicies.Count + t.PreAssignments.Count + t.FreedIds.Count
             + t.Nodes.Count + t.FormerKeys.Count + t.Members.Count + t.Invites.Count + t.Sessions.Count + t.Audit.Count
             + t.Values.Declarations.Count + t.Values.Rows.Count + t.Values.Events.Count + t.KeyedOutcomes.Count
-            + t.Ends.Nodes.Count + t.Ends.Members.Count + t.Joins.Keys.Count + t.Joins.Requests.Count;
+            + t.Ends.Nodes.Count + t.Ends.Members.Count + t.Joins.Keys.Count + t.Joins.Requests.Count + t.Readers.Length;
         foreach (var (_, session) in t.Sessions) records += session.Outcomes.Count;
         return new(
             state.ClusterId,
@@ -73,6 +73,12 @@ public static class SnapshotWriter
             }
 
             WriteLifetimes(t);
+            foreach (var reader in t.Readers)
+            {
+                w = blocks.Begin(RecordKind.Reader);
+                RecordFormat.Write(ref w, reader);
+                blocks.End(ref w);
+            }
         }
 
         private void WriteLifetimes(in Tables t)

@@ -271,6 +271,7 @@ public static partial class Invariants
             foreach (var (key, keyed) in _t.KeyedOutcomes) draft.PutKeyedOutcome(key, keyed);
             RebuildValues(draft);
             RebuildLifetimes(draft);
+            foreach (var reader in _t.Readers) draft.PutReader(reader);
             return draft;
         }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 
 namespace Membership.State;
@@ -11,6 +12,9 @@ public sealed class MembershipState
 {
     /// <summary>The newest state version that this library knows.</summary>
     public const uint NewestVersion = Limits.KnownStateVersion;
+
+    /// <summary>The first state version that can list <see cref="Readers"/>.</summary>
+    public const uint ReadersSinceVersion = StateVersions.Readers;
 
     // New clusters start with the oldest version, because the founding replicas can have different library versions. The leader raises the version
     // when all replicas know a newer one.
@@ -85,6 +89,9 @@ public sealed class MembershipState
 
     /// <summary>The number of records of each kind.</summary>
     public StateCounts Counts => StateCounts.Of(this);
+
+    /// <summary>The readers of the cluster, ordered by id.</summary>
+    public ImmutableArray<ListedReader> Readers => Tables.Readers;
 
     /// <summary>The number of audit records in the state.</summary>
     public int AuditCount => Tables.Audit.Count;

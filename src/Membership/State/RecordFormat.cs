@@ -265,4 +265,5 @@ internal enum RecordKind : byte
     MemberEnd = 18,
     JoinKey = 19,
     JoinRequest = 20,
+    Reader = 21,
 }

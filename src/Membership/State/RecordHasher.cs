@@ -124,6 +124,13 @@ internal sealed class RecordHasher
         return End(ref writer);
     }
 
+    public UInt128 Hash(ListedReader reader)
+    {
+        var writer = Begin(RecordKind.Reader);
+        RecordFormat.Write(ref writer, reader);
+        return End(ref writer);
+    }
+
     public UInt128 HashValueEvent(ReadOnlySpan<byte> encoded)
     {
         var writer = Begin(RecordKind.ValueEvent);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Membership.Audit;
 using Membership.Collections;
 
@@ -33,6 +34,13 @@ internal struct Tables
     public EndTables Ends;
 
     public JoinTables Joins;
+
+    /// <summary>The readers, ordered by id. The array never changes in place.</summary>
+    public ImmutableArray<ListedReader> Readers
+    {
+        readonly get => field.IsDefault ? [] : field;
+        set;
+    }
 
     /// <summary>The latest audit records, as of the last published state.</summary>
     public AuditTrail Audit;

@@ -19,7 +19,7 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
     private const string Policy = """{ "version":1, "rules":[ 7 ] }""";
 
     // Other tests cover these commands, because they concern the whole cluster.
-    private static readonly string[] Elsewhere = ["watch", "cluster_status", "cluster_add", "cluster_remove", "cluster_transfer"];
+    private static readonly string[] Elsewhere = ["watch", "cluster_status", "cluster_add", "cluster_add_reader", "cluster_remove", "cluster_transfer"];
 
     private static readonly string[] TagsAB = ["a", "b"];
     private static readonly int[] Ports = [22, 443];

@@ -15,7 +15,7 @@ namespace Membership.Cluster.Tests.ClientProtocol;
 public sealed class SameAnswersTests(ITestOutputHelper output)
 {
     // These commands describe the replicas.
-    private static readonly string[] Elsewhere = ["cluster_status", "cluster_add", "cluster_remove", "cluster_transfer"];
+    private static readonly string[] Elsewhere = ["cluster_status", "cluster_add", "cluster_add_reader", "cluster_remove", "cluster_transfer"];
 
     [Fact]
     public async Task A_lagging_follower_gives_the_same_answers_as_the_leader()

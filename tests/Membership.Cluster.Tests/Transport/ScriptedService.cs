@@ -46,6 +46,9 @@ internal sealed class ScriptedService : IPeerService
     /// <summary>When false, no caller is a member of the cluster or may change it.</summary>
     public bool HasMembers { get; set; } = true;
 
+    /// <summary>When true, every caller is a listed reader.</summary>
+    public bool HasReaders { get; set; }
+
     public SnapshotStore? Snapshots { get; set; }
 
     public RemovedNotice? Removed { get; private set; }
@@ -70,6 +73,8 @@ internal sealed class ScriptedService : IPeerService
     }
 
     public bool IsMember(string replicaId) => HasMembers;
+
+    public bool IsReader(string replicaId) => HasReaders;
 
     public ValueTask<bool> MayChangeClusterAsync(string? adminToken, CancellationToken cancellationToken) => new(false);
 

@@ -11,7 +11,7 @@ public sealed class CommandTests(SharedReplica shared)
 {
     private static readonly string[] Elsewhere =
     [
-        "watch", "cluster_status", "cluster_add", "cluster_remove", "cluster_transfer", "snapshot_read", "run_transaction", "dry_run", "add_member_tags",
+        "watch", "cluster_status", "cluster_add", "cluster_add_reader", "cluster_remove", "cluster_transfer", "snapshot_read", "run_transaction", "dry_run", "add_member_tags",
         "remove_member_tags", "declare_value", "set_value", "remove_value", "get_value", "find_value", "list_values", "list_value_declarations",
         "set_member", "set_member_expiry", "set_node_expiry", "set_node_ephemeral", "renew_node", "create_join_key", "revoke_join_key", "join_with_key",
         "request_join", "decide_join_request", "withdraw_join_request", "rotate_signing_key", "list_join_keys", "list_join_requests", "get_certificate",
@@ -100,6 +100,9 @@ public sealed class CommandTests(SharedReplica shared)
     [InlineData(Code.ReplicaNotFound, """{"type":"cluster_remove","replica":"r9","admin_token":"the-admin-token"}""")]
     [InlineData(Code.ReplicaNotFound, """{"type":"cluster_transfer","replica":"r9","admin_token":"the-admin-token"}""")]
     [InlineData(Code.ReplicaNotReady, """{"type":"cluster_transfer","admin_token":"the-admin-token"}""")]
+    [InlineData(Code.ReplicaInUse, """{"type":"cluster_add_reader","replica":"r1","peer_address":"127.0.0.1:2","admin_token":"the-admin-token"}""")]
+    [InlineData(Code.InvalidArgument, """{"type":"cluster_add_reader","replica":"R9","peer_address":"127.0.0.1:2","admin_token":"the-admin-token"}""")]
+    [InlineData(Code.InvalidArgument, """{"type":"cluster_add_reader","replica":"r9","peer_address":"127.0.0.1","admin_token":"the-admin-token"}""")]
     [InlineData(Code.ReplicaInUse, """{"type":"cluster_add","replica":"r1","raft_address":"127.0.0.1:1","peer_address":"127.0.0.1:2","admin_token":"the-admin-token"}""")]
     [InlineData(Code.InvalidArgument, """{"type":"cluster_add","replica":"R9","raft_address":"127.0.0.1:1","peer_address":"127.0.0.1:2","admin_token":"the-admin-token"}""")]
     [InlineData(Code.InvalidArgument, """{"type":"cluster_add","replica":"r9","raft_address":"127.0.0.1","peer_address":"127.0.0.1:2","admin_token":"the-admin-token"}""")]

@@ -84,6 +84,7 @@ public sealed class CredentialTableTests
         watch                   ok                 ok
         cluster_status          admin_required     admin_required
         cluster_add             admin_required     admin_required
+        cluster_add_reader      admin_required     admin_required
         cluster_remove          admin_required     admin_required
         cluster_transfer        admin_required     admin_required
         snapshot_read           admin_required     admin_required

@@ -78,6 +78,7 @@ internal static class CommandTable
         "watch from_revision:uint64 network_id:uint16? node_id:uint32? actions:texts? max:count wait_ms:wait",
         "cluster_status",
         "cluster_add replica:text raft_address:text peer_address:text",
+        "cluster_add_reader replica:text peer_address:text",
         "cluster_remove replica:text",
         "cluster_transfer replica:text?",
         "snapshot_read index:int64? offset:int64 length:piece",

@@ -34,6 +34,7 @@ public sealed class QueryRequestTests
                 new GetNode(Alice) { Consistency = Consistency.Stale, NamesConsistency = true, MaxLagMs = 50, MinRevision = ulong.MaxValue }),
             ("""{"type":"cluster_status"}""", new ClusterStatus()),
             ("""{"type":"cluster_add","replica":"c","raft_address":"h:1","peer_address":"h:2"}""", new ClusterAdd("c", "h:1", "h:2")),
+            ("""{"type":"cluster_add_reader","replica":"c","peer_address":"h:2"}""", new ClusterAddReader("c", "h:2")),
             ("""{"type":"cluster_remove","replica":"c"}""", new ClusterRemove("c")),
             ("""{"type":"cluster_transfer"}""", new ClusterTransfer(null)),
             ("""{"type":"snapshot_read","offset":0,"length":1048576}""", new SnapshotRead(null, 0, 1_048_576)),

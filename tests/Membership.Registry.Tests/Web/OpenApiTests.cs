@@ -105,6 +105,10 @@ public sealed class OpenApiTests(SharedReplica shared)
         var replica = Ok(await client.AdminAsync("cluster_status")).Fields.GetProperty("replicas")[0];
         Ok(await client.AdminAsync(
             "cluster_add", ("replica", self), ("raft_address", replica.GetProperty("raft_address")), ("peer_address", replica.GetProperty("peer_address"))));
+        using var closed = new ClosedPort();
+        Ok(await client.AdminAsync("cluster_add_reader", ("replica", "far"), ("peer_address", $"{closed}")));
+        Ok(await client.AdminAsync("cluster_status"));
+        Ok(await client.AdminAsync("cluster_remove", ("replica", "far")));
     }
 
     [Fact]

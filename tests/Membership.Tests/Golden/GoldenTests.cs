@@ -24,6 +24,7 @@ public sealed class GoldenTests
         ["story.version4"] = GoldenStory.LogOfVersion4,
         ["story.version5"] = GoldenStory.LogOfVersion5,
         ["story.version7"] = GoldenStory.LogOfVersion7,
+        ["story.version8"] = GoldenStory.LogOfVersion8,
     };
 
     public static TheoryData<string> StoryNames => [.. Stories.Keys];

@@ -96,6 +96,7 @@ public sealed class CodeTextTests
         too_many_voters: too many
         last_voter: cannot
         not_caught_up: cannot
+        too_many_readers: too many
         not_leader:
         unavailable:
         overloaded:

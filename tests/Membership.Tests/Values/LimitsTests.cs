@@ -58,6 +58,7 @@ public sealed class LimitsTests
             DeclarationsMax = 10_000,
             IdempotencyKeyTtlMs = 86_400_000,
             IdempotencyKeysKept = 262_144,
+            ReadersMax = 100,
         },
         Limits.Production);
 

@@ -42,7 +42,9 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     {
         (_options, _log, _configuration, _connect, Clock, Logger) = (options, log, configuration, connect, clock, logger);
         AuditTrail = log;
-        Id = ClusterMemberId.FromEndPoint(options.Self.RaftEndPoint);
+
+        // A reader may have the address of a former voter. With an id that no address has, no list of voters gives it a vote.
+        Id = options.Reader ? default : ClusterMemberId.FromEndPoint(options.Self.RaftEndPoint);
         _heardAt = _waitsSince = clock.GetTimestamp();
         LeaderChanged += (cluster, leader) =>
         {
@@ -117,7 +119,7 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
         // After a crash, the log can have a committed list of voters that is not stored yet. With the former list, a founder would lead alone.
         IRaftCluster.SetConfigurationStorage(AuditTrail, _configuration);
         await AuditTrail.InitializeAsync(token);
-        await BeginOwnTermAsync(token);
+        if (!_options.Reader) await BeginOwnTermAsync(token);
         await FollowConfigurationAsync(token);
         await base.StartAsync(token);
     }

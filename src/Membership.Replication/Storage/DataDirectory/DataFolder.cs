@@ -57,7 +57,7 @@ internal sealed class DataFolder : IDisposable
 
     /// <summary>Creates the folder if necessary, locks it, and checks its owner.</summary>
     /// <exception cref="DataFolderException">The folder is in use, damaged, or belongs to another replica.</exception>
-    public static DataFolder Open(string path, string clusterId, string replicaId, string? secretId)
+    public static DataFolder Open(string path, string clusterId, string replicaId, string? secretId, bool isReader)
     {
         var layout = new DataFolderLayout(System.IO.Path.GetFullPath(path));
         var folder = new DataFolder(layout, Lock(layout));
@@ -71,6 +71,7 @@ internal sealed class DataFolder : IDisposable
             else folder.CheckEmpty();
             folder.CheckLog();
             folder.CheckNotRemoved();
+            folder.CheckRole(isReader);
             folder.UpgradeFormat(takesSecret);
             return folder;
         }
@@ -217,6 +218,17 @@ internal sealed class DataFolder : IDisposable
             Path,
             $"its file 'log/{LogFolder.FormatFile}': it is missing or empty, so the log is lost, with the replica's vote and its acknowledged entries. "
             + LogOpenException.AfterDamage);
+    }
+
+    // A voter that ran as a reader would be missing from elections. A reader's log has no record of votes.
+    private void CheckRole(bool isReader)
+    {
+        if (Meta is null || Meta.IsReader == isReader) return;
+        var (owner, wanted) = isReader ? ("voter", "reader") : ("reader", "voter");
+        throw new DataFolderException(
+            DataFolderProblem.OtherRole,
+            Path,
+            $"it belongs to a {owner}, but the replica was started as a {wanted}. Correct the option Reader, or remove the replica and empty the folder.");
     }
 
     private void CheckNotRemoved()

@@ -51,6 +51,7 @@ public sealed class DataFolderException : Exception
         DataFolderProblem.OtherCluster => "folder_other_cluster",
         DataFolderProblem.OtherReplica => "folder_other_replica",
         DataFolderProblem.OtherSecret => "folder_other_secret",
+        DataFolderProblem.OtherRole => "folder_other_role",
         DataFolderProblem.NewerFormat => "folder_newer_format",
         DataFolderProblem.Empty => "folder_empty",
         DataFolderProblem.Locked => "folder_locked",
@@ -93,4 +94,7 @@ public enum DataFolderProblem
 
     /// <summary><c>folder_unusable</c>: the folder cannot be read or written, because of its permissions or a read-only file system.</summary>
     Unusable,
+
+    /// <summary><c>folder_other_role</c>: a reader was started on the folder of a voter, or a voter on the folder of a reader.</summary>
+    OtherRole,
 }

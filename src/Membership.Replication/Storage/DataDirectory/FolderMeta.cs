@@ -29,6 +29,14 @@ internal sealed record FolderMeta(
     private const int FirstWithChecksum = 2;
     private const string EmptyChecksum = "0000000000000000";
 
+    /// <summary>True when the folder belongs to a reader.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsReader { get; init; }
+
+    /// <summary>The index of the state that first served this reader; 0 before that. If a later state does not list the reader, it was removed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ListedAt { get; init; }
+
     /// <summary>The XxHash3 of the file, computed with zeros in place of this value. It is the last field, so that it can be located.</summary>
     [JsonPropertyOrder(int.MaxValue)]
     public string? Checksum { get; init; }

@@ -126,6 +126,9 @@ internal sealed class ReplicaDirectory
     /// <summary>Returns a replica by its id; null when it is unknown.</summary>
     public ReplicaAddress? Find(string? replicaId) => replicaId is null ? null : _known.GetValueOrDefault(replicaId)?.Address;
 
+    /// <summary>The ids of the voters; empty while this replica does not know them.</summary>
+    public IReadOnlySet<string> Voters => _voters;
+
     /// <summary>Returns true when a replica is a voter or is being added. Also true while this replica does not know the voters yet.</summary>
     public bool IsMember(string replicaId) => _voters.IsEmpty || _voters.Contains(replicaId)
         || (_invited.TryGetValue(replicaId, out var until) && !until.IsOver);

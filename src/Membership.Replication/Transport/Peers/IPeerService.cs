@@ -16,6 +16,9 @@ internal interface IPeerService
     /// <summary>Returns true when a replica is a member of the cluster. <see cref="PeerCalls"/> declares what other replicas may do.</summary>
     bool IsMember(string replicaId);
 
+    /// <summary>Returns true when the cluster lists a replica as a reader.</summary>
+    bool IsReader(string replicaId);
+
     /// <summary>
     /// Returns true when a replica that is not a member may change the cluster. It must send the token of an admin. If this replica serves no clients, it
     /// cannot check tokens. In that case a certificate of the cluster's authority is sufficient, unless the replicas share a key.

@@ -16,6 +16,9 @@ internal sealed record PeerCall<TArguments, TResult>(string Name, PeerValue<TArg
     /// <summary>True when a replica that is not a member of the cluster may call. Otherwise such a replica receives an error.</summary>
     public bool IsOpen { get; init; }
 
+    /// <summary>True when a listed reader may call, although it is not a member.</summary>
+    public bool IsForReaders { get; init; }
+
     /// <summary>Throws when the arguments exceed a limit. The answering replica runs this check before the handler.</summary>
     public Action<TArguments>? Check { get; init; }
 

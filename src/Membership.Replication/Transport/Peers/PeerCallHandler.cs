@@ -52,7 +52,7 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
         Func<PeerCallHandler, TArguments, CancellationToken, ValueTask<TResult>> answer,
         CancellationToken token)
     {
-        if (!call.IsOpen && !IsServed()) throw new RpcException("It takes no part in the cluster.");
+        if (!call.IsOpen && !IsServed(call.IsForReaders)) throw new RpcException("It takes no part in the cluster.");
         try
         {
             call.Check?.Invoke(arguments);
@@ -66,10 +66,10 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
         }
     }
 
-    /// <summary>Returns <see cref="IsMember"/>, and logs the first refusal.</summary>
-    public bool IsServed()
+    /// <summary>Returns true for a member, and for a reader if the call is one for readers. Logs the first refusal.</summary>
+    public bool IsServed(bool isForReaders = false)
     {
-        if (IsMember) return true;
+        if (IsMember || (isForReaders && service.IsReader(peer.ReplicaId))) return true;
         if (Interlocked.Exchange(ref _isRefused, 1) == 0) logger.PeerIsNoMember(peer.ToString());
         return false;
     }
@@ -91,7 +91,7 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
 
     private async Task<ForwardResult> ForwardBatchAsync(byte[] batch, int[]? groups, int deadlineMs)
     {
-        if (!IsServed()) return ForwardResult.Refused("it takes no part in the cluster");
+        if (!IsServed(isForReaders: true)) return ForwardResult.Refused("it takes no part in the cluster");
         ReadOnlyMemory<byte>[] proposals;
         try
         {

@@ -29,7 +29,8 @@ internal abstract class PeerCalls(PeerAddress address)
     public static readonly PeerCall<(byte[] Batch, int[]? Groups, int DeadlineMs), byte[]> ForwardGroups =
         new("ForwardGroupsAsync", Arguments(Bytes, Optional(ArrayOf(I32)), I32), Bytes) { IsOpen = true };
 
-    public static readonly PeerCall<ValueTuple, ReadIndexResult> ConfirmReadIndex = new("ConfirmReadIndexAsync", NoArguments, ReadIndexResult.Format);
+    public static readonly PeerCall<ValueTuple, ReadIndexResult> ConfirmReadIndex =
+        new("ConfirmReadIndexAsync", NoArguments, ReadIndexResult.Format) { IsForReaders = true };
 
     /// <summary>
     /// Returns the index that must be applied before a read. The result contains no index unless a majority has confirmed, since the call began, that the peer
@@ -47,7 +48,7 @@ internal abstract class PeerCalls(PeerAddress address)
     /// <summary>Returns the peer's wall clock in Unix milliseconds.</summary>
     public Task<long> GetClockAsync(CancellationToken token = default) => CallAsync(GetClock, default, token);
 
-    public static readonly PeerCall<byte[], bool> HasSnapshot = new("HasSnapshotAsync", Bytes, Flag);
+    public static readonly PeerCall<byte[], bool> HasSnapshot = new("HasSnapshotAsync", Bytes, Flag) { IsForReaders = true };
 
     /// <inheritdoc cref="ISnapshotSource.HasSnapshotAsync"/>
     public Task<bool> HasSnapshotAsync(SnapshotHash hash, CancellationToken token = default) => CallAsync(HasSnapshot, hash.ToArray(), token);
@@ -55,6 +56,7 @@ internal abstract class PeerCalls(PeerAddress address)
     public static readonly PeerCall<(byte[] Hash, long Offset, int Length), byte[]?> ReadSnapshotChunk =
         new("ReadSnapshotChunkAsync", Arguments(Bytes, I64, I32), Optional(Bytes))
         {
+            IsForReaders = true,
             Check = chunk =>
             {
                 ArgumentOutOfRangeException.ThrowIfNegative(chunk.Offset);
@@ -112,12 +114,13 @@ internal abstract class PeerCalls(PeerAddress address)
     /// <returns>False when the peer must not be added: it has another incarnation, or is already a voter.</returns>
     public Task<bool> AdmitAsync(VoteOffer offer, CancellationToken token = default) => CallAsync(Admit, offer, token);
 
-    public static readonly PeerCall<ValueTuple, PeerCheckpoint[]> GetCheckpoints = new("GetCheckpointsAsync", NoArguments, ArrayOf(PeerCheckpoint.Format));
+    public static readonly PeerCall<ValueTuple, PeerCheckpoint[]> GetCheckpoints =
+        new("GetCheckpointsAsync", NoArguments, ArrayOf(PeerCheckpoint.Format)) { IsForReaders = true };
 
     /// <summary>Returns the digests of the peer's state at the latest checkpoints, oldest first.</summary>
     public Task<PeerCheckpoint[]> GetCheckpointsAsync(CancellationToken token = default) => CallAsync(GetCheckpoints, default, token);
 
-    public static readonly PeerCall<ValueTuple, bool> RequestCheckpoint = new("RequestCheckpointAsync", NoArguments, Flag);
+    public static readonly PeerCall<ValueTuple, bool> RequestCheckpoint = new("RequestCheckpointAsync", NoArguments, Flag) { IsForReaders = true };
 
     /// <summary>Requests a new checkpoint, so that this replica can compare its state with those of the others.</summary>
     /// <returns>False when the peer does not lead. The request then has no effect.</returns>
@@ -153,11 +156,31 @@ internal abstract class PeerCalls(PeerAddress address)
     public Task<bool> FetchSnapshotAsync(long term, ReadOnlyMemory<byte> pointer, CancellationToken token = default) =>
         CallAsync(FetchSnapshot, (term, pointer.ToArray()), token);
 
-    public static readonly PeerCall<long, byte[]?> OfferSnapshot = new("OfferSnapshotAsync", I64, Optional(Bytes));
+    public static readonly PeerCall<long, byte[]?> OfferSnapshot = new("OfferSnapshotAsync", I64, Optional(Bytes)) { IsForReaders = true };
 
     /// <summary>Returns a snapshot with at least this index, which the peer keeps for a while; null when the peer has none or must not serve it.</summary>
     /// <exception cref="InvalidDataException">The answer is not a valid pointer.</exception>
     /// <exception cref="UnsupportedFormatException">The peer uses a newer version of the library.</exception>
     public async Task<SnapshotPointer?> OfferSnapshotAsync(long index, CancellationToken token = default) =>
         await CallAsync(OfferSnapshot, index, token) is { } pointer ? SnapshotPointer.Decode(new(pointer)) : null;
+
+    public static readonly PeerCall<PullRequest, PullAnswer> Pull = new("PullAsync", PullRequest.Format, PullAnswer.Format)
+    {
+        IsOpen = true,
+        Check = request =>
+        {
+            ArgumentOutOfRangeException.ThrowIfNegative(request.Index);
+            ArgumentOutOfRangeException.ThrowIfEqual(request.Index, long.MaxValue);
+            ArgumentOutOfRangeException.ThrowIfNegative(request.Offset);
+            ArgumentOutOfRangeException.ThrowIfNegative(request.BytesMax);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(request.BytesMax, PeerCallHandler.ChunkBytesMax);
+        },
+        Guard = (caller, request, handler, token) => handler(request with { Reader = caller.ReplicaId }, token),
+    };
+
+    /// <summary>
+    /// Returns the committed entries that this reader lacks, and waits a moment if there are none. The handler checks the caller, because a refusal is a
+    /// result: the reader must learn whether it was removed.
+    /// </summary>
+    public Task<PullAnswer> PullAsync(PullRequest request, CancellationToken token = default) => CallAsync(Pull, request, token);
 }

@@ -34,8 +34,11 @@ internal sealed record PeerOptions
     /// <summary>The maximum back-off between connection attempts.</summary>
     public TimeSpan BackOffMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The maximum number of connections to a server, including those in their handshake. Further ones are closed at once.</summary>
-    public int ConnectionsMax { get; init; } = 64;
+    /// <summary>
+    /// The maximum number of connections to a server, including those in their handshake. Further ones are closed at once. A reader needs one connection. The
+    /// limit has room for a second one, because a broken connection stays open for a while.
+    /// </summary>
+    public int ConnectionsMax { get; init; } = 64 + 2 * Limits.Production.ReadersMax;
 
     /// <summary>
     /// The maximum number of concurrent requests on a connection. When this number is reached, the server reads no further request until it has answered one.

@@ -84,6 +84,9 @@ internal enum ClusterChangeKind
 
     /// <summary>Transfer leadership to another replica.</summary>
     Transfer = 3,
+
+    /// <summary>Add a replica as a reader.</summary>
+    AddReader = 4,
 }
 
 /// <summary>A change of the cluster, as it is sent to the leader.</summary>
@@ -105,6 +108,8 @@ internal sealed record ClusterChange(int Kind, string? ReplicaId, string? Addres
     public override string ToString() => $"{(ClusterChangeKind)Kind} {ReplicaId}";
 
     public static ClusterChange Add(ReplicaAddress replica) => new((int)ClusterChangeKind.Add, replica.Id, new KnownReplica(replica, 0).ToText());
+
+    public static ClusterChange AddReader(ReplicaAddress reader) => Add(reader) with { Kind = (int)ClusterChangeKind.AddReader };
 
     public static ClusterChange Remove(string replicaId) => new((int)ClusterChangeKind.Remove, replicaId);
 

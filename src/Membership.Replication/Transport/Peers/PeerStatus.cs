@@ -63,6 +63,15 @@ internal sealed record PeerStatus
     /// <summary>True when the replica is a voter in its current configuration.</summary>
     public bool IsVoter { get; init; }
 
+    /// <summary>True when the replica runs as a reader.</summary>
+    public bool IsReader { get; init; }
+
+    /// <summary>The replica from which a reader copies the log; null when there is none.</summary>
+    public string? Source { get; init; }
+
+    /// <summary>The age of a reader's state in milliseconds; null for a voter, and for a reader without a state.</summary>
+    public long? AgeMs { get; init; }
+
     /// <summary>The reason why the replica has no vote, as <see cref="MissingVote.Code"/>; null when it has a vote or waits to be added.</summary>
     public string? MissingVote { get; init; }
 
@@ -145,6 +154,9 @@ internal sealed record PeerStatus
         .With(nameof(Renewal), OptionalText, s => s.Renewal, (s, value) => s with { Renewal = value })
         .With(nameof(IsClosed), Flag, s => s.IsClosed, (s, value) => s with { IsClosed = value })
         .With(nameof(Fault), OptionalText, s => s.Fault, (s, value) => s with { Fault = value })
+        .With(nameof(IsReader), Flag, s => s.IsReader, (s, value) => s with { IsReader = value })
+        .With(nameof(Source), OptionalText, s => s.Source, (s, value) => s with { Source = value })
+        .With(nameof(AgeMs), OptionalNumber(I64), s => s.AgeMs, (s, value) => s with { AgeMs = value })
         .Build(s => s.ReplicaId.Length > 0 ? null : "a status without a replica id");
 }
 

@@ -1,0 +1,190 @@
+using Membership.Replication.Maintenance;
+using Membership.Replication.Raft;
+using Membership.Replication.Storage;
+using Membership.Replication.Telemetry;
+using Membership.Replication.Transport;
+using Microsoft.Extensions.Logging;
+
+namespace Membership.Replication.Readers;
+
+/// <summary>Keeps a reader up to date: asks one source after another for committed entries, and learns the leader from the answers.</summary>
+/// <remarks>The properties are thread-safe.</remarks>
+internal sealed class LogPuller(
+    string self, LogCopy copy, SourceChoice sources, Freshness freshness, PeerSet peers, Action leaderChanged, TimeProvider time, ILogger logger)
+{
+    private const int BytesMin = 16 << 10;
+
+    // An older mark shows that the source reaches no leader.
+    private static readonly TimeSpan FreshMax = TimeSpan.FromSeconds(3);
+
+    // The time for which a source may be without a fresh mark. A voter creates its first mark only after the first request.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ProbePeriod = TimeSpan.FromSeconds(1);
+
+    private readonly LogThrottle _lines = new(LogThrottle.AbsencePause, time);
+    private volatile string[] _via = [];
+    private volatile string? _leader;
+    private Deadline _leaderUntil;
+    private Deadline _sourceUntil;
+    private long _servedAt;
+    private int _bytesMax = 4 * BytesMin;
+
+    /// <summary>The id of the leader; null when no source has recently named one.</summary>
+    public string? Leader => _leader;
+
+    /// <summary>The source of this reader, the source of that source, and so on up to a voter; empty while no source serves this reader.</summary>
+    public string[] Via => _via;
+
+    /// <summary>Copies the log until the token is cancelled.</summary>
+    /// <exception cref="ReplicaFaultException">The reader must stop for good.</exception>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        for (string? former = null; ;)
+        {
+            var source = sources.Current;
+            if (source != former) (former, _sourceUntil) = (source, Deadline.After(Patience, time));
+            var problem = await TryPullAsync(source, stop);
+            if (_leaderUntil.IsOver) SetLeader(null);
+            if (problem is null) continue;
+            if (_lines.IsDue($"{source} {problem}")) logger.SourceFails(source, problem);
+            _via = [];
+            sources.Leave(source);
+            await time.PauseAsync(PauseAfterFailure, stop);
+        }
+    }
+
+    /// <summary>Returns to a preferred source when it works again. The loop is a separate one, so that a silent source delays no entry.</summary>
+    public async Task ProbeAsync(CancellationToken stop)
+    {
+        var ticker = new Ticker(ProbePeriod, time);
+        while (await ticker.NextAsync(stop))
+        {
+            foreach (var source in sources.Better.ToArray())
+            {
+                if (!await IsWorkingAsync(source, stop)) continue;
+                sources.Current = source;
+                break;
+            }
+        }
+    }
+
+    private static bool IsFresh(PullAnswer answer) => answer.FreshAgeMs < FreshMax.TotalMilliseconds;
+
+    private async Task<bool> IsWorkingAsync(string source, CancellationToken stop)
+    {
+        try
+        {
+            var answer = await AskAsync(source, copy.NextRequest(bytesMax: 0), stop);
+            return FindProblem(answer) is null && IsFresh(answer);
+        }
+        catch (PeerUnavailableException)
+        {
+            return false;
+        }
+    }
+
+    // Returns the reason why the reader must try another source; null when the source works.
+    private async Task<string?> TryPullAsync(string source, CancellationToken stop)
+    {
+        try
+        {
+            return await PullAsync(source, stop);
+        }
+        catch (PeerUnavailableException e) when (e.InnerException is RpcException { IsUnknownCall: true })
+        {
+            return "it runs a release without readers";
+        }
+        catch (LogFailedException e)
+        {
+            throw new ReplicaFaultException(LogWatch.FaultOf(e));
+        }
+        catch (UnsupportedFormatException e)
+        {
+            throw new ReplicaFaultException(new(ReplicaFaultKind.UnsupportedFormat, e.Message, e));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or SnapshotNotReadyException)
+        {
+            if (e.InnerException is TimeoutException) _bytesMax = BytesMin;
+            return e.Message.TrimEnd('.');
+        }
+    }
+
+    private async Task<string?> PullAsync(string source, CancellationToken stop)
+    {
+        var (request, sent) = (copy.NextRequest(_bytesMax), time.GetTimestamp());
+        var answer = await AskAsync(source, request, stop);
+        if (FindFault(source, request, answer) is { } fault) throw new ReplicaFaultException(fault);
+        if (FindProblem(answer) is { } problem) return problem;
+        AdaptSize(time.GetElapsedTime(sent) - TimeSpan.FromMilliseconds(answer.HeldMs));
+        if (_via.FirstOrDefault() != source && _lines.IsDue(source)) logger.CopiesFrom(source);
+        _via = [source, .. answer.Via];
+        _servedAt = long.Max(_servedAt, answer.StateIndex);
+
+        // The request arrived after it was sent, so this moment is not later than the true moment of the mark. No two clocks are compared.
+        if (answer.FreshAgeMs is { } age)
+            freshness.Add(new(answer.FreshIndex, long.Min(sent + (long)((answer.HeldMs - age) / 1e3 * time.TimestampFrequency), time.GetTimestamp())));
+        await copy.StoreAsync(answer, stop);
+        if (request.VotersIndex < 0 && answer.Voters is not null) sources.OnFirstVoters();
+        if (answer is { Leader: not null } && IsFresh(answer) && answer.Term >= copy.Term)
+        {
+            _leaderUntil = Deadline.After(FreshMax, time);
+            SetLeader(answer.Leader);
+        }
+
+        if (answer.Entries.Length > 0 || answer.Snapshot is not null || (answer.Leader is not null && IsFresh(answer))) _sourceUntil = Deadline.After(Patience, time);
+        if (!_sourceUntil.IsOver) return null;
+        _sourceUntil = Deadline.After(Patience, time);
+        return "it reaches no leader";
+    }
+
+    // The call itself continues after the limit. If it stays without an answer, the channel closes its connection.
+    private async Task<PullAnswer> AskAsync(string source, PullRequest request, CancellationToken stop)
+    {
+        var peer = peers.Find(source) ?? throw new PeerUnavailableException("its address is not known");
+        var call = peer.PullAsync(request, stop);
+        try
+        {
+            return await call.WaitAsync(AnswerMax, time, stop);
+        }
+        catch (TimeoutException e)
+        {
+            _ = call.ContinueWith(static ended => _ = ended.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+            throw new PeerUnavailableException("it does not answer in time", e);
+        }
+    }
+
+    private ReplicaFault? FindFault(string source, PullRequest request, PullAnswer answer) => answer.Verdict switch
+    {
+        // A source with an older state may only have missed the addition.
+        PullVerdict.Unlisted when copy.ListedAt > 0 && answer.StateIndex >= long.Max(copy.ListedAt, _servedAt) =>
+            new(ReplicaFaultKind.Removed, $"The cluster removed this reader: '{source}' no longer lists it at index {answer.StateIndex}."),
+        PullVerdict.OtherHistory => new(
+            ReplicaFaultKind.HistoryLost,
+            $"The voter '{source}' lacks the entry {request.Index} of term {request.Term}, which was committed: the cluster has lost committed changes."),
+        _ => null,
+    };
+
+    private string? FindProblem(PullAnswer answer) => answer.Verdict switch
+    {
+        PullVerdict.Served => answer.Via.Contains(self) ? "it copies the log from this reader" : null,
+        PullVerdict.Unlisted => $"it does not list this reader. Add it with 'membership cluster add-reader {self} ADDRESS'",
+        _ => "it does not serve now",
+    };
+
+    // Other calls to the source wait behind an answer, so an answer should take less than a second.
+    private void AdaptSize(TimeSpan took)
+    {
+        if (took > AnswerMax / 2) _bytesMax = int.Max(_bytesMax / 2, BytesMin);
+        else if (took < AnswerMax / 4) _bytesMax = int.Min(_bytesMax * 2, PeerCallHandler.ChunkBytesMax);
+    }
+
+    // The same leader is reported again, because its address may have arrived only with the last answer.
+    private void SetLeader(string? leader)
+    {
+        _leader = leader;
+        leaderChanged();
+    }
+}

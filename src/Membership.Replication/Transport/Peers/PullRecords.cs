@@ -1,0 +1,122 @@
+using MessagePack;
+using static Membership.Replication.Transport.PeerValues;
+
+namespace Membership.Replication.Transport;
+
+/// <summary>The request of a reader for committed entries.</summary>
+/// <param name="Index">The index of the reader's last entry.</param>
+/// <param name="Term">The term of that entry.</param>
+/// <param name="BytesMax">The greatest size of the entries. With 0, the answer has no entries, and only describes the source.</param>
+internal sealed record PullRequest(long Index, long Term, int BytesMax)
+{
+    /// <summary>The wire format.</summary>
+    public static readonly PeerValue<PullRequest> Format = new PeerRecord<PullRequest>(new(0, 0, 0))
+        .With(nameof(Index), I64, p => p.Index, (p, value) => p with { Index = value })
+        .With(nameof(Term), I64, p => p.Term, (p, value) => p with { Term = value })
+        .With(nameof(BytesMax), I32, p => p.BytesMax, (p, value) => p with { BytesMax = value })
+        .With(nameof(Offset), I32, p => p.Offset, (p, value) => p with { Offset = value })
+        .With(nameof(VotersIndex), I64, p => p.VotersIndex, (p, value) => p with { VotersIndex = value })
+        .Build();
+
+    /// <summary>The number of bytes of the next entry that the reader already has.</summary>
+    public int Offset { get; init; }
+
+    /// <summary>The log index of the voters that the reader knows; -1 when it knows none.</summary>
+    public long VotersIndex { get; init; }
+
+    /// <summary>The id of the caller. It comes from the connection, and is not part of the wire format.</summary>
+    public string Reader { get; init; } = "";
+}
+
+/// <summary>The kinds of answers to a <see cref="PullRequest"/>. The numbers are part of the wire format and must never be reused.</summary>
+internal enum PullVerdict
+{
+    /// <summary>The source is starting, has stopped, or doubts its state.</summary>
+    Unavailable = 0,
+
+    /// <summary>The source serves the reader.</summary>
+    Served = 1,
+
+    /// <summary>The state of the source does not list the reader.</summary>
+    Unlisted = 2,
+
+    /// <summary>The source is a voter, and the reader's last entry is not part of the cluster's history.</summary>
+    OtherHistory = 3,
+}
+
+/// <summary>The answer to a <see cref="PullRequest"/>. A refusal contains at most <see cref="StateIndex"/>.</summary>
+internal sealed record PullAnswer(PullVerdict Verdict)
+{
+    private static readonly PeerValue<RaftEntry> EntryFormat = new(WriteEntry, ReadEntry);
+
+    /// <summary>The wire format.</summary>
+    public static readonly PeerValue<PullAnswer> Format = new PeerRecord<PullAnswer>(new(PullVerdict.Unavailable))
+        .With(nameof(Verdict), I32, a => (int)a.Verdict, (a, value) => a with { Verdict = (PullVerdict)value })
+        .With(nameof(StateIndex), I64, a => a.StateIndex, (a, value) => a with { StateIndex = value })
+        .With(nameof(Term), I64, a => a.Term, (a, value) => a with { Term = value })
+        .With(nameof(Leader), OptionalText, a => a.Leader, (a, value) => a with { Leader = value })
+        .With(nameof(Via), ArrayOf(Text), a => a.Via, (a, value) => a with { Via = value })
+        .With(nameof(FreshIndex), I64, a => a.FreshIndex, (a, value) => a with { FreshIndex = value })
+        .With(nameof(FreshAgeMs), OptionalNumber(I64), a => a.FreshAgeMs, (a, value) => a with { FreshAgeMs = value })
+        .With(nameof(HeldMs), I64, a => a.HeldMs, (a, value) => a with { HeldMs = value })
+        .With(nameof(Voters), Optional(ArrayOf(Text)), a => a.Voters, (a, value) => a with { Voters = value })
+        .With(nameof(VotersIndex), I64, a => a.VotersIndex, (a, value) => a with { VotersIndex = value })
+        .With(nameof(Snapshot), Optional(Bytes), a => a.Snapshot, (a, value) => a with { Snapshot = value })
+        .With(nameof(Entries), ArrayOf(EntryFormat), a => a.Entries, (a, value) => a with { Entries = value })
+        .Build();
+
+    /// <summary>The last index within the state of the source.</summary>
+    public long StateIndex { get; init; }
+
+    /// <summary>The term of the source. No entry and no snapshot of the answer has a later one.</summary>
+    public long Term { get; init; }
+
+    /// <summary>The id of the leader, as far as the source knows.</summary>
+    public string? Leader { get; init; }
+
+    /// <summary>The replicas through which the source receives its entries; empty for a voter.</summary>
+    public string[] Via { get; init; } = [];
+
+    /// <summary>An index that covers every change that was acknowledged more than <see cref="FreshAgeMs"/> before the answer.</summary>
+    public long FreshIndex { get; init; }
+
+    /// <summary>The age of <see cref="FreshIndex"/>; null when the source knows no such index.</summary>
+    public long? FreshAgeMs { get; init; }
+
+    /// <summary>The time between the arrival of the request and the answer.</summary>
+    public long HeldMs { get; init; }
+
+    /// <summary>The voters, each as the text of a known replica; null when the reader knows them.</summary>
+    public string[]? Voters { get; init; }
+
+    /// <summary>The log index of <see cref="Voters"/>.</summary>
+    public long VotersIndex { get; init; }
+
+    /// <summary>The pointer to a snapshot, if the source no longer has the next entry; otherwise null.</summary>
+    public byte[]? Snapshot { get; init; }
+
+    /// <summary>The next entries, or one part of a large entry. The payload of a part is shorter than the length of its entry.</summary>
+    public RaftEntry[] Entries { get; init; } = [];
+
+    // An entry is an array without names, because a distant reader receives thousands of small entries a second.
+    private static void WriteEntry(ref MessagePackWriter w, RaftEntry entry)
+    {
+        w.WriteArrayHeader(5);
+        w.Write(entry.Term);
+        if (entry.CommandId is { } command) w.Write(command);
+        else w.WriteNil();
+        w.Write(entry.IsConfiguration);
+        w.Write(entry.Length ?? entry.Payload.Length);
+        w.Write(entry.Payload.Span);
+    }
+
+    private static RaftEntry ReadEntry(ref MessagePackReader r)
+    {
+        if (r.ReadArrayHeader() != 5) throw new InvalidDataException("an entry with other fields");
+        var (term, command, isConfiguration, length) = (r.ReadInt64(), r.TryReadNil() ? (int?)null : r.ReadInt32(), r.ReadBoolean(), r.ReadInt32());
+        var payload = Bytes.Read(ref r);
+        return length >= payload.Length && length <= MessageReader.MessageBytesMax
+            ? new(term, length, payload) { CommandId = command, IsConfiguration = isConfiguration }
+            : throw new InvalidDataException($"an entry of {length} bytes");
+    }
+}

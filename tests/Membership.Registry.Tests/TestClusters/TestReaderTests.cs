@@ -1,0 +1,38 @@
+using Membership.Client;
+using Membership.Protocol.Requests;
+using Membership.Testing;
+
+namespace Membership.Registry.Tests.TestClusters;
+
+/// <summary>The readers of a test cluster, and the age that their clients see.</summary>
+public sealed class TestReaderTests
+{
+    private static readonly QueryOptions Stale = new() { Consistency = Consistency.Stale };
+
+    [Fact]
+    public async Task A_reader_serves_clients_and_says_how_old_a_stale_answer_is()
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(3);
+        var node = await cluster.AddNodeAsync();
+        var reader = await cluster.AddReaderAsync();
+        Assert.Equal([reader], cluster.Readers);
+        Assert.Equal(2, cluster.Followers.Count);
+        (await reader.Client.CreateNetworkAsync(new() { Creator = node, Name = "ops" })).Require();
+        Assert.True(await reader.Client.GetNodeAsync(node) is { IsDone: true, Age: null });
+        Assert.True(await cluster.Client.GetNodeAsync(node, Stale) is { IsDone: true, Age: null });
+
+        await reader.CutOffAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromHours(1));
+        var stale = await reader.Client.GetNodeAsync(node, Stale);
+        Assert.InRange(stale.Age!.Value, TimeSpan.FromHours(1), TimeSpan.FromHours(2));
+        Assert.Equal(Code.Ok, (await reader.Client.GetNodeAsync(node, Stale with { MaxLagMs = 7_200_000 })).Code);
+        Assert.Equal(Code.Unavailable, (await reader.Client.GetNodeAsync(node, Stale with { MaxLagMs = 60_000 })).Code);
+        Assert.Equal(Code.Unavailable, (await reader.Client.GetNodeAsync(node)).Code);
+
+        await cluster.HealAsync();
+        await cluster.Leader.KillAsync();
+        await reader.RestartAsync();
+        Assert.Equal(Code.Ok, (await reader.Client.GetNodeAsync(node)).Code);
+        Assert.Equal(cluster.Leader.Id, reader.Replica.Status.Leader);
+    }
+}
