@@ -146,7 +146,7 @@ public static class EntryFormat
 }
 
 /// <summary>The content of an entry, with the mutations still encoded. Only one of the fields has a value.</summary>
-internal readonly record struct EntryFrame(EntryBatch? Batch, StateCheckpoint? Checkpoint, uint? StateVersion, ReaderChange? Reader);
+internal readonly record struct EntryFrame(EntryBatch? Batch, StateCheckpoint? Checkpoint, uint? StateVersion, ReaderChange? Reader = null);
 
 /// <summary>The encoded mutations of an entry, and the leader's time.</summary>
 internal readonly record struct EntryBatch(long Time, ArraySegment<ReadOnlyMemory<byte>> Mutations);

@@ -31,7 +31,7 @@ public sealed class ReaderTests
         await replicas.AgreeAsync();
 
         await using var client = replicas.Connect(Cluster, "far");
-        using var key = NodeKey.Generate();
+        using var key = NodeKey.FromSeed(new byte[NodeKey.SeedBytes]);
         var node = (await client.RegisterNodeAsync(key.PublicKey)).Require().Node;
         (await client.GetNodeAsync(node)).Require();
         await Tool.RunUntilOkAsync(() => replicas.RunAsync("health"));

@@ -285,6 +285,7 @@ public sealed class CommandTests
             () => Collect(client.WatchAsync(5, new() { Network = ops, Node = Bob, Actions = ["network.joined"] })));
         await client.GetClusterStatusAsync();
         await client.AddReplicaAsync("d", "127.0.0.1:1", "127.0.0.1:2");
+        await client.AddReaderAsync("far", "127.0.0.1:3");
         await client.RemoveReplicaAsync("d");
         await client.TransferLeadershipAsync();
         await client.CorrectClusterTimeAsync();

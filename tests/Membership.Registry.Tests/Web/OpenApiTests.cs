@@ -112,6 +112,14 @@ public sealed class OpenApiTests(SharedReplica shared)
     }
 
     [Fact]
+    public void The_answer_to_a_query_can_have_the_age_of_a_reader()
+    {
+        var schemas = Membership.Web.OpenApi.OpenApiDocument.Build()["components"]!["schemas"]!;
+        var query = CommandDescriptions.All.Single(command => command.Name == "get_node");
+        Assert.NotNull(schemas[Components.AnswerOf(query)]!["properties"]!["age_ms"]);
+    }
+
+    [Fact]
     public void The_values_of_enumerations_are_listed()
     {
         var schemas = RequestParser.Schemas.ToDictionary();

@@ -1,4 +1,3 @@
-using DotNext.IO;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Membership.Replication.Storage;
@@ -45,40 +44,4 @@ internal readonly record struct RaftAnswer(long Term, byte Result, long LastInde
 {
     public const byte Refused = 0;
     public const byte Granted = 1;
-}
-
-/// <summary>A log entry or a snapshot in a <see cref="RaftRequest"/>.</summary>
-/// <param name="Term">The term of the leader that created the entry.</param>
-/// <param name="Length">The declared length. The payload of an <see cref="EntryPlaceholder"/> is shorter.</param>
-/// <param name="Payload">The bytes.</param>
-internal readonly record struct RaftEntry(long Term, long? Length, ReadOnlyMemory<byte> Payload) : IRaftLogEntry
-{
-    /// <inheritdoc/>
-    public int? CommandId { get; init; }
-
-    /// <inheritdoc/>
-    public bool IsConfiguration { get; init; }
-
-    /// <inheritdoc/>
-    public bool IsSnapshot { get; init; }
-
-    /// <inheritdoc/>
-    public bool IsReusable => true;
-
-    /// <summary>Describes an entry whose bytes are in memory, without a copy of the bytes.</summary>
-    public static RaftEntry Of<TEntry>(TEntry entry)
-        where TEntry : IRaftLogEntry => entry.TryGetMemory(out var payload)
-        ? new(entry.Term, entry.Length, payload) { CommandId = entry.CommandId, IsConfiguration = entry.IsConfiguration, IsSnapshot = entry.IsSnapshot }
-        : throw new ArgumentException("The entry is not in memory.", nameof(entry));
-
-    /// <inheritdoc/>
-    public bool TryGetMemory(out ReadOnlyMemory<byte> memory)
-    {
-        memory = Payload;
-        return true;
-    }
-
-    /// <inheritdoc/>
-    public ValueTask WriteToAsync<TWriter>(TWriter writer, CancellationToken token)
-        where TWriter : IAsyncBinaryWriter => writer.Invoke(Payload, token);
 }
