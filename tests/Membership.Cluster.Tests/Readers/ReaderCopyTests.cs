@@ -1,5 +1,6 @@
 using Membership.Cluster.Tests.Replicas;
 using Membership.Replication;
+using Membership.Replication.Offline;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -72,6 +73,32 @@ public sealed class ReaderCopyTests(ITestOutputHelper output)
         await group.AgreeAsync((await readers[0].RegisterAsync()).Revision);
         Assert.All(group.Running, replica => Assert.False(replica.State.IsCorrupt()));
         Assert.Equal(0, leader.Engine.StateReplacements);
+    }
+
+    [Fact]
+    public async Task A_cluster_is_recovered_from_the_folder_of_a_reader_and_keeps_its_other_readers()
+    {
+        await using var group = new ReplicaGroup(output, 1);
+        await group.StartAllAsync();
+        await group.AddReaderAsync("near");
+        await group.AddReaderAsync("far");
+        await group.AgreeAsync((await group["r1"].RegisterAsync()).Revision);
+        await group.StopAllAsync();
+
+        var near = group.OptionsOf("near").Self;
+        await Recovery.RunAsync(group.FolderOf("near"), "beta", [near]);
+        group.Wipe("far");
+        group.Configure = options =>
+        {
+            (options.ClusterId, options.Reader) = ("beta", options.ReplicaId == "far");
+            options.Replicas[1] = near;
+            if (!options.Reader) options.Replicas.RemoveAt(1);
+        };
+        var voter = await group.StartAsync("near", bootstrap: false);
+        var reader = await group.StartAsync("far");
+        await group.AgreeAsync((await reader.RegisterAsync()).Revision);
+        Assert.Equal(2, reader.State.NodeCount);
+        Assert.Equal(["far"], (await voter.ClusterStatusAsync()).Where(report => report.IsReader).Select(report => report.Address.Id));
     }
 
     [Theory]

@@ -45,6 +45,23 @@ public sealed class ReaderListTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_source_that_has_missed_the_addition_does_not_stop_a_reader()
+    {
+        await using var group = new ReplicaGroup(output, 3);
+        await group.FoundAsync();
+        group.Links.CutsBreak = true;
+        foreach (var voter in group.Addresses) group.Links.Cut(voter.Id, "r3");
+        await group.AddReaderAsync("far", "r3");
+        await group.StopAsync("far");
+
+        // The reader begins with its preferred source, which refuses it.
+        var reader = await group.StartAsync("far");
+        var outcome = await group["r1"].RegisterAsync();
+        Assert.Equal(outcome.Revision, (await reader.ReadAsync()).Revision);
+        Assert.Empty(group["r3"].State.Readers);
+    }
+
+    [Fact]
     public async Task A_reader_makes_only_the_calls_of_readers_and_none_after_its_removal()
     {
         await using var group = new ReplicaGroup(output, 1);
