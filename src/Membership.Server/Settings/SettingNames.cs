@@ -19,6 +19,7 @@ internal static partial class SettingNames
     public const string Logging = "Logging";
 
     private const string Replicas = "replicas";
+    private const string ReaderSources = "reader-sources";
 
     // An empty value must not leave the page unprotected.
     private const string PageDemandsToken = "page-demands-token";
@@ -77,7 +78,7 @@ internal static partial class SettingNames
         {
             var parts = setting.GetChildren().ToList();
             if (parts.Count == 0) yield return (setting.Path, setting.Value);
-            else if (Find(setting.Path) == Replicas) yield return (setting.Path, string.Join(',', parts.Select(TextOf)));
+            else if (Find(setting.Path) is Replicas or ReaderSources) yield return (setting.Path, string.Join(',', parts.Select(TextOf)));
             else foreach (var part in ValuesOf(setting)) yield return part;
         }
     }

@@ -55,6 +55,10 @@ public sealed class SettingsFileTests : IDisposable
     }
 
     [Fact]
+    public void The_sources_of_a_reader_can_be_a_list() =>
+        Assert.Equal("a,b", Read(Write("reader.json", Utf8.GetBytes("""{ "Membership": { "ReaderSources": ["a", "b"] } }""")))["reader-sources"]);
+
+    [Fact]
     public void Hidden_files_are_read() => Assert.Equal("a", Read(Write(".replica.json", Utf8.GetBytes(Clean)))["id"]);
 
     [FactNeeding(Needs.Unix)]

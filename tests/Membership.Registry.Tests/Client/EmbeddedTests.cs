@@ -74,7 +74,10 @@ public sealed class EmbeddedTests(SharedReplica shared)
         var missing = typeof(MembershipClient).GetMethods().Select(method => method.Name).Where(name => name.EndsWith("Async", StringComparison.Ordinal))
             .Except(typeof(IMembership).GetMethods().Select(method => method.Name));
         Assert.Equal(
-            ["AddReplicaAsync", "CorrectClusterTimeAsync", "DisposeAsync", "GetClusterStatusAsync", "GetStatusAsync", "ReadSnapshotAsync", "RemoveReplicaAsync", "TransferLeadershipAsync"],
+            [
+                "AddReaderAsync", "AddReplicaAsync", "CorrectClusterTimeAsync", "DisposeAsync", "GetClusterStatusAsync", "GetStatusAsync", "ReadSnapshotAsync",
+                "RemoveReplicaAsync", "TransferLeadershipAsync",
+            ],
             missing.Order(StringComparer.Ordinal));
     }
 }

@@ -15,7 +15,7 @@ public sealed class ConfigurationTests
 {
     // These options have a format of their own, and are covered by other tests.
     private static readonly string[] OfOwnForm =
-        ["Replicas", "Tls", "Certificate", "CertificateFiles", "AdminTokens", "AdminTokensFile", "ReadOnlyTokens", "ReadOnlyTokensFile"];
+        ["Replicas", "ReaderSources", "Tls", "Certificate", "CertificateFiles", "AdminTokens", "AdminTokensFile", "ReadOnlyTokens", "ReadOnlyTokensFile"];
 
     [Fact]
     public void Every_option_has_a_setting()
@@ -49,6 +49,17 @@ public sealed class ConfigurationTests
         Assert.Equal(["reader", "third"], [.. registry.ReadOnlyTokens, .. registry.ReadOnlyTokensFile!.Tokens]);
         Assert.Equal(["first", "second"], registry.AdminTokens);
         Assert.Equal("third", Assert.Single(registry.AdminTokensFile!.Tokens));
+    }
+
+    [Fact]
+    public void The_sources_of_a_reader_are_a_list_or_a_text()
+    {
+        foreach (var section in new[] { Section(("ReaderSources:0", "a"), ("ReaderSources:1", "b")), Section(("ReaderSources", "a, b")) })
+        {
+            var options = new MembershipReplicaOptions();
+            ReplicaConfiguration.Apply(section, options);
+            Assert.Equal(["a", "b"], options.ReaderSources);
+        }
     }
 
     [Fact]
