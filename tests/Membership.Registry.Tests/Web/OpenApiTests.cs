@@ -105,6 +105,18 @@ public sealed class OpenApiTests(SharedReplica shared)
         var replica = Ok(await client.AdminAsync("cluster_status")).Fields.GetProperty("replicas")[0];
         Ok(await client.AdminAsync(
             "cluster_add", ("replica", self), ("raft_address", replica.GetProperty("raft_address")), ("peer_address", replica.GetProperty("peer_address"))));
+        using var closed = new ClosedPort();
+        Ok(await client.AdminAsync("cluster_add_reader", ("replica", "far"), ("peer_address", $"{closed}")));
+        Ok(await client.AdminAsync("cluster_status"));
+        Ok(await client.AdminAsync("cluster_remove", ("replica", "far")));
+    }
+
+    [Fact]
+    public void The_answer_to_a_query_can_have_the_age_of_a_reader()
+    {
+        var schemas = Membership.Web.OpenApi.OpenApiDocument.Build()["components"]!["schemas"]!;
+        var query = CommandDescriptions.All.Single(command => command.Name == "get_node");
+        Assert.NotNull(schemas[Components.AnswerOf(query)]!["properties"]!["age_ms"]);
     }
 
     [Fact]

@@ -19,6 +19,9 @@ internal sealed record PeerCall<TArguments, TResult>(string Name, PeerValue<TArg
     /// <summary>True when the caller continues on the thread that reads the answers, which saves a thread switch. Such a caller must be quick.</summary>
     public bool ContinuesInline { get; init; }
 
+    /// <summary>True when a listed reader may call, although it is not a member.</summary>
+    public bool IsForReaders { get; init; }
+
     /// <summary>Throws when the arguments exceed a limit. The answering replica runs this check before the handler.</summary>
     public Action<TArguments>? Check { get; init; }
 
