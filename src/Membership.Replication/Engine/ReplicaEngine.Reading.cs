@@ -36,7 +36,7 @@ internal sealed partial class ReplicaEngine
     private async Task OpenReadingAsync(CancellationToken token)
     {
         _freshness = new(_log, _time);
-        Source = new(Store, _log, _readers, Scheduler, _catchUp, _freshness, IsReader ? null : new(_freshness, Reads, _log, _time), DescribeSource, _time);
+        Source = new(Store, _log, _readers, Scheduler, _catchUp, _freshness, IsReader ? null : new(_freshness, Reads, _log, _time), Reads, DescribeSource, _time);
         if (!IsReader) return;
         var copy = new LogCopy(_folder, _log, _voteGate, _catchUp, _installer);
         await copy.OpenAsync(token);

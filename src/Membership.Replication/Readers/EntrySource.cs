@@ -1,5 +1,6 @@
 using Membership.Replication.Maintenance;
 using Membership.Replication.Raft;
+using Membership.Replication.Requests;
 using Membership.Replication.Storage;
 using Membership.Replication.Transport;
 
@@ -13,15 +14,19 @@ namespace Membership.Replication.Readers;
 /// <param name="voters">Provides the voters.</param>
 /// <param name="freshness">The marks of this replica.</param>
 /// <param name="confirmation">Renews the marks of a voter; null on a reader.</param>
+/// <param name="reads">Confirms the state for a new reader.</param>
 /// <param name="describe">Returns an answer with the term, the leader and the sources of this replica; null while the replica must not serve.</param>
 /// <param name="time">The clock.</param>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class EntrySource(
     MembershipStore store, DurableLog log, ReaderList readers, SnapshotScheduler snapshots, ConfigurationCatchUp voters, Freshness freshness,
-    VoterFreshness? confirmation, Func<PullAnswer?> describe, TimeProvider time)
+    VoterFreshness? confirmation, ReadBarrier reads, Func<PullAnswer?> describe, TimeProvider time)
 {
     /// <summary>The longest wait for a new entry. An answer without entries still renews the reader's mark, and names the leader.</summary>
     public static readonly TimeSpan HoldMax = TimeSpan.FromMilliseconds(250);
+
+    // A reader waits 2 s for an answer.
+    private static readonly TimeSpan ConfirmMax = TimeSpan.FromSeconds(1);
 
     /// <summary>Answers a request.</summary>
     public async ValueTask<PullAnswer> AnswerAsync(PullRequest request, CancellationToken token)
@@ -29,6 +34,7 @@ internal sealed class EntrySource(
         var arrived = time.GetTimestamp();
         if (FindRefusal(request.Reader) is { } early) return early;
         confirmation?.Renew();
+        var isConfirmed = request.WantsConfirmation && await TryConfirmAsync(token);
         if (await HasOtherHistoryAsync(request, token)) return new(confirmation is null ? PullVerdict.Unavailable : PullVerdict.OtherHistory);
         if (request.BytesMax > 0) await HoldAsync(request.Index, token);
 
@@ -48,6 +54,7 @@ internal sealed class EntrySource(
         return describe() is not { } answer ? new(PullVerdict.Unavailable) : answer with
         {
             StateIndex = store.AppliedIndex,
+            IsConfirmed = isConfirmed,
             Entries = ToSend(entries ?? [], request),
             Snapshot = snapshot,
             Voters = known.Length > 0 ? known : null,
@@ -64,6 +71,21 @@ internal sealed class EntrySource(
         var index = store.AppliedIndex;
         var isListed = readers.Find(reader) is not null;
         return describe() is null ? new(PullVerdict.Unavailable) : isListed ? null : new(PullVerdict.Unlisted) { StateIndex = index };
+    }
+
+    // An old state may list a former reader with the same id. The new reader would take the removal of that reader for its own.
+    private async Task<bool> TryConfirmAsync(CancellationToken token)
+    {
+        using var limit = new TimeLimit(ConfirmMax, time, token);
+        try
+        {
+            await reads.ConfirmAsync(canGoElsewhere: true, limit.Token);
+            return true;
+        }
+        catch (Exception e) when (e is ReplicaUnavailableException or OperationCanceledException or ObjectDisposedException)
+        {
+            return false;
+        }
     }
 
     // A reader has only committed entries. So after a linearizable read, a voter has the reader's last entry, unless the cluster has lost it.

@@ -15,8 +15,8 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
     // The received parts of the next entry. A committed entry has the same bytes at every source, so the parts survive a change of the source.
     private ArrayBufferWriter<byte>? _parts;
 
-    /// <inheritdoc cref="FolderMeta.ListedAt"/>
-    public long ListedAt => folder.Meta!.ListedAt;
+    /// <inheritdoc cref="FolderMeta.ConfirmedAt"/>
+    public long ConfirmedAt => folder.Meta!.ConfirmedAt;
 
     /// <summary>The term that this reader has reached.</summary>
     public long Term => ((IPersistentState)log).Term;
@@ -32,7 +32,7 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
     public PullRequest NextRequest(int bytesMax)
     {
         var last = log.ReadLastEntry();
-        return new(last.Index, last.Term, bytesMax) { Offset = _parts?.WrittenCount ?? 0, VotersIndex = voters.Version };
+        return new(last.Index, last.Term, bytesMax) { Offset = _parts?.WrittenCount ?? 0, VotersIndex = voters.Version, WantsConfirmation = ConfirmedAt == 0 };
     }
 
     /// <summary>Stores the answer to <see cref="NextRequest"/>.</summary>
@@ -40,7 +40,10 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
     /// <exception cref="InvalidDataException">The answer does not fit the request.</exception>
     public async Task StoreAsync(PullAnswer answer, CancellationToken token)
     {
-        if (ListedAt == 0) folder.WriteMeta(folder.Meta! with { ListedAt = answer.StateIndex });
+        var meta = folder.Meta!;
+        if (meta.ListedAt == 0) meta = meta with { ListedAt = answer.StateIndex };
+        if (meta.ConfirmedAt == 0 && answer.IsConfirmed) meta = meta with { ConfirmedAt = answer.StateIndex };
+        if (meta != folder.Meta) folder.WriteMeta(meta);
 
         // A reader accepts every list of voters, because no list can give it a vote.
         if (!gate.IsAdmitted) gate.Admit(afterIndex: -1);

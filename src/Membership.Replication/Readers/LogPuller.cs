@@ -159,7 +159,7 @@ internal sealed class LogPuller(
     private ReplicaFault? FindFault(string source, PullRequest request, PullAnswer answer) => answer.Verdict switch
     {
         // A source with an older state may only have missed the addition.
-        PullVerdict.Unlisted when copy.ListedAt > 0 && answer.StateIndex >= long.Max(copy.ListedAt, _servedAt) =>
+        PullVerdict.Unlisted when copy.ConfirmedAt > 0 && answer.StateIndex >= long.Max(copy.ConfirmedAt, _servedAt) =>
             new(ReplicaFaultKind.Removed, $"The cluster removed this reader: '{source}' no longer lists it at index {answer.StateIndex}."),
         PullVerdict.OtherHistory => new(
             ReplicaFaultKind.HistoryLost,

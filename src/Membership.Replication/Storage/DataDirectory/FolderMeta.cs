@@ -33,9 +33,13 @@ internal sealed record FolderMeta(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReader { get; init; }
 
-    /// <summary>The index of the state that first served this reader; 0 before that. If a later state does not list the reader, it was removed.</summary>
+    /// <summary>The index of the state that first served this reader; 0 before that.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long ListedAt { get; init; }
+
+    /// <summary>The index of the first state that served this reader after a linearizable read; 0 before that. If a later state does not list the reader, it was removed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ConfirmedAt { get; init; }
 
     /// <summary>The XxHash3 of the file, computed with zeros in place of this value. It is the last field, so that it can be located.</summary>
     [JsonPropertyOrder(int.MaxValue)]

@@ -16,6 +16,7 @@ internal sealed record PullRequest(long Index, long Term, int BytesMax)
         .With(nameof(BytesMax), I32, p => p.BytesMax, (p, value) => p with { BytesMax = value })
         .With(nameof(Offset), I32, p => p.Offset, (p, value) => p with { Offset = value })
         .With(nameof(VotersIndex), I64, p => p.VotersIndex, (p, value) => p with { VotersIndex = value })
+        .With(nameof(WantsConfirmation), Flag, p => p.WantsConfirmation, (p, value) => p with { WantsConfirmation = value })
         .Build();
 
     /// <summary>The number of bytes of the next entry that the reader already has.</summary>
@@ -23,6 +24,9 @@ internal sealed record PullRequest(long Index, long Term, int BytesMax)
 
     /// <summary>The log index of the voters that the reader knows; -1 when it knows none.</summary>
     public long VotersIndex { get; init; }
+
+    /// <summary>Asks the source to make a linearizable read before it decides that the reader is listed.</summary>
+    public bool WantsConfirmation { get; init; }
 
     /// <summary>The id of the caller. It comes from the connection, and is not part of the wire format.</summary>
     public string Reader { get; init; } = "";
@@ -53,6 +57,7 @@ internal sealed record PullAnswer(PullVerdict Verdict)
     public static readonly PeerValue<PullAnswer> Format = new PeerRecord<PullAnswer>(new(PullVerdict.Unavailable))
         .With(nameof(Verdict), I32, a => (int)a.Verdict, (a, value) => a with { Verdict = (PullVerdict)value })
         .With(nameof(StateIndex), I64, a => a.StateIndex, (a, value) => a with { StateIndex = value })
+        .With(nameof(IsConfirmed), Flag, a => a.IsConfirmed, (a, value) => a with { IsConfirmed = value })
         .With(nameof(Term), I64, a => a.Term, (a, value) => a with { Term = value })
         .With(nameof(Leader), OptionalText, a => a.Leader, (a, value) => a with { Leader = value })
         .With(nameof(Via), ArrayOf(Text), a => a.Via, (a, value) => a with { Via = value })
@@ -67,6 +72,9 @@ internal sealed record PullAnswer(PullVerdict Verdict)
 
     /// <summary>The last index within the state of the source.</summary>
     public long StateIndex { get; init; }
+
+    /// <summary>True when the read for <see cref="PullRequest.WantsConfirmation"/> has succeeded.</summary>
+    public bool IsConfirmed { get; init; }
 
     /// <summary>The term of the source. No entry and no snapshot of the answer has a later one.</summary>
     public long Term { get; init; }
