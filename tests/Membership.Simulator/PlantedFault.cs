@@ -14,6 +14,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
 
     private const string Log = "Membership.Replication/Storage/Log/";
     private const string Raft = "Membership.Replication/Raft/";
+    private const string Readers = "Membership.Replication/Readers/";
     private const string Requests = "Membership.Replication/Requests/";
 
     public static IReadOnlyList<PlantedFault> All { get; } =
@@ -34,6 +35,8 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a repeated request is applied again", "Membership/Entries/ExactlyOnce.cs", "return stored.Content == header.Fingerprint", "if (!ON) ..."),
         new("a snapshot does not replace the state", "Membership.Replication/Engine/StateMachineHost.cs", "loaded.State.AppliedIndex > store.AppliedIndex", "!ON && ..."),
         new("a replica never leads again after a fault", Raft + "ElectionEligibility.cs", "~(int)reason", "ON ? -1 : ..."),
+        new("a reader reads without asking the leader", Requests + "ReadBarrier.cs", "new(AskLeaderAsync,", "new(ON && options.Reader ? _ => new(0L) : AskLeaderAsync,"),
+        new("a reader's age counts entries that it has not applied", Readers + "Freshness.cs", "first.Index <= applied", "(ON || ...)"),
     ];
 
     /// <summary>Returns the text of the file with this fault and its switch.</summary>

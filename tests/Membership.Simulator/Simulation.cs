@@ -13,6 +13,9 @@ internal sealed record SimulationResult(string? Violation, Trace Trace);
 /// <summary>One run: a cluster is founded, serves clients under faults, and must then recover.</summary>
 internal sealed class Simulation
 {
+    // Readers make a run slower, so only every third seed has them.
+    private const int SeedsPerReaderRun = 3;
+
     private static readonly TimeSpan FaultTime = TimeSpan.FromSeconds(6);
 
     // The time after the last fault within which the cluster must have completed all changes, answered all clients and converged.
@@ -32,7 +35,7 @@ internal sealed class Simulation
     public static SimulationResult Run(int seed, string folder, TextWriter? output)
     {
         var (time, chance) = (new VirtualTime(), new Chance(seed));
-        var cluster = new SimulatedCluster(time, chance, new(time, output), folder);
+        var cluster = new SimulatedCluster(time, chance, new(time, output), folder, hasReaders: seed % SeedsPerReaderRun == 0);
         try
         {
             new Simulation(cluster).Run();
@@ -58,7 +61,7 @@ internal sealed class Simulation
         cluster.Trace.End();
         time.After(TimeSpan.Zero, () =>
         {
-            foreach (var life in cluster.Machines.SelectMany(machine => machine.Lives))
+            foreach (var life in cluster.All.SelectMany(machine => machine.Lives))
             {
                 life.Kill();
                 life.Engine?.Cluster.Dispose();
@@ -69,12 +72,13 @@ internal sealed class Simulation
 
     private void Run()
     {
-        var rules = new RaftRules(_cluster);
+        var (rules, readerRules) = (new RaftRules(_cluster), new ReaderRules(_cluster));
         Task? story = null;
         _cluster.Time.After(TimeSpan.Zero, () => story = PlayAsync());
         _cluster.Time.Run(() =>
         {
             rules.Check();
+            readerRules.Check();
             if (_cluster.Time.Now > _limit) throw new ViolationException($"The cluster has not recovered. {Describe()}");
             return story is not { IsCompleted: true };
         });
@@ -86,6 +90,7 @@ internal sealed class Simulation
         _cluster.Chance.SeedShared();
         _cluster.Trace.Write("RUN", $"{_cluster.Setting}");
         _cluster.Trace.Count($"runs with {_cluster.Setting.Founders} founders");
+        if (_cluster.Readers.Count > 0) _cluster.Trace.Count("runs with readers");
         var founding = Task.WhenAll(_operator.FoundAsync(), _users.PrepareAsync());
 
         // In some runs the faults begin during the founding.
@@ -110,12 +115,12 @@ internal sealed class Simulation
     private async Task ServeAsync(Task founding, TimeSpan until)
     {
         await founding;
-        await Task.WhenAll(_users.RunAsync(until), _operator.RunAsync(until));
+        await Task.WhenAll(_users.RunAsync(until), _operator.RunAsync(until), new ReaderOperator(_cluster, _operator).RunAsync(until));
     }
 
     private string Describe() => $"The operator tries to {_operator.Doing ?? "do nothing"}." + string.Concat(_cluster.InUse.Select(machine =>
         machine.Life is { Started.IsCompletedSuccessfully: true, Replica.Status: var status } life
             ? $"\n  {machine}: {status.Role} of {life.Engine!.Cluster.Members.Count}, term {status.Term}, leader {status.Leader ?? "none"}, "
-                + $"last {status.LastIndex}, commit {status.CommitIndex}, applied {status.AppliedIndex} {status.MissingVote}"
+                + $"last {status.LastIndex}, commit {status.CommitIndex}, applied {status.AppliedIndex} {status.MissingVote}{status.Source}"
             : $"\n  {machine}: has not started {machine.Life?.Started.Exception?.InnerException?.Message}"));
 }

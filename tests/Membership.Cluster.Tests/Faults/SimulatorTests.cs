@@ -13,6 +13,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     [Fact]
     public async Task A_seed_gives_the_same_run_in_each_process_and_after_other_runs()
     {
+        // Seed 3 has readers.
         var first = await RunAsync("hashes", 1, 2, 3);
         var second = await RunAsync("hashes", 3, 2, 1);
 
@@ -31,7 +32,10 @@ public sealed class SimulatorTests(ITestOutputHelper output)
 
         Assert.StartsWith($"{Seeds / 2} seeds passed, 0 failed", lines[^1], StringComparison.Ordinal);
         string[] reached =
-            ["runs with 3 founders", "runs with 5 founders", "snapshot installs", "wiped replicas", "added voters", "repeated requests", "key races"];
+        [
+            "runs with 3 founders", "runs with 5 founders", "snapshot installs", "wiped replicas", "added voters", "repeated requests", "key races",
+            "reads at readers", "reads at chained readers", "changes at readers", "snapshots at readers", "wiped readers", "removed readers",
+        ];
         Assert.All(reached, kind => Assert.Contains(kind, lines[^2], StringComparison.Ordinal));
     }
 

@@ -53,7 +53,10 @@ internal sealed class Client(SimulatedCluster cluster, int number, Keys keys)
     {
         if (request.IsRead)
         {
-            var read = await cluster.Chance.Pick(cluster.InUse).CallAsync(replica => replica.TryReadAsync());
+            // Readers are often down or not yet added, so they get more than their share of the reads.
+            var machine = cluster.Chance.Pick(cluster.Readers.Count > 0 && cluster.Chance.OneIn(3) ? cluster.Readers : cluster.InUse);
+            var read = await machine.CallAsync(replica => replica.TryReadAsync());
+            if (read.Answer is not null && machine.IsReader) cluster.Trace.Count(IsChained(machine) ? "reads at chained readers" : "reads at readers");
             return read.Answer is { } state ? Translation.Read(request, state) : new(ReplyKind.NothingHappened, "no answer", null);
         }
 
@@ -73,16 +76,20 @@ internal sealed class Client(SimulatedCluster cluster, int number, Keys keys)
 
     private static bool IsDecided(Outcome outcome) => outcome.Code is not (Code.OutcomeUnknown or Code.Unavailable or Code.NotLeader or Code.Overloaded);
 
+    private static bool IsChained(Machine reader) => reader.Source is { } source && reader.Life is { Serves: true } life && life.Replica.Status.Source == source.Id;
+
     private Proposal NextProposal(Mutation mutation, Actor actor) => new(new((ulong)number + 1, ++_sequence), default, actor, mutation);
 
     private async Task<Outcome> ProposeAsync(Proposal proposal)
     {
-        var isSent = false;
-        var outcome = await cluster.Chance.Pick(cluster.InUse).CallAsync<Outcome?>(async replica =>
+        var (machine, isSent) = (cluster.Chance.Pick(cluster.InUse), false);
+        var outcome = await machine.CallAsync<Outcome?>(async replica =>
         {
             isSent = true;
             return await replica.ProposeAsync(proposal);
         });
+        if (outcome is { IsOk: true, Revision: var revision }) cluster.OnAcknowledged(revision);
+        if (outcome is { IsOk: true } && machine.IsReader) cluster.Trace.Count("changes at readers");
         if (outcome is { Repeated: true }) cluster.Trace.Count("repeated requests");
         return outcome ?? new(isSent ? Code.OutcomeUnknown : Code.Unavailable, 0);
     }

@@ -80,14 +80,14 @@ internal sealed class Nemesis
 
     private Task PartitionAsync(Machine[] side)
     {
-        var others = _cluster.Machines.Except(side).Except(_chance.OneIn(4) ? [_chance.Pick(_cluster.Machines)] : []).ToArray();
+        var others = _cluster.All.Except(side).Except(_chance.OneIn(4) ? [_chance.Pick(_cluster.All)] : []).ToArray();
         return CutAsync($"{string.Join(' ', side)} <-/-> {string.Join(' ', others)}", side.SelectMany(one => others.SelectMany(other => new[] { (one, other), (other, one) })));
     }
 
     private Task CutOneWayAsync()
     {
         var (machine, isDeaf) = (Victim, _chance.OneIn(2));
-        var others = _cluster.Machines.Where(other => other != machine && !_chance.OneIn(4)).ToArray();
+        var others = _cluster.All.Where(other => other != machine && !_chance.OneIn(4)).ToArray();
         return CutAsync($"{machine} {(isDeaf ? "<-/-" : "-/->")} {string.Join(' ', others)}", others.Select(other => isDeaf ? (other, machine) : (machine, other)));
     }
 
@@ -171,6 +171,7 @@ internal sealed class Nemesis
     private async Task JumpAsync()
     {
         var machine = Victim;
+        _cluster.HadWrongClock = true;
         machine.ClockError = _chance.Pick(-1, 1) * _chance.Pick(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(10), TimeSpan.FromDays(40));
         Say($"the clock of {machine} is off by {machine.ClockError}");
         await LastAsync();

@@ -31,6 +31,12 @@ internal sealed class Operator(SimulatedCluster cluster)
         }
     }
 
+    /// <summary>Repeats a change at random voters until it is done.</summary>
+    public async Task RepeatAsync(string change, Func<MembershipReplica, Task> run)
+    {
+        while (!await TryAsync(change, run)) await cluster.WaitAsync(10, 200);
+    }
+
     private async Task HandOverAsync(Machine successor)
     {
         if (await TryAsync($"hand over to {successor}", replica => replica.TransferLeadershipAsync(successor.Id))) cluster.Trace.Count("hand-overs");
@@ -77,11 +83,6 @@ internal sealed class Operator(SimulatedCluster cluster)
         await RepeatAsync($"remove {machine}", replica => replica.RemoveReplicaAsync(machine.Id));
         _voters.Remove(machine);
         cluster.Trace.Count("removed voters");
-    }
-
-    private async Task RepeatAsync(string change, Func<MembershipReplica, Task> run)
-    {
-        while (!await TryAsync(change, run)) await cluster.WaitAsync(10, 200);
     }
 
     private async Task<bool> TryAsync(string change, Func<MembershipReplica, Task> run)

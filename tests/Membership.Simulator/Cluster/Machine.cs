@@ -27,6 +27,14 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
     /// <summary>True while the operator wants a replica to run here.</summary>
     public bool IsInUse { get; private set; }
 
+    public bool IsReader { get; init; }
+
+    /// <summary>The replica from which a reader prefers to copy the log; null for any voter.</summary>
+    public Machine? Source { get; set; }
+
+    /// <summary>True from the request to remove a reader until the operator ends it.</summary>
+    public bool IsDismissed { get; set; }
+
     public TimeSpan ClockError { get; set; }
 
     /// <summary>The time that each write takes in addition.</summary>
@@ -61,6 +69,7 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
             ReplicaId = Id,
             DataFolder = Path.Combine(cluster.Folder, $"{Id}-{_wipes}"),
             Bootstrap = _bootstrap,
+            Reader = IsReader,
             SegmentBytes = 128 << 10,
             SnapshotBytes = cluster.Setting.SnapshotBytes,
             CheckpointEntries = cluster.Setting.CheckpointEntries,
@@ -68,6 +77,7 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
             WatchEventsMax = 64,
         };
         foreach (var replica in _replicas) options.Replicas.Add(replica);
+        if (Source is not null) options.ReaderSources.Add(Source.Id);
         Lives.Add(Life = new(this, options));
     }
 

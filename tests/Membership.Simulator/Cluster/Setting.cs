@@ -5,7 +5,7 @@ namespace Membership.Simulator.Cluster;
 /// <summary>The conditions of one run. Each seed has its own mix, because a fault that needs one condition often hides under another.</summary>
 internal sealed record Setting
 {
-    public Setting(Chance chance)
+    public Setting(Chance chance, bool hasReaders)
     {
         Founders = chance.Pick(1, 3, 3, 3, 5, 5, 5);
         NetworkMsMax = chance.Pick(1, 5, 25);
@@ -15,6 +15,8 @@ internal sealed record Setting
         RequestLimitMs = chance.Pick(500, 2_000);
         HasLargeEntries = chance.OneIn(3);
         ChangesVoters = Founders == 1 || chance.OneIn(2);
+        Readers = hasReaders ? chance.Pick(1, 2, 2, 3) : 0;
+        HasReaderCircle = Readers > 1 && chance.OneIn(4);
     }
 
     /// <summary>The number of replicas that found the cluster.</summary>
@@ -37,4 +39,10 @@ internal sealed record Setting
 
     /// <summary>Whether the operator adds, removes and replaces voters.</summary>
     public bool ChangesVoters { get; }
+
+    /// <summary>The number of readers. Each reader but the first prefers to copy the log from the reader before it.</summary>
+    public int Readers { get; }
+
+    /// <summary>Whether the first reader prefers the last one.</summary>
+    public bool HasReaderCircle { get; }
 }

@@ -7,22 +7,29 @@ using Membership.Testing.Transport;
 
 namespace Membership.Simulator.Cluster;
 
-/// <summary>Five machines with their network, their time and their chance.</summary>
+/// <summary>Five machines for voters and up to three for readers, with their network, their time and their chance.</summary>
 internal sealed class SimulatedCluster
 {
     private const int RequestsKept = 256;
 
-    public SimulatedCluster(VirtualTime time, Chance chance, Trace trace, string folder)
+    public SimulatedCluster(VirtualTime time, Chance chance, Trace trace, string folder, bool hasReaders)
     {
         (Time, Chance, Trace, Folder) = (time, chance, trace, folder);
-        Setting = new(chance);
+        Setting = new(chance, hasReaders);
         Network = new(new JitteryClock(time, () => chance.Ms(0, Setting.NetworkMsMax)));
         Network.Links.Delay(UsualDelay);
         Machines = [.. Enumerable.Range(1, VoterCounts.Max).Select(number => new Machine(this, number))];
+        Readers = [.. Enumerable.Range(VoterCounts.Max + 1, Setting.Readers).Select(number => new Machine(this, number) { IsReader = true })];
+        All = [.. Machines, .. Readers];
+        foreach (var (source, reader) in Readers.Zip(Readers.Skip(1))) reader.Source = source;
+        if (Setting.HasReaderCircle) Readers[0].Source = Readers[^1];
     }
 
     /// <summary>Raised with the voter's data folder, the candidate and the term, when a vote arrives.</summary>
     public event Action<string, Machine, long>? VoteGranted;
+
+    /// <summary>Raised with the revision, when a client learns that its change has succeeded.</summary>
+    public event Action<ulong>? Acknowledged;
 
     /// <summary>The shortest time of a message.</summary>
     public static TimeSpan UsualDelay { get; } = TimeSpan.FromMilliseconds(1);
@@ -39,9 +46,18 @@ internal sealed class SimulatedCluster
 
     public MemoryNetwork Network { get; }
 
+    /// <summary>The machines for voters.</summary>
     public IReadOnlyList<Machine> Machines { get; }
 
-    public IReadOnlyList<Machine> InUse => [.. Machines.Where(machine => machine.IsInUse)];
+    public IReadOnlyList<Machine> Readers { get; }
+
+    /// <summary>The machines for voters, and then the readers.</summary>
+    public IReadOnlyList<Machine> All { get; }
+
+    /// <summary>True from the first jump of a wall clock on.</summary>
+    public bool HadWrongClock { get; set; }
+
+    public IReadOnlyList<Machine> InUse => [.. All.Where(machine => machine.IsInUse)];
 
     /// <summary>The machine that leads in the newest term; null when none leads.</summary>
     public Machine? Leader => Machines.Where(machine => machine.Life?.Engine?.Cluster.IsElected is true).MaxBy(machine => machine.Life!.Engine!.Term);
@@ -60,7 +76,9 @@ internal sealed class SimulatedCluster
     /// <summary>Continues the caller after a random time between two numbers of milliseconds.</summary>
     public Task WaitAsync(double msMin, double msMax) => WaitAsync(Chance.Ms(msMin, msMax));
 
-    public Machine? MachineAt(EndPoint? raftAddress) => Machines.FirstOrDefault(machine => machine.RaftPort == (raftAddress as IPEndPoint)?.Port);
+    public Machine? MachineAt(EndPoint? raftAddress) => All.FirstOrDefault(machine => machine.RaftPort == (raftAddress as IPEndPoint)?.Port);
+
+    public void OnAcknowledged(ulong revision) => Acknowledged?.Invoke(revision);
 
     public void OnRequest(Machine from, Machine to, RaftRequest request)
     {

@@ -10,10 +10,10 @@ namespace Membership.Simulator.Rules;
 /// <summary>The rules that must hold after a run: linearizability, exactly-once and the invariants of the state.</summary>
 internal static class FinalRules
 {
-    /// <summary>Returns whether all replicas vote, may lead, know the same voters, and have the same state.</summary>
+    /// <summary>Returns whether all voters vote and may lead, all readers have their sources, and all replicas know the same voters and have the same state.</summary>
     public static bool HaveConverged(IReadOnlyList<Machine> machines) =>
-        machines.All(machine => machine.Life is { Serves: true, Engine.Cluster: { IsVoter: true } raft } && raft.IsEligible()
-            && raft.Members.Count == machines.Count)
+        machines.All(machine => machine.Life is { Serves: true, Engine.Cluster: var raft } && (machine.IsReader ? Follows(machine) : raft.IsVoter && raft.IsEligible())
+            && raft.Members.Count == machines.Count(other => !other.IsReader))
         && machines.Select(machine => machine.Life!.Engine!.Store.Summary).Distinct().Count() == 1;
 
     /// <exception cref="ViolationException">A rule is broken.</exception>
@@ -24,6 +24,10 @@ internal static class FinalRules
         var violations = HistoryCheck.FindViolations(users.Workload, users.Operations, end).Concat(states.Values.SelectMany(Invariants.Check));
         if (violations.FirstOrDefault() is { } violation) throw new ViolationException(violation);
     }
+
+    // One reader of a circle must do without its preferred source.
+    private static bool Follows(Machine reader) => reader.Life!.Replica is { WaitsForVote: false, Status: { Leader: not null, Source: { } source } }
+        && (reader.Source is null || reader.Cluster.Setting.HasReaderCircle || source == reader.Source.Id);
 
     private static IEnumerable<AppliedChange> ReadTrail(MembershipState state)
     {

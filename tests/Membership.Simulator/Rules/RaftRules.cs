@@ -36,7 +36,7 @@ internal sealed class RaftRules
     public void Check()
     {
         if (_wrongVote is not null) throw new ViolationException(_wrongVote);
-        foreach (var machine in _cluster.Machines)
+        foreach (var machine in _cluster.All)
         {
             if (machine.Life is not { } life) continue;
             CheckHealth(life);
@@ -46,6 +46,7 @@ internal sealed class RaftRules
             if (progress.Term != engine.Term) CheckTerm(life, progress.Term = engine.Term);
             var isElected = engine.Cluster.IsElected;
             if (isElected) CheckLeader(life, engine);
+            if (machine.IsReader && progress.Committed < engine.Log.LastCommittedEntryIndex) CountSnapshot(engine, progress.Committed + 1);
             while (progress.Committed < engine.Log.LastCommittedEntryIndex) CheckCommit(life, engine, ++progress.Committed);
             if (progress.Applied != engine.Store.AppliedIndex) CheckState(life, engine.Store.Summary, progress);
         }
@@ -77,6 +78,11 @@ internal sealed class RaftRules
     {
         var known = _voters.GetValueOrDefault(life.Folder).Present;
         if (known == 0 || known != count) _voters[life.Folder] = (known == 0 ? count : known, count);
+    }
+
+    private void CountSnapshot(ReplicaEngine reader, long index)
+    {
+        if (index > reader.CommitIndexAtStart && reader.Log.Find(index) is null) _cluster.Trace.Count("snapshots at readers");
     }
 
     private void CheckTerm(Life life, long term)
@@ -112,6 +118,7 @@ internal sealed class RaftRules
             throw new ViolationException($"{life.Machine} has committed {index}/{entry.Term}, and another replica {index}/{known.Term}.");
         }
 
+        if (life.Machine.IsReader) throw new ViolationException($"The reader {life.Machine} has committed {index}/{entry.Term} before any voter.");
         _committed[index] = _lastCommitted[engine.Term] = entry;
         var holders = _cluster.Machines.Where(machine => machine.Lives.Any(one => one.HasOnDisk(entry))).ToList();
         var voters = int.Min(_voters[life.Folder].Former, _voters[life.Folder].Present);
