@@ -12,15 +12,17 @@ public sealed class FaultHarnessTests(ITestOutputHelper output)
     private const int Seed = 1;
     private const int Faults = 7;
 
+    // Seven processes would make the test slow, so five voters have readers only in the long runs.
     [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    public async Task Every_history_is_linearizable_under_faults(int voters)
+    [InlineData(3, true)]
+    [InlineData(5, false)]
+    public async Task Every_history_is_linearizable_under_faults(int voters, bool hasReaders)
     {
         var folder = Directory.CreateTempSubdirectory("membership-faults-").FullName;
         var counts = new RunCounts();
-        await using (var run = new FaultRun(Seed, ClusterSize.Of(voters), folder, counts)) Assert.Empty(await run.RunAsync(Faults));
+        await using (var run = new FaultRun(Seed, ClusterSize.Of(voters, hasReaders), folder, counts)) Assert.Empty(await run.RunAsync(Faults));
         output.WriteLine($"{counts}");
+        Assert.Equal((hasReaders, hasReaders), (counts[Counted.ReadsAtReaders] > 0, counts[Counted.ChangesAtReaders] > 0));
         Directory.Delete(folder, recursive: true);
     }
 }

@@ -63,7 +63,7 @@ internal static class NightlyRun
         var folder = Directory.CreateDirectory(Path.Combine(root, $"{seed}-{DateTime.UtcNow:yyyyMMdd-HHmmss}")).FullName;
         var clock = Stopwatch.StartNew();
         IReadOnlyList<string> violations;
-        await using (var run = new FaultRun(seed, ClusterSize.Of(Voters), folder, counts)) violations = await run.RunAsync(Faults);
+        await using (var run = new FaultRun(seed, ClusterSize.Of(Voters, hasReaders: true), folder, counts)) violations = await run.RunAsync(Faults);
         Console.WriteLine($"{DateTime.UtcNow:HH:mm:ss} seed {seed}: {clock.Elapsed.TotalSeconds:F0} s, {counts[Counted.DamagedFiles]} files damaged so far, {violations.Count} violations");
         foreach (var violation in violations) Console.WriteLine($"  {violation.Split(Environment.NewLine)[0]}");
         if (violations.Count == 0) Directory.Delete(folder, recursive: true);

@@ -49,9 +49,9 @@ internal sealed class EnvironmentFaults(FaultCluster cluster, Random random, Run
     {
         var (delay, rate) = (random.Next(1, 60), random.Next(50, 2_000) << 10);
         say($"links: {delay} ms, {rate >> 10} KiB/s");
-        foreach (var from in cluster.Replicas)
+        foreach (var from in cluster.Serving)
         {
-            foreach (var to in cluster.Replicas) cluster.Network[from.Id, to.Id].Slow(TimeSpan.FromMilliseconds(delay), rate);
+            foreach (var to in cluster.Serving) cluster.Network[from.Id, to.Id].Slow(TimeSpan.FromMilliseconds(delay), rate);
         }
 
         counts.Add(Counted.SlowLinks);

@@ -16,6 +16,7 @@ internal sealed class FaultCluster : IAsyncDisposable
     private const string ClusterId = "faults";
 
     private static readonly string[] Ids = ["a", "b", "c", "d", "e"];
+    private static readonly string[] ReaderIds = ["x", "y"];
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ChangeLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan RestartLimit = TimeSpan.FromSeconds(60);
@@ -28,26 +29,27 @@ internal sealed class FaultCluster : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private Task _supervisor = Task.CompletedTask;
 
-    private FaultCluster(string folder, int count)
+    private FaultCluster(string folder, ClusterSize size)
     {
-        var own = Ids.Zip(ReplicaPorts.Free(count)).ToDictionary(one => one.First, one => one.Second);
+        var (voters, readers) = (Ids[..size.Replicas], size.HasReaders ? ReaderIds : []);
+        var own = voters.Concat(readers).Zip(ReplicaPorts.Free(voters.Length + readers.Length)).ToDictionary(one => one.First, one => one.Second);
         foreach (var (id, ports) in own) _addresses[id] = (Network.Publish(id, ports.Raft), Network.Publish(id, ports.Peer));
         var (secret, tokens) = (Path.Combine(folder, "secret"), Path.Combine(folder, "tokens"));
         File.WriteAllBytes(secret, RandomNumberGenerator.GetBytes(32));
         File.WriteAllText(tokens, _token + "\n");
-        Replicas =
-        [
-            .. own.Select(one => new ReplicaUnderTest(one.Key, Path.Combine(folder, one.Key), one.Value.Wire,
-            [
-                "--id", one.Key, "--cluster", ClusterId, "--data", Path.Combine(folder, one.Key),
-                "--listen", $"{one.Value.Raft}", "--listen-peers", $"{one.Value.Peer}", "--listen-wire", $"{one.Value.Wire}",
-                "--secret-file", secret, "--admin-tokens-file", tokens, "--election-ms", "500-1000", "--snapshot-bytes", "65536",
-
-                // The model does not hide a closed network from other nodes.
-                "--directory", "open",
-            ]) { List = ListOf(own.Keys) }),
-        ];
+        Replicas = [.. voters.Select(id => Create(id, voters, source: null))];
+        Readers = [.. readers.Select((id, index) => Create(id, [.. voters, .. readers[..(index + 1)]], readers.ElementAtOrDefault(index - 1), "--reader"))];
         _operator = MakeClient(0);
+
+        ReplicaUnderTest Create(string id, string[] known, string? source, params string[] more) => new(id, Path.Combine(folder, id), own[id].Wire,
+        [
+            "--id", id, "--cluster", ClusterId, "--data", Path.Combine(folder, id),
+            "--listen", $"{own[id].Raft}", "--listen-peers", $"{own[id].Peer}", "--listen-wire", $"{own[id].Wire}",
+            "--secret-file", secret, "--admin-tokens-file", tokens, "--election-ms", "500-1000", "--snapshot-bytes", "65536", .. more,
+
+            // The model does not hide a closed network from other nodes.
+            "--directory", "open",
+        ]) { List = ListOf(known), Source = source };
     }
 
     public FaultyNetwork Network { get; } = new();
@@ -55,7 +57,14 @@ internal sealed class FaultCluster : IAsyncDisposable
     /// <summary>Called for each replica that ended unexpectedly.</summary>
     public Action<ReplicaUnderTest>? Ended { get; set; }
 
+    /// <summary>The replicas that have a vote or can get one.</summary>
     public IReadOnlyList<ReplicaUnderTest> Replicas { get; }
+
+    /// <summary>The readers. The first one copies the log from a voter, and the second one from the first.</summary>
+    public IReadOnlyList<ReplicaUnderTest> Readers { get; }
+
+    /// <summary>The voters and the readers.</summary>
+    public IReadOnlyList<ReplicaUnderTest> Serving => [.. Voters, .. Readers];
 
     /// <summary>The replicas that are not spare.</summary>
     public IReadOnlyList<ReplicaUnderTest> Voters => [.. Replicas.Where(replica => !replica.IsSpare)];
@@ -67,19 +76,25 @@ internal sealed class FaultCluster : IAsyncDisposable
     /// <param name="limit">The time limit.</param>
     public static async Task<FaultCluster> StartAsync(string folder, ClusterSize size, bool keepsBootstrap, TimeSpan limit)
     {
-        var cluster = new FaultCluster(folder, size.Replicas);
+        var cluster = new FaultCluster(folder, size);
         try
         {
             foreach (var spare in cluster.Replicas.Skip(size.Founders)) spare.IsSpare = true;
             var founders = cluster.Voters;
             foreach (var replica in founders) (replica.Bootstraps, replica.List) = (true, cluster.ListOf(founders.Select(founder => founder.Id)));
-            var up = await Task.WhenAll(founders.Select(replica => replica.StartAsync(limit)));
+            var up = await Task.WhenAll(cluster.Serving.Select(replica => replica.StartAsync(limit)));
             if (!up.All(isUp => isUp))
-                throw new InvalidOperationException($"No cluster: {string.Join("; ", founders.Select(replica => replica.LastOutput))}");
+                throw new InvalidOperationException($"No cluster: {string.Join("; ", cluster.Serving.Select(replica => replica.LastOutput))}");
             foreach (var replica in founders)
             {
                 await cluster.WaitForRecoveryAsync(replica, limit, isNew: true);
-                (replica.Bootstraps, replica.IsSupervised, replica.List) = (keepsBootstrap, true, cluster.ListOf(cluster._addresses.Keys));
+                (replica.Bootstraps, replica.IsSupervised, replica.List) = (keepsBootstrap, true, cluster.ListOf(Ids[..size.Replicas]));
+            }
+
+            foreach (var reader in cluster.Readers)
+            {
+                await RepeatAsync("add", reader, () => cluster._operator.Within(ChangeLimit).AddReaderAsync(reader.Id, $"{cluster._addresses[reader.Id].Peer}"), limit);
+                reader.IsSupervised = true;
             }
 
             cluster._supervisor = cluster.SuperviseAsync();
@@ -103,18 +118,19 @@ internal sealed class FaultCluster : IAsyncDisposable
         },
         ClientIdentity.AdminToken(_token));
 
-    /// <summary>Creates a client that knows only this replica.</summary>
+    /// <summary>Creates a client that knows only this replica. The client of a reader never moves to a voter.</summary>
     public MembershipClient MakeClient(ReplicaUnderTest replica) => new(
-        new() { Cluster = ClusterId, Replicas = [EndPointOf(replica)], TimeProvider = _clientTime }, ClientIdentity.AdminToken(_token));
+        new() { Cluster = ClusterId, Replicas = [EndPointOf(replica)], LearnsReplicas = !Readers.Contains(replica), TimeProvider = _clientTime },
+        ClientIdentity.AdminToken(_token));
 
     /// <summary>Lets time pass at once for all replicas and clients.</summary>
     public void Skip(TimeSpan time)
     {
-        foreach (var replica in Replicas) replica.Skip(time);
+        foreach (var replica in Replicas.Concat(Readers)) replica.Skip(time);
         _clientTime.Advance(time);
     }
 
-    /// <summary>Waits until a replica reports that it votes, has applied everything that was committed before, and has no problem.</summary>
+    /// <summary>Waits until a replica reports that it votes or has its source, has applied everything that was committed before, and has no problem.</summary>
     /// <param name="replica">The replica.</param>
     /// <param name="limit">The time limit.</param>
     /// <param name="isNew">Whether the replica may still be waiting for its vote.</param>
@@ -134,9 +150,10 @@ internal sealed class FaultCluster : IAsyncDisposable
                 committed ??= all.Max(one => one.Progress?.CommitIndex);
                 if (all.FirstOrDefault(one => one.Replica == replica.Id) is { } own)
                 {
-                    seen = $"{own.Role} {string.Join(',', own.Health)} at {own.Progress?.AppliedIndex} of {committed}";
+                    seen = $"{own.Role} {string.Join(',', own.Health)} at {own.Progress?.AppliedIndex} of {committed} {own.Source}";
                     if (!isNew && own.Health.Contains("no_vote")) return false;
-                    if (own.Health.IsEmpty && own.Role is ("leader" or "follower") && own.Progress?.AppliedIndex >= committed) return true;
+                    var hasRole = own.Role is "leader" or "follower" || (own is { Role: "reader", Source: { } source } && source == (replica.Source ?? source));
+                    if (own.Health.IsEmpty && hasRole && own.Progress?.AppliedIndex >= committed) return true;
                 }
             }
 
@@ -189,10 +206,10 @@ internal sealed class FaultCluster : IAsyncDisposable
 
     public Task<ClientOutcome<ulong>> TransferAsync(ReplicaUnderTest replica) => _operator.Within(ChangeLimit).TransferLeadershipAsync(replica.Id);
 
-    /// <summary>Waits until all voters have applied the same entries, and returns their digests.</summary>
+    /// <summary>Waits until all voters and readers have applied the same entries, and returns their digests.</summary>
     public async Task<IReadOnlyDictionary<string, string>> WaitForDigestsAsync(TimeSpan limit)
     {
-        var clients = Voters.ToDictionary(replica => replica.Id, MakeClient);
+        var clients = Serving.ToDictionary(replica => replica.Id, MakeClient);
         try
         {
             var clock = Stopwatch.StartNew();
@@ -236,7 +253,7 @@ internal sealed class FaultCluster : IAsyncDisposable
         await _supervisor;
         _stop.Dispose();
         await _operator.DisposeAsync();
-        foreach (var replica in Replicas) await replica.DisposeAsync();
+        foreach (var replica in Replicas.Concat(Readers)) await replica.DisposeAsync();
         await Network.DisposeAsync();
     }
 
@@ -249,7 +266,7 @@ internal sealed class FaultCluster : IAsyncDisposable
     {
         while (!_stop.IsCancellationRequested)
         {
-            foreach (var replica in Replicas.Where(replica => replica is { HasEnded: true, IsSupervised: true }))
+            foreach (var replica in Replicas.Concat(Readers).Where(replica => replica is { HasEnded: true, IsSupervised: true }))
             {
                 Ended?.Invoke(replica);
                 try
@@ -282,8 +299,9 @@ internal sealed class FaultCluster : IAsyncDisposable
 /// <summary>The size of a <see cref="FaultCluster"/>.</summary>
 /// <param name="Replicas">The number of replicas that have addresses, at most five.</param>
 /// <param name="Founders">The number of replicas that found the cluster. The others are spare.</param>
-internal readonly record struct ClusterSize(int Replicas, int Founders)
+/// <param name="HasReaders">Whether the cluster also has two readers.</param>
+internal readonly record struct ClusterSize(int Replicas, int Founders, bool HasReaders = false)
 {
     /// <summary>Returns the size of a cluster without spare replicas.</summary>
-    public static ClusterSize Of(int voters) => new(voters, voters);
+    public static ClusterSize Of(int voters, bool hasReaders = false) => new(voters, voters, hasReaders);
 }

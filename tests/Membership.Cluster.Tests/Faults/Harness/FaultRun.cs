@@ -19,6 +19,10 @@ internal sealed class FaultRun(int seed, ClusterSize size, string folder, RunCou
     private const int NodeCount = 8;
     private const int NetworkCount = 3;
     private const int FaultsPerLongPause = 10;
+    private const int ReaderSalt = 0x5EAD;
+
+    // The number in the history for single requests. The clients of the two readers come before it.
+    private const int Visitor = ClientCount + 2;
 
     // More than the clients can have under way, so most of these requests begin after the wait has begun.
     private const int ProgressMin = 3 * ClientCount;
@@ -66,7 +70,7 @@ internal sealed class FaultRun(int seed, ClusterSize size, string folder, RunCou
 
     private async Task<IReadOnlyList<string>> RunAsync(bool keepsBootstrap, Func<FaultCluster, LongPause, Task> faults)
     {
-        Say($"seed {seed}, {size.Founders} voters");
+        Say($"seed {seed}, {size.Founders} voters{(size.HasReaders ? " and readers" : "")}");
         try
         {
             await using var cluster = await FaultCluster.StartAsync(folder, size, keepsBootstrap, StartLimit);
@@ -93,13 +97,14 @@ internal sealed class FaultRun(int seed, ClusterSize size, string folder, RunCou
         var workload = await SetAsync(cluster);
         var clients = new Clients(workload, seed);
         _registries.AddRange(Enumerable.Range(0, ClientCount).Select(first => new RegistryClient(cluster.MakeClient(first), _keys)));
+        _registries.AddRange(cluster.Readers.Select(reader => new RegistryClient(cluster.MakeClient(reader), _keys)));
         using var stop = new CancellationTokenSource();
         var asking = clients.RunAsync(_registries, int.MaxValue, RequestPause, stop.Token);
         try
         {
             await faults(cluster, new(cluster, first => VisitAsync(cluster, clients, workload, first), Say));
-            foreach (var replica in cluster.Voters) await cluster.WaitForRecoveryAsync(replica, StartLimit);
-            foreach (var replica in cluster.Voters) await WaitForSignedChangeAsync(cluster, clients, workload, replica);
+            foreach (var replica in cluster.Serving) await cluster.WaitForRecoveryAsync(replica, StartLimit);
+            foreach (var replica in cluster.Serving) await WaitForSignedChangeAsync(cluster, clients, workload, replica);
         }
         finally
         {
@@ -140,11 +145,13 @@ internal sealed class FaultRun(int seed, ClusterSize size, string folder, RunCou
         var random = new Random(seed);
         var processes = new ProcessFaults(cluster, new(random.Next()), counts, Say, CheckExitCode);
         var environment = new EnvironmentFaults(cluster, new(random.Next()), counts, Say);
+
+        // The readers draw nothing from the first generator, so a seed gives the voters the same faults with and without them.
+        var readers = new ReaderFaults(cluster, new(seed ^ ReaderSalt), counts, Say);
         for (var i = 0; i < faults; i++)
         {
             var around = random.Next(2) == 0 ? environment.NextAsync() : Task.CompletedTask;
-            await processes.NextAsync();
-            await around;
+            await Task.WhenAll(processes.NextAsync(), readers.NextAsync(), around);
             if (i % FaultsPerLongPause != 0) continue;
             await longPause.RunAsync(random.Next(cluster.Replicas.Count));
             counts.Add(Counted.LongPauses);
@@ -155,7 +162,7 @@ internal sealed class FaultRun(int seed, ClusterSize size, string folder, RunCou
     private async Task<Reply> VisitAsync(FaultCluster cluster, Clients clients, Workload workload, int first)
     {
         await using var registry = new RegistryClient(cluster.MakeClient(first), _keys);
-        return await clients.AskAsync(registry, ClientCount, new(Command.RotateKey, 0, workload.RotatingNodes[0]));
+        return await clients.AskAsync(registry, Visitor, new(Command.RotateKey, 0, workload.RotatingNodes[0]));
     }
 
     // Each replica is tested with a client that knows only that replica.
@@ -166,7 +173,7 @@ internal sealed class FaultRun(int seed, ClusterSize size, string folder, RunCou
         var clock = Stopwatch.StartNew();
         while (true)
         {
-            var reply = await clients.AskAsync(registry, ClientCount, new(Command.Join, network, creator, creator));
+            var reply = await clients.AskAsync(registry, Visitor, new(Command.Join, network, creator, creator));
             if (reply.Kind is ReplyKind.Done or ReplyKind.Refused) return;
             if (clock.Elapsed > SignedLimit)
                 throw new TimeoutException($"Nothing is wrong any more, and {replica.Id} takes no signed change after {clock.Elapsed.TotalSeconds:F0} s: {reply.Text}");
@@ -176,16 +183,18 @@ internal sealed class FaultRun(int seed, ClusterSize size, string folder, RunCou
 
     private async Task CheckAsync(FaultCluster cluster, Clients clients, Workload workload)
     {
-        foreach (var replica in cluster.Voters)
+        foreach (var replica in cluster.Serving)
         {
             await using var registry = new RegistryClient(cluster.MakeClient(replica), _keys);
-            if (!await clients.ReadAllAsync(registry, ClientCount)) _violations.Enqueue($"Nothing is wrong any more, and {replica.Id} does not answer reads.");
+            if (!await clients.ReadAllAsync(registry, Visitor)) _violations.Enqueue($"Nothing is wrong any more, and {replica.Id} does not answer reads.");
         }
 
         var end = new FinalState(await cluster.WaitForDigestsAsync(StartLimit), await cluster.ReadTrailAsync());
         var operations = clients.Operations;
         counts.Add(Counted.Operations, operations.Count);
         counts.Add(Counted.ReadsChecked, operations.Count(operation => operation.Request.IsRead && operation.Answer is not null));
+        counts.Add(Counted.ReadsAtReaders, _registries.Skip(ClientCount).Sum(registry => registry.Reads));
+        counts.Add(Counted.ChangesAtReaders, _registries.Skip(ClientCount).Sum(registry => registry.Changes));
         var transactions = operations.Where(operation => operation.Request.Command == Command.Transaction).ToArray();
         counts.Add(Counted.TransactionsDone, transactions.Count(operation => operation.Reply.Kind == ReplyKind.Done));
         counts.Add(Counted.TransactionsRefused, transactions.Count(operation => operation.Reply.Kind == ReplyKind.Refused));

@@ -30,6 +30,9 @@ internal sealed class ReplicaUnderTest(string id, string folder, IPEndPoint wire
 
     public IPEndPoint Wire => wire;
 
+    /// <summary>The id of the replica from which a reader prefers to copy the log; null for none.</summary>
+    public string? Source { get; init; }
+
     /// <summary>Whether its settings ask for a new cluster. Takes effect when the next process starts.</summary>
     public bool Bootstraps { get; set; }
 
@@ -137,7 +140,7 @@ internal sealed class ReplicaUnderTest(string id, string folder, IPEndPoint wire
     private void StartProcess()
     {
         Write("== new process");
-        string[] all = [.. arguments, "--replicas", List];
+        string[] all = [.. arguments, "--replicas", List, .. Source is null ? [] : new[] { "--reader-sources", Source }];
         var start = new ProcessStartInfo(Program, Bootstraps ? [.. all, "--bootstrap"] : all)
         {
             RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
