@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# Measures ten readers behind slow links that lose packets: see tests/Membership.DistantReaders/DESIGN.md. Without root or TUN devices, it does nothing.
+# Usage: tests/distant-readers.sh [--no-build] [star] [tree] [chain]
+# The exit code is 1 after a wrong result. A high lag is only printed.
+set -eu
+cd "$(dirname "$0")/.."
+project=tests/Membership.DistantReaders
+
+if ! unshare --net ip tuntap add mode tun 2>/dev/null; then
+  echo "Skipped: the distant readers need root, /dev/net/tun, unshare and ip."
+  exit
+fi
+
+if [ "${1:-}" = --no-build ]; then shift; else dotnet build "$project" -c Release --nologo -v q -clp:ErrorsOnly; fi
+if [ $# = 0 ]; then set -- star tree chain; fi
+status=0
+for shape; do
+  # All processes end with the program, and the host sees none of the devices.
+  unshare --net --mount --pid --fork --kill-child --mount-proc sh -c 'mount -t sysfs none /sys && exec "$@"' sh \
+    "$project/bin/Release/net10.0/Membership.DistantReaders" "$shape" "${MEMBERSHIP_TCP:-cubic}" "${MEMBERSHIP_VALUE_BYTES:-100}" "${MEMBERSHIP_SECONDS:-30}" || status=1
+done
+exit "$status"
