@@ -13,10 +13,11 @@ fi
 
 if [ "${1:-}" = --no-build ]; then shift; else dotnet build "$project" -c Release --nologo -v q -clp:ErrorsOnly; fi
 if [ $# = 0 ]; then set -- star tree chain; fi
+tcp=${MEMBERSHIP_TCP:-$(cat /proc/sys/net/ipv4/tcp_congestion_control)}
 status=0
 for shape; do
   # All processes end with the program, and the host sees none of the devices.
   unshare --net --mount --pid --fork --kill-child --mount-proc sh -c 'mount -t sysfs none /sys && exec "$@"' sh \
-    "$project/bin/Release/net10.0/Membership.DistantReaders" "$shape" "${MEMBERSHIP_TCP:-cubic}" "${MEMBERSHIP_VALUE_BYTES:-100}" "${MEMBERSHIP_SECONDS:-30}" || status=1
+    "$project/bin/Release/net10.0/Membership.DistantReaders" "$shape" "$tcp" "${MEMBERSHIP_VALUE_BYTES:-100}" "${MEMBERSHIP_SECONDS:-30}" || status=1
 done
 exit "$status"

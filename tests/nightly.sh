@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the third tier of tests: random seeds and large sizes.
 # tests/nightly.sh DURATION [CLUSTERS] runs for 30s, 10m or 2h: half of the time the random tests and the simulator, then the fault harness on one or several clusters.
+# Between the two, tests/distant-readers.sh takes about four minutes more.
 # tests/nightly.sh --faults DURATION [CLUSTERS] runs only the fault harness. MEMBERSHIP_VOTERS=5 gives its clusters five voters instead of three.
 # tests/nightly.sh --seed SEED repeats one run of the fault harness.
 # After a failure the exit code is 1. A failed test prints its seed, and artifacts/faults/SEED-TIME contains the files of a violation.
@@ -14,7 +15,7 @@ case "${1:-}" in
   *[0-9]s) seconds=${1%s} ;;
   *[0-9]m) seconds=$((${1%m} * 60)) ;;
   *[0-9]h) seconds=$((${1%h} * 3600)) ;;
-  *) sed -n '2,6s/^# //p' "$0" >&2; exit 2 ;;
+  *) sed -n '2,7s/^# //p' "$0" >&2; exit 2 ;;
 esac
 
 faults() { dotnet "$project/bin/Release/net10.0/Membership.Cluster.Tests.dll" "$PWD/artifacts/faults" "$@"; }
@@ -51,5 +52,6 @@ for ((turn = RANDOM; SECONDS < seconds / 2; turn++)); do
   dotnet run --project tests/Membership.Simulator -c Release --no-build -- seeds "$((RANDOM * 32768 + RANDOM))" 200 || status=1
 done
 
+tests/distant-readers.sh --no-build || status=1
 faults "$((seconds / 2))" "${2:-1}" || status=1
 exit "$status"
