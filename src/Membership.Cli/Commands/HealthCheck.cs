@@ -69,7 +69,7 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
         foreach (var replica in replicas)
         {
             // The cluster does not depend on a reader, so the problem of a reader must not hold up an upgrade.
-            var isReader = replica.IsReader || replica.Role == "reader";
+            var isReader = IsReader(replica);
             yield return new("takes_part", replica.Replica, HealthyRoles.Contains(replica.Role) ? null : replica.Role) { IsAdvice = isReader };
             if (replica.Role == Removed) continue;
             yield return new("is_well", replica.Replica, replica.Health.IsEmpty ? null : string.Join(",", replica.Health)) { IsAdvice = isReader };
@@ -93,16 +93,18 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
         {
             var until = DateTimeOffset.FromUnixTimeMilliseconds(replica.CertificateUntil!.Value);
             var problem = $"a certificate expires at {until:u}, renew it; the replica loads the new one by itself";
-            yield return new("certificates_valid", replica.Replica, replica.Renewal is null ? null : problem) { IsAdvice = replica.Renewal != "urgent" };
+            yield return new("certificates_valid", replica.Replica, replica.Renewal is null ? null : problem) { IsAdvice = replica.Renewal != "urgent" || IsReader(replica) };
         }
 
         // Digests are comparable only at the same revision. A reader can lack later entries that changed only the time, so it needs the same index, too.
-        var voters = replicas.Where(replica => replica.Role != "reader").Select(replica => replica.Progress).OfType<ReplicaProgress>();
+        var voters = replicas.Where(replica => !IsReader(replica)).Select(replica => replica.Progress).OfType<ReplicaProgress>();
         var all = replicas.Select(replica => replica.Progress).OfType<ReplicaProgress>();
         IEnumerable<ReplicaProgress>[] digests = [.. voters.GroupBy(one => one.Revision), .. all.GroupBy(one => (one.Revision, one.AppliedIndex))];
         var differences = digests.Select(same => DifferenceIn(same.Select(progress => progress.Digest)));
         yield return new("same_digest", Cluster, differences.FirstOrDefault(problem => problem is not null));
     }
+
+    private static bool IsReader(ReplicaAnswer replica) => replica.IsReader || replica.Role == "reader";
 
     private static string? DifferenceOf(IEnumerable<ReplicaAnswer> replicas, Func<ReplicaAnswer, string?> value)
     {

@@ -19,12 +19,13 @@ internal sealed class PinnedStates(MembershipReplica replica, TimeProvider time)
     private readonly List<Held> _held = [];
     private int _replacements;
 
-    /// <summary>Returns a kept state; null when the revision is not kept, or when no more states can be kept.</summary>
+    /// <summary>Returns a kept state, with its age on a reader; null when the revision is not kept, or when no more states can be kept.</summary>
     /// <param name="revision">The revision. For 0 the method returns a recently kept state, or keeps the present one.</param>
     /// <param name="least">The lowest revision that the method may return when <paramref name="revision"/> is 0.</param>
+    /// <param name="lagMsMax">The greatest age of a reader's state that the method may share when <paramref name="revision"/> is 0; null for any.</param>
     /// <param name="isFull">True when the result is null because no more states can be kept.</param>
     /// <exception cref="ReplicaUnavailableException">The state may be wrong, or the replica has stopped.</exception>
-    public MembershipState? Take(ulong revision, ulong least, out bool isFull)
+    public (MembershipState State, TimeSpan? Age)? Take(ulong revision, ulong least, uint? lagMsMax, out bool isFull)
     {
         var replacements = replica.StateReplacements;
         lock (_sync)
@@ -34,18 +35,20 @@ internal sealed class PinnedStates(MembershipReplica replica, TimeProvider time)
             _replacements = replacements;
             Forget();
             var found = revision == 0
-                ? _held.FindLast(held => time.GetElapsedTime(held.Since) < SharedFor && held.State.Revision >= least)
+                ? _held.FindLast(held => time.GetElapsedTime(held.Since) < SharedFor && held.State.Revision >= least && !(AgeOf(held)?.TotalMilliseconds > lagMsMax))
                 : _held.Find(held => held.State.Revision == revision);
             isFull = revision == 0 && found is null && _held.Count == Max;
-            if (revision == 0 && !isFull) found ??= Add(replica.State);
+            if (revision == 0 && !isFull) found ??= Add(replica.StateAge, replica.State);
             if (found is not null) found.LastUsed = time.GetTimestamp();
-            return found?.State;
+            return found is null ? null : (found.State, AgeOf(found));
         }
     }
 
-    private Held Add(MembershipState state)
+    private TimeSpan? AgeOf(Held held) => held.AgeAtFirst + time.GetElapsedTime(held.Since);
+
+    private Held Add(TimeSpan? age, MembershipState state)
     {
-        var added = new Held(state, time.GetTimestamp());
+        var added = new Held(state, time.GetTimestamp()) { AgeAtFirst = age };
         _held.Add(added);
         if (_held.Count == 1) _ = ForgetLaterAsync();
         return added;
@@ -70,6 +73,8 @@ internal sealed class PinnedStates(MembershipReplica replica, TimeProvider time)
     private sealed class Held(MembershipState state, long since)
     {
         public MembershipState State { get; } = state;
+
+        public TimeSpan? AgeAtFirst { get; init; }
 
         public long Since { get; } = since;
 

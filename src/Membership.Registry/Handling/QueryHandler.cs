@@ -25,17 +25,39 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
 
         // Most queries are linearizable. They wait here, because each further method that waits allocates its own state.
         if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token);
-        else if (replica.WaitsForState) throw new ReplicaUnavailableException("The reader has not copied the state yet.");
+        else RequireState();
         var (identity, isAnswered) = await IdentifyAsync(request, query, source, writer, token);
         if (isAnswered) return identity;
         if (request.RememberOn is { } connection && identity.Actor is { Kind: ActorKind.Node } node) source.Signer?.Remember(node, connection, writer);
-        if (query is { Consistency: Consistency.Stale, AtRevision: null or 0 }) writer.Age = replica.StateAge;
-        var reader = (writer, request, identity.Actor, options.DirectoryAccess);
-        if (query.AtRevision is not { } revision) return replica.Read(reader, TryWrite) ? identity : Identity.Refused(writer.Code);
-        if (Authenticator.IsReplaced(identity.Actor, replica.Credentials)) writer.WriteError(new(Code.StaleCredential));
-        else if (_held.Take(revision, query.MinRevision ?? 0, out var isFull) is { } held) Write(held, reader);
-        else writer.WriteError(isFull ? new(Code.Overloaded) : new(Code.InvalidArgument) { Field = "at_revision" });
+        var (reader, isStale) = ((writer, request, identity.Actor, options.DirectoryAccess), query.Consistency == Consistency.Stale);
+        if (query.AtRevision is not { } revision)
+        {
+            if (isStale) writer.Age = replica.StateAge;
+            return replica.Read(reader, TryWrite) ? identity : Identity.Refused(writer.Code);
+        }
+
+        if (Authenticator.IsReplaced(identity.Actor, replica.Credentials))
+        {
+            writer.WriteError(new(Code.StaleCredential));
+        }
+        else if (_held.Take(revision, query.MinRevision ?? 0, isStale ? query.MaxLagMs : null, out var isFull) is var (state, age))
+        {
+            if (isStale && revision == 0) writer.Age = age;
+            Write(state, reader);
+        }
+        else
+        {
+            writer.WriteError(isFull ? new(Code.Overloaded) : new(Code.InvalidArgument) { Field = "at_revision" });
+        }
+
         return identity;
+    }
+
+    /// <summary>Throws while this replica is a reader that has not caught up with its addition.</summary>
+    /// <exception cref="ReplicaUnavailableException">The reader has no state yet.</exception>
+    public void RequireState()
+    {
+        if (replica.WaitsForState) throw new ReplicaUnavailableException("The reader has not copied the state yet.");
     }
 
     /// <summary>

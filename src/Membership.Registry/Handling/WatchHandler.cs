@@ -31,6 +31,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
     {
         // A replica without a leader receives no events, so it confirms its state at once. The confirmation fails, and the watcher goes to another replica.
         var mayWait = watch.Consistency == Consistency.Linearizable && replica.HasLeader;
+        if (watch.Consistency != Consistency.Linearizable) queries.RequireState();
         var begun = mayWait ? watch with { Consistency = Consistency.Stale, MaxLagMs = null, MinRevision = null } : watch;
         var (identity, isAnswered) = await queries.BeginAsync(request, begun with { AtRevision = null }, source, writer, token);
         if (isAnswered) return identity;

@@ -27,7 +27,7 @@ internal sealed partial class ReplicaEngine
 
     /// <inheritdoc cref="MembershipReplica.StateAge"/>
     public TimeSpan? StateAge => !IsReader ? null : _freshness.Age ?? (Store.Summary.ClusterTime is > 0 and var time
-        ? TimeSpan.FromMilliseconds(long.Max(0, _time.GetUtcNow().ToUnixTimeMilliseconds() - time))
+        ? TimeSpan.FromMilliseconds(long.Abs(_time.GetUtcNow().ToUnixTimeMilliseconds() - time))
         : null);
 
     /// <summary>Returns whether the state lists a replica as a reader.</summary>
@@ -45,7 +45,7 @@ internal sealed partial class ReplicaEngine
 
     private PullAnswer? DescribeSource() => Quarantine.IsActive || Fault.Current is not null
         ? null
-        : new(PullVerdict.Served) { Term = Term, Leader = LeaderId, Via = _puller?.Via ?? [] };
+        : new(PullVerdict.Served) { Term = _puller?.LeaderTerm ?? Term, Leader = LeaderId, Via = _puller?.Via ?? [] };
 
     // The sender of a pointer can be a reader, which is not among the other peers.
     private IEnumerable<PeerClient> SnapshotPeers => _peers.Find(_puller?.Via.FirstOrDefault()) is { } source ? _peers.All.Prepend(source).Distinct() : _peers.All;

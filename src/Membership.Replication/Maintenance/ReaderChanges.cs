@@ -37,6 +37,7 @@ internal sealed class ReaderChanges(
     /// <exception cref="NotLeaderException">The leadership has ended.</exception>
     public async Task<bool> RemoveAsync(string? replicaId, CancellationToken token)
     {
+        if (directory.Find(replicaId) is null) await ConfirmAsync(token);
         if (!store.Readers.Any(reader => reader.Id == replicaId)) return false;
         if (await WriteAsync(new(replicaId!, null), token)) logger.RemovedReader(replicaId!);
         return true;

@@ -14,6 +14,7 @@ internal sealed class PeerSet(
 {
     private readonly Lock _sync = new();
     private readonly Dictionary<string, Channel> _channels = [];
+    private readonly HashSet<string> _readerIds = [];
     private readonly List<Task> _closing = [];
     private bool _isClosed;
 
@@ -111,11 +112,21 @@ internal sealed class PeerSet(
             if (_channels.TryGetValue(address.Id, out var present))
             {
                 if (present.Client.Address.EndPoint.Equals(address.PeerEndPoint)) return present;
-                _closing.Add(present.CloseAsync());
+                Close(address.Id);
             }
 
+            // Readers may come and go under ever new ids.
+            foreach (var gone in _readerIds.Where(id => Readers?.Find(id) is null).ToList()) Close(gone);
+            if (Readers?.Find(address.Id) is not null) _readerIds.Add(address.Id);
             return _channels[address.Id] = Open(address);
         }
+    }
+
+    private void Close(string replicaId)
+    {
+        _readerIds.Remove(replicaId);
+        _closing.RemoveAll(closing => closing.IsCompleted);
+        if (_channels.Remove(replicaId, out var channel)) _closing.Add(channel.CloseAsync());
     }
 
     private Channel Open(ReplicaAddress address)

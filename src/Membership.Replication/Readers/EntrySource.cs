@@ -32,7 +32,13 @@ internal sealed class EntrySource(
     public async ValueTask<PullAnswer> AnswerAsync(PullRequest request, CancellationToken token)
     {
         var arrived = time.GetTimestamp();
-        if (FindRefusal(request.Reader) is { } early) return early;
+        if (FindRefusal(request.Reader) is { } early)
+        {
+            // Voters that have lost their folders and founded the cluster again list no reader. The reader may have the last copy, so it must not count as removed.
+            var isLost = early.Verdict == PullVerdict.Unlisted && confirmation is not null && await HasOtherHistoryAsync(request, token);
+            return isLost ? new(PullVerdict.OtherHistory) : early;
+        }
+
         confirmation?.Renew();
         var isConfirmed = request.WantsConfirmation && await TryConfirmAsync(token);
         if (await HasOtherHistoryAsync(request, token)) return new(confirmation is null ? PullVerdict.Unavailable : PullVerdict.OtherHistory);

@@ -18,9 +18,6 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
     /// <inheritdoc cref="FolderMeta.ConfirmedAt"/>
     public long ConfirmedAt => folder.Meta!.ConfirmedAt;
 
-    /// <summary>The term that this reader has reached.</summary>
-    public long Term => ((IPersistentState)log).Term;
-
     /// <summary>Applies the whole log. All its entries are committed, but a crash may have lost the note of the last commit.</summary>
     public async Task OpenAsync(CancellationToken token)
     {
@@ -48,9 +45,6 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
         // A reader accepts every list of voters, because no list can give it a vote.
         if (!gate.IsAdmitted) gate.Admit(afterIndex: -1);
         if (answer.Voters is { } known) await voters.TakeAsync(known, answer.VotersIndex, token);
-
-        // A log does not open if it has an entry of a later term than the stored one.
-        if (answer.Term > Term) await ((IPersistentState)log).UpdateTermAsync(answer.Term, resetLastVote: true, token);
         if (answer.Snapshot is { } pointer) await InstallAsync(pointer, token);
         else if (Complete(answer.Entries) is { Length: > 0 } entries) await AppendAsync(entries, token);
     }
@@ -59,6 +53,7 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
     {
         // The reader stays at most one answer ahead of its state. Otherwise a slow reader would collect the whole backlog in its log.
         await log.WaitForApplyAsync(log.LastEntryIndex, token);
+        await RaiseTermAsync(entries[^1].Term, token);
         await log.AppendCommittedAsync(entries, token);
     }
 
@@ -66,11 +61,16 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
     {
         var pointer = SnapshotPointer.Decode(new(encoded));
         if (pointer.Index <= log.LastEntryIndex) throw new InvalidDataException($"its snapshot {pointer.Index} is not newer than this reader's log");
+        await RaiseTermAsync(pointer.Term, token);
         await installer.WaitForFetchAsync(pointer, token);
         var snapshot = new RaftEntry(pointer.Term, encoded.Length, encoded) { IsSnapshot = true };
         _parts = null;
         await ((IAuditTrail<IRaftLogEntry>)log).AppendAsync(snapshot, pointer.Index, token);
     }
+
+    // A log does not open if it has an entry of a later term than the stored one. The term of a source is not stored, because it may never get a leader.
+    private ValueTask RaiseTermAsync(long term, CancellationToken token) =>
+        log is IPersistentState stored && term > stored.Term ? stored.UpdateTermAsync(term, resetLastVote: true, token) : default;
 
     // Returns the entries that are complete now.
     private RaftEntry[] Complete(RaftEntry[] received)

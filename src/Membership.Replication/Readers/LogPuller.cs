@@ -35,6 +35,9 @@ internal sealed class LogPuller(
     /// <summary>The id of the leader; null when no source has recently named one.</summary>
     public string? Leader => _leader;
 
+    /// <summary>The term of the source that has last named a leader.</summary>
+    public long LeaderTerm { get; private set; }
+
     /// <summary>The source of this reader, the source of that source, and so on up to a voter; empty while no source serves this reader.</summary>
     public string[] Via => _via;
 
@@ -128,9 +131,9 @@ internal sealed class LogPuller(
             freshness.Add(new(answer.FreshIndex, long.Min(sent + (long)((answer.HeldMs - age) / 1e3 * time.TimestampFrequency), time.GetTimestamp())));
         await copy.StoreAsync(answer, stop);
         if (request.VotersIndex < 0 && answer.Voters is not null) sources.OnFirstVoters();
-        if (answer is { Leader: not null } && IsFresh(answer) && answer.Term >= copy.Term)
+        if (answer is { Leader: not null } && IsFresh(answer) && (answer.Term >= LeaderTerm || _leaderUntil.IsOver))
         {
-            _leaderUntil = Deadline.After(FreshMax, time);
+            (LeaderTerm, _leaderUntil) = (answer.Term, Deadline.After(FreshMax, time));
             SetLeader(answer.Leader);
         }
 
@@ -159,7 +162,7 @@ internal sealed class LogPuller(
     private ReplicaFault? FindFault(string source, PullRequest request, PullAnswer answer) => answer.Verdict switch
     {
         // A source with an older state may only have missed the addition.
-        PullVerdict.Unlisted when copy.ConfirmedAt > 0 && answer.StateIndex >= long.Max(copy.ConfirmedAt, _servedAt) =>
+        PullVerdict.Unlisted when copy.ConfirmedAt > 0 && answer.StateIndex >= long.Max(copy.ConfirmedAt, _servedAt) && answer.StateIndex > request.Index =>
             new(ReplicaFaultKind.Removed, $"The cluster removed this reader: '{source}' no longer lists it at index {answer.StateIndex}."),
         PullVerdict.OtherHistory => new(
             ReplicaFaultKind.HistoryLost,

@@ -101,6 +101,26 @@ public sealed class ReaderCopyTests(ITestOutputHelper output)
         Assert.Equal(["far"], (await voter.ClusterStatusAsync()).Where(report => report.IsReader).Select(report => report.Address.Id));
     }
 
+    [Fact]
+    public async Task A_cluster_that_was_founded_again_does_not_make_the_last_copy_a_removed_one()
+    {
+        await using var group = new ReplicaGroup(output, 1);
+        await group.StartAllAsync();
+        await group.AddReaderAsync("far");
+        for (var i = 0; i < 30; i++) await group["r1"].RegisterAsync();
+        await group.AgreeAsync(group["r1"].Status.Revision);
+        await group.StopAllAsync();
+        group.Wipe("r1");
+        var leader = await group.StartAsync("r1", bootstrap: true);
+        for (var i = 0; i < 15; i++) Assert.True((await leader.RegisterAsync()).IsOk);
+
+        var reader = await group.StartAsync("far");
+
+        Assert.Equal(ReplicaFaultKind.HistoryLost, (await reader.Fault.WaitAsync(Wait.Limit)).Kind);
+        await group.StopAllAsync();
+        await Recovery.RunAsync(group.FolderOf("far"), "beta", [group.OptionsOf("far").Self]);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(10)]

@@ -35,4 +35,23 @@ public sealed class TestReaderTests
         Assert.Equal(Code.Ok, (await reader.Client.GetNodeAsync(node)).Code);
         Assert.Equal(cluster.Leader.Id, reader.Replica.Status.Leader);
     }
+
+    [Fact]
+    public async Task A_state_that_was_kept_for_pages_has_its_own_age()
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        var node = await cluster.AddNodeAsync();
+        var reader = await cluster.AddReaderAsync();
+        var kept = await reader.Client.GetNodeAsync(node, Stale with { AtRevision = 0 });
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(3));
+        await cluster.AddNodeAsync();
+        (await reader.Client.GetNodeAsync(node)).Require();
+
+        var again = await reader.Client.GetNodeAsync(node, Stale with { AtRevision = 0 });
+        var fresh = await reader.Client.GetNodeAsync(node, Stale with { AtRevision = 0, MaxLagMs = 2_000 });
+
+        // A slow machine may have kept a new state already.
+        Assert.True(again.Revision > kept.Revision || again.Age >= TimeSpan.FromSeconds(3), $"{again.Age}");
+        Assert.True(fresh.Revision > kept.Revision, $"{fresh}");
+    }
 }

@@ -76,7 +76,7 @@ internal sealed record PullAnswer(PullVerdict Verdict)
     /// <summary>True when the read for <see cref="PullRequest.WantsConfirmation"/> has succeeded.</summary>
     public bool IsConfirmed { get; init; }
 
-    /// <summary>The term of the source. No entry and no snapshot of the answer has a later one.</summary>
+    /// <summary>The term in which the source knows its leader.</summary>
     public long Term { get; init; }
 
     /// <summary>The id of the leader, as far as the source knows.</summary>
