@@ -31,8 +31,12 @@ public sealed class BackupTests(RunningCluster cluster)
         (await RestoreAsync("c", "new")).Succeeded();
 
         replicas.StartAll("new");
-        var digests = (await replicas.AgreeAsync()).Select(replica => replica.Digest);
-        Assert.Equal(first.Value("digest"), Assert.Single(digests.Distinct()));
+        var (statuses, backup) = (await replicas.AgreeAsync(), Backup.Read(file).State);
+        var (digest, revision, time) = Assert.Single(statuses.Select(status => (status.Digest, status.Revision, status.ClusterTime)).Distinct());
+        Assert.Equal(backup.Revision, revision);
+
+        // The digest covers cluster time, which the leader advances if the start has taken a minute.
+        Assert.True(digest == first.Value("digest") || time > backup.ClusterTime, $"{digest} at {time}, and the backup at {backup.ClusterTime}");
 
         // The new cluster has the old secret, so old tokens are still valid. The audit trail continues, too.
         await using var client = replicas.Connect("new");
@@ -40,7 +44,7 @@ public sealed class BackupTests(RunningCluster cluster)
         var export = cluster.NewPath();
         (await replicas.RunAsync("audit", "--to", export)).Succeeded();
         (await Tool.RunAsync("audit", "verify", export, "--backup", file)).Succeeded();
-        Assert.Equal(Backup.Read(file).State.NodeCount, int.Parse(first.Value("nodes"), null));
+        Assert.Equal(backup.NodeCount, int.Parse(first.Value("nodes"), null));
 
         Task<ToolRun> RestoreAsync(string id, string into, params string[] more) => Tool.RunAsync(
         [
