@@ -42,7 +42,7 @@ internal sealed class Report
             var (streams, sent) = (_streams.Count(stream => stream.From == server), _bytes.Where(link => link.Key.From == server).Sum(link => link.Value));
             Console.Write($"{server.Id,-9}{source,-9}{streams,7}{(double)sent / _changes.Length,15:F1}{ProcessorTimeOf(server).TotalMicroseconds / _changes.Length,15:F0}");
             if (watches.TryGetValue(server, out var watch) && Spread(watch.LagsOf(_changes)) is var lag)
-                Console.Write($"{lag.P50,12:F0}{lag.P99,12:F0}{lag.Max,12:F0}{watch.GreatestAgeAfter(_before.Timestamp),12}");
+                Console.Write($"{lag.P50,12:F0}{lag.P99,12:F0}{lag.Max,12:F0}{watch.GreatestAgeAfter(_before.Timestamp),12:F0}");
             Console.WriteLine();
         }
     }

@@ -19,6 +19,8 @@ internal sealed class SteadyLoad(MembershipClient client, int valueBytes)
 
     private const int Names = 16;
 
+    public static string NameOf(int change) => $"value{change % Names}";
+
     /// <summary>Sends changes for the given time, and returns the acknowledged ones.</summary>
     public async Task<Change[]> RunAsync(TimeSpan length)
     {
@@ -34,7 +36,7 @@ internal sealed class SteadyLoad(MembershipClient client, int valueBytes)
     private async Task<Change?> ChangeAsync(int number)
     {
         var sent = Stopwatch.GetTimestamp();
-        var outcome = await client.SetValueAsync(Scope.Cluster, $"value{number % Names}", ValueContent.FromBytes(RandomNumberGenerator.GetBytes(valueBytes)));
+        var outcome = await client.SetValueAsync(Scope.Cluster, NameOf(number), ValueContent.FromBytes(RandomNumberGenerator.GetBytes(valueBytes)));
         return outcome.Code == Code.Ok ? new(outcome.Revision, sent, Stopwatch.GetTimestamp()) : null;
     }
 }
