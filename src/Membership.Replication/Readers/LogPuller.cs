@@ -147,10 +147,12 @@ internal sealed class LogPuller(
     private async Task<PullAnswer> AskAsync(string source, PullRequest request, CancellationToken stop)
     {
         var peer = peers.Find(source) ?? throw new PeerUnavailableException("its address is not known");
-        var call = peer.PullAsync(request, stop);
+        var (received, call) = (peer.Received, peer.PullAsync(request, stop));
         try
         {
-            return await call.WaitAsync(AnswerMax, time, stop);
+            // A source that still sends is only slow. With another source, the reader would begin again, and the voters would send a further stream.
+            await ((Task)call).WaitAsync(AnswerMax, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return await call.WaitAsync(peer.Received > received ? AnswerMax : TimeSpan.Zero, time, stop);
         }
         catch (TimeoutException e)
         {

@@ -15,6 +15,9 @@ internal sealed class MessageReader(Stream stream)
     private int _start;
     private int _end;
 
+    /// <summary>The number of bytes that have arrived. Any thread may read it.</summary>
+    public long Received { get; private set; }
+
     /// <summary>Returns the next message, which is valid until the next call; null at the end of the connection.</summary>
     /// <exception cref="InvalidDataException">The message is empty or too long. It was not read.</exception>
     /// <exception cref="IOException">The connection broke, or ended within a message.</exception>
@@ -39,6 +42,7 @@ internal sealed class MessageReader(Stream stream)
             var read = await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken);
             if (read == 0) return _end == _start ? false : throw new EndOfStreamException("the connection ended within a message");
             _end += read;
+            Received += read;
         }
 
         return true;

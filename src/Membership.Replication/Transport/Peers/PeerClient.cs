@@ -51,6 +51,9 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
     /// <summary>True when a connection is open. It stays true until a broken connection is detected.</summary>
     public bool IsConnected => OpenConnection is not null;
 
+    /// <summary>The number of bytes that have arrived on the open connection; 0 when there is none.</summary>
+    public long Received => OpenConnection?.Calls.Received ?? 0;
+
     string ISnapshotSource.Name => Address.ToString();
 
     private PeerConnection? OpenConnection

@@ -1,4 +1,3 @@
-using MessagePack;
 using static Membership.Replication.Transport.PeerValues;
 
 namespace Membership.Replication.Transport;
@@ -51,8 +50,6 @@ internal enum PullVerdict
 /// <summary>The answer to a <see cref="PullRequest"/>. A refusal contains at most <see cref="StateIndex"/>.</summary>
 internal sealed record PullAnswer(PullVerdict Verdict)
 {
-    private static readonly PeerValue<RaftEntry> EntryFormat = new(WriteEntry, ReadEntry);
-
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PullAnswer> Format = new PeerRecord<PullAnswer>(new(PullVerdict.Unavailable))
         .With(nameof(Verdict), I32, a => (int)a.Verdict, (a, value) => a with { Verdict = (PullVerdict)value })
@@ -67,7 +64,7 @@ internal sealed record PullAnswer(PullVerdict Verdict)
         .With(nameof(Voters), Optional(ArrayOf(Text)), a => a.Voters, (a, value) => a with { Voters = value })
         .With(nameof(VotersIndex), I64, a => a.VotersIndex, (a, value) => a with { VotersIndex = value })
         .With(nameof(Snapshot), Optional(Bytes), a => a.Snapshot, (a, value) => a with { Snapshot = value })
-        .With(nameof(Entries), ArrayOf(EntryFormat), a => a.Entries, (a, value) => a with { Entries = value })
+        .With(nameof(Entries), PulledEntries.Format, a => a.Entries, (a, value) => a with { Entries = value })
         .Build();
 
     /// <summary>The last index within the state of the source.</summary>
@@ -105,26 +102,4 @@ internal sealed record PullAnswer(PullVerdict Verdict)
 
     /// <summary>The next entries, or one part of a large entry. The payload of a part is shorter than the length of its entry.</summary>
     public RaftEntry[] Entries { get; init; } = [];
-
-    // An entry is an array without names, because a distant reader receives thousands of small entries a second.
-    private static void WriteEntry(ref MessagePackWriter w, RaftEntry entry)
-    {
-        w.WriteArrayHeader(5);
-        w.Write(entry.Term);
-        if (entry.CommandId is { } command) w.Write(command);
-        else w.WriteNil();
-        w.Write(entry.IsConfiguration);
-        w.Write(entry.Length ?? entry.Payload.Length);
-        w.Write(entry.Payload.Span);
-    }
-
-    private static RaftEntry ReadEntry(ref MessagePackReader r)
-    {
-        if (r.ReadArrayHeader() != 5) throw new InvalidDataException("an entry with other fields");
-        var (term, command, isConfiguration, length) = (r.ReadInt64(), r.TryReadNil() ? (int?)null : r.ReadInt32(), r.ReadBoolean(), r.ReadInt32());
-        var payload = Bytes.Read(ref r);
-        return length >= payload.Length && length <= MessageReader.MessageBytesMax
-            ? new(term, length, payload) { CommandId = command, IsConfiguration = isConfiguration }
-            : throw new InvalidDataException($"an entry of {length} bytes");
-    }
 }

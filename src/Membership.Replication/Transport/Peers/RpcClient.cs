@@ -10,6 +10,7 @@ internal sealed class RpcClient : IDisposable
 {
     private readonly Stream _stream;
     private readonly MessageSender _sender;
+    private readonly MessageReader _messages;
     private readonly ConcurrentDictionary<long, IPendingCall> _calls = [];
     private long _lastId;
     private volatile bool _isOver;
@@ -19,11 +20,15 @@ internal sealed class RpcClient : IDisposable
     {
         _stream = stream;
         _sender = new(stream);
+        _messages = new(stream);
         _ = Task.Run(ReadAllAsync);
     }
 
     /// <summary>True until the connection is found to be closed or broken.</summary>
     public bool IsOpen => !_isOver;
+
+    /// <inheritdoc cref="MessageReader.Received"/>
+    public long Received => _messages.Received;
 
     /// <summary>Makes a call.</summary>
     /// <param name="declared">The declaration of the call.</param>
@@ -55,8 +60,7 @@ internal sealed class RpcClient : IDisposable
         Exception? problem = null;
         try
         {
-            var messages = new MessageReader(_stream);
-            while (await messages.ReadAsync() is { } bytes)
+            while (await _messages.ReadAsync() is { } bytes)
             {
                 var answer = RpcMessage.Read(bytes);
                 if (answer.Id is { } id && _calls.TryRemove(id, out var call)) call.End(answer);
