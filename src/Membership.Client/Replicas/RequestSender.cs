@@ -92,7 +92,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
     }
 
     // Returns false when a query has relied on a signer that the replica did not use. The connection may be new, and a replica of an older release then answers
-    // as it would answer anybody.
+    // as for a caller without a credential.
     private static bool LearnSigner(ReplicaLink link, SealedRequest request, Answer answer)
     {
         if (request is { Proves: null, ReliesOnConnection: false }) return true;

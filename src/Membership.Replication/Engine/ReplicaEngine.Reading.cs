@@ -45,7 +45,7 @@ internal sealed partial class ReplicaEngine
 
     private PullAnswer? DescribeSource() => Quarantine.IsActive || Fault.Current is not null
         ? null
-        : new(PullVerdict.Served) { Term = _puller?.LeaderTerm ?? Term, Leader = LeaderId, Via = _puller?.Via ?? [] };
+        : new(PullVerdict.Served) { Term = _puller?.LeaderTerm ?? Term, Leader = LeaderId, Via = _puller?.Via ?? [], MayCompress = _options.Peers.Network is TcpNetwork };
 
     // The sender of a pointer can be a reader, which is not among the other peers.
     private IEnumerable<PeerClient> SnapshotPeers => _peers.Find(_puller?.Via.FirstOrDefault()) is { } source ? _peers.All.Prepend(source).Distinct() : _peers.All;

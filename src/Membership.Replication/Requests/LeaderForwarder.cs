@@ -25,7 +25,7 @@ internal sealed class LeaderForwarder(PeerSet peers, Func<string?> leader, Leade
         using var trace = ProposalTrace.Forward(proposals, leader());
         var limit = deadline + TransferTime.Of(proposals.Sum(static proposal => (long)proposal.Encoded.Length));
         if (limit > DeadlineMax) limit = DeadlineMax;
-        var result = await forwarder.ForwardAsync([.. proposals.Select(proposal => proposal.Encoded)], limit, leaderChanged);
+        var result = await forwarder.ForwardAsync([.. proposals.Select(proposal => proposal.Encoded)], limit, leaderChanged).ConfigureAwait(false);
         if (result.Verdict != ForwardVerdict.Decided)
         {
             AnswerAll(proposals, result.Verdict == ForwardVerdict.Unknown ? Code.OutcomeUnknown : Code.NotLeader);

@@ -43,10 +43,10 @@ public sealed class PulledEntriesTests
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(output);
-        PulledEntries.Format.Write(ref writer, entries);
+        PulledEntries.Format.Write(ref writer, (entries, true));
         writer.Flush();
         return output.WrittenSpan.ToArray();
     }
 
-    private static RaftEntry[] Read(byte[] bytes) => PeerFormat.Read(bytes, "entries", PulledEntries.Format.Read);
+    private static RaftEntry[] Read(byte[] bytes) => PeerFormat.Read(bytes, "entries", PulledEntries.Format.Read).Entries;
 }

@@ -79,7 +79,7 @@ public sealed class RememberedSignerTests(SharedReplica shared) : IDisposable
         Assert.Equal(Code.SignatureRequired, (await served.Admin.As(ClientIdentity.Anonymous).PollInvitesAsync(nodes[0].Id)).Code);
     }
 
-    // A replica of an older release ignores the field, and answers as it would answer anybody.
+    // A replica of an older release ignores the field, and answers as for a caller without a credential.
     [Fact]
     public async Task An_answer_that_does_not_name_the_signer_is_asked_again_with_a_signature()
     {

@@ -58,7 +58,7 @@ internal sealed class BatchingForwarder : IAsyncDisposable
         if (!_waiting.Writer.TryWrite(group)) return ForwardResult.Refused("not sent: too many proposals wait, or the replica is stopping");
         try
         {
-            return await group.Result.WaitAsync(deadline, _time, cancellationToken);
+            return await group.Result.WaitAsync(deadline, _time, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {

@@ -64,7 +64,7 @@ internal sealed record PullAnswer(PullVerdict Verdict)
         .With(nameof(Voters), Optional(ArrayOf(Text)), a => a.Voters, (a, value) => a with { Voters = value })
         .With(nameof(VotersIndex), I64, a => a.VotersIndex, (a, value) => a with { VotersIndex = value })
         .With(nameof(Snapshot), Optional(Bytes), a => a.Snapshot, (a, value) => a with { Snapshot = value })
-        .With(nameof(Entries), PulledEntries.Format, a => a.Entries, (a, value) => a with { Entries = value })
+        .With(nameof(Entries), PulledEntries.Format, a => (a.Entries, a.MayCompress), (a, value) => a with { Entries = value.Entries })
         .Build();
 
     /// <summary>The last index within the state of the source.</summary>
@@ -102,4 +102,7 @@ internal sealed record PullAnswer(PullVerdict Verdict)
 
     /// <summary>The next entries, or one part of a large entry. The payload of a part is shorter than the length of its entry.</summary>
     public RaftEntry[] Entries { get; init; } = [];
+
+    /// <summary>False on a network in memory. Its traffic must not depend on the random keys in entries, because the simulator repeats its runs.</summary>
+    public bool MayCompress { get; init; }
 }

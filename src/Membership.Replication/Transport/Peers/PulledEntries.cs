@@ -21,15 +21,15 @@ internal static class PulledEntries
     private static readonly PeerValue<RaftEntry[]> Plain = ArrayOf(new PeerValue<RaftEntry>(WriteEntry, ReadEntry));
 
     /// <summary>The format.</summary>
-    public static PeerValue<RaftEntry[]> Format { get; } = new(Write, Read);
+    public static PeerValue<(RaftEntry[] Entries, bool MayCompress)> Format { get; } = new(Write, (ref r) => (Read(ref r), false));
 
-    private static void Write(ref MessagePackWriter w, RaftEntry[] entries)
+    private static void Write(ref MessagePackWriter w, (RaftEntry[] Entries, bool MayCompress) sent)
     {
         var plain = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(plain);
-        Plain.Write(ref writer, entries);
+        Plain.Write(ref writer, sent.Entries);
         writer.Flush();
-        var compressed = plain.WrittenCount < CompressedBytesMin ? [] : new byte[plain.WrittenCount];
+        var compressed = !sent.MayCompress || plain.WrittenCount < CompressedBytesMin ? [] : new byte[plain.WrittenCount];
         if (compressed.Length == 0 || !BrotliEncoder.TryCompress(plain.WrittenSpan, compressed, out var length, Quality, WindowBits))
         {
             w.WriteRaw(plain.WrittenSpan);
