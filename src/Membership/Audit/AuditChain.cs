@@ -13,7 +13,7 @@ namespace Membership.Audit;
 internal sealed class AuditChain
 {
     private readonly ArrayBufferWriter<byte> _bytes = new(512);
-    private readonly AuditHasher _hasher = new();
+    private readonly IncrementalHash _hasher = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
     /// <summary>Encodes the next record and replaces <paramref name="head"/> with its hash.</summary>
     /// <returns>The encoded record, valid until the next call.</returns>
@@ -79,10 +79,11 @@ internal readonly struct AuditHash
 
     /// <param name="hasher">Computes the hash. The caller reuses it for all records.</param>
     /// <param name="record">The encoded record.</param>
-    public static AuditHash Of(AuditHasher hasher, ReadOnlySpan<byte> record)
+    public static AuditHash Of(IncrementalHash hasher, ReadOnlySpan<byte> record)
     {
         Span<byte> sum = stackalloc byte[Length];
-        hasher.Hash(record, sum);
+        hasher.AppendData(record);
+        hasher.GetHashAndReset(sum);
         return new(sum);
     }
 
