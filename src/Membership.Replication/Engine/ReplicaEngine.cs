@@ -94,6 +94,7 @@ internal sealed partial class ReplicaEngine : IAsyncDisposable
     public MembershipStore Store { get; }
     public ReplicaCluster Cluster => _cluster;
     public DurableLog Log => _log;
+    public ClockAgreement Clocks => _clock;
 
     public SnapshotStore Snapshots { get; private set; } = null!;
     public SnapshotScheduler Scheduler { get; private set; } = null!;

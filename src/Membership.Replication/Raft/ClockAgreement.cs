@@ -89,8 +89,9 @@ internal sealed class ClockAgreement(
 
         // Missing answers do not show whether the clock is right. So a clock that was wrong counts as wrong until a majority agrees with it again.
         var hadSkew = _hasSkew;
-        var hasSkew = !agrees && (differences.Count > 0 || hadSkew);
-        if (hasSkew && !hadSkew) logger.ClockIsOff(differences.Min());
+        var tooLarge = differences.Where(difference => difference > options.ClockSkewMaxMs).ToList();
+        var hasSkew = !agrees && (tooLarge.Count > 0 || hadSkew);
+        if (hasSkew && !hadSkew) logger.ClockIsOff(tooLarge.Min());
         if (!hasSkew && hadSkew) logger.ClockAgrees();
         _agrees = agrees;
         _hasSkew = hasSkew;

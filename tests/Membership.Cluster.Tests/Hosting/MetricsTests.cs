@@ -133,8 +133,6 @@ public sealed class MetricsTests(ITestOutputHelper output)
         Assert.True((await replica.RegisterAsync()).IsOk);
         Assert.False(replica.Meter.Applied.Duration.Enabled);
         Assert.False(replica.Meter.CommitDuration.Enabled);
-        Assert.False(MembershipTelemetry.IsTraced);
-        Assert.Null(MembershipTelemetry.CurrentActivity);
     }
 
     private static async Task WatchAsync(MembershipReplica replica, CancellationToken token)

@@ -3,6 +3,7 @@ using Membership.Cluster.Tests.ClientProtocol;
 using Membership.Cluster.Tests.Replicas;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
+using Membership.Replication.Telemetry;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -12,6 +13,16 @@ namespace Membership.Cluster.Tests.Hosting;
 [Collection(Alone.Name)]
 public sealed class TraceTests(ITestOutputHelper output)
 {
+    // A listener concerns the whole process, so this test must run alone.
+    [Fact]
+    public async Task Without_a_listener_nothing_is_traced()
+    {
+        await using var group = new ReplicaGroup(output, 1);
+        Assert.True((await (await group.StartAsync("r1")).RegisterAsync()).IsOk);
+        Assert.False(MembershipTelemetry.IsTraced);
+        Assert.Null(MembershipTelemetry.CurrentActivity);
+    }
+
     [Fact]
     public async Task A_request_to_the_leader_is_one_trace()
     {

@@ -1,5 +1,6 @@
 using Membership.Protocol.Answers;
 using Membership.Replication;
+using Membership.Replication.Transport;
 using Membership.State;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
@@ -89,6 +90,41 @@ public sealed class FiveReplicasTests(ITestOutputHelper output)
         }
 
         await group.AgreeAsync((ulong)group.Running.Count);
+    }
+
+    [Fact]
+    public async Task A_late_request_of_the_former_leader_does_not_stop_its_successor()
+    {
+        await using var group = new ReplicaGroup(output, 5);
+        await group.StartAllAsync();
+        var leader = await group.LeaderAsync();
+        var (next, status) = (FollowersOf(group, leader)[0], leader.Status);
+        var late = new RaftRequest(RaftRequestKind.Append, leader.Engine.Cluster.Id, status.Term, leader.Engine.Log.ReadLastEntry());
+
+        // The pre-vote of the successor needs several round trips, so it is under way when the request arrives.
+        group.Links.Delay(TimeSpan.FromMilliseconds(100), Traffic.Raft);
+        var transfer = leader.TransferLeadershipAsync(next);
+        await group.UntilAsync(() => group.Log.Lines.Any(line => line.Contains("Starting an election at the request", StringComparison.Ordinal)), "the pre-vote");
+        await Task.Delay(150);
+        await group[next].Engine.Cluster.AnswerAsync(status.ReplicaId, late, CancellationToken.None);
+
+        await transfer.WaitAsync(Wait.Limit);
+        Assert.Equal(next, (await group.LeaderAsync()).Status.ReplicaId);
+    }
+
+    [Fact]
+    public async Task Too_few_answers_do_not_show_a_wrong_clock()
+    {
+        await using var group = new ReplicaGroup(output, 5);
+        await group.StartAllAsync();
+        var leader = await group.LeaderAsync();
+        group.Links.CutsBreak = true;
+        foreach (var follower in FollowersOf(group, leader)[..3]) group.Links.Cut(leader.Status.ReplicaId, follower, Traffic.Peers);
+
+        await leader.Engine.Clocks.CompareAsync(CancellationToken.None);
+
+        Assert.False(leader.Status.HasClockSkew);
+        group.Links.Mend();
     }
 
     [Fact]

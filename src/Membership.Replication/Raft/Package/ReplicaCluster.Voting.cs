@@ -14,6 +14,7 @@ internal sealed partial class ReplicaCluster
     private Ballot? _ballot;
     private Deadline _immediateVotes;
     private Deadline _rival;
+    private long _succeedsTerm = -1;
     private long _heardAt;
     private long _waitsSince;
     private volatile bool _protectsLeader;
@@ -69,6 +70,10 @@ internal sealed partial class ReplicaCluster
         }
     }
 
+    /// <summary>Makes this replica stand again after each late request of a leader that has named it as its successor.</summary>
+    /// <remarks>The package drops a pre-vote when a request of the leader arrives meanwhile. That leader has stepped down, so the request is only a late one.</remarks>
+    public void Succeed(long term) => Volatile.Write(ref _succeedsTerm, term);
+
     /// <summary>Called for each voter when the package asks for its vote or pre-vote.</summary>
     public async Task<RaftAnswer> AskAsync(Voter voter, RaftRequest question, CancellationToken token)
     {
@@ -120,6 +125,11 @@ internal sealed partial class ReplicaCluster
         var vote = await VoteAsync(sender, term, index, indexTerm, RaftFormat.MachineVersion, token);
         if (vote.Value) RestartWait();
         return new(vote.Term, vote.Value ? RaftAnswer.Granted : RaftAnswer.Refused);
+    }
+
+    private void StandAgainAfter(long term)
+    {
+        if (term == Volatile.Read(ref _succeedsTerm) && term == AuditTrail.Term) _ = StandAsync(CancellationToken.None);
     }
 
     private void OnLeaderHeard()

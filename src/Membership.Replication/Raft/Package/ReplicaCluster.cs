@@ -174,11 +174,18 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
         }
 
         var entries = new LogEntryProducer<RaftEntry>(request.Entries);
-        var appended = await AppendEntriesAsync(sender, term, entries, index, indexTerm, request.CommitIndex, RaftFormat.MachineVersion, token).ConfigureAwait(false);
+        try
+        {
+            var appended = await AppendEntriesAsync(sender, term, entries, index, indexTerm, request.CommitIndex, RaftFormat.MachineVersion, token).ConfigureAwait(false);
 
-        // The leader waits for this answer before it sends more. So the time of the write does not count as silence of the leader.
-        if (isPresent) OnLeaderHeard();
-        return new(appended.Term, (byte)appended.Value.Result, appended.Value.LastIndex);
+            // The leader waits for this answer before it sends more. So the time of the write does not count as silence of the leader.
+            if (isPresent) OnLeaderHeard();
+            return new(appended.Term, (byte)appended.Value.Result, appended.Value.LastIndex);
+        }
+        finally
+        {
+            StandAgainAfter(term);
+        }
     }
 
     // A sole voter leads without an election, so its term would stay the same after a restart. Two leaderships with the same term could write different
