@@ -17,7 +17,8 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     /// </summary>
     public Code CheckRequiredCredential(Request request, RequestSource source)
     {
-        if (request.RememberedSigner is { } signer && ConnectionSigner.Covers(request.Command)) request.Caller ??= source.Signer?.Find(signer, replica.Credentials);
+        if (request.RememberedSigner is { } signer && ConnectionSigner.Covers(request.Command) && source.Signer?.Find(signer) is { } node)
+            request.Caller ??= IsReplaced(node, replica.Credentials) ? null : node;
         if (request.Caller is not null) return Code.Ok;
         if (request.RememberedSigner is not null) return Code.SignatureRequired;
         var isShown = request.Claims is not null || request.LegacySignature is not null || request.AdminToken is not null;

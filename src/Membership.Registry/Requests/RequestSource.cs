@@ -1,5 +1,4 @@
 using System.Net;
-using Membership.Registry.Authentication;
 using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
 

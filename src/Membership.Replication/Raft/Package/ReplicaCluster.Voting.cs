@@ -71,7 +71,7 @@ internal sealed partial class ReplicaCluster
     }
 
     /// <summary>Makes this replica stand again after each late request of a leader that has named it as its successor.</summary>
-    /// <remarks>The package drops a pre-vote when a request of the leader arrives meanwhile. That leader has stepped down, so the request is only a late one.</remarks>
+    /// <remarks>The package drops a pre-vote when a request of the leader arrives meanwhile. The leader has stepped down, so the request is only a late one.</remarks>
     public void Succeed(long term) => Volatile.Write(ref _succeedsTerm, term);
 
     /// <summary>Called for each voter when the package asks for its vote or pre-vote.</summary>

@@ -2,9 +2,8 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
-using Membership.Queries;
 
-namespace Membership.Registry.Authentication;
+namespace Membership.Registry.Requests;
 
 /// <summary>The node that has proved its key on a TLS connection. Later queries of the connection can name this node instead of carrying a signature.</summary>
 /// <remarks>Source: command specification, section 5. Thread-safe.</remarks>
@@ -26,7 +25,6 @@ internal sealed class ConnectionSigner
         else answer.ConnectionId = _id;
     }
 
-    /// <summary>Returns the remembered node if it has this id, and if its key is still the one that it has proved; otherwise null.</summary>
-    public Actor? Find(NodeId node, CredentialRecords records) =>
-        _node?.Value is { } known && known.Node == node && !Authenticator.IsReplaced(known, records) ? known : null;
+    /// <summary>Returns the remembered node if it has this id; otherwise null. Its key may have been replaced since.</summary>
+    public Actor? Find(NodeId node) => _node?.Value is { } known && known.Node == node ? known : null;
 }
