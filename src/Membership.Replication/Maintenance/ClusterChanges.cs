@@ -98,6 +98,7 @@ internal sealed class ClusterChanges(
 
         // The package updates its list of voters a moment later. Until then leadership could go to the removed replica, so this method waits.
         await cluster.WaitForVotersAsync(stop);
+        await WaitUntilStoredAsync();
     }
 
     private async Task AddAsync(ReplicaAddress replica, CancellationToken abandoned)
@@ -223,6 +224,22 @@ internal sealed class ClusterChanges(
             await time.PauseAsync(PauseBetweenTries / 10, stop);
             if (!cluster.IsLeading) throw new NotLeaderException();
         }
+    }
+
+    // The operator may stop a replica as soon as its removal is reported. If only the leader knew of the commit and then failed, the others would still need
+    // the vote of the stopped replica.
+    private async Task WaitUntilStoredAsync()
+    {
+        cluster.StartRound();
+        var (voters, version) = await configuration.ReadAsync(stop);
+        var patience = Deadline.After(UntilVoterMax, cluster.Clock);
+        while (!IsStored([]) && !IsStored(await peers.AskAllAsync(static _ => true, (peer, t) => peer.GetStatusAsync(t), stop, IsStored)))
+        {
+            if (patience.IsOver || !cluster.IsLeading) return;
+            await time.PauseAsync(PauseBetweenTries / 10, stop);
+        }
+
+        bool IsStored(IReadOnlyList<PeerStatus> statuses) => FindMissing(statuses, version, voters, voters, added: null) is null;
     }
 
     // Returns the replicas that a majority lacks; null when enough replicas have applied the list of voters with this version.

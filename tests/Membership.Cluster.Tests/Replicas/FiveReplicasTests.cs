@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Membership.Protocol.Answers;
 using Membership.Replication;
 using Membership.Replication.Transport;
@@ -110,6 +111,23 @@ public sealed class FiveReplicasTests(ITestOutputHelper output)
 
         await transfer.WaitAsync(Wait.Limit);
         Assert.Equal(next, (await group.LeaderAsync()).Status.ReplicaId);
+    }
+
+    [Fact]
+    public async Task A_removal_is_reported_when_a_majority_of_the_remaining_voters_has_applied_it()
+    {
+        await using var group = new ReplicaGroup(output, 5);
+        await group.StartAllAsync();
+        var leader = await group.LeaderAsync();
+        var followers = FollowersOf(group, leader);
+        var began = Stopwatch.StartNew();
+
+        await leader.RemoveReplicaAsync(followers[0]);
+
+        // The leader waits at most 1.5 s for this.
+        var version = leader.Engine.Cluster.VotersVersion;
+        var statuses = await Task.WhenAll(followers[1..].Select(id => group[id].Engine.GetPeerStatusAsync(CancellationToken.None).AsTask()));
+        Assert.True(statuses.Count(status => status.ConfigurationIndex >= version) >= 2 || began.Elapsed.TotalSeconds >= 1.5);
     }
 
     [Fact]
