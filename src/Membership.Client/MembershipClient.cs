@@ -229,7 +229,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     private async Task<ClientOutcome<T>> AskAsync<T>(
         RequestSender sender, WireCommand command, Func<AnswerReader, T> read, TimeSpan limit, CancellationToken cancel, bool isAboutReplica = false)
     {
-        // Each attempt of a query has a new signature, because a signature is valid for only two minutes. Attempts may differ, because a query has no request
+        // Each attempt of a query is sealed again, because a signature is valid for only two minutes. Attempts may differ, because a query has no request
         // id.
         var result = await sender.AskAsync(link => SealQuery(command, link), limit, cancel, isAboutReplica);
         return ToOutcome(result, read, sent: null);

@@ -15,7 +15,7 @@ public abstract class ClientIdentity
     /// <summary>No credential, for queries that are open to everyone. Mutations are refused with <c>signature_required</c>.</summary>
     public static ClientIdentity Anonymous { get; } = new TokenIdentity(null, "anonymous");
 
-    /// <summary>A registered node. It signs mutations and queries.</summary>
+    /// <summary>A registered node. It signs mutations and queries. Over TLS, it signs queries only until the connection remembers it.</summary>
     /// <param name="node">The node, not 0.</param>
     /// <param name="key">The node's current key.</param>
     /// <exception cref="ArgumentException">The node is 0.</exception>
