@@ -21,7 +21,10 @@ public sealed class ReusedIdTests(ITestOutputHelper output)
         await leader.AddReaderAsync(near);
         await group.StartAsync("near");
         await group.AgreeAsync((await leader.RegisterAsync()).Revision);
-        group.Network.Links.Cut("near", "r1");
+
+        // The answer to a pull that the voter already holds must not arrive either.
+        group.Links.Cut("near", "r1");
+        group.Links.Cut("r1", "near");
         await leader.RemoveReplicaAsync("far");
 
         // The new reader first asks the source that still lists the former one, and then the voter.
