@@ -21,7 +21,10 @@ internal sealed class Report
         _changes = [.. changes.Where(change => change.Acknowledged >= before.Timestamp && change.Acknowledged < after.Timestamp)];
         _bytes = after.Bytes.ToDictionary(link => link.Key, link => link.Value - before.Bytes[link.Key]);
         var fullest = _bytes.Values.Max();
-        _streams = [.. _bytes.Where(link => link.Value >= StreamShare * fullest).Select(link => link.Key)];
+
+        // The opposite direction of a stream carries its pulls.
+        var large = _bytes.Where(link => link.Value >= StreamShare * fullest);
+        _streams = [.. large.Where(link => link.Value > _bytes.GetValueOrDefault((link.Key.To, link.Key.From))).Select(link => link.Key)];
     }
 
     public int StreamsOfVoters => _streams.Count(stream => _cluster.Voters.Contains(stream.From));

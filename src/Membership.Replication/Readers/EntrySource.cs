@@ -6,7 +6,7 @@ using Membership.Replication.Transport;
 
 namespace Membership.Replication.Readers;
 
-/// <summary>Answers the requests of readers from this replica's log. It keeps nothing about a reader between two requests.</summary>
+/// <summary>Answers the requests of readers from this replica's log.</summary>
 /// <param name="store">The state.</param>
 /// <param name="log">The log.</param>
 /// <param name="readers">The replicas that may ask.</param>
@@ -31,7 +31,14 @@ internal sealed class EntrySource(
     /// <summary>Answers a request.</summary>
     public async ValueTask<PullAnswer> AnswerAsync(PullRequest request, CancellationToken token)
     {
-        var arrived = time.GetTimestamp();
+        var (arrived, pause) = (time.GetTimestamp(), TimeSpan.FromMilliseconds(request.PauseMs));
+        if (pause > TimeSpan.Zero)
+        {
+            if (request.PreviousEnd is null || await request.PreviousEnd is not { } end) return new(PullVerdict.Unavailable);
+            await time.PauseAsync(pause, token);
+            request = request with { Index = end.Index, Term = end.Term, Offset = 0 };
+        }
+
         if (FindRefusal(request.Reader) is { } early)
         {
             // Voters that have lost their folders and founded the cluster again list no reader. The reader may have the last copy, so it must not count as removed.
@@ -42,7 +49,7 @@ internal sealed class EntrySource(
         confirmation?.Renew();
         var isConfirmed = request.WantsConfirmation && await TryConfirmAsync(token);
         if (await HasOtherHistoryAsync(request, token)) return new(confirmation is null ? PullVerdict.Unavailable : PullVerdict.OtherHistory);
-        if (request.BytesMax > 0) await HoldAsync(request.Index, token);
+        if (request.BytesMax > 0) await HoldAsync(request.Index, HoldMax - pause, token);
 
         // The caller is checked again after the last index is fixed. So a removed reader receives no entry from its removal on.
         var through = log.LastAppliedIndex;
@@ -61,6 +68,7 @@ internal sealed class EntrySource(
         {
             StateIndex = store.AppliedIndex,
             IsConfirmed = isConfirmed,
+            After = request.Index,
             Entries = ToSend(entries ?? [], request),
             Snapshot = snapshot,
             Voters = known.Length > 0 ? known : null,
@@ -108,11 +116,11 @@ internal sealed class EntrySource(
 
     private bool IsOtherEntry(PullRequest request) => request.Index <= log.LastCommittedEntryIndex && log.FindTerm(request.Index) is { } term && term != request.Term;
 
-    private async Task HoldAsync(long after, CancellationToken token)
+    private async Task HoldAsync(long after, TimeSpan limit, CancellationToken token)
     {
         if (after < log.LastAppliedIndex) return;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(token);
-        await time.PauseUntilAsync(log.WaitForApplyAsync(after + 1, ended.Token).AsTask(), HoldMax, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await time.PauseUntilAsync(log.WaitForApplyAsync(after + 1, ended.Token).AsTask(), limit, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await ended.CancelAsync();
         token.ThrowIfCancellationRequested();
     }

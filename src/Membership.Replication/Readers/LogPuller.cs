@@ -25,6 +25,7 @@ internal sealed class LogPuller(
     private static readonly TimeSpan ProbePeriod = TimeSpan.FromSeconds(1);
 
     private readonly LogThrottle _lines = new(LogThrottle.AbsencePause, time);
+    private readonly PullWindow _window = new(time);
     private volatile string[] _via = [];
     private volatile string? _leader;
     private Deadline _leaderUntil;
@@ -54,6 +55,7 @@ internal sealed class LogPuller(
             if (problem is null) continue;
             if (_lines.IsDue($"{source} {problem}")) logger.SourceFails(source, problem);
             _via = [];
+            _window.Close();
             sources.Leave(source);
             await time.PauseAsync(PauseAfterFailure, stop);
         }
@@ -80,7 +82,8 @@ internal sealed class LogPuller(
     {
         try
         {
-            var answer = await AskAsync(source, copy.NextRequest(bytesMax: 0), stop);
+            var peer = Find(source);
+            var answer = await WaitAsync(peer, peer.PullAsync(copy.NextRequest(bytesMax: 0), stop), stop);
             return FindProblem(answer) is null && IsFresh(answer);
         }
         catch (PeerUnavailableException)
@@ -117,11 +120,21 @@ internal sealed class LogPuller(
 
     private async Task<string?> PullAsync(string source, CancellationToken stop)
     {
-        var (request, sent) = (copy.NextRequest(_bytesMax), time.GetTimestamp());
-        var answer = await AskAsync(source, request, stop);
+        var (peer, request) = (Find(source), copy.NextRequest(_bytesMax));
+        var (call, sent, isAhead) = _window.Next(peer, request, stop);
+        var answer = await WaitAsync(peer, call, stop);
+        if (isAhead && answer.After != request.Index)
+        {
+            // The source did not continue at the end of this log. The next pull names the position, and its answer has the reason for a refusal.
+            _window.Close();
+            return null;
+        }
+
         if (FindFault(source, request, answer) is { } fault) throw new ReplicaFaultException(fault);
         if (FindProblem(answer) is { } problem) return problem;
-        AdaptSize(time.GetElapsedTime(sent) - TimeSpan.FromMilliseconds(answer.HeldMs));
+        var took = time.GetElapsedTime(sent) - TimeSpan.FromMilliseconds(answer.HeldMs);
+        AdaptSize(took);
+        _window.OnAnswer(answer, took);
         if (_via.FirstOrDefault() != source && _lines.IsDue(source)) logger.CopiesFrom(source);
         _via = [source, .. answer.Via];
         _servedAt = long.Max(_servedAt, answer.StateIndex);
@@ -143,11 +156,12 @@ internal sealed class LogPuller(
         return "it reaches no leader";
     }
 
+    private PeerClient Find(string source) => peers.Find(source) ?? throw new PeerUnavailableException("its address is not known");
+
     // The call itself continues after the limit. If it stays without an answer, the channel closes its connection.
-    private async Task<PullAnswer> AskAsync(string source, PullRequest request, CancellationToken stop)
+    private async Task<PullAnswer> WaitAsync(PeerClient peer, Task<PullAnswer> call, CancellationToken stop)
     {
-        var peer = peers.Find(source) ?? throw new PeerUnavailableException("its address is not known");
-        var (received, call) = (peer.Received, peer.PullAsync(request, stop));
+        var received = peer.Received;
         try
         {
             // A source that still sends is only slow. With another source, the reader would begin again, and the voters would send a further stream.
@@ -156,7 +170,7 @@ internal sealed class LogPuller(
         }
         catch (TimeoutException e)
         {
-            _ = call.ContinueWith(static ended => _ = ended.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+            PullWindow.Abandon(call);
             throw new PeerUnavailableException("it does not answer in time", e);
         }
     }

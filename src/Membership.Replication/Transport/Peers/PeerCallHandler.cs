@@ -18,6 +18,9 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
     /// <summary>The id of the calling replica.</summary>
     public string ReplicaId => peer.ReplicaId;
 
+    /// <summary>The pulls of a reader on this connection.</summary>
+    public PullChain Pulls { get; } = new();
+
     /// <summary>True when the peer is a member of the cluster. Each call asks again, because the connections of a removed replica stay open.</summary>
     public bool IsMember => service.IsMember(peer.ReplicaId);
 

@@ -186,8 +186,10 @@ internal abstract class PeerCalls(PeerAddress address)
             ArgumentOutOfRangeException.ThrowIfNegative(request.Offset);
             ArgumentOutOfRangeException.ThrowIfNegative(request.BytesMax);
             ArgumentOutOfRangeException.ThrowIfGreaterThan(request.BytesMax, PeerCallHandler.ChunkBytesMax);
+            ArgumentOutOfRangeException.ThrowIfNegative(request.PauseMs);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(request.PauseMs, PullRequest.PauseMsMax);
         },
-        Guard = (caller, request, handler, token) => handler(request with { Reader = caller.ReplicaId }, token),
+        Guard = (caller, request, handler, token) => caller.Pulls.AnswerAsync(request with { Reader = caller.ReplicaId }, handler, token),
     };
 
     /// <summary>

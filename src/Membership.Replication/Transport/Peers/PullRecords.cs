@@ -1,3 +1,4 @@
+using Membership.Replication.Storage;
 using static Membership.Replication.Transport.PeerValues;
 
 namespace Membership.Replication.Transport;
@@ -8,6 +9,9 @@ namespace Membership.Replication.Transport;
 /// <param name="BytesMax">The greatest size of the entries. With 0, the answer has no entries, and only describes the source.</param>
 internal sealed record PullRequest(long Index, long Term, int BytesMax)
 {
+    /// <summary>The greatest <see cref="PauseMs"/>.</summary>
+    public const int PauseMsMax = 100;
+
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PullRequest> Format = new PeerRecord<PullRequest>(new(0, 0, 0))
         .With(nameof(Index), I64, p => p.Index, (p, value) => p with { Index = value })
@@ -16,6 +20,7 @@ internal sealed record PullRequest(long Index, long Term, int BytesMax)
         .With(nameof(Offset), I32, p => p.Offset, (p, value) => p with { Offset = value })
         .With(nameof(VotersIndex), I64, p => p.VotersIndex, (p, value) => p with { VotersIndex = value })
         .With(nameof(WantsConfirmation), Flag, p => p.WantsConfirmation, (p, value) => p with { WantsConfirmation = value })
+        .With(nameof(PauseMs), I32, p => p.PauseMs, (p, value) => p with { PauseMs = value })
         .Build();
 
     /// <summary>The number of bytes of the next entry that the reader already has.</summary>
@@ -26,6 +31,15 @@ internal sealed record PullRequest(long Index, long Term, int BytesMax)
 
     /// <summary>Asks the source to make a linearizable read before it decides that the reader is listed.</summary>
     public bool WantsConfirmation { get; init; }
+
+    /// <summary>
+    /// Above 0 for a pull that was sent ahead. The source waits for the answer to the connection's previous pull, pauses for this time, and continues after that
+    /// answer. It ignores the position in the request.
+    /// </summary>
+    public int PauseMs { get; init; }
+
+    /// <summary>The <see cref="PullAnswer.End"/> of the connection's previous pull. It is not part of the wire format.</summary>
+    public Task<EntryId?>? PreviousEnd { get; init; }
 
     /// <summary>The id of the caller. It comes from the connection, and is not part of the wire format.</summary>
     public string Reader { get; init; } = "";
@@ -64,6 +78,7 @@ internal sealed record PullAnswer(PullVerdict Verdict)
         .With(nameof(Voters), Optional(ArrayOf(Text)), a => a.Voters, (a, value) => a with { Voters = value })
         .With(nameof(VotersIndex), I64, a => a.VotersIndex, (a, value) => a with { VotersIndex = value })
         .With(nameof(Snapshot), Optional(Bytes), a => a.Snapshot, (a, value) => a with { Snapshot = value })
+        .With(nameof(After), OptionalNumber(I64), a => a.After, (a, value) => a with { After = value })
         .With(nameof(Entries), PulledEntries.Format, a => (a.Entries, a.MayCompress), (a, value) => a with { Entries = value.Entries })
         .Build();
 
@@ -99,6 +114,12 @@ internal sealed record PullAnswer(PullVerdict Verdict)
 
     /// <summary>The pointer to a snapshot, if the source no longer has the next entry; otherwise null.</summary>
     public byte[]? Snapshot { get; init; }
+
+    /// <summary>The index before <see cref="Entries"/>; null from a release that cannot answer pulls that were sent ahead.</summary>
+    public long? After { get; init; }
+
+    /// <summary>The entry after which a further pull can continue; null unless the answer has whole entries.</summary>
+    public EntryId? End => After is { } after && Entries is [.., var last] && last.Payload.Length == last.Length ? new(after + Entries.Length, last.Term) : null;
 
     /// <summary>The next entries, or one part of a large entry. The payload of a part is shorter than the length of its entry.</summary>
     public RaftEntry[] Entries { get; init; } = [];
