@@ -22,11 +22,11 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     }
 
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
-    [Theory]
-    [InlineData(0)]
-    [InlineData(Seeds / 2)]
-    public async Task No_seed_breaks_a_rule(int first)
+    [Trait("Category", "Background")]
+    [Fact]
+    public Task No_seed_breaks_a_rule() => Task.WhenAll(CheckHalfAsync(first: 0), CheckHalfAsync(first: Seeds / 2));
+
+    private async Task CheckHalfAsync(int first)
     {
         var lines = await RunAsync("seeds", first, Seeds / 2);
 
