@@ -5,18 +5,22 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Faults;
 
 /// <summary>Random combinations of faults on real processes: a short run with a fixed seed. <c>tests/nightly.sh</c> makes long runs.</summary>
-[Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class FaultHarnessTests(ITestOutputHelper output)
 {
     private const int Seed = 1;
     private const int Faults = 7;
 
+    [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
+    [Fact]
+    public Task Every_history_of_three_voters_and_readers_is_linearizable() => CheckAsync(voters: 3, hasReaders: true);
+
     // Seven processes would make the test slow, so five voters have readers only in the long runs.
-    [Theory]
-    [InlineData(3, true)]
-    [InlineData(5, false)]
-    public async Task Every_history_is_linearizable_under_faults(int voters, bool hasReaders)
+    [Trait("Category", "Nightly")]
+    [Fact]
+    public Task Every_history_of_five_voters_is_linearizable() => CheckAsync(voters: 5, hasReaders: false);
+
+    private async Task CheckAsync(int voters, bool hasReaders)
     {
         var folder = Directory.CreateTempSubdirectory("membership-faults-").FullName;
         var counts = new RunCounts();

@@ -6,8 +6,6 @@ namespace Membership.Cluster.Tests.Faults;
 
 /// <summary>Five real processes under load lose two voters, grow and shrink. The history of all requests is checked.</summary>
 /// <remarks><c>MEMBERSHIP_KILLS</c> sets the rounds of kills, and <c>MEMBERSHIP_CASES</c> the rounds of growth.</remarks>
-[Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class FiveProcessesTests(ITestOutputHelper output)
 {
     private const int Voters = 5;
@@ -20,6 +18,8 @@ public sealed class FiveProcessesTests(ITestOutputHelper output)
 
     private readonly Random _random = new(Seed.Value);
 
+    [Trait("Category", "Slow")]
+    [Trait("Category", "Heavy")]
     [Fact]
     public Task Any_two_can_be_killed()
     {
@@ -42,6 +42,7 @@ public sealed class FiveProcessesTests(ITestOutputHelper output)
         });
     }
 
+    [Trait("Category", "Nightly")]
     [Fact]
     public Task One_grows_to_five_and_shrinks_again() => RunAsync(new(Voters, Founders: 1), Seed.Cases ?? 1, GrowthsPerCluster, async (run, cluster, _) =>
     {

@@ -21,7 +21,7 @@ public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties
 }
 
 /// <summary>Some pairs are so rare that another seed can miss them. So this test has its own seed and its own number of logs.</summary>
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
 public sealed class SpecPairTests(ITestOutputHelper output)
 {
     [Fact]
