@@ -88,6 +88,9 @@ public sealed class OneReplicaTests(ITestOutputHelper output)
         var replica = await group.StartAsync("r1");
         await replica.RegisterAsync();
 
+        // The callers must propose again at once. The check of a new key takes too long for that, so they name a node that does not exist.
+        var change = new DeregisterNode(new(1_000));
+
         // Two alternating halves would need twice as many entries. A busy machine can delay some callers, so one of five attempts must succeed.
         var entries = await CountEntriesAsync();
         for (var attempt = 2; attempt <= 5 && entries > EntriesMax; attempt++) entries = await CountEntriesAsync();
@@ -101,7 +104,10 @@ public sealed class OneReplicaTests(ITestOutputHelper output)
             {
                 var client = (ulong)Random.Shared.NextInt64();
                 for (var i = 1UL; Interlocked.Decrement(ref left) >= 0; i++)
-                    Assert.True((await (withOwnIds ? replica.ProposeAsync(Registrations.New(client, i)) : replica.RegisterAsync())).IsOk);
+                {
+                    var proposing = withOwnIds ? replica.ProposeAsync(new Proposal(new(client, i), default, Actor.Admin(), change)) : replica.ProposeAsync(change, Actor.Admin());
+                    Assert.True((await proposing).IsOk);
+                }
             })));
             output.WriteLine($"{replica.Status.LastIndex - before} entries");
             return replica.Status.LastIndex - before;
