@@ -37,9 +37,9 @@ internal sealed class ClockAgreement(
     /// </summary>
     public async Task<bool> MayLeadAsync(EpochClock clock, CancellationToken token)
     {
-        await CompareAsync(() => clock.NowMs, token);
+        var agrees = await CompareAsync(() => clock.NowMs, token);
         _leading = clock;
-        if (_agrees) return true;
+        if (agrees) return true;
         await eligibility.RefuseAsync(IneligibilityReason.Clock, token);
         return false;
     }
@@ -72,7 +72,8 @@ internal sealed class ClockAgreement(
         }
     }
 
-    private async Task CompareAsync(Func<long> clock, CancellationToken token)
+    // Returns whether a majority agrees. Comparisons can overlap, so the fields may already hold the result of another one.
+    private async Task<bool> CompareAsync(Func<long> clock, CancellationToken token)
     {
         var differences = await peers.AskAllAsync(
             isVoter,
@@ -95,6 +96,7 @@ internal sealed class ClockAgreement(
         if (!hasSkew && hadSkew) logger.ClockAgrees();
         _agrees = agrees;
         _hasSkew = hasSkew;
+        return agrees;
     }
 
     // This replica counts as a part of the majority. The comparison does not wait for silent replicas, because that wait would also delay callers that wait

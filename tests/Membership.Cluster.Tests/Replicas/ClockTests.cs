@@ -63,6 +63,9 @@ public sealed class ClockTests(ITestOutputHelper output)
         await group.StartAsync(leader);
         await Wait.UntilAsync(() => group.Running.Any(replica => replica.Status is { Role: ReplicaRole.Leader, HasClockSkew: false }), "a right clock to lead");
         Assert.True((await group[next].RegisterAsync()).IsOk);
+
+        // A majority is enough for the change, so the observed replica may not have applied any entry yet.
+        await Wait.UntilAsync(() => times.Revision >= group[next].Status.Revision, "the observed replica to apply the change");
         times.AssertRight();
     }
 
@@ -137,10 +140,13 @@ public sealed class ClockTests(ITestOutputHelper output)
     /// <summary>Records the cluster time of each state that a replica applied.</summary>
     private sealed class ClusterTimes
     {
-        private readonly ConcurrentQueue<(long ClusterTime, long TrueTime)> _seen = [];
+        private readonly ConcurrentQueue<(long ClusterTime, long TrueTime, ulong Revision)> _seen = [];
 
         public ClusterTimes(MembershipReplica replica) =>
-            replica.Applied += _ => _seen.Enqueue((replica.Status.ClusterTime, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
+            replica.Applied += _ => _seen.Enqueue((replica.Status.ClusterTime, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), replica.Status.Revision));
+
+        /// <summary>The revision of the last recorded state.</summary>
+        public ulong Revision => _seen.LastOrDefault().Revision;
 
         public void AssertRight()
         {
