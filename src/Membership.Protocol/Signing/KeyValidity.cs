@@ -54,8 +54,21 @@ public static class KeyValidity
         return IsSquare((y2 - 1 + Prime) * (CurveD * y2 + 1) % Prime);
     }
 
-    // Euler's criterion.
-    private static bool IsSquare(BigInteger number) => BigInteger.ModPow(number, (Prime - 1) / 2, Prime).IsOne;
+    // The Jacobi symbol, by the law of quadratic reciprocity. Euler's criterion is shorter, but its power would take most of the time of a registration.
+    private static bool IsSquare(BigInteger number)
+    {
+        var (modulus, isSquare) = (Prime, true);
+        while (!number.IsZero)
+        {
+            var (twos, residue) = ((int)BigInteger.TrailingZeroCount(number), (int)(modulus & 7));
+            number >>= twos;
+            isSquare ^= twos % 2 == 1 && residue is 3 or 5;
+            isSquare ^= residue % 4 == 3 && (number & 3) == 3;
+            (number, modulus) = (modulus % number, number);
+        }
+
+        return isSquare && modulus.IsOne;
+    }
 
     private static BigInteger FromHex(string littleEndian) => new(Convert.FromHexString(littleEndian), isUnsigned: true);
 }

@@ -38,6 +38,14 @@ public sealed class KeyValidityTests
     }
 
     [Fact]
+    public void Coordinates_near_a_power_of_two_or_near_the_prime_follow_the_same_rule()
+    {
+        var coordinates = Enumerable.Range(2, 253).SelectMany(bits => new[] { BigInteger.One << bits, (BigInteger.One << bits) - 1, Prime - bits });
+
+        Assert.All(coordinates, y => Assert.Equal(EdwardsPoint.Decode(Encode(y)) is not null, KeyValidity.IsValid(Encode(y))));
+    }
+
+    [Fact]
     public void Every_point_of_small_order_is_refused()
     {
         // Any point of order 8 generates all points of small order. A random point times the order of the base point gives such a point.
