@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Membership.Cluster.Tests.Replicas;
 using Membership.Replication.Transport;
 using Xunit;
@@ -67,6 +68,42 @@ public sealed class PullsAheadTests(ITestOutputHelper output)
                 var seen = reader.Status.Revision;
                 await Wait.ForAsync(() => group["r1"].RegisterAsync(), outcome => outcome.IsOk && reader.Status.Revision > seen, "the next answer");
             }
+        }
+    }
+
+    [Fact]
+    public async Task A_distant_reader_gets_several_answers_without_a_new_pull()
+    {
+        await using var group = new ReplicaGroup(output, 1);
+        await group.StartAllAsync();
+        group.Links.Delay(TimeSpan.FromMilliseconds(25), to: "far");
+        var reader = await group.AddReaderAsync("far");
+
+        // An answer without entries ends the pulls ahead. A pause of a busy machine can cause one, so the test tries again.
+        await Wait.ForAsync(
+            async () =>
+            {
+                group.Links.Mend();
+                if (!await ArriveAsync(changes: 6)) return false;
+                group.Links.Cut("far", "r1");
+                return await ArriveAsync(changes: 3);
+            },
+            haveArrived => haveArrived,
+            "three answers while no pull reaches the source");
+        group.Links.Mend();
+
+        // Each change is made after the previous one has arrived, so each needs its own answer.
+        async Task<bool> ArriveAsync(int changes)
+        {
+            for (var i = 0; i < changes; i++)
+            {
+                var revision = (await group["r1"].RegisterAsync()).Revision;
+                var since = Stopwatch.GetTimestamp();
+                await Wait.UntilAsync(() => reader.Status.Revision >= revision || Stopwatch.GetElapsedTime(since).TotalSeconds > 1, "the change");
+                if (reader.Status.Revision < revision) return false;
+            }
+
+            return true;
         }
     }
 
