@@ -114,7 +114,7 @@ internal sealed class PeerService : IPeerService
         try
         {
             var outcomes = await Task.WhenAll(pending.Select(proposal => proposal.Answer)).WaitAsync(deadline, _time, cancellationToken);
-            return ForwardResult.Decided([.. outcomes]);
+            return ForwardResult.Decided([.. outcomes], engine.Log.ReadLastCommitted());
         }
         catch (TimeoutException)
         {

@@ -167,7 +167,7 @@ internal sealed partial class ReplicaEngine
             OnLeadershipChanged, _time, _logger);
         var witness = new TermWitness(() => Leadership.Current?.Term, () => Term, OtherVoters, AskTermAsync);
         Reads = new(_cluster, witness, _log, _peers, () => LeaderId, _leaderTracker, Quarantine, _options, _time, _stopped.Token);
-        var forwarder = new LeaderForwarder(_peers, () => LeaderId, _leaderTracker, _options.ForwardLimit);
+        var forwarder = new LeaderForwarder(_peers, _log, () => LeaderId, _leaderTracker, _options.ForwardLimit);
         Proposals = new(Leadership, forwarder, _leaderTracker, Quarantine, _options.Limits, _options.RequestLimit, _time, _stopped.Token)
         {
             Checks = new(Store, Reads, _time),

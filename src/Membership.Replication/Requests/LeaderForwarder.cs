@@ -1,4 +1,5 @@
 using Membership.Replication.Raft;
+using Membership.Replication.Storage;
 using Membership.Replication.Transport;
 
 namespace Membership.Replication.Requests;
@@ -8,7 +9,7 @@ namespace Membership.Replication.Requests;
 /// An attempt ends when the leader changes, because the former leader may never answer. A new attempt uses the same request id, so the change happens
 /// at most once.
 /// </remarks>
-internal sealed class LeaderForwarder(PeerSet peers, Func<string?> leader, LeaderTracker leaderTracker, TimeSpan deadline)
+internal sealed class LeaderForwarder(PeerSet peers, DurableLog log, Func<string?> leader, LeaderTracker leaderTracker, TimeSpan deadline)
 {
     private static readonly TimeSpan DeadlineMax = TimeSpan.FromMilliseconds(PeerCallHandler.DeadlineMsMax);
 
@@ -32,6 +33,7 @@ internal sealed class LeaderForwarder(PeerSet peers, Func<string?> leader, Leade
             return;
         }
 
+        log.NoteCommit(result.Committed);
         for (var i = 0; i < proposals.Count; i++) proposals[i].TryAnswer(result.Outcomes[i]);
     }
 

@@ -68,13 +68,35 @@ internal sealed class ReadBarrier
     /// <param name="token">Cancels the wait.</param>
     /// <exception cref="ReplicaUnavailableException">No majority confirmed a leader in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task ConfirmAsync(bool canGoElsewhere, CancellationToken token)
+    public Task ConfirmAsync(bool canGoElsewhere, CancellationToken token) => WaitAsync(known: null, canGoElsewhere, token);
+
+    /// <summary>Returns when this replica has applied all entries that a leader has reported as committed. The call asks no other replica.</summary>
+    /// <exception cref="ReplicaUnavailableException">The entries were not applied in time.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public Task ApplyReportedAsync(CancellationToken token) => WaitAsync(_log.ReportedCommitIndex, canGoElsewhere: false, token);
+
+    /// <summary>On the leader, returns the index that a read has to wait for; null when leadership could not be confirmed.</summary>
+    /// <param name="token">Ends the wait.</param>
+    /// <exception cref="OperationCanceledException">There was no answer in time, or the replica stops.</exception>
+    public Task<long?> TryConfirmIndexAsync(CancellationToken token) => _confirm.CallAsync(token);
+
+    /// <summary>On the leader, confirms the reads of a follower by that follower's own term. Returns null when further voters must confirm.</summary>
+    /// <inheritdoc cref="TermWitness.IsConfirmedBy" path="/param"/>
+    public ReadIndexResult? TryConfirmWith(string voter, long term)
+    {
+        var leadership = _cluster.Leadership;
+        var committed = _log.ReadLastCommitted();
+        var isConfirmed = _witness.IsConfirmedBy(voter, term) && !leadership.IsCancellationRequested && !_quarantine.IsActive;
+        return isConfirmed ? new(committed.Index, committed.Term) : null;
+    }
+
+    private async Task WaitAsync(long? known, bool canGoElsewhere, CancellationToken token)
     {
         try
         {
             RequireServed();
             var deadline = Deadline.After(_limit, _time);
-            var index = await AskAsync(token) ?? await AskAgainAsync(canGoElsewhere, deadline, token);
+            var index = known ?? await AskAsync(token) ?? await AskAgainAsync(canGoElsewhere, deadline, token);
             if (index > _log.LastAppliedIndex) await _log.WaitForApplyAsync(index, token).AsTask().WaitAsync(deadline.Left, _time, token);
             RequireServed();
         }
@@ -91,21 +113,6 @@ internal sealed class ReadBarrier
             var reason = _stopped.IsCancellationRequested ? "The replica has stopped." : $"No leader confirmed the read within {_limit.TotalSeconds:0.#} s.";
             throw new ReplicaUnavailableException(reason, e);
         }
-    }
-
-    /// <summary>On the leader, returns the index that a read has to wait for; null when leadership could not be confirmed.</summary>
-    /// <param name="token">Ends the wait.</param>
-    /// <exception cref="OperationCanceledException">There was no answer in time, or the replica stops.</exception>
-    public Task<long?> TryConfirmIndexAsync(CancellationToken token) => _confirm.CallAsync(token);
-
-    /// <summary>On the leader, confirms the reads of a follower by that follower's own term. Returns null when further voters must confirm.</summary>
-    /// <inheritdoc cref="TermWitness.IsConfirmedBy" path="/param"/>
-    public ReadIndexResult? TryConfirmWith(string voter, long term)
-    {
-        var leadership = _cluster.Leadership;
-        var committed = _log.ReadLastCommitted();
-        var isConfirmed = _witness.IsConfirmedBy(voter, term) && !leadership.IsCancellationRequested && !_quarantine.IsActive;
-        return isConfirmed ? new(committed.Index, committed.Term) : null;
     }
 
     private async ValueTask<long?> ConfirmIndexAsync(CancellationToken token)

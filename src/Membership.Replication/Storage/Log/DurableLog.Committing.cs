@@ -16,6 +16,15 @@ internal sealed partial class DurableLog : IPersistentState
     private long _notedWhenScheduled;
     private bool _isNoteScheduled;
 
+    /// <summary>The highest index that a leader has reported as committed. This log may not have that entry yet.</summary>
+    public long ReportedCommitIndex
+    {
+        get
+        {
+            lock (_sync) return _reported.Index;
+        }
+    }
+
     /// <summary>Commits entries up to <paramref name="endIndex"/> once they are on the disk.</summary>
     /// <returns>The number of entries that this call committed.</returns>
     public new ValueTask<long> CommitAsync(long endIndex, CancellationToken token = default)

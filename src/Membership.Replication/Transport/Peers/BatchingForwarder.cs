@@ -161,7 +161,7 @@ internal sealed class BatchingForwarder : IAsyncDisposable
         foreach (var group in batch)
         {
             var isDecided = result.Verdict == ForwardVerdict.Decided;
-            group.Complete(isDecided ? ForwardResult.Decided(result.Outcomes.Slice(from, group.Proposals.Count)) : result);
+            group.Complete(isDecided ? ForwardResult.Decided(result.Outcomes.Slice(from, group.Proposals.Count), result.Committed) : result);
             from += group.Proposals.Count;
         }
     }

@@ -32,6 +32,9 @@ internal sealed record ForwardResult
     /// <summary>The outcomes in the order of the proposals; empty unless the batch was decided.</summary>
     public ImmutableArray<Outcome> Outcomes { get; private init; } = [];
 
+    /// <summary>A committed entry that is not older than those of the outcomes; the default when the result names none.</summary>
+    public EntryId Committed { get; private init; }
+
     /// <summary>The id of the leader, as far as the peer knows. Only set for <see cref="ForwardVerdict.NotLeader"/>.</summary>
     public string? LeaderHint { get; private init; }
 
@@ -39,7 +42,8 @@ internal sealed record ForwardResult
     public string? Reason { get; private init; }
 
     /// <inheritdoc cref="ForwardVerdict.Decided"/>
-    public static ForwardResult Decided(ImmutableArray<Outcome> outcomes) => new(ForwardVerdict.Decided) { Outcomes = outcomes };
+    public static ForwardResult Decided(ImmutableArray<Outcome> outcomes, EntryId committed = default) =>
+        new(ForwardVerdict.Decided) { Outcomes = outcomes, Committed = committed };
 
     /// <inheritdoc cref="ForwardVerdict.NotLeader"/>
     public static ForwardResult NotLeader(string? leaderHint) => new(ForwardVerdict.NotLeader) { LeaderHint = leaderHint };
@@ -53,15 +57,16 @@ internal sealed record ForwardResult
 
 /// <summary>
 /// The wire format of a <see cref="ForwardResult"/>: <c>[verdict, [outcome, …]]</c> when the batch was decided, and otherwise <c>[verdict, text or nil]</c>,
-/// where the text is the leader's id or the reason.
+/// where the text is the leader's id or the reason. For <see cref="PeerCalls.ForwardWithCommit"/>, the index and the term of a committed entry follow the outcomes.
 /// </summary>
 internal static class ForwardResultFormat
 {
-    public static byte[] Write(ForwardResult result)
+    public static byte[] Write(ForwardResult result, bool withCommit = false)
     {
+        withCommit &= result.Verdict == ForwardVerdict.Decided;
         var output = new ArrayBufferWriter<byte>(1024);
         var w = new MessagePackWriter(output);
-        w.WriteArrayHeader(2);
+        w.WriteArrayHeader(withCommit ? 4 : 2);
         w.Write((byte)result.Verdict);
         if (result.Verdict == ForwardVerdict.Decided)
         {
@@ -73,6 +78,12 @@ internal static class ForwardResultFormat
             w.Write(result.Verdict == ForwardVerdict.NotLeader ? result.LeaderHint : result.Reason);
         }
 
+        if (withCommit)
+        {
+            w.Write(result.Committed.Index);
+            w.Write(result.Committed.Term);
+        }
+
         w.Flush();
         return output.WrittenSpan.ToArray();
     }
@@ -80,14 +91,14 @@ internal static class ForwardResultFormat
     /// <exception cref="InvalidDataException">The answer has another format.</exception>
     public static ForwardResult Read(ReadOnlyMemory<byte> bytes, int proposalCount) => PeerFormat.Read(bytes, "forward result", (ref r) =>
     {
-        PeerFormat.ReadArrayHeaderOf(ref r, 2);
-        return (ForwardVerdict)r.ReadByte() switch
+        return (r.ReadArrayHeader(), (ForwardVerdict)r.ReadByte()) switch
         {
-            ForwardVerdict.Decided => ForwardResult.Decided(ReadOutcomes(ref r, proposalCount)),
-            ForwardVerdict.NotLeader => ForwardResult.NotLeader(r.ReadString()),
-            ForwardVerdict.Refused => ForwardResult.Refused(r.ReadString() ?? ""),
-            ForwardVerdict.Unknown => ForwardResult.Unknown(r.ReadString() ?? ""),
-            var verdict => throw new InvalidDataException($"verdict {(byte)verdict}"),
+            (4, ForwardVerdict.Decided) => ForwardResult.Decided(ReadOutcomes(ref r, proposalCount), new(r.ReadInt64(), r.ReadInt64())),
+            (2, ForwardVerdict.Decided) => ForwardResult.Decided(ReadOutcomes(ref r, proposalCount)),
+            (2, ForwardVerdict.NotLeader) => ForwardResult.NotLeader(r.ReadString()),
+            (2, ForwardVerdict.Refused) => ForwardResult.Refused(r.ReadString() ?? ""),
+            (2, ForwardVerdict.Unknown) => ForwardResult.Unknown(r.ReadString() ?? ""),
+            var (parts, verdict) => throw new InvalidDataException($"verdict {(byte)verdict} in {parts} parts"),
         };
     });
 

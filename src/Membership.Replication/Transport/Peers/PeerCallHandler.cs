@@ -89,8 +89,8 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
     /// Checks a forwarded batch and passes it to the service. Refusals and exceptions become results, because the peer must know whether anything happened.
     /// Without groups, the whole batch is one group.
     /// </summary>
-    public async ValueTask<byte[]> ForwardAsync(byte[] batch, int[]? groups, int deadlineMs) =>
-        ForwardResultFormat.Write(await ForwardBatchAsync(batch, groups, deadlineMs));
+    public async ValueTask<byte[]> ForwardAsync(byte[] batch, int[]? groups, int deadlineMs, bool withCommit = false) =>
+        ForwardResultFormat.Write(await ForwardBatchAsync(batch, groups, deadlineMs), withCommit);
 
     private async Task<ForwardResult> ForwardBatchAsync(byte[] batch, int[]? groups, int deadlineMs)
     {

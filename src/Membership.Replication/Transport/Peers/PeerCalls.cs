@@ -30,6 +30,10 @@ internal abstract class PeerCalls(PeerAddress address)
     public static readonly PeerCall<(byte[] Batch, int[]? Groups, int DeadlineMs), byte[]> ForwardGroups =
         new("ForwardGroupsAsync", Arguments(Bytes, Optional(ArrayOf(I32)), I32), Bytes) { IsOpen = true, ContinuesInline = true };
 
+    /// <summary>Does the same as <see cref="ForwardGroups"/>, and the result also has <see cref="ForwardResult.Committed"/>. Earlier releases do not have this call.</summary>
+    public static readonly PeerCall<(byte[] Batch, int[]? Groups, int DeadlineMs), byte[]> ForwardWithCommit =
+        new("ForwardWithCommitAsync", Arguments(Bytes, Optional(ArrayOf(I32)), I32), Bytes) { IsOpen = true, ContinuesInline = true };
+
     public static readonly PeerCall<ValueTuple, ReadIndexResult> ConfirmReadIndex =
         new("ConfirmReadIndexAsync", NoArguments, ReadIndexResult.Format) { IsForReaders = true };
 

@@ -13,6 +13,9 @@ namespace Membership.Replication.Transport;
 /// <remarks>Thread-safe. Calls run concurrently and may complete in any order.</remarks>
 internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
 {
+    // The calls that forward a batch with its groups, newest first.
+    private static readonly PeerCall<(byte[] Batch, int[]? Groups, int DeadlineMs), byte[]>[] GroupCalls = [ForwardWithCommit, ForwardGroups];
+
     private readonly PeerIdentity _self;
     private readonly ReplicaTls? _tls;
     private readonly PeerOptions _options;
@@ -185,17 +188,18 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
 
     private static async Task<byte[]> SendBatchAsync(PeerConnection connection, byte[] batch, IReadOnlyList<int> groups, int deadlineMs)
     {
-        if (groups.Count > 1 && connection.Has(ForwardGroups) is not false)
+        foreach (var call in GroupCalls)
         {
+            if (connection.Has(call) is false || (call == ForwardGroups && groups.Count == 1)) continue;
             try
             {
-                return await connection.Calls.CallAsync(ForwardGroups, (batch, groups.ToArray(), deadlineMs), default);
+                return await connection.Calls.CallAsync(call, (batch, groups.ToArray(), deadlineMs), default);
             }
             catch (RpcException e) when (e.IsUnknownCall)
             {
-                // The cluster is being upgraded: this peer still has an older release, and did nothing. Repeat the call without the groups. The next connection
-                // tries the call with groups again.
-                connection.SetHas(ForwardGroups, false);
+                // The cluster is being upgraded: this peer still has an older release, and did nothing. Repeat the batch with an older call. The next connection
+                // tries the newer call again.
+                connection.SetHas(call, false);
             }
         }
 

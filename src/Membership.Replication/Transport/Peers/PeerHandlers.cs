@@ -13,6 +13,7 @@ internal sealed class PeerHandlers
     {
         Add(PeerCalls.Forward, (caller, sent, _) => caller.ForwardAsync(sent.Batch, groups: null, sent.DeadlineMs));
         Add(PeerCalls.ForwardGroups, (caller, sent, _) => caller.ForwardAsync(sent.Batch, sent.Groups ?? [], sent.DeadlineMs));
+        Add(PeerCalls.ForwardWithCommit, (caller, sent, _) => caller.ForwardAsync(sent.Batch, sent.Groups ?? [], sent.DeadlineMs, withCommit: true));
     }
 
     /// <summary>Reads the arguments of a call, and starts to answer it. The task gives a function that writes the result.</summary>
