@@ -60,6 +60,8 @@ run() {
   if [ "$1" = restart ] || [ "$1" = failover ]; then
     dotnet publish "$project" -c Release --use-current-runtime --no-self-contained -p:PublishReadyToRun=true -o "$folder/precompiled" -v quiet --nologo \
       --disable-build-servers >&2 && sync && "$folder/precompiled/Membership.Benchmarks" "$@"
+  elif [ "$1" = cluster ]; then
+    dotnet run --no-build -c Release --project "$project" -- "$@" --json "$folder/cluster.json" && run picture "$folder/cluster.json" "$folder/throughput.svg" >&2
   else
     dotnet run --no-build -c Release --project "$project" -- "$@"
   fi
