@@ -60,6 +60,29 @@ public sealed class RememberedSignerTests(SharedReplica shared) : IDisposable
         Assert.Equal(0, present.RetryCount);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_follower_or_reader_remembers_a_signer_until_the_key_is_replaced_elsewhere(bool isReader)
+    {
+        await using var cluster = await Testing.MembershipTestCluster.StartAsync(3);
+        var nodes = await cluster.AddNodesAsync(2);
+        var replica = isReader ? await cluster.AddReaderAsync() : cluster.Followers[0];
+        await using var served = await ServedReplica.StartAsync(replica, _certificate);
+        var (kept, replaced) = (new TestNode(nodes[0].Id, nodes[0].Key), new TestNode(nodes[1].Id, nodes[1].Key));
+        var (keptClient, replacedClient) = (served.As(kept), served.As(replaced));
+        await ProveAsync(keptClient, kept);
+        await ProveAsync(replacedClient, replaced);
+        kept.Key.Dispose();
+
+        await replica.CutOffAsync();
+        (await nodes[1].Client.RotateNodeKeyAsync(replaced.Id, cluster.NewKey())).Require();
+        await cluster.HealAsync();
+
+        Assert.Equal(Code.StaleCredential, (await replacedClient.PollInvitesAsync(replaced.Id)).Code);
+        (await keptClient.PollInvitesAsync(kept.Id)).Require();
+    }
+
     [Fact]
     public async Task Nodes_that_share_a_connection_keep_their_own_rights()
     {

@@ -12,32 +12,23 @@ internal sealed class ServedReplica : IAsyncDisposable
 
     private readonly MembershipClientOptions _options;
 
-    private ServedReplica(RegistryServer server, MembershipClientOptions options)
+    private ServedReplica(RegistryServer server, MembershipClientOptions options, string adminToken)
     {
         (_server, _options) = (server, options);
-        Admin = Connect(RegistryClient.AdminToken);
+        Admin = Connect(adminToken);
     }
 
     public MembershipClient Admin { get; }
 
-    public static async Task<ServedReplica> StartAsync(ReplicaHost host, X509Certificate2? certificate = null)
+    public static Task<ServedReplica> StartAsync(ReplicaHost host, X509Certificate2? certificate = null)
     {
         var registry = new RegistryOptions { Registration = RegistrationMode.Proof, AdminTokens = { RegistryClient.AdminToken } };
         var handlers = new RegistryHandlers(host.Replica, registry, host.Secret, host.Time);
-        var server = new RegistryServer(handlers, new() { EndPoint = new(IPAddress.Loopback, 0), Certificate = certificate });
-        await server.StartAsync();
-        var options = new MembershipClientOptions
-        {
-            Cluster = ReplicaHost.ClusterId,
-            Replicas = [new(server.EndPoint.Address.ToString(), server.EndPoint.Port)],
-            Tls = certificate is null ? null : new() { Authorities = [certificate], ServerName = "replica.test" },
-            TimeProvider = host.Time,
-            RequestLimit = Wait.Limit,
-            AnswerLimit = Wait.Limit,
-            ConnectLimit = Wait.Limit,
-        };
-        return new(server, options);
+        return StartAsync(handlers, ReplicaHost.ClusterId, host.Time, RegistryClient.AdminToken, certificate);
     }
+
+    public static Task<ServedReplica> StartAsync(Testing.TestReplica replica, X509Certificate2 certificate) =>
+        StartAsync(replica.Handlers, replica.Cluster.Topology.ClusterId, replica.Cluster.Time, Testing.MembershipTestCluster.AdminToken, certificate);
 
     public MembershipClient As(TestNode node) => Admin.As(ClientIdentity.Node(node.Id, node.Key));
 
@@ -55,5 +46,22 @@ internal sealed class ServedReplica : IAsyncDisposable
     {
         await Admin.DisposeAsync();
         await _server.DisposeAsync();
+    }
+
+    private static async Task<ServedReplica> StartAsync(RegistryHandlers handlers, string clusterId, TimeProvider time, string adminToken, X509Certificate2? certificate)
+    {
+        var server = new RegistryServer(handlers, new() { EndPoint = new(IPAddress.Loopback, 0), Certificate = certificate });
+        await server.StartAsync();
+        var options = new MembershipClientOptions
+        {
+            Cluster = clusterId,
+            Replicas = [new(server.EndPoint.Address.ToString(), server.EndPoint.Port)],
+            Tls = certificate is null ? null : new() { Authorities = [certificate], ServerName = "replica.test" },
+            TimeProvider = time,
+            RequestLimit = Wait.Limit,
+            AnswerLimit = Wait.Limit,
+            ConnectLimit = Wait.Limit,
+        };
+        return new(server, options, adminToken);
     }
 }
