@@ -101,7 +101,7 @@ public sealed partial class MembershipReplica
     /// <exception cref="ReplicaUnavailableException">This replica did not apply that revision in time.</exception>
     internal async ValueTask<NetworkVersion?> ReadNetworkAsync(NetworkId id, ulong revision, bool canGoElsewhere, CancellationToken token)
     {
-        if (Serving.Networks.Revision < revision) await Engine.Reads.ApplyReportedAsync(token);
+        if (Serving.Networks.Revision < revision) await Engine.Reads.ApplyReportedAsync(canGoElsewhere, token);
 
         // A leader of an earlier release does not report the commit with the outcome.
         if (Serving.Networks.Revision < revision) await Engine.Reads.ConfirmAsync(canGoElsewhere, token);

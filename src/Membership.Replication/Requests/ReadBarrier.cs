@@ -20,6 +20,8 @@ internal sealed class ReadBarrier
     // is necessary because the package can lose a waiting caller under load. Such a caller must ask again.
     private const int RequestsMax = 4;
 
+    private static readonly TimeSpan LeaderCheckPause = TimeSpan.FromMilliseconds(100);
+
     private readonly ReplicaCluster _cluster;
     private readonly TermWitness _witness;
     private readonly DurableLog _log;
@@ -71,9 +73,10 @@ internal sealed class ReadBarrier
     public Task ConfirmAsync(bool canGoElsewhere, CancellationToken token) => WaitAsync(known: null, canGoElsewhere, token);
 
     /// <summary>Returns when this replica has applied all entries that a leader has reported as committed. The call asks no other replica.</summary>
+    /// <inheritdoc cref="ConfirmAsync" path="/param"/>
     /// <exception cref="ReplicaUnavailableException">The entries were not applied in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public Task ApplyReportedAsync(CancellationToken token) => WaitAsync(_log.ReportedCommitIndex, canGoElsewhere: false, token);
+    public Task ApplyReportedAsync(bool canGoElsewhere, CancellationToken token) => WaitAsync(_log.ReportedCommitIndex, canGoElsewhere, token);
 
     /// <summary>On the leader, returns the index that a read has to wait for; null when leadership could not be confirmed.</summary>
     /// <param name="token">Ends the wait.</param>
@@ -97,7 +100,7 @@ internal sealed class ReadBarrier
             RequireServed();
             var deadline = Deadline.After(_limit, _time);
             var index = known ?? await AskAsync(token) ?? await AskAgainAsync(canGoElsewhere, deadline, token);
-            if (index > _log.LastAppliedIndex) await _log.WaitForApplyAsync(index, token).AsTask().WaitAsync(deadline.Left, _time, token);
+            if (index > _log.LastAppliedIndex) await WaitForApplyAsync(index, canGoElsewhere, deadline, token);
             RequireServed();
         }
         catch (LogFailedException e)
@@ -113,6 +116,19 @@ internal sealed class ReadBarrier
             var reason = _stopped.IsCancellationRequested ? "The replica has stopped." : $"No leader confirmed the read within {_limit.TotalSeconds:0.#} s.";
             throw new ReplicaUnavailableException(reason, e);
         }
+    }
+
+    // A replica can be cut off after it has learned the index, and before the entries arrive.
+    private async Task WaitForApplyAsync(long index, bool canGoElsewhere, Deadline deadline, CancellationToken token)
+    {
+        var applied = _log.WaitForApplyAsync(index, token).AsTask();
+        while (canGoElsewhere && !applied.IsCompleted && deadline.Left > LeaderCheckPause)
+        {
+            await applied.WaitAsync(LeaderCheckPause, _time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!applied.IsCompleted) RequireLeader();
+        }
+
+        await applied.WaitAsync(deadline.Left, _time, token);
     }
 
     private async ValueTask<long?> ConfirmIndexAsync(CancellationToken token)
@@ -181,10 +197,15 @@ internal sealed class ReadBarrier
         using var end = new TimeLimit(deadline.Left, _time, token, _stopped);
         while (true)
         {
-            if (canGoElsewhere && _leaderTracker.HasNoLeader) throw new ReplicaUnavailableException("This replica knows no leader: ask another one.");
+            if (canGoElsewhere) RequireLeader();
             await _retryDelay.WaitAsync(end.Token);
             if (await AskAsync(end.Token) is { } index) return index;
         }
+    }
+
+    private void RequireLeader()
+    {
+        if (_leaderTracker.HasNoLeader) throw new ReplicaUnavailableException("This replica knows no leader: ask another one.");
     }
 
     private void RequireServed()
