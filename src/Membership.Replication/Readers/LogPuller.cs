@@ -12,8 +12,6 @@ namespace Membership.Replication.Readers;
 internal sealed class LogPuller(
     string self, LogCopy copy, SourceChoice sources, Freshness freshness, PeerSet peers, Action leaderChanged, TimeProvider time, ILogger logger)
 {
-    private const int BytesMin = 16 << 10;
-
     // An older mark shows that the source reaches no leader.
     private static readonly TimeSpan FreshMax = TimeSpan.FromSeconds(3);
 
@@ -31,7 +29,6 @@ internal sealed class LogPuller(
     private Deadline _leaderUntil;
     private Deadline _sourceUntil;
     private long _servedAt;
-    private int _bytesMax = 4 * BytesMin;
 
     /// <summary>The id of the leader; null when no source has recently named one.</summary>
     public string? Leader => _leader;
@@ -113,17 +110,17 @@ internal sealed class LogPuller(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or SnapshotNotReadyException)
         {
-            if (e.InnerException is TimeoutException) _bytesMax = BytesMin;
+            if (e.InnerException is TimeoutException) _window.OnTimeout();
             return e.Message.TrimEnd('.');
         }
     }
 
     private async Task<string?> PullAsync(string source, CancellationToken stop)
     {
-        var (peer, request) = (Find(source), copy.NextRequest(_bytesMax));
-        var (call, sent, isAhead) = _window.Next(peer, request, stop);
-        var answer = await WaitAsync(peer, call, stop);
-        if (isAhead && answer.After != request.Index)
+        var (peer, request) = (Find(source), copy.NextRequest(_window.BytesMax));
+        var pull = _window.Next(peer, request, stop);
+        var answer = await WaitAsync(peer, pull.Answer, stop);
+        if (pull.IsAhead && answer.After != request.Index)
         {
             // The source did not continue at the end of this log. The next pull names the position, and its answer has the reason for a refusal.
             _window.Close();
@@ -132,16 +129,14 @@ internal sealed class LogPuller(
 
         if (FindFault(source, request, answer) is { } fault) throw new ReplicaFaultException(fault);
         if (FindProblem(answer) is { } problem) return problem;
-        var took = time.GetElapsedTime(sent) - TimeSpan.FromMilliseconds(answer.HeldMs);
-        AdaptSize(took);
-        _window.OnAnswer(answer, took);
+        _window.OnAnswer(pull, answer);
         if (_via.FirstOrDefault() != source && _lines.IsDue(source)) logger.CopiesFrom(source);
         _via = [source, .. answer.Via];
         _servedAt = long.Max(_servedAt, answer.StateIndex);
 
         // The request arrived after it was sent, so this moment is not later than the true moment of the mark. No two clocks are compared.
         if (answer.FreshAgeMs is { } age)
-            freshness.Add(new(answer.FreshIndex, long.Min(sent + (long)((answer.HeldMs - age) / 1e3 * time.TimestampFrequency), time.GetTimestamp())));
+            freshness.Add(new(answer.FreshIndex, long.Min(pull.SentAt + (long)((answer.HeldMs - age) / 1e3 * time.TimestampFrequency), time.GetTimestamp())));
         await copy.StoreAsync(answer, stop);
         if (request.VotersIndex < 0 && answer.Voters is not null) sources.OnFirstVoters();
         if (answer is { Leader: not null } && IsFresh(answer) && (answer.Term >= LeaderTerm || _leaderUntil.IsOver))
@@ -192,13 +187,6 @@ internal sealed class LogPuller(
         PullVerdict.Unlisted => $"it does not list this reader. Add it with 'membership cluster add-reader {self} ADDRESS'",
         _ => "it does not serve now",
     };
-
-    // Other calls to the source wait behind an answer, so an answer should take less than a second.
-    private void AdaptSize(TimeSpan took)
-    {
-        if (took > AnswerMax / 2) _bytesMax = int.Max(_bytesMax / 2, BytesMin);
-        else if (took < AnswerMax / 4) _bytesMax = int.Min(_bytesMax * 2, PeerCallHandler.ChunkBytesMax);
-    }
 
     // The same leader is reported again, because its address may have arrived only with the last answer.
     private void SetLeader(string? leader)

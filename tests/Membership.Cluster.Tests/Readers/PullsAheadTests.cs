@@ -9,6 +9,8 @@ namespace Membership.Cluster.Tests.Readers;
 /// <summary>A distant reader sends pulls before it has the answers to the earlier ones.</summary>
 public sealed class PullsAheadTests(ITestOutputHelper output)
 {
+    private const int SourceFails = 223;
+
     private static readonly PullRequest First = new(0, 0, 1 << 10);
     private static readonly PullRequest Ahead = First with { PauseMs = 1 };
 
@@ -105,6 +107,29 @@ public sealed class PullsAheadTests(ITestOutputHelper output)
 
             return true;
         }
+    }
+
+    // The link needs 9 s for the burst, and a call may take 5 s.
+    [Trait("Category", "Slow")]
+    [Fact]
+    public async Task A_burst_of_changes_does_not_overfill_a_slow_link()
+    {
+        await using var group = new ReplicaGroup(output, 1, Real.Timeouts);
+        await group.StartAllAsync();
+        group.Links.Delay(TimeSpan.FromMilliseconds(25), to: "far");
+        group.Links.Throttle("r1", bytesPerSecond: 100_000);
+        var reader = await group.AddReaderAsync("far");
+        for (var answers = 0; answers < 15; answers++)
+        {
+            var seen = reader.Status.Revision;
+            await Wait.ForAsync(() => group["r1"].RegisterAsync(), _ => reader.Status.Revision > seen, "the next answer");
+        }
+
+        var before = group.Log.Events.Count;
+        for (var i = 0; i < 300; i++) await group["r1"].ProposeAsync(Registrations.Ballast(3_000), Actor.Admin());
+
+        await group.AgreeAsync((await group["r1"].RegisterAsync()).Revision);
+        Assert.DoesNotContain(group.Log.Events.Skip(before), line => line.Id == SourceFails);
     }
 
     // Returns an open connection of a listed reader to a source with several answers' worth of entries.

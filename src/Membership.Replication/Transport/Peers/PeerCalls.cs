@@ -26,7 +26,7 @@ internal abstract class PeerCalls(PeerAddress address)
     public static readonly PeerCall<(byte[] Batch, int DeadlineMs), byte[]> Forward =
         new("ForwardAsync", Arguments(Bytes, I32), Bytes) { IsOpen = true, ContinuesInline = true };
 
-    /// <summary>Does the same as <see cref="Forward"/>, and also sends the lengths of the groups. The first releases do not have this call.</summary>
+    /// <summary>Does the same as <see cref="Forward"/>, and also sends the lengths of the groups.</summary>
     public static readonly PeerCall<(byte[] Batch, int[]? Groups, int DeadlineMs), byte[]> ForwardGroups =
         new("ForwardGroupsAsync", Arguments(Bytes, Optional(ArrayOf(I32)), I32), Bytes) { IsOpen = true, ContinuesInline = true };
 

@@ -8,7 +8,7 @@ internal sealed class PeerHandlers
 {
     private readonly Dictionary<(string Name, int ArgumentCount), Route> _routes = [];
 
-    /// <summary>Begins with the two calls that forward a batch. Both lead to <see cref="IPeerService.ForwardAsync"/>.</summary>
+    /// <summary>Begins with the calls that forward a batch. All lead to <see cref="IPeerService.ForwardAsync"/>.</summary>
     public PeerHandlers()
     {
         Add(PeerCalls.Forward, (caller, sent, _) => caller.ForwardAsync(sent.Batch, groups: null, sent.DeadlineMs));
