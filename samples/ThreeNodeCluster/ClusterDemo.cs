@@ -58,7 +58,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            demo._report.Check("the demo completes", passed: false, "it was stopped by Ctrl+C");
+            demo._report.Check("the demo completes", passed: false, "it was stopped by Ctrl+C or a signal");
         }
         catch (Exception e) when (e is MembershipRequestException or IOException or InvalidOperationException)
         {
