@@ -48,8 +48,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
         try
         {
             await cluster.WaitForStoredVotersAsync(token);
-            cluster.Succeed(notice.Term);
-            return await StandAsync(token);
+            return cluster.IsEligible() && await cluster.SucceedAsync(notice.Term, token);
         }
         catch (ObjectDisposedException)
         {

@@ -100,6 +100,24 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
         Assert.InRange(group.Running.First().State.NodeCount, done, done + unknown);
     }
 
+    // A late request of the former leader makes the successor stand again. On a busy machine, this call can run after the vote has begun.
+    [Fact]
+    public async Task A_late_call_to_stand_does_not_end_the_vote_of_the_successor()
+    {
+        await using var group = new ReplicaGroup(output, 3);
+        await group.StartAllAsync();
+        var (leader, successor) = (await group.LeaderAsync(), await group.FollowerAsync());
+        var term = leader.Status.Term;
+        group.Links.Delay(TimeSpan.FromMilliseconds(100), Traffic.Raft);
+        var transfer = leader.TransferLeadershipAsync(successor.Status.ReplicaId);
+        await Wait.UntilAsync(() => successor.Status.Term > term, "the vote");
+
+        Assert.True(await successor.Engine.Cluster.SucceedAsync(term, CancellationToken.None));
+
+        await transfer;
+        Assert.Equal(term + 1, successor.Status.Term);
+    }
+
     [Fact]
     public async Task A_transfer_to_an_unreachable_replica_is_refused_and_the_leader_stays()
     {

@@ -51,28 +51,16 @@ internal sealed partial class ReplicaCluster
     public void RestartWait() => Volatile.Write(ref _waitsSince, Clock.GetTimestamp());
 
     /// <summary>Starts a pre-vote now, and a vote if the pre-vote succeeds. Returns false when this replica has no vote or is elected already.</summary>
-    public async Task<bool> StandAsync(CancellationToken token)
-    {
-        await _standing.WaitAsync(token);
-        try
-        {
-            RestartWait();
+    public Task<bool> StandAsync(CancellationToken token) => StandAsync(onlyInTerm: null, token);
 
-            // Only a new follower state reads the timeout, and the way to one leads through the standby state.
-            if (!IsVoter || IsElected || !(Standby || await EnableStandbyModeAsync(token))) return false;
-            PackageTimers.SetExpired(this, true);
-            return await RevertToNormalModeAsync(token);
-        }
-        finally
-        {
-            PackageTimers.SetExpired(this, false);
-            _standing.Release();
-        }
-    }
-
-    /// <summary>Makes this replica stand again after each late request of a leader that has named it as its successor.</summary>
+    /// <summary>Stands for election at the request of the leader of a term, and again after each late request of that leader.</summary>
+    /// <returns>False when no election has begun.</returns>
     /// <remarks>The package drops a pre-vote when a request of the leader arrives meanwhile. The leader has stepped down, so the request is only a late one.</remarks>
-    public void Succeed(long term) => Volatile.Write(ref _succeedsTerm, term);
+    public async Task<bool> SucceedAsync(long term, CancellationToken token)
+    {
+        Volatile.Write(ref _succeedsTerm, term);
+        return await StandAsync(term, token) || AuditTrail.Term > term;
+    }
 
     /// <summary>Called for each voter when the package asks for its vote or pre-vote.</summary>
     public async Task<RaftAnswer> AskAsync(Voter voter, RaftRequest question, CancellationToken token)
@@ -86,6 +74,27 @@ internal sealed partial class ReplicaCluster
         // the other one meanwhile.
         if (question.Kind == RaftRequestKind.PreVote && HasRival()) await Task.Delay(2 * Grace, Clock, CancellationToken.None);
         return answer;
+    }
+
+    private async Task<bool> StandAsync(long? onlyInTerm, CancellationToken token)
+    {
+        await _standing.WaitAsync(token);
+        try
+        {
+            // An earlier call may have begun the vote meanwhile. A new pre-vote would end that vote.
+            if (AuditTrail.Term > onlyInTerm) return false;
+            RestartWait();
+
+            // Only a new follower state reads the timeout, and the way to one leads through the standby state.
+            if (!IsVoter || IsElected || !(Standby || await EnableStandbyModeAsync(token))) return false;
+            PackageTimers.SetExpired(this, true);
+            return await RevertToNormalModeAsync(token);
+        }
+        finally
+        {
+            PackageTimers.SetExpired(this, false);
+            _standing.Release();
+        }
     }
 
     private bool HasRival()
@@ -129,7 +138,7 @@ internal sealed partial class ReplicaCluster
 
     private void StandAgainAfter(long term)
     {
-        if (term == Volatile.Read(ref _succeedsTerm) && term == AuditTrail.Term) _ = StandAsync(CancellationToken.None);
+        if (term == Volatile.Read(ref _succeedsTerm)) _ = StandAsync(term, CancellationToken.None);
     }
 
     private void OnLeaderHeard()
