@@ -65,8 +65,14 @@ internal sealed partial class ReplicaCluster
     /// <summary>Called for each voter when the package asks for its vote or pre-vote.</summary>
     public async Task<RaftAnswer> AskAsync(Voter voter, RaftRequest question, CancellationToken token)
     {
-        // The package may ask before StandAsync has ended. It reads the timeout again after the pre-vote.
-        PackageTimers.SetExpired(this, false);
+        // The package may ask before StandAsync has reset the timeout, and reads the timeout again after the pre-vote. A reset here could cancel a later call
+        // of StandAsync, which has already replaced this pre-vote.
+        if (question.Kind == RaftRequestKind.PreVote)
+        {
+            await _standing.WaitAsync(CancellationToken.None);
+            _standing.Release();
+        }
+
         if (!IsEligible() || MissesConfiguration()) return new(question.Term, RaftAnswer.Refused);
         var answer = await BallotFor(voter, question).AskAsync(giveUp => voter.AskAsync(question, giveUp, token));
 
