@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Membership.Cluster.Tests.Replicas;
+using Membership.Replication.Readers;
 using Membership.Replication.Transport;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -43,6 +45,29 @@ public sealed class PullsAheadTests(ITestOutputHelper output)
         Assert.InRange(Assert.Single(answer.Entries).Payload.Length, 1, First.BytesMax);
         Assert.Equal(PullVerdict.Unavailable, (await peer.PullAsync(Ahead)).Verdict);
         await Assert.ThrowsAsync<PeerUnavailableException>(() => peer.PullAsync(Ahead with { PauseMs = PullRequest.PauseMsMax + 1 }));
+    }
+
+    [Fact]
+    public async Task A_reader_sends_no_pull_ahead_while_it_waits_for_a_confirmation()
+    {
+        await using var group = new ReplicaGroup(output, 1);
+        await using var peer = await ConnectAsync(group);
+        var source = new TimedSource(peer);
+
+        Assert.DoesNotContain(true, source.Answer(pulls: 20, First with { WantsConfirmation = true }));
+        Assert.Equal([false, true, true], source.Answer(pulls: 3, First));
+    }
+
+    [Fact]
+    public async Task A_reader_stops_pulling_ahead_when_changes_become_rare()
+    {
+        await using var group = new ReplicaGroup(output, 1);
+        await using var peer = await ConnectAsync(group);
+        var source = new TimedSource(peer);
+        Assert.True(source.Answer(pulls: 20, First)[^1]);
+
+        Assert.Equal([false, false, false], source.Answer(pulls: 20, First, held: TimeSpan.FromSeconds(2))[^3..]);
+        Assert.True(source.Answer(pulls: 3, First)[^1]);
     }
 
     [Fact]
@@ -144,5 +169,27 @@ public sealed class PullsAheadTests(ITestOutputHelper output)
         var peer = new PeerClient(new("r1", group.AddressOf("r1").PeerEndPoint), self, options: options.Peers);
         await peer.GetCheckpointsAsync();
         return peer;
+    }
+
+    // Gives a window the answers of a source at a round trip of 50 ms. The window does not read the real answers.
+    private sealed class TimedSource
+    {
+        private readonly FakeTimeProvider _time = new();
+        private readonly PeerClient _peer;
+        private readonly PullWindow _window;
+
+        public TimedSource(PeerClient peer) => (_peer, _window) = (peer, new(_time));
+
+        // Returns for each pull whether it was sent ahead.
+        public bool[] Answer(int pulls, PullRequest request, TimeSpan held = default) => [.. Enumerable.Range(0, pulls).Select(_ => Answer(request, held))];
+
+        private bool Answer(PullRequest request, TimeSpan held)
+        {
+            var pull = _window.Next(_peer, request, CancellationToken.None);
+            PullWindow.Abandon(pull.Answer);
+            _time.Advance(TimeSpan.FromMilliseconds(50) + held);
+            _window.OnAnswer(pull, new(PullVerdict.Served) { After = 0, Entries = [new(Term: 1, Length: 1, new byte[1])], HeldMs = (long)held.TotalMilliseconds });
+            return pull.IsAhead;
+        }
     }
 }
