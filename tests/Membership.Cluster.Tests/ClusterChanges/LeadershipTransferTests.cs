@@ -118,29 +118,29 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
         Assert.Equal(term + 1, successor.Status.Term);
     }
 
-    // The second call replaces the pre-vote of the first one. The rounds vary the time between the calls. A round can take a second.
-    [Trait("Category", "Nightly")]
+    // The second call replaces the pre-vote of the first one. The rounds vary the time between the calls. The same replica stands in each round, because a
+    // candidate would wait for a recent rival.
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task Two_calls_to_stand_lead_to_an_election()
     {
         await using var group = new ReplicaGroup(output, 3);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
-        for (var round = 0; round < 100; round++)
+        for (var round = 0; round < 600; round++)
         {
-            var (successor, term) = (await group.FollowerAsync(), leader.Status.Term);
-            await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.LastIndex == leader.Status.LastIndex), "equal logs");
+            var term = leader.Status.Term;
             using (await leader.Engine.Leadership.HoldAsync(CancellationToken.None))
             {
                 Assert.True(await leader.Engine.Cluster.StepDownAsync(CancellationToken.None));
                 foreach (var replica in group.Running) replica.Engine.Cluster.AllowImmediateVotes();
-                await successor.Engine.Cluster.SucceedAsync(term, CancellationToken.None);
-                Thread.SpinWait(10 * round);
-                await successor.Engine.Cluster.SucceedAsync(term, CancellationToken.None);
-                await Wait.UntilAsync(() => successor.Status.Term > term, "the vote");
+                await leader.Engine.Cluster.SucceedAsync(term, CancellationToken.None);
+                Thread.SpinWait(round % 150 * 10);
+                await leader.Engine.Cluster.SucceedAsync(term, CancellationToken.None);
+                await Wait.UntilAsync(() => leader.Engine.Cluster.IsElected, $"the election of round {round}");
             }
 
-            leader = await group.LeaderAsync();
+            Assert.Equal(term + 1, leader.Status.Term);
         }
     }
 

@@ -87,12 +87,13 @@ internal sealed partial class ReplicaCluster
         await _standing.WaitAsync(token);
         try
         {
-            // An earlier call may have begun the vote meanwhile. A new pre-vote would end that vote.
+            // An earlier call may begin the vote at any moment. A new pre-vote would end that vote.
+            var termEnded = _log.TermEnded;
             if (AuditTrail.Term > onlyInTerm) return false;
             RestartWait();
 
             // Only a new follower state reads the timeout, and the way to one leads through the standby state.
-            if (!IsVoter || IsElected || !(Standby || await EnableStandbyModeAsync(token))) return false;
+            if (!IsVoter || IsElected || !(Standby || await TryStandbyAsync(termEnded, token))) return false;
             PackageTimers.SetExpired(this, true);
             return await RevertToNormalModeAsync(token);
         }
@@ -100,6 +101,20 @@ internal sealed partial class ReplicaCluster
         {
             PackageTimers.SetExpired(this, false);
             _standing.Release();
+        }
+    }
+
+    // The package reads its state before it checks the token. So it cannot replace a candidate's state of the next term.
+    private async Task<bool> TryStandbyAsync(CancellationToken termEnded, CancellationToken token)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(termEnded, token);
+        try
+        {
+            return await EnableStandbyModeAsync(either.Token);
+        }
+        catch (OperationCanceledException) when (termEnded.IsCancellationRequested)
+        {
+            return false;
         }
     }
 

@@ -169,6 +169,9 @@ internal sealed partial class DurableLog : IPersistentState
         return _apply.Fail(new(fault.Message, new ReplicaFaultException(fault)));
     }
 
+    /// <inheritdoc cref="VoteFile.TermEnded"/>
+    public CancellationToken TermEnded => _folder.Vote.TermEnded;
+
     long IPersistentState.Term => _folder.Vote.Current.Term;
 
     // While this replica has not voted in the term, the Raft package expects true for any candidate.

@@ -16,6 +16,7 @@ internal sealed class VoteFile : IDisposable
     private readonly SemaphoreSlim _writing = new(1, 1);
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Vote _current;
+    private volatile CancellationTokenSource _term = new();
     private long _writes;
     private long _writeInProgress;
 
@@ -27,6 +28,9 @@ internal sealed class VoteFile : IDisposable
 
     /// <summary>The vote on the disk.</summary>
     public Vote Current => _current;
+
+    /// <summary>Cancelled when <see cref="Current"/> has the next term, before <see cref="ChangeAsync"/> returns.</summary>
+    public CancellationToken TermEnded => _term.Token;
 
     /// <summary>Identifies the write in progress; null when there is none.</summary>
     public long? WriteInProgress => Interlocked.Read(ref _writeInProgress) is var write and > 0 ? write : null;
@@ -87,7 +91,8 @@ internal sealed class VoteFile : IDisposable
             if (_failed.Task.IsFaulted) await _failed.Task;
             var next = change(_current);
             await WriteAsync(next);
-            return _current = next;
+            Publish(next);
+            return next;
         }
         finally
         {
@@ -100,6 +105,13 @@ internal sealed class VoteFile : IDisposable
     {
         _file.Dispose();
         _writing.Dispose();
+    }
+
+    // The sources have no timers, so they need no disposal.
+    private void Publish(Vote next)
+    {
+        var former = Interlocked.Exchange(ref _current, next);
+        if (former.Term != next.Term) Interlocked.Exchange(ref _term, new()).Cancel();
     }
 
     // This write cannot be cancelled, because after half a write the vote would be unknown.
