@@ -16,6 +16,9 @@ internal sealed class StateQuarantine(QuarantineFile file, ILogger logger) : IDi
 {
     private readonly SemaphoreSlim _stateLock = new(1, 1);
     private readonly Lock _sync = new();
+
+    // Keeps the changes of the file in the order of the reasons. It is a separate lock, so that Suspect never waits for the disk.
+    private readonly Lock _writing = new();
     private volatile ReplicaDivergence? _current = file.Read();
 
     /// <summary>Raised when the quarantine begins. Handlers must be quick and must not throw.</summary>
@@ -61,6 +64,7 @@ internal sealed class StateQuarantine(QuarantineFile file, ILogger logger) : IDi
     /// <summary>Records that this state is wrong. The record is on the disk when the method returns.</summary>
     public void Confirm(ReplicaDivergence divergence)
     {
+        using var turn = _writing.EnterScope();
         lock (_sync) _current = divergence;
         Activated?.Invoke();
         logger.StateDiverged(divergence.Message);
@@ -70,6 +74,7 @@ internal sealed class StateQuarantine(QuarantineFile file, ILogger logger) : IDi
     /// <summary>Adds details to the present reason.</summary>
     public void Update(ReplicaDivergence divergence)
     {
+        using var turn = _writing.EnterScope();
         lock (_sync) _current = divergence;
         if (divergence.Evidence is not null && SkipsEntries) file.Write(divergence);
     }
@@ -84,6 +89,7 @@ internal sealed class StateQuarantine(QuarantineFile file, ILogger logger) : IDi
     /// <summary>Ends the quarantine, because the state is correct. The quarantine continues if there is a newer reason for it.</summary>
     public void Lift(ReplicaDivergence former)
     {
+        using var turn = _writing.EnterScope();
         if (former.Stage != DivergenceStage.Comparing) file.Clear();
         lock (_sync)
         {
