@@ -12,8 +12,8 @@ internal sealed record ReadIndexResult(long? Index, long Term = 0)
 {
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<ReadIndexResult> Format = new PeerRecord<ReadIndexResult>(new(Index: null))
-        .With(nameof(Index), OptionalNumber(I64), r => r.Index, (r, value) => r with { Index = value })
-        .With(nameof(Term), I64, r => r.Term, (r, value) => r with { Term = value })
+        .With("Index", OptionalNumber(I64), r => r.Index, (r, value) => r with { Index = value })
+        .With("Term", I64, r => r.Term, (r, value) => r with { Term = value })
         .Build();
 }
 
@@ -24,8 +24,8 @@ internal sealed record PeerCheckpoint(long Index, byte[] Digest)
 {
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PeerCheckpoint> Format = new PeerRecord<PeerCheckpoint>(new(0, []))
-        .With(nameof(Index), I64, c => c.Index, (c, value) => c with { Index = value })
-        .With(nameof(Digest), Bytes, c => c.Digest, (c, value) => c with { Digest = value })
+        .With("Index", I64, c => c.Index, (c, value) => c with { Index = value })
+        .With("Digest", Bytes, c => c.Digest, (c, value) => c with { Digest = value })
         .Build();
 
     /// <summary>Converts a checkpoint of this replica.</summary>
@@ -43,9 +43,9 @@ internal sealed record VoteOffer(ulong Incarnation, long ConfigurationIndex, lon
 {
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<VoteOffer> Format = new PeerRecord<VoteOffer>(new(0, 0))
-        .With(nameof(Incarnation), U64, o => o.Incarnation, (o, value) => o with { Incarnation = value })
-        .With(nameof(ConfigurationIndex), I64, o => o.ConfigurationIndex, (o, value) => o with { ConfigurationIndex = value })
-        .With(nameof(Term), I64, o => o.Term, (o, value) => o with { Term = value })
+        .With("Incarnation", U64, o => o.Incarnation, (o, value) => o with { Incarnation = value })
+        .With("ConfigurationIndex", I64, o => o.ConfigurationIndex, (o, value) => o with { ConfigurationIndex = value })
+        .With("Term", I64, o => o.Term, (o, value) => o with { Term = value })
         .Build();
 }
 
@@ -56,8 +56,8 @@ internal sealed record RemovedNotice(ulong Incarnation, long ConfigurationIndex)
 {
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<RemovedNotice> Format = new PeerRecord<RemovedNotice>(new(0, 0))
-        .With(nameof(Incarnation), U64, n => n.Incarnation, (n, value) => n with { Incarnation = value })
-        .With(nameof(ConfigurationIndex), I64, n => n.ConfigurationIndex, (n, value) => n with { ConfigurationIndex = value })
+        .With("Incarnation", U64, n => n.Incarnation, (n, value) => n with { Incarnation = value })
+        .With("ConfigurationIndex", I64, n => n.ConfigurationIndex, (n, value) => n with { ConfigurationIndex = value })
         .Build();
 }
 
@@ -69,9 +69,9 @@ internal sealed record HandOverNotice(long Term, long LastIndex, string Successo
 {
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<HandOverNotice> Format = new PeerRecord<HandOverNotice>(new(0, 0, ""))
-        .With(nameof(Term), I64, n => n.Term, (n, value) => n with { Term = value })
-        .With(nameof(LastIndex), I64, n => n.LastIndex, (n, value) => n with { LastIndex = value })
-        .With(nameof(Successor), OptionalText, n => n.Successor, (n, value) => n with { Successor = value ?? "" })
+        .With("Term", I64, n => n.Term, (n, value) => n with { Term = value })
+        .With("LastIndex", I64, n => n.LastIndex, (n, value) => n with { LastIndex = value })
+        .With("Successor", OptionalText, n => n.Successor, (n, value) => n with { Successor = value ?? "" })
         .Build();
 }
 
@@ -100,10 +100,10 @@ internal sealed record ClusterChange(int Kind, string? ReplicaId, string? Addres
 {
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<ClusterChange> Format = new PeerRecord<ClusterChange>(new(0, null))
-        .With(nameof(Kind), I32, c => c.Kind, (c, value) => c with { Kind = value })
-        .With(nameof(ReplicaId), OptionalText, c => c.ReplicaId, (c, value) => c with { ReplicaId = value })
-        .With(nameof(Addresses), OptionalText, c => c.Addresses, (c, value) => c with { Addresses = value })
-        .With(nameof(AdminToken), OptionalText, c => c.AdminToken, (c, value) => c with { AdminToken = value })
+        .With("Kind", I32, c => c.Kind, (c, value) => c with { Kind = value })
+        .With("ReplicaId", OptionalText, c => c.ReplicaId, (c, value) => c with { ReplicaId = value })
+        .With("Addresses", OptionalText, c => c.Addresses, (c, value) => c with { Addresses = value })
+        .With("AdminToken", OptionalText, c => c.AdminToken, (c, value) => c with { AdminToken = value })
         .Build();
 
     /// <summary>Returns a text without the token.</summary>
@@ -128,7 +128,7 @@ internal sealed record ClusterChangeAnswer(int Code, string? Message = null)
 {
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<ClusterChangeAnswer> Format = new PeerRecord<ClusterChangeAnswer>(new(0))
-        .With(nameof(Code), I32, a => a.Code, (a, value) => a with { Code = value })
-        .With(nameof(Message), OptionalText, a => a.Message, (a, value) => a with { Message = value })
+        .With("Code", I32, a => a.Code, (a, value) => a with { Code = value })
+        .With("Message", OptionalText, a => a.Message, (a, value) => a with { Message = value })
         .Build();
 }
