@@ -124,7 +124,8 @@ public sealed partial class MembershipReplica : IAsyncDisposable
         if (_engine is not null) throw new InvalidOperationException("The replica was already started.");
         try
         {
-            _engine = await ReplicaEngine.StartAsync(_options, _time, _loggers, Meter, applied => Applied?.Invoke(applied), Certificates, _accepted, token);
+            var context = new ReplicaContext(_options, _time, _loggers, Meter, Certificates, applied => Applied?.Invoke(applied));
+            _engine = await ReplicaEngine.StartAsync(context, _accepted, token);
             _engine.Clients.Own = _clientAddress;
         }
         catch (Exception e) when (StartFailure.Translate(e, _options) is { } failure)

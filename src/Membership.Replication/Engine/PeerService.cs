@@ -39,12 +39,12 @@ internal sealed class PeerService : IPeerService
             .On(PeerCalls.ReadSnapshotChunk, (chunk, token) => ReadSnapshotChunkAsync(new(chunk.Hash), chunk.Offset, chunk.Length, token))
             .On(PeerCalls.ChangeCluster, ChangeClusterAsync)
             .On(PeerCalls.NotifyRemoved, OnRemovedAsync)
-            .On(PeerCalls.ExchangeReplicas, known => Voter?.ExchangeReplicas(known) ?? [])
-            .On(PeerCalls.HandOver, async (notice, token) => Voter is { } engine && await engine.Elections.OnHandOverAsync(notice, token))
-            .On(PeerCalls.Admit, async (offer, token) => offer.Incarnation == self.Incarnation && Voter is { } engine && await engine.AdmitAsync(offer, token))
+            .On(PeerCalls.ExchangeReplicas, known => Voter?.Calls.ExchangeReplicas(known) ?? [])
+            .On(PeerCalls.HandOver, async (notice, token) => Voter is { } voter && await voter.Elections.OnHandOverAsync(notice, token))
+            .On(PeerCalls.Admit, async (offer, token) => offer.Incarnation == self.Incarnation && Voter is { } voter && await voter.Calls.AdmitAsync(offer, token))
             .On(PeerCalls.GetCheckpoints, _ => _engine?.Checkpoints.Own.Select(PeerCheckpoint.Of).ToArray() ?? [])
             .On(PeerCalls.RequestCheckpoint, _ => RequestCheckpoint())
-            .On(PeerCalls.TakeEntryPart, entry => Voter?.TakeEntryPart(new(entry.Index, entry.Term), entry.Length, entry.Offset, entry.Part) ?? 0)
+            .On(PeerCalls.TakeEntryPart, entry => Voter?.Calls.TakeEntryPart(new(entry.Index, entry.Term), entry.Length, entry.Offset, entry.Part) ?? 0)
             .On(PeerCalls.FetchSnapshot, (fetch, _) => FetchSnapshotAsync(fetch.Term, SnapshotPointer.Decode(new(fetch.Pointer))))
             .On(PeerCalls.Pull, (request, token) => _engine?.Source.AnswerAsync(request, token) ?? new(new PullAnswer(PullVerdict.Unavailable)))
             .On(PeerCalls.OfferSnapshot, async (index, token) => _engine is { } engine ? (await engine.OfferSnapshotAsync(index, token))?.Encode() : null);
@@ -56,8 +56,8 @@ internal sealed class PeerService : IPeerService
     /// <inheritdoc/>
     public long Term => _engine?.Term ?? 0;
 
-    // The engine for calls that concern Raft; null on a reader.
-    private ReplicaEngine? Voter => _engine is { IsReader: false } engine ? engine : null;
+    // The parts for calls that concern Raft; null on a reader.
+    private VoterParts? Voter => _engine?.Voter;
 
     /// <inheritdoc/>
     public bool IsMember(string replicaId) => _engine?.IsMember(replicaId) ?? true;
@@ -127,7 +127,7 @@ internal sealed class PeerService : IPeerService
         _reported?.GetPeerStatusAsync(cancellationToken)
         ?? new(new PeerStatus { ReplicaId = _self.ReplicaId, Incarnation = _self.Incarnation, IsClosed = true });
 
-    private ValueTask<bool> FetchSnapshotAsync(long term, SnapshotPointer pointer) => Voter?.FetchSnapshotAsync(term, pointer) ?? new(false);
+    private ValueTask<bool> FetchSnapshotAsync(long term, SnapshotPointer pointer) => Voter?.Calls.FetchSnapshotAsync(term, pointer) ?? new(false);
 
     private async ValueTask<ReadIndexResult> ConfirmReadIndexAsync(CancellationToken cancellationToken)
     {
@@ -179,7 +179,7 @@ internal sealed class PeerService : IPeerService
 
     private async ValueTask<ValueTuple> OnRemovedAsync(RemovedNotice notice, CancellationToken token)
     {
-        if (notice.Incarnation == _self.Incarnation && Voter is { } engine) await engine.OnRemovedAsync(notice, token);
+        if (notice.Incarnation == _self.Incarnation && Voter is { } voter) await voter.Calls.OnRemovedAsync(notice, token);
         return default;
     }
 

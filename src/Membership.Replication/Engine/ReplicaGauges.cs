@@ -52,7 +52,7 @@ internal static class ReplicaGauges
 
     private static void AddReaders(Meter meter, ReplicaEngine engine)
     {
-        meter.CreateObservableGauge("membership.readers", () => engine.ReaderCount, "{reader}", "The readers that the cluster lists.");
+        meter.CreateObservableGauge("membership.readers", () => engine.Store.Readers.Length, "{reader}", "The readers that the cluster lists.");
         meter.CreateObservableGauge("membership.reader.age", Measure, "s", "The age of a reader's state. Voters have no value.");
 
         IEnumerable<Measurement<double>> Measure() => engine.StateAge is { } age ? [new(age.TotalSeconds)] : [];

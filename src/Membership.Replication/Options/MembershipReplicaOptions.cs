@@ -147,7 +147,7 @@ public sealed class MembershipReplicaOptions
     /// <summary>Decides when the log writes and applies its entries; null outside the simulator.</summary>
     internal ILogScheduler? LogScheduler { get; set; }
 
-    /// <summary>Receives the engine as soon as it takes part in Raft, which is before the start has ended; null outside the simulator.</summary>
+    /// <summary>Receives the engine just before it takes part in Raft, which is before the start has ended; null outside the simulator.</summary>
     internal Action<object>? Joined { get; set; }
 
     /// <summary>The limits of the state machine. Tests use smaller ones.</summary>

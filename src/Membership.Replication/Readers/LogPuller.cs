@@ -10,7 +10,8 @@ namespace Membership.Replication.Readers;
 /// <summary>Keeps a reader up to date: asks one source after another for committed entries, and learns the leader from the answers.</summary>
 /// <remarks>The properties are thread-safe.</remarks>
 internal sealed class LogPuller(
-    string self, LogCopy copy, SourceChoice sources, Freshness freshness, PeerSet peers, Action leaderChanged, TimeProvider time, ILogger logger)
+    string self, LogCopy copy, SourceChoice sources, SourceChain chain, Freshness freshness, PeerSet peers, Action leaderChanged, TimeProvider time,
+    ILogger logger)
 {
     // An older mark shows that the source reaches no leader.
     private static readonly TimeSpan FreshMax = TimeSpan.FromSeconds(3);
@@ -24,7 +25,6 @@ internal sealed class LogPuller(
 
     private readonly LogThrottle _lines = new(LogThrottle.AbsencePause, time);
     private readonly PullWindow _window = new(time);
-    private volatile string[] _via = [];
     private volatile string? _leader;
     private Deadline _leaderUntil;
     private Deadline _sourceUntil;
@@ -35,9 +35,6 @@ internal sealed class LogPuller(
 
     /// <summary>The term of the source that has last named a leader.</summary>
     public long LeaderTerm { get; private set; }
-
-    /// <summary>The source of this reader, the source of that source, and so on up to a voter; empty while no source serves this reader.</summary>
-    public string[] Via => _via;
 
     /// <summary>Copies the log until the token is cancelled.</summary>
     /// <exception cref="ReplicaFaultException">The reader must stop for good.</exception>
@@ -51,7 +48,7 @@ internal sealed class LogPuller(
             if (_leaderUntil.IsOver) SetLeader(null);
             if (problem is null) continue;
             if (_lines.IsDue($"{source} {problem}")) logger.SourceFails(source, problem);
-            _via = [];
+            chain.Via = [];
             _window.Close();
             sources.Leave(source);
             await time.PauseAsync(PauseAfterFailure, stop);
@@ -130,8 +127,8 @@ internal sealed class LogPuller(
         if (FindFault(source, request, answer) is { } fault) throw new ReplicaFaultException(fault);
         if (FindProblem(answer) is { } problem) return problem;
         _window.OnAnswer(pull, answer);
-        if (_via.FirstOrDefault() != source && _lines.IsDue(source)) logger.CopiesFrom(source);
-        _via = [source, .. answer.Via];
+        if (chain.Nearest != source && _lines.IsDue(source)) logger.CopiesFrom(source);
+        chain.Via = [source, .. answer.Via];
         _servedAt = long.Max(_servedAt, answer.StateIndex);
 
         // The request arrived after it was sent, so this moment is not later than the true moment of the mark. No two clocks are compared.

@@ -89,7 +89,7 @@ internal sealed class Elector : IAsyncDisposable
         try
         {
             foreach (var voter in voters) voter.Cluster.EndElectionTimeout();
-            await candidate.Replica.Engine.Elections.StandAsync(_stop.Token);
+            await candidate.Replica.Engine.Voter!.Elections.StandAsync(_stop.Token);
         }
         catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException or InvalidOperationException)
         {

@@ -57,7 +57,7 @@ public sealed class WipedReplicaTests(ITestOutputHelper output)
         await using var group = new ReplicaGroup(output, 3);
         var empty = await group.StartAsync("r1", bootstrap: false);
 
-        Assert.True(await empty.Engine.AdmitAsync(new(Incarnation: 0, ConfigurationIndex: 5, Term: 9), CancellationToken.None));
+        Assert.True(await empty.Engine.Voter!.Calls.AdmitAsync(new(Incarnation: 0, ConfigurationIndex: 5, Term: 9), CancellationToken.None));
 
         var answer = await empty.Engine.Cluster.AnswerAsync("r2", new(RaftRequestKind.Append, default, Term: 8, default), CancellationToken.None);
         Assert.Equal(new RaftAnswer(Term: 9, RaftAnswer.Refused), answer);
@@ -71,9 +71,9 @@ public sealed class WipedReplicaTests(ITestOutputHelper output)
         var empty = await group.StartAsync("r1", bootstrap: false);
         var pointer = new SnapshotPointer(Index: 0, Term: 12, Length: 1, default, "127.0.0.1:1");
 
-        Assert.False(await empty.Engine.FetchSnapshotAsync(term: 12, pointer));
-        Assert.True(await empty.Engine.AdmitAsync(new(Incarnation: 0, ConfigurationIndex: 5, Term: 9), CancellationToken.None));
-        Assert.True(await empty.Engine.FetchSnapshotAsync(term: 12, pointer));
+        Assert.False(await empty.Engine.Voter!.Calls.FetchSnapshotAsync(term: 12, pointer));
+        Assert.True(await empty.Engine.Voter!.Calls.AdmitAsync(new(Incarnation: 0, ConfigurationIndex: 5, Term: 9), CancellationToken.None));
+        Assert.True(await empty.Engine.Voter!.Calls.FetchSnapshotAsync(term: 12, pointer));
         Assert.Equal(12, empty.Status.Term);
     }
 

@@ -103,7 +103,7 @@ public sealed class DiskTests(ITestOutputHelper output)
         {
             _ = replica.RegisterAsync();
             await Wait.UntilAsync(() => replica.Status.DiskPause > TimeSpan.FromSeconds(3), "a long pause");
-            Assert.Equal(1, replica.Engine.Elections.Stretch);
+            Assert.Equal(1, replica.Engine.Cluster.Stretch);
         }
 
         await group.LeaderAsync();

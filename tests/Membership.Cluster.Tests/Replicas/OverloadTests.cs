@@ -25,7 +25,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
         for (var i = 0; i < 5; i++) Assert.True((await leader.RegisterAsync()).IsOk);
 
         group.Links.Delay(TimeSpan.Zero);
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Engine.Elections.Stretch == 1), "the usual timeouts", TimeSpan.FromMinutes(1));
+        await Wait.UntilAsync(() => group.Running.All(replica => replica.Engine.Cluster.Stretch == 1), "the usual timeouts", TimeSpan.FromMinutes(1));
     }
 
     [Trait("Category", "Slow")]
@@ -44,7 +44,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
         // The log reports elections every ten seconds. That is much longer than the replica needs to find its timeouts too short.
         var told = CountElections();
         await Wait.UntilAsync(() => CountElections() >= told + 2, "elections to fail", TimeSpan.FromMinutes(1));
-        Assert.Equal(1, other.Engine.Elections.Stretch);
+        Assert.Equal(1, other.Engine.Cluster.Stretch);
         Assert.Equal(ReplicaRole.Leader, leader.Status.Role);
 
         int CountElections() => group.Log.Events.Count(entry => entry.Replica == here && entry.Id == ElectionEligibility);

@@ -1,0 +1,56 @@
+using System.Net;
+using DotNext.Net.Cluster.Consensus.Raft;
+using Membership.Replication.Maintenance;
+using Membership.Replication.Raft;
+using Membership.Replication.Transport;
+using Microsoft.Extensions.Logging;
+
+namespace Membership.Replication.Engine;
+
+/// <summary>
+/// The Raft package's cluster, and the parts that decide whether this replica may lead. On a reader, the package only keeps the list of voters. It receives
+/// no request and has no timer.
+/// </summary>
+internal sealed class RaftParts
+{
+    private readonly PeerParts _peers;
+
+    public RaftParts(ReplicaContext context, ReplicaLifetime lifetime, PeerParts peers, StorageParts storage)
+    {
+        _peers = peers;
+        var (options, time, logger, log) = (context.Options, context.Time, context.Logger, storage.Log);
+        peers.Handshake.Called = log.RequireOwnCluster;
+        peers.Handshake.IsMember = peers.Directory.IsMember;
+        PackageLogger = new PackageLoggers(context.Loggers, time).CreateLogger<RaftCluster>();
+        Cluster = new(options, log, storage.VoteGate, to => Connect(context, to), time.Running(), PackageLogger);
+        lifetime.OnClose(Cluster.DisposeAsync);
+        log.FollowerAdvanced = Cluster.StartRound;
+        Eligibility = new(Cluster);
+        Cluster.IsEligible = () => Eligibility.IsEligible;
+        DiskWatch = new(log, Eligibility, options, lifetime.Fault, time, logger);
+        Clocks = new(Cluster, peers.Channels, IsVoter, Eligibility, options, time, logger);
+        CatchUp = new(Cluster, storage.Configuration, storage.VoteGate, peers.Directory, peers.Channels, logger);
+    }
+
+    public ILogger PackageLogger { get; }
+
+    public ReplicaCluster Cluster { get; }
+
+    public ElectionEligibility Eligibility { get; }
+
+    public SlowDiskWatch DiskWatch { get; }
+
+    public ClockAgreement Clocks { get; }
+
+    public ConfigurationCatchUp CatchUp { get; }
+
+    /// <summary>Returns whether a replica has a vote, as far as this one knows.</summary>
+    public bool IsVoter(string replicaId) => Cluster.Members.Any(member => _peers.Directory.FindIdByRaftEndPoint(member.EndPoint) == replicaId);
+
+    /// <summary>Returns the ids of the voters except this replica.</summary>
+    public IEnumerable<string> OtherVoters() =>
+        Cluster.Members.Where(member => member.IsRemote).Select(member => _peers.Directory.FindIdByRaftEndPoint(member.EndPoint)).OfType<string>();
+
+    private RaftClient Connect(ReplicaContext context, EndPoint to) =>
+        new(to, context.Options.Peers.Network, _peers.Handshake, () => Cluster.RequestTimeout, Cluster.Clock, context.Loggers.CreateLogger<RaftClient>());
+}
