@@ -8,6 +8,7 @@ using Membership.Replication;
 using Membership.Replication.Offline;
 using Membership.Replication.Storage;
 using Membership.State;
+using Membership.Tests.Golden;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -24,9 +25,10 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
     private readonly TestFolder _folder = new();
     private ulong _revision;
     private string _digest = "";
+    private DateTimeOffset? _writtenAt;
 
-    /// <summary>The archives. The last one is from commit 7e156d51, and has state version 3.</summary>
-    public static TheoryData<string> Archives => ["format-1", "format-2", "format-2-state-3"];
+    /// <summary>The archives. The third one is from commit 7e156d51. <c>ArchivedKeyTests</c> writes those that are named after a release.</summary>
+    public static TheoryData<string> Archives => ["format-1", "format-2", "format-2-state-3", "0.4.0"];
 
     public void Dispose() => _folder.Dispose();
 
@@ -37,6 +39,9 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
         await UnpackAsync(name);
         await using var group = new ReplicaGroup(output, 0, clusterId: "fixture") { PeerKey = null };
         foreach (var id in Ids) group.Add(AddressOf(id));
+
+        // Later, records of the archive would expire.
+        foreach (var clock in group.Clocks.Values) clock.Offset = _writtenAt - DateTimeOffset.UtcNow ?? TimeSpan.Zero;
         group.Configure = options => (options.DataFolder, options.SecretId) = (_folder[options.ReplicaId], "first");
         var replicas = await Task.WhenAll(Ids.Select(id => group.StartAsync(id, bootstrap: false)));
 
@@ -76,6 +81,23 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(before, StoppedReplica.ContentOf(_folder.Path));
     }
 
+    [Fact]
+    public async Task The_archive_of_0_4_0_has_every_kind_of_record_and_a_reader()
+    {
+        await UnpackAsync("0.4.0");
+        using var reader = OfflineReplica.Open(_folder["far"]);
+        var state = reader.Replay().State;
+        AssertSame(state);
+        var t = state.Tables;
+        int[] counts =
+        [
+            t.Networks.Count, t.ExprPolicies.Count, t.PreAssignments.Count, t.FreedIds.Count, t.Nodes.Count, t.FormerKeys.Count, t.Members.Count, t.Invites.Count,
+            t.Sessions.Count, t.Audit.Count, t.KeyedOutcomes.Count, t.Values.Declarations.Count, t.Values.Rows.Count, t.Values.Events.Count, t.Ends.Nodes.Count,
+            t.Ends.Members.Count, t.Joins.Keys.Count, t.Joins.Requests.Count, t.Readers.Length,
+        ];
+        Assert.DoesNotContain(0, counts);
+    }
+
     private static bool IsVoter(MembershipReplica replica) => replica.Status.Role is ReplicaRole.Leader or ReplicaRole.Follower;
 
     // The addresses of the archived replicas.
@@ -85,11 +107,13 @@ public sealed class FormerFolderTests(ITestOutputHelper output) : IDisposable
 
     private async Task UnpackAsync(string name)
     {
-        await using var file = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "DataFolders", "data", $"{name}.tar.br"));
+        var ofRelease = Path.Combine(GoldenRows.Folder, name, "folders.tar.br");
+        await using var file = File.OpenRead(File.Exists(ofRelease) ? ofRelease : Path.Combine(AppContext.BaseDirectory, "DataFolders", "data", $"{name}.tar.br"));
         await using var archive = new BrotliStream(file, CompressionMode.Decompress);
         await TarFile.ExtractToDirectoryAsync(archive, _folder.Path, overwriteFiles: false);
         var expected = (await File.ReadAllTextAsync(_folder["expected"])).Split(' ');
         (_revision, _digest) = (ulong.Parse(expected[0], CultureInfo.InvariantCulture), expected[1]);
+        _writtenAt = expected is [_, _, var time] ? DateTimeOffset.Parse(time, CultureInfo.InvariantCulture) : null;
     }
 
     private void AssertSame(MembershipState state) => Assert.Equal((_revision, _digest), (state.Revision, state.Digest.ToString()));

@@ -48,7 +48,7 @@ internal sealed class ServedReplica : IAsyncDisposable
         await _server.DisposeAsync();
     }
 
-    private static async Task<ServedReplica> StartAsync(RegistryHandlers handlers, string clusterId, TimeProvider time, string adminToken, X509Certificate2? certificate)
+    public static async Task<ServedReplica> StartAsync(RegistryHandlers handlers, string clusterId, TimeProvider time, string adminToken, X509Certificate2? certificate)
     {
         var server = new RegistryServer(handlers, new() { EndPoint = new(IPAddress.Loopback, 0), Certificate = certificate });
         await server.StartAsync();

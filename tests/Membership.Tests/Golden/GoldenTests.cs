@@ -59,6 +59,13 @@ public sealed class GoldenTests
         Assert.Equal(Convert.ToHexStringLower(bytes), Convert.ToHexStringLower(read.Encode()));
     }
 
+    // An idempotency key of ProposeOnceAsync keeps this hash for a day, also across an upgrade.
+    [Fact]
+    public void A_keyed_proposal_has_the_same_id_and_hash_as_before() => GoldenRows.Demand(
+        "proposal-hashes",
+        GoldenProposals.All.Select(pair => new Proposal(RequestId.ForKey(pair.Key), default, pair.Value.Actor, pair.Value.Mutation).WithFingerprint())
+            .Zip(GoldenProposals.All.Keys, (keyed, name) => (name, $"{keyed.RequestId} {keyed.Fingerprint}")));
+
     [Fact]
     public void Every_kind_of_actor_has_a_golden_file()
     {

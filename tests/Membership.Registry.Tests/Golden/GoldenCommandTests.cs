@@ -1,0 +1,85 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Membership.Client;
+using Membership.Protocol.Requests;
+using Membership.Replication;
+using Membership.Tests.Golden;
+
+namespace Membership.Registry.Tests.Golden;
+
+/// <summary>
+/// The client writes the requests of the releases, and a replica gives their answers and computes their hashes. Each member of an answer has its own row, so a
+/// later release can add members.
+/// </summary>
+public sealed partial class GoldenCommandTests
+{
+    // These answers describe the replica. The rows hold only the kinds of their values.
+    private static readonly string[] AboutTheReplica = ["status", "cluster_status", "snapshot_read"];
+
+    // The same holds for members that depend on the duration of the test, or on chance.
+    private static readonly string[] Unsteady =
+        ["created", "registered_at", "joined_at", "timestamp", "time", "expires_at", "hash", "previous_hash", "certificate", "request_id", "age_ms"];
+
+    // These requests name a join key, whose id is random. ArchivedKeyTests covers their hashes.
+    private static readonly string[] WithJoinKey = ["revoke_join_key", "join_with_key"];
+
+    [Fact]
+    public async Task Each_command_has_the_request_the_answer_and_the_hash_of_the_releases()
+    {
+        var time = new StoppedWallClock();
+        var address = new ReplicaAddress("r1", new IPEndPoint(IPAddress.Loopback, 1), new IPEndPoint(IPAddress.Loopback, 2));
+        await using var group = new ReplicaGroup(null, 0, Real.Timeouts, CommandStory.ClusterId);
+        group.Add(address);
+        await using var replica = new MembershipReplica(group.OptionsOf(address.Id), null, time);
+        await replica.StartAsync();
+        await Wait.UntilAsync(() => replica.Status is var status && status.StateVersion == status.NewestStateVersion, "the state version");
+        using var secret = CommandStory.NewSecret();
+        var handlers = new RegistryHandlers(replica, new() { AdminTokens = { CommandStory.AdminToken } }, secret, time);
+
+        var (rows, types) = (new Dictionary<string, (string, string)[]>(), new HashSet<string>());
+        CommandStory story = null!;
+        await using var client = MembershipClient.InProcess(CommandStory.ClusterId, time, RecordAsync);
+        story = new(client.As(ClientIdentity.AdminToken(CommandStory.AdminToken)), signs: true);
+        await story.ChangeAsync();
+        await story.AskAsync();
+        await story.OperateAsync(address.Id, address.RaftAddress, address.PeerAddress);
+
+        Assert.Empty(RequestParser.Types.Except(types));
+        GoldenRows.Demand("commands", rows.Values.SelectMany(step => step));
+
+        async ValueTask<ReadOnlyMemory<byte>> RecordAsync(ReadOnlyMemory<byte> content, Actor? caller, CancellationToken token)
+        {
+            var (step, request) = (story.Step, ReadRequest.Of(content, new RequestParser()).Request!);
+            var answer = (await handlers.HandleAsync(content, RequestSource.InProcess, token)).Content;
+            types.Add(request.Type);
+            rows[step] =
+            [
+                ($"{step} request", Masked(WithJoinKey.Contains(step) ? request.Claims?.Envelope.Payload ?? content : content)),
+                .. request.RequestId is null || WithJoinKey.Contains(step) ? [] : new[] { ($"{step} hash", secret.FingerprintOf(request.Content).ToString()) },
+                .. RowsOf($"{step} answer", JsonElement.Parse(Masked(answer)), AboutTheReplica.Contains(step)),
+            ];
+            return answer;
+        }
+    }
+
+    // All clients of a process share the numbers of calls, and join keys are random.
+    private static string Masked(ReadOnlyMemory<byte> json) => Varying().Replace(Encoding.UTF8.GetString(json.Span), "0");
+
+    [GeneratedRegex("""(?<="(call|key_id)":)\d+|(?<=mjk_\d+_)\w+""")]
+    private static partial Regex Varying();
+
+    private static IEnumerable<(string, string)> RowsOf(string name, JsonElement value, bool onlyKinds) => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().SelectMany(member => RowsOf($"{name}.{member.Name}", member.Value, onlyKinds || Unsteady.Contains(member.Name))),
+        JsonValueKind.Array when value.EnumerateArray().Any(item => item.ValueKind == JsonValueKind.Object) =>
+            value.EnumerateArray().SelectMany((item, i) => RowsOf($"{name}[{i}]", item, onlyKinds)),
+        _ => [(name, onlyKinds ? value.ValueKind.ToString() : value.GetRawText())],
+    };
+
+    private sealed class StoppedWallClock : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => CommandStory.Time;
+    }
+}

@@ -1,0 +1,27 @@
+using System.Security.Cryptography;
+using Membership.Tests;
+
+namespace Membership.Source.Tests;
+
+/// <summary>The golden data of a release stands for programs and folders that exist. It never changes.</summary>
+public sealed class ReleasedDataTests
+{
+    private static readonly Dictionary<string, string> Checksums = new()
+    {
+        ["0.4.0/commands.txt"] = "7948d9d4ee0ef3806edd7188b039667c0e97a37c1cb61107aac44420f27dff8e",
+        ["0.4.0/folders.tar.br"] = "fb600df0be8d15b519038a4315f0ec7a8eb96a1a089af5ef630a56c9813d8fee",
+        ["0.4.0/peer-calls.txt"] = "3815d79c5d021a980183a572b7faecfdec57245459fe23efaa020588da8405b3",
+        ["0.4.0/proposal-hashes.txt"] = "fbfe419d0b6337c2b18698bf7845bc20b7e9cdacb16524f73ddbfde3a1e97855",
+    };
+
+    [Fact]
+    public void The_golden_files_of_releases_are_unchanged()
+    {
+        var folder = Path.Combine(SourceTree.Root, "tests", "Golden");
+        var inWork = typeof(ReleasedDataTests).Assembly.GetName().Version!.ToString(3);
+        var files = Directory.GetDirectories(folder).Where(release => Path.GetFileName(release) != inWork).SelectMany(Directory.GetFiles);
+        Assert.Equal(
+            Checksums,
+            files.ToDictionary(file => Path.GetRelativePath(folder, file).Replace('\\', '/'), file => Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file)))));
+    }
+}
