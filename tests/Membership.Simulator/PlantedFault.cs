@@ -19,7 +19,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
 
     public static IReadOnlyList<PlantedFault> All { get; } =
     [
-        new("no commit guard", Log + "DurableLog.Sending.cs", "isWhole ? sent : WaitAsync(sent)", "ON || ..."),
+        new("no commit guard", Raft + "Package/CommitGuard.cs", "isWhole ? sent : WaitAsync(sent)", "ON || ..."),
         new("no election gate", Raft + "Package/ReplicaCluster.Voting.cs", "MissesConfiguration()", "(!ON && ...)"),
         new("a follower answers before its flush", Log + "DurableLog.cs", "await FlushAsync(token);", "if (!ON) ..."),
         new("a leader commits before its flush", Log + "DurableLog.Committing.cs", "written.IsCompletedSuccessfully ?", "ON || ..."),

@@ -24,7 +24,7 @@ internal sealed class RaftParts
         PackageLogger = new PackageLoggers(context.Loggers, time).CreateLogger<RaftCluster>();
         Cluster = new(options, log, storage.VoteGate, to => Connect(context, to), time.Running(), PackageLogger);
         lifetime.OnClose(Cluster.DisposeAsync);
-        log.FollowerAdvanced = Cluster.StartRound;
+        storage.Sender.FollowerAdvanced += Cluster.StartRound;
         Eligibility = new(Cluster);
         Cluster.IsEligible = () => Eligibility.IsEligible;
         DiskWatch = new(log, Eligibility, options, lifetime.Fault, time, logger);

@@ -2,7 +2,6 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using Membership.Replication.Maintenance;
 using Membership.Replication.Raft;
 using Membership.Replication.Storage;
-using Membership.Replication.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Engine;
@@ -41,15 +40,18 @@ internal sealed class StorageParts
         Configuration = new(folder.ConfigurationFile, peers.Directory);
         lifetime.OnClose(Configuration.Dispose);
         VoteGate = new(Configuration, folder.AdmissionFile, isFounder: folder.Meta!.Founders is not null);
+        Sender = new(options.RequestTimeout, new(to => peers.Channels.Find(peers.Directory.FindIdByRaftEndPoint(to)), () => Term, time), time);
+        var callbacks = new LogCallbacks
+        {
+            Sender = Sender,
+            IsSoleVoter = () => !options.Reader && Configuration.HasSoleFounder,
+            EntryUnreadable = Repair.OnUnreadableEntry,
+        };
         Log = DurableLog.Open(
             folder.LogPath, new MeasuredStateMachine(host, meter.Applied.Duration, time), time, options.DiskFaults is { } faults ? faults.BeforeWrite : null,
-            took => meter.FsyncDuration.Record(took.TotalSeconds), options.SegmentBytes, options.LogScheduler);
+            took => meter.FsyncDuration.Record(took.TotalSeconds), options.SegmentBytes, options.LogScheduler, callbacks);
         lifetime.WatchDisk(() => Log.WriteInProgress);
         lifetime.OnClose(Log.DisposeAsync);
-        Log.IsSoleVoter = () => !options.Reader && Configuration.HasSoleFounder;
-        Log.RequestTimeout = options.RequestTimeout;
-        Log.Transfer = new FollowerTransfer(to => peers.Channels.Find(peers.Directory.FindIdByRaftEndPoint(to)), () => Term, time);
-        Log.EntryUnreadable = Repair.OnUnreadableEntry;
         CommitIndexAtStart = Log.LastCommittedEntryIndex;
         meter.Applied.CountFrom(CommitIndexAtStart);
         folder.MarkLogCreated();
@@ -70,6 +72,8 @@ internal sealed class StorageParts
     public ConfigurationStorage Configuration { get; }
 
     public VoteGate VoteGate { get; }
+
+    public FollowerSender Sender { get; }
 
     public DurableLog Log { get; }
 

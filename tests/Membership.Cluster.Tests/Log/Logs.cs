@@ -2,6 +2,7 @@ using System.Text;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using Membership.Replication.Raft;
 using Membership.Replication.Storage;
 using Xunit;
 using static DotNext.Net.Cluster.Consensus.Raft.StateMachine.WriteAheadLog;
@@ -21,7 +22,11 @@ internal static class Logs
             new Options { Location = location, MemoryManagement = memory, ChunkSize = 16 << 20 }, machine));
 
     public static DurableLog Durable(string location, ListStateMachine machine) =>
-        DurableLog.Open(location, machine, beforeWrite: machine.Stall.HoldWriter, segmentBytes: ReplicaGroup.SegmentBytes);
+        DurableLog.Open(location, machine, beforeWrite: machine.Stall.HoldWriter, segmentBytes: ReplicaGroup.SegmentBytes, callbacks: ForLeader());
+
+    /// <summary>Returns the callbacks with which a log can send its entries to the package's own members.</summary>
+    public static LogCallbacks ForLeader(TimeSpan? requestTimeout = null) =>
+        new() { Sender = new FollowerSender(requestTimeout ?? TimeSpan.FromMilliseconds(500), transfer: null, TimeProvider.System) };
 
     public static BinaryLogEntry Entry(long term, string payload) => new() { Term = term, Content = Encoding.UTF8.GetBytes(payload) };
 

@@ -2,13 +2,14 @@ using System.Net;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Membership.Cluster.Tests.Support;
+using Membership.Replication.Raft;
 using Membership.Replication.Storage;
 using Membership.Replication.Transport;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Log;
 
-/// <summary>The entries that a leader's log gives to the package for one follower.</summary>
+/// <summary>The entries that a leader gives to the package for one follower.</summary>
 public sealed class SendingTests : IDisposable
 {
     private readonly TestFolder folder = new();
@@ -19,8 +20,7 @@ public sealed class SendingTests : IDisposable
     [Fact]
     public async Task A_round_is_limited_to_what_fits_in_one_request()
     {
-        await using var log = await FilledAsync(entries: 400, bytes: 10_000);
-        log.RequestTimeout = TimeSpan.FromMilliseconds(900);
+        await using var log = await FilledAsync(entries: 400, bytes: 10_000, Logs.ForLeader(TimeSpan.FromMilliseconds(900)));
         var follower = new Follower();
         var first = await SendAsync(log, follower);
         Assert.InRange(first, 1, 64 << 10);
@@ -42,8 +42,8 @@ public sealed class SendingTests : IDisposable
     [Fact]
     public async Task A_refusal_for_a_later_term_stays_a_refusal_when_the_log_has_that_term()
     {
-        await using var log = DurableLog.Open(folder["log"], new ListStateMachine(new ListSnapshot(5, 1, [])));
-        log.Transfer = new FollowerTransfer(_ => null, () => 6, TimeProvider.System);
+        var sender = new FollowerSender(Logs.Soon, new FollowerTransfer(_ => null, () => 6, TimeProvider.System), TimeProvider.System);
+        await using var log = DurableLog.Open(folder["log"], new ListStateMachine(new ListSnapshot(5, 1, [])), callbacks: new() { Sender = sender });
         await ((IPersistentState)log).UpdateTermAsync(6, resetLastVote: true);
         Assert.Equal(HeartbeatResult.Rejected, await RefusedAsync(leaderTerm: 5));
         Assert.Equal(HeartbeatResult.Replicated, await RefusedAsync(leaderTerm: 6));
@@ -57,9 +57,10 @@ public sealed class SendingTests : IDisposable
     [InlineData(7, HeartbeatResult.Replicated, 1)]
     public async Task An_answer_counts_for_a_commit_only_if_the_follower_has_the_whole_round(int entries, HeartbeatResult counted, int furtherRounds)
     {
-        await using var log = await FilledAsync(entries, bytes: 10_000);
+        var sender = new FollowerSender(Logs.Soon, transfer: null, TimeProvider.System);
+        await using var log = await FilledAsync(entries, bytes: 10_000, new() { Sender = sender });
         var rounds = 0;
-        log.FollowerAdvanced = () => rounds++;
+        sender.FollowerAdvanced += () => rounds++;
 
         var answer = await log.ReadAsync(new Follower(), 1, log.LastEntryIndex);
 
@@ -72,9 +73,9 @@ public sealed class SendingTests : IDisposable
         return follower.Bytes;
     }
 
-    private async Task<DurableLog> FilledAsync(int entries, int bytes)
+    private async Task<DurableLog> FilledAsync(int entries, int bytes, LogCallbacks callbacks)
     {
-        var log = DurableLog.Open(folder["log"], new ListStateMachine());
+        var log = DurableLog.Open(folder["log"], new ListStateMachine(), callbacks: callbacks);
         for (var i = 0; i < entries; i++) await log.AppendAsync(new BinaryLogEntry { Term = 1, Content = new byte[bytes] });
         return log;
     }

@@ -15,8 +15,8 @@ namespace Membership.Cluster.Tests.RaftPackage;
 /// <summary>The settings of one node of a <see cref="TestCluster"/>.</summary>
 internal sealed record ClusterSetup
 {
-    public Func<string, ListStateMachine, IPersistentState> Log { get; init; } =
-        (folder, machine) => DurableLog.Open(folder, machine, beforeWrite: machine.Stall.HoldWriter);
+    /// <summary>Opens the log; null for a <see cref="DurableLog"/>.</summary>
+    public Func<string, ListStateMachine, IPersistentState>? Log { get; init; }
 
     public int LowerElectionTimeout { get; init; } = 500;
 
@@ -54,8 +54,8 @@ internal sealed class TestNode(string folder, IPEndPoint address, Links links, C
         IEnumerable<EndPoint> members, bool coldStart = false, IClusterConfigurationStorage<EndPoint>? storage = null, ListSnapshot? snapshot = null)
     {
         Machine = new ListStateMachine(snapshot);
-        Log = setup.Log(folder, Machine);
-        if (Log is DurableLog durable) durable.RequestTimeout = setup.RequestTimeout;
+        Log = setup.Log?.Invoke(folder, Machine)
+            ?? DurableLog.Open(folder, Machine, beforeWrite: Machine.Stall.HoldWriter, callbacks: Logs.ForLeader(setup.RequestTimeout));
         var configuration = new RaftCluster.CustomTransportConfiguration(
             address,
             new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance),

@@ -125,9 +125,6 @@ internal sealed partial class DurableLog : IPersistentState
         }
     }
 
-    /// <summary>Returns true when this replica created its cluster alone and no replica was added since. No other replica can lead such a cluster.</summary>
-    public Func<bool> IsSoleVoter { get; set; } = static () => false;
-
     /// <summary>
     /// Called when another replica connects over Raft or sends entries. Fails the log if this replica has created its cluster alone. This contact shows that
     /// the other replica has this one among its voters. So this replica once belonged to the other replica's cluster, lost its folder and created a new
@@ -137,7 +134,7 @@ internal sealed partial class DurableLog : IPersistentState
     public void RequireOwnCluster()
     {
         // A replica that is being added learns from a configuration entry that it has a vote. After that, it may lead this cluster.
-        if (!IsSoleVoter() || FindConfigurations(after: 0).Count > 0) return;
+        if (!_callbacks.IsSoleVoter() || FindConfigurations(after: 0).Count > 0) return;
         throw Fail(
             "Another replica with this cluster id has this one among its voters, but this one has created a new cluster on an empty folder. To join the other "
             + "cluster again, start this replica on an empty folder without Bootstrap, then remove it from that cluster and add it again. "

@@ -30,16 +30,17 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private readonly LogEntries _entries;
     private readonly CatchUpPolicy _catchUp;
     private readonly LogWriter _writer;
-    private readonly TimeProvider _time;
     private readonly ApplyLoop _apply;
     private readonly ILogApplier _applier;
+    private readonly LogCallbacks _callbacks;
     private readonly List<NewEntry> _appending = [];
     private readonly PartialEntry _partialEntry = new();
     private LogPosition _end;
     private Task _deleting = Task.CompletedTask;
     private bool _isClosed;
 
-    private DurableLog(LogFolder folder, LogContent content, ILogApplier applier, LogWriter writer, int segmentBytes, TimeProvider time, ILogScheduler? scheduler)
+    private DurableLog(
+        LogFolder folder, LogContent content, ILogApplier applier, LogWriter writer, int segmentBytes, TimeProvider time, ILogScheduler? scheduler, LogCallbacks callbacks)
         : base(PackageLog.Options(folder.Path), PackageLog.NoEntries)
     {
         _folder = folder;
@@ -47,7 +48,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         _catchUp = new(applier, _entries, segmentBytes);
         _applier = applier;
         _writer = writer;
-        _time = time;
+        _callbacks = callbacks;
         _notedCommit = content.CommitIndex;
         _noteTimer = time.CreateTimer(static log => ((DurableLog)log!).OnNoteTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var snapshotIndex = applier.Snapshot?.Index ?? 0;
@@ -88,6 +89,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <param name="onFlush">Called with the duration of each write.</param>
     /// <param name="segmentBytes">The usual size of a segment file.</param>
     /// <param name="scheduler">Decides when the log writes and applies; null outside the simulator.</param>
+    /// <param name="callbacks">The calls to the replica; null for a log without a replica.</param>
     /// <exception cref="LogOpenException">A file of the log is missing, damaged or in use.</exception>
     public static DurableLog Open(
         string location,
@@ -96,7 +98,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         Action? beforeWrite = null,
         Action<TimeSpan>? onFlush = null,
         int segmentBytes = LogSegment.UsualBytes,
-        ILogScheduler? scheduler = null)
+        ILogScheduler? scheduler = null,
+        LogCallbacks? callbacks = null)
     {
         var folder = LogFolder.Open(Path.GetFullPath(location), segmentBytes);
         LogWriter? writer = null;
@@ -106,7 +109,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
             var content = folder.Prepare(entries => snapshot = SelectSnapshot(applier, entries));
             time ??= TimeProvider.System;
             writer = new(folder.Path, content.Segments, segmentBytes, time, beforeWrite, onFlush, scheduler);
-            var log = new DurableLog(folder, content, applier, writer, segmentBytes, time, scheduler);
+            var log = new DurableLog(folder, content, applier, writer, segmentBytes, time, scheduler, callbacks ?? new());
             log.StartAfter(snapshot);
             return log;
         }

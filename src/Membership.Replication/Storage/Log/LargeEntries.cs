@@ -1,35 +1,8 @@
 using System.IO.Hashing;
 using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft;
-using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Membership.Replication.Storage;
-
-/// <summary>The progress of sending an entry or a snapshot to a follower before the Raft request that refers to it.</summary>
-internal enum TransferStatus
-{
-    /// <summary>The transfer has not finished. Call the method again to continue.</summary>
-    InProgress,
-
-    /// <summary>The follower has all of the data.</summary>
-    Completed,
-
-    /// <summary>The follower does not support such transfers, because it runs an older release.</summary>
-    NotSupported,
-}
-
-/// <summary>Sends entries and snapshots to followers when they are too large for a request.</summary>
-internal interface IFollowerTransfer
-{
-    /// <summary>Starts or continues sending an entry to a follower. Waits for at most the link's <see cref="FollowerLink.WaitMax"/>.</summary>
-    ValueTask<TransferStatus> SendAsync(FollowerLink to, LogEntry entry);
-
-    /// <summary>
-    /// Asks a follower to fetch a snapshot, and returns at once. When the follower has the snapshot, a later call returns
-    /// <see cref="TransferStatus.Completed"/>.
-    /// </summary>
-    TransferStatus OfferSnapshot(FollowerLink to, ISnapshot snapshot);
-}
 
 /// <summary>
 /// Takes the place of an entry in a request when the follower already has the entry's bytes. The placeholder declares the full length of the entry, but

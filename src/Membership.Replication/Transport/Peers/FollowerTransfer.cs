@@ -6,6 +6,19 @@ using LogEntry = Membership.Replication.Storage.LogEntry;
 
 namespace Membership.Replication.Transport;
 
+/// <summary>The progress of sending an entry or a snapshot to a follower before the Raft request that refers to it.</summary>
+internal enum TransferStatus
+{
+    /// <summary>The transfer has not finished. Call the method again to continue.</summary>
+    InProgress,
+
+    /// <summary>The follower has all of the data.</summary>
+    Completed,
+
+    /// <summary>The follower does not support such transfers, because it runs an older release.</summary>
+    NotSupported,
+}
+
 /// <summary>
 /// Sends large entries to followers over the peer channel, because these entries do not fit into a Raft request. An entry is sent in parts, which are small
 /// enough to leave room for heartbeats between them. This class also makes followers fetch snapshots over the same channel.
@@ -14,11 +27,11 @@ namespace Membership.Replication.Transport;
 /// <param name="peerAt">Returns the client for the replica with a given Raft address.</param>
 /// <param name="term">Returns the current term of this replica. Transfers that began in an earlier term are ended.</param>
 /// <param name="time">The clock.</param>
-internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<long> term, TimeProvider time) : IFollowerTransfer
+internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<long> term, TimeProvider time)
 {
     private readonly ConcurrentDictionary<EndPoint, Transfer> _transfers = [];
 
-    /// <inheritdoc/>
+    /// <summary>Starts or continues sending an entry to a follower. Waits for at most the link's <see cref="FollowerLink.WaitMax"/>.</summary>
     public async ValueTask<TransferStatus> SendAsync(FollowerLink to, LogEntry entry)
     {
         var key = new TransferKey(term(), new(entry.Index, entry.Term), IsSnapshot: false);
@@ -27,7 +40,10 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
         return StatusOf(to, transfer);
     }
 
-    /// <inheritdoc/>
+    /// <summary>
+    /// Asks a follower to fetch a snapshot, and returns at once. When the follower has the snapshot, a later call returns
+    /// <see cref="TransferStatus.Completed"/>.
+    /// </summary>
     public TransferStatus OfferSnapshot(FollowerLink to, ISnapshot snapshot)
     {
         var key = new TransferKey(term(), new(snapshot.Index, snapshot.Term), IsSnapshot: true);

@@ -1,12 +1,13 @@
 using System.Collections.ObjectModel;
 using System.Net;
 using DotNext.Net.Cluster.Consensus.Raft;
+using Membership.Replication.Storage;
 
-namespace Membership.Replication.Storage;
+namespace Membership.Replication.Raft;
 
 /// <summary>
-/// An empty list of entries with which the log learns which follower it serves. The Raft package does not tell the log for which follower it reads, but passes the list
-/// on to that follower's member. The member recognizes the list, and fills it in instead of sending a request.
+/// An empty list of entries with which <see cref="FollowerSender"/> learns which follower it serves. The Raft package does not name the follower for which it
+/// reads, but passes the list on to that follower's member. The member recognizes the list, and fills it in instead of sending a request.
 /// </summary>
 internal sealed class FollowerIntroduction() : ReadOnlyCollection<LogEntry>([])
 {

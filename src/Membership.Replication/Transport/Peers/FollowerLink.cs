@@ -1,6 +1,7 @@
 using System.Net;
+using Membership.Replication.Storage;
 
-namespace Membership.Replication.Storage;
+namespace Membership.Replication.Transport;
 
 /// <summary>
 /// Determines how many bytes of entries the leader can send to a follower in one request. A request that times out delivers nothing, closes the connection, and
