@@ -6,16 +6,6 @@ namespace Membership.Replication.Engine;
 /// <summary>Reads the status of this replica from its parts.</summary>
 internal sealed class OwnStatus(CommonParts common, IRoleParts role)
 {
-    /// <summary>The figures for gauges and health checks. They cost less than <see cref="Read"/>.</summary>
-    public ReplicaProgress Progress
-    {
-        get
-        {
-            var (storage, raft, log) = (common.Storage, common.Raft, common.Storage.Log);
-            return new(storage.Term, raft.Cluster.IsLeading, log.LastEntryIndex, log.LastCommittedEntryIndex, log.LastAppliedIndex, raft.Clocks.HasSkew);
-        }
-    }
-
     /// <summary>Returns the status for users of this replica.</summary>
     public ReplicaStatus Read()
     {

@@ -67,8 +67,8 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     /// <summary>The status for users of this replica.</summary>
     public ReplicaStatus Status => _status.Read();
 
-    /// <inheritdoc cref="OwnStatus.Progress"/>
-    public ReplicaProgress Progress => _status.Progress;
+    /// <summary>The number of committed entries that are not applied here.</summary>
+    public long Lag => Math.Max(0, Log.LastCommittedEntryIndex - Log.LastAppliedIndex);
 
     /// <inheritdoc cref="StorageParts.Term"/>
     public long Term => _common.Storage.Term;

@@ -23,18 +23,19 @@ internal static class ReplicaGauges
 
     private static void AddRaft(Meter meter, ReplicaEngine engine)
     {
-        meter.CreateObservableGauge("membership.raft.term", () => engine.Progress.Term, "{term}", "The current term; it rises with each election.");
-        meter.CreateObservableGauge("membership.raft.leader", () => engine.Progress.IsLeading ? 1 : 0, "1", "1 while this replica leads, else 0.");
+        meter.CreateObservableGauge("membership.raft.term", () => engine.Term, "{term}", "The current term; it rises with each election.");
+        meter.CreateObservableGauge("membership.raft.leader", () => engine.Cluster.IsLeading ? 1 : 0, "1", "1 while this replica leads, else 0.");
         meter.CreateObservableGauge("membership.raft.has_leader", () => engine.HasLeader ? 1 : 0, "1", "1 while this replica knows a leader, else 0.");
-        meter.CreateObservableGauge("membership.log.last_index", () => engine.Progress.LastIndex, "{entry}", "The last index of the log.");
-        meter.CreateObservableGauge("membership.log.commit_index", () => engine.Progress.CommitIndex, "{entry}", "The last index known to be committed.");
-        meter.CreateObservableGauge("membership.apply.index", () => engine.Progress.AppliedIndex, "{entry}", "The last index applied.");
-        meter.CreateObservableGauge("membership.apply.lag", () => engine.Progress.Lag, "{entry}", "Entries known to be committed and not applied here.");
+        meter.CreateObservableGauge("membership.log.last_index", () => engine.Log.LastEntryIndex, "{entry}", "The last index of the log.");
+        meter.CreateObservableGauge(
+            "membership.log.commit_index", () => engine.Log.LastCommittedEntryIndex, "{entry}", "The last index known to be committed.");
+        meter.CreateObservableGauge("membership.apply.index", () => engine.Log.LastAppliedIndex, "{entry}", "The last index applied.");
+        meter.CreateObservableGauge("membership.apply.lag", () => engine.Lag, "{entry}", "Entries known to be committed and not applied here.");
         meter.CreateObservableGauge(
             "membership.fenced", () => engine.Quarantine.IsActive || engine.Fault.Current is not null ? 1 : 0, "1",
             "1 while nothing is served: the state is in doubt, or the replica has stopped for good; else 0.");
         meter.CreateObservableGauge(
-            "membership.clock.skewed", () => engine.Progress.HasClockSkew ? 1 : 0, "1", "1 while the clock is too far from a majority's to lead.");
+            "membership.clock.skewed", () => engine.Clocks.HasSkew ? 1 : 0, "1", "1 while the clock is too far from a majority's to lead.");
     }
 
     private static void AddTolerance(Meter meter, ReplicaEngine engine)

@@ -81,14 +81,6 @@ public sealed record ReplicaStatus
     public required ReplicaFault? Fault { get; init; }
 }
 
-/// <summary>The replica's progress. The figures are read one after another, so they can belong to slightly different moments.</summary>
-internal readonly record struct ReplicaProgress(
-    long Term, bool IsLeading, long LastIndex, long CommitIndex, long AppliedIndex, bool HasClockSkew)
-{
-    /// <summary>The number of committed entries that are not applied here.</summary>
-    public long Lag => Math.Max(0, CommitIndex - AppliedIndex);
-}
-
 /// <summary>The role of a replica in the cluster.</summary>
 public enum ReplicaRole
 {

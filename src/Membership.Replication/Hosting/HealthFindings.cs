@@ -159,7 +159,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.CertificatesValid(replica.Certificates.First),
             HealthFindings.DiskAnswers(status.DiskPause),
             HealthFindings.CaughtUp(status, engine.CommitIndexAtStart),
-            HealthFindings.Lag(engine.Progress.Lag, replica.ReadyLagMax),
+            HealthFindings.Lag(engine.Lag, replica.ReadyLagMax),
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
             HealthFindings.DiskWritable(await engine.Disk.FindProblemAsync(cancellationToken)),
         ];
