@@ -85,7 +85,7 @@ internal sealed class PeerParts
     {
         // A replica with one address receives its Raft connections from the peer server.
         var own = Server.AcceptsRaft ? null : _context.Options.Peers.Network.Listen(_context.Options.RaftListen);
-        var listener = RaftListener = new(own, Handshake, serve, _context.Time, _context.Loggers.CreateLogger<RaftListener>());
+        var listener = RaftListener = new(Server.Acceptor, own, Handshake, serve, _context.Time, _context.Loggers.CreateLogger<RaftListener>());
         Server.Raft = listener.ServeAsync;
         return listener;
     }

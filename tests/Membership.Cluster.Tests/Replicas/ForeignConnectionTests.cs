@@ -91,9 +91,10 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
     [InlineData("")]
     [InlineData("M")]
     [InlineData("GET / HTTP/1.1\r\n\r\n")]
-    public async Task A_connection_without_an_identity_is_closed_within_two_seconds(string bytes)
+    public async Task A_connection_without_an_identity_is_closed_within_the_limit_of_a_handshake(string bytes)
     {
         await using var group = new ReplicaGroup(output, 1, Real.Sockets);
+        group.Configure = options => options.Peers = options.Peers with { HandshakeTimeout = TimeSpan.FromSeconds(2) };
         var replica = await group.StartAsync("r1");
         using var socket = await ConnectAsync(group);
         if (bytes.Length > 0) await socket.SendAsync(Encoding.ASCII.GetBytes(bytes));

@@ -166,17 +166,19 @@ public sealed class HostileBytesTests
     }
 
     [Fact]
-    public async Task Connections_above_the_limit_are_closed_at_once()
+    public async Task A_handshake_above_the_limit_closes_the_oldest_one_at_once()
     {
-        await using var pair = new PeerPair(new() { ConnectionsMax = 2 });
+        await using var pair = new PeerPair(new() { ConnectionsMax = 2, HandshakeTimeout = TimeSpan.FromHours(1) });
         using var first = await ConnectAsync(pair);
         using var second = await ConnectAsync(pair);
         using var third = await ConnectAsync(pair);
-        await ClosesAsync(third, "the third");
+        await ClosesAsync(first, "the first");
         Assert.Equal(2, pair.Server.ConnectionCount);
-        first.Dispose();
-        await Wait.UntilAsync(() => pair.Server.ConnectionCount == 1, "the end of the first");
+
         await pair.NewClient().GetClockAsync();
+
+        await ClosesAsync(second, "the second");
+        Assert.Contains("the limit of 2 connections is reached", pair.ServerLog.Lines.Single(), StringComparison.Ordinal);
     }
 
     [Fact]

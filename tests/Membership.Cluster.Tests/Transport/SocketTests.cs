@@ -87,6 +87,7 @@ public sealed class SocketTests
     }
 
     private RaftListener Listen() => new(
+        new(PeerPair.ServerIdentity, null, new(), _ => CallerRank.Member, TimeProvider.System, NullLogger.Instance),
         TcpNetwork.Instance.Listen(new(IPAddress.Loopback, 0)),
         new(PeerPair.ServerIdentity, null, _ => null, TimeProvider.System),
         (connection, stop) => _accepted.Writer.TryWrite(connection) ? Task.Delay(Timeout.Infinite, stop) : Task.CompletedTask,

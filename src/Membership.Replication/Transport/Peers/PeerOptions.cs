@@ -35,8 +35,8 @@ internal sealed record PeerOptions
     public TimeSpan BackOffMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The maximum number of connections to a server, including those in their handshake. Further ones are closed at once. A reader needs one connection. The
-    /// limit has room for a second one, because a broken connection stays open for a while.
+    /// The maximum number of connections from identified callers, and also of those in their handshake. <see cref="ConnectionPlaces"/> decides which
+    /// connection is closed. A reader needs one connection. The limit has room for a second one, because a broken connection stays open for a while.
     /// </summary>
     public int ConnectionsMax { get; init; } = 64 + 2 * Limits.Production.ReadersMax;
 

@@ -13,9 +13,7 @@ namespace Membership.Replication.Transport;
 /// <param name="time">The clock.</param>
 internal sealed class RaftHandshake(PeerIdentity self, ReplicaTls? tls, Func<EndPoint, string?> replicaAt, TimeProvider time)
 {
-    private static readonly PreambleProtocol[] Protocols = [PreambleProtocol.Raft];
-
-    /// <summary>The longest time for each step of a handshake. It also limits how long a silent program can occupy a connection.</summary>
+    /// <summary>The longest time for each step of a handshake that this replica begins.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(2);
 
     /// <summary>Called for each replica that connects. It can throw an exception to refuse the replica.</summary>
@@ -24,25 +22,13 @@ internal sealed class RaftHandshake(PeerIdentity self, ReplicaTls? tls, Func<End
     /// <summary>Returns whether a replica takes part in the cluster. Other replicas are refused.</summary>
     public Func<string, bool> IsMember { get; set; } = static _ => true;
 
-    /// <summary>Verifies the replica that has connected.</summary>
-    /// <param name="connection">The new connection. The caller disposes it when this method throws.</param>
-    /// <param name="link">The result of the handshake, if the peer server has made it; otherwise null.</param>
-    /// <param name="token">Cancels the handshake.</param>
-    /// <exception cref="IOException">The other end does not belong to this cluster.</exception>
-    public async Task<RaftConnection> AcceptAsync(INetworkConnection connection, PeerLink? link, CancellationToken token)
+    /// <summary>Verifies a replica that has connected and identified itself.</summary>
+    /// <exception cref="IOException">The replica does not take part in this cluster.</exception>
+    public void Verify(PeerIdentity caller)
     {
-        link ??= await PeerHandshake.AcceptAsync(connection.OpenStream(), Protocols, self, tls, Limit, time, token);
-        try
-        {
-            if (link.Peer.ReplicaId == self.ReplicaId) throw new PreambleException($"{link.Peer} says that it is this replica");
-            Called?.Invoke();
-            return IsMember(link.Peer.ReplicaId) ? new(connection, link) : throw new PreambleException($"{link.Peer} takes no part in the cluster");
-        }
-        catch
-        {
-            await link.Stream.DisposeAsync();
-            throw;
-        }
+        if (caller.ReplicaId == self.ReplicaId) throw new PreambleException($"{caller} says that it is this replica");
+        Called?.Invoke();
+        if (!IsMember(caller.ReplicaId)) throw new PreambleException($"{caller} takes no part in the cluster");
     }
 
     /// <summary>Sends the identity of this replica, and verifies the replica at the other end.</summary>
