@@ -245,7 +245,7 @@ internal static partial class ReplicaLog
 
     /// <summary>Three replicas need only a few connections, so another program probably opened the others.</summary>
     [OperatorAction("Find out which program opens these connections.")]
-    [LoggerMessage(165, LogLevel.Warning, "A connection from {Remote} was refused: the limit of {Max} connections is reached.")]
+    [LoggerMessage(165, LogLevel.Warning, "A connection from {Remote} was closed: the limit of {Max} connections is reached.")]
     public static partial void TooManyPeers(this ILogger logger, EndPoint? remote, int max);
 
     /// <summary>The caller broke the protocol, or stopped.</summary>
