@@ -9,6 +9,7 @@ internal sealed class Users(SimulatedCluster cluster)
     private const int ClientCount = 3;
 
     private readonly Keys _keys = new();
+    private readonly EventUsers _events = new(cluster);
     private readonly List<Operation> _operations = [];
     private int _clients;
     private long _lastStamp;
@@ -34,13 +35,14 @@ internal sealed class Users(SimulatedCluster cluster)
     public Task RunAsync(TimeSpan until)
     {
         var ballast = cluster.Setting.HasLargeEntries ? NewClient().WriteBallastAsync(until) : Task.CompletedTask;
-        return Task.WhenAll([ballast, .. Enumerable.Range(0, ClientCount).Select(number => RunAsync(NewClient(), number, until))]);
+        var guests = _events.RunAsync(NewClient(), _keys, until);
+        return Task.WhenAll([ballast, guests, .. Enumerable.Range(0, ClientCount).Select(number => RunAsync(NewClient(), number, until))]);
     }
 
     /// <summary>Lets nodes race for a join key.</summary>
     public Task RaceAsync() => new KeyRace(cluster, NewClient, _keys).RunAsync();
 
-    /// <summary>Makes one more change and reads every object. Repeats each request until it is answered.</summary>
+    /// <summary>Makes one more change, reads every object, and waits for the last events. Repeats each request until it is answered.</summary>
     public async Task FinishAsync()
     {
         var client = NewClient();
@@ -49,6 +51,8 @@ internal sealed class Users(SimulatedCluster cluster)
         {
             while (await AskAsync(client, ClientCount, request) == ReplyKind.NothingHappened) await cluster.WaitAsync(10, 100);
         }
+
+        await _events.FinishAsync(client);
     }
 
     private Client NewClient() => new(cluster, _clients++, _keys);

@@ -23,6 +23,7 @@ internal sealed class Life
             OnWritten();
         };
         Replica = new(options, cluster.Trace.LoggersOf(machine.Id), Process);
+        cluster.OnStarting(this);
         Started = Replica.StartAsync();
     }
 

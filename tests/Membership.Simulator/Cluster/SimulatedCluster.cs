@@ -31,6 +31,9 @@ internal sealed class SimulatedCluster
     /// <summary>Raised with the revision, when a client learns that its change has succeeded.</summary>
     public event Action<ulong>? Acknowledged;
 
+    /// <summary>Raised before a replica starts.</summary>
+    public event Action<Life>? Starting;
+
     /// <summary>The shortest time of a message.</summary>
     public static TimeSpan UsualDelay { get; } = TimeSpan.FromMilliseconds(1);
 
@@ -75,6 +78,8 @@ internal sealed class SimulatedCluster
 
     /// <summary>Continues the caller after a random time between two numbers of milliseconds.</summary>
     public Task WaitAsync(double msMin, double msMax) => WaitAsync(Chance.Ms(msMin, msMax));
+
+    public void OnStarting(Life life) => Starting?.Invoke(life);
 
     public Machine? MachineAt(EndPoint? raftAddress) => All.FirstOrDefault(machine => machine.RaftPort == (raftAddress as IPEndPoint)?.Port);
 
