@@ -23,7 +23,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("no election gate", Raft + "Package/ReplicaCluster.Voting.cs", "MissesConfiguration()", "(!ON && ...)"),
         new("a follower answers before its flush", Log + "DurableLog.cs", "await FlushAsync(token);", "if (!ON) ..."),
         new("a leader commits before its flush", Log + "DurableLog.Committing.cs", "written.IsCompletedSuccessfully ?", "ON || ..."),
-        new("a vote is not stored", Log + "VoteFile.cs", "await WriteAsync(next);", "await WriteAsync(ON ? next with { Candidate = null } : next);"),
+        new("a vote is not stored", Log + "VoteFile.cs", "await WriteAsync(next,", "await WriteAsync(ON ? next with { Candidate = null } : next,"),
         new("a voter votes twice", Log + "DurableLog.Committing.cs", "candidate == id;", "ON || ..."),
         new("a silent voter counts as a vote", Raft + "Package/Voter.cs", "RaftAnswer.Refused", "ON ? RaftAnswer.Granted : ..."),
         new("a conflicting entry is kept", Log + "DurableLog.cs", "known == term;", "(ON || known == term);"),
@@ -37,6 +37,14 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a replica never leads again after a fault", Raft + "ElectionEligibility.cs", "~(int)reason", "ON ? -1 : ..."),
         new("a reader reads without asking the leader", Requests + "ReadBarrier.cs", "new(AskLeaderAsync,", "new(ON && options.Reader ? _ => new(0L) : AskLeaderAsync,"),
         new("a reader's age counts entries that it has not applied", Readers + "Freshness.cs", "first.Index <= applied", "(ON || ...)"),
+        new("one follower of five confirms its own read", Requests + "TermWitness.cs", "is { Count: <= 2 } others", "is var others && (ON || others.Count <= 2)"),
+        new("voters do not protect a living leader", Raft + "Package/ReplicaCluster.Voting.cs", "if (HasLivingLeader)", "if (!ON && HasLivingLeader)"),
+        new("the successor of a transfer never stands", Raft + "Elections.cs", "await SucceedAsync(notice.Term, token)", "ON || ..."),
+        new("a refused pre-vote teaches no term", Raft + "Elections.cs", "verdict.Term > attempt.Term", "!ON && ..."),
+        new("a leader that no majority can call stays", Raft + "Fitness.cs", "!watch.IsCalledByMajority", "!ON && ..."),
+        new("a leader that applies nothing stays", Raft + "Fitness.cs", "if (StandsStill", "if (!ON && StandsStill"),
+        new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "rule.LookAtDisks(Period, flush);", "if (!ON) ..."),
+        new("a follower that cannot call the leader is ready", "Membership.Replication/Hosting/HealthFindings.cs", "voter.Watch.CanCall(status.Leader)", "ON || ..."),
     ];
 
     /// <summary>Returns the text of the file with this fault and its switch.</summary>

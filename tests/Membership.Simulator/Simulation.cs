@@ -10,7 +10,7 @@ namespace Membership.Simulator;
 /// <param name="Trace">The hash and the counts of the run.</param>
 internal sealed record SimulationResult(string? Violation, Trace Trace);
 
-/// <summary>One run: a cluster is founded, serves clients under faults, and must then recover.</summary>
+/// <summary>One run: a cluster is founded, serves clients under short faults and recovers. It must then serve during lasting faults.</summary>
 internal sealed class Simulation
 {
     // Readers make a run slower, so only every third seed has them.
@@ -20,6 +20,9 @@ internal sealed class Simulation
 
     // The time after the last fault within which the cluster must have completed all changes, answered all clients and converged.
     private static readonly TimeSpan RecoveryMax = TimeSpan.FromSeconds(40);
+
+    // ProgressRules has its own, shorter limits.
+    private static readonly TimeSpan LastingMax = TimeSpan.FromMinutes(5);
 
     private readonly SimulatedCluster _cluster;
     private readonly Operator _operator;
@@ -94,7 +97,9 @@ internal sealed class Simulation
         var founding = Task.WhenAll(_operator.FoundAsync(), _users.PrepareAsync());
 
         // In some runs the faults begin during the founding.
+        var progress = new ProgressRules(_cluster);
         if (!_cluster.Chance.OneIn(8)) await founding;
+        if (founding.IsCompleted && _cluster.Chance.OneIn(4)) await progress.CheckCalmAsync();
         var until = _cluster.Time.Now + FaultTime;
         var serving = ServeAsync(founding, until);
         await new Nemesis(_cluster).RunAsync(until);
@@ -108,8 +113,17 @@ internal sealed class Simulation
             await _users.RaceAsync();
         }
 
-        while (!FinalRules.HaveConverged(_cluster.InUse)) await _cluster.WaitAsync(10, 50);
+        await ConvergeAsync();
+        _limit = _cluster.Time.Now + LastingMax;
+        await progress.CheckLastingAsync();
+        _limit = _cluster.Time.Now + RecoveryMax;
+        await ConvergeAsync();
         FinalRules.Check(_cluster.InUse, _users);
+    }
+
+    private async Task ConvergeAsync()
+    {
+        while (!FinalRules.HaveConverged(_cluster.InUse)) await _cluster.WaitAsync(10, 50);
     }
 
     private async Task ServeAsync(Task founding, TimeSpan until)

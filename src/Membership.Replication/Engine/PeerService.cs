@@ -34,7 +34,8 @@ internal sealed class PeerService : IPeerService
                 _engine?.Reads.TryConfirmWith(caller.ReplicaId, term) is { } confirmed ? new(confirmed) : ConfirmReadIndexAsync(token))
             .On(PeerCalls.NoteCommit, NoteCommit)
             .On(PeerCalls.GetStatus, (_, token) => GetStatusAsync(token))
-            .On(PeerCalls.GetClock, _ => time.GetUtcNow().ToUnixTimeMilliseconds())
+            .OnCaller(PeerCalls.GetClock, (caller, _, _) => Called(caller, time.GetUtcNow().ToUnixTimeMilliseconds()))
+            .OnCaller(PeerCalls.GetVitals, (caller, _, _) => Called(caller, Voter?.Fitness.Own))
             .On(PeerCalls.HasSnapshot, hash => HasSnapshot(new(hash)))
             .On(PeerCalls.ReadSnapshotChunk, (chunk, token) => ReadSnapshotChunkAsync(new(chunk.Hash), chunk.Offset, chunk.Length, token))
             .On(PeerCalls.ChangeCluster, ChangeClusterAsync)
@@ -126,6 +127,13 @@ internal sealed class PeerService : IPeerService
     public ValueTask<PeerStatus> GetStatusAsync(CancellationToken cancellationToken) =>
         _reported?.GetPeerStatusAsync(cancellationToken)
         ?? new(new PeerStatus { ReplicaId = _self.ReplicaId, Incarnation = _self.Incarnation, IsClosed = true });
+
+    // Each voter asks for the vitals several times a second. A voter of an earlier release asks only for the clock.
+    private ValueTask<T> Called<T>(PeerCallHandler caller, T answer)
+    {
+        Voter?.Watch.OnCalled(caller.ReplicaId);
+        return new(answer);
+    }
 
     private ValueTask<bool> FetchSnapshotAsync(long term, SnapshotPointer pointer) => Voter?.Calls.FetchSnapshotAsync(term, pointer) ?? new(false);
 

@@ -25,9 +25,12 @@ internal sealed class RaftParts
         Cluster = new(options, log, storage.VoteGate, to => Connect(context, to), time.Running(), PackageLogger);
         lifetime.OnClose(Cluster.DisposeAsync);
         storage.Sender.FollowerAdvanced += Cluster.StartRound;
-        Eligibility = new(Cluster);
+        Watch = new(Cluster, peers.Channels, OtherVoters, options);
+        Fitness = new(Cluster, log, Watch, options);
+        Elections = new(Cluster, log, () => Fitness.Defers, options, logger);
+        Eligibility = new(Elections);
         Cluster.IsEligible = () => Eligibility.IsEligible;
-        DiskWatch = new(log, Eligibility, options, lifetime.Fault, time, logger);
+        DiskWatch = new(log, () => Cluster.Stretch, Eligibility, options, lifetime.Fault, time, logger);
         Clocks = new(Cluster, peers.Channels, IsVoter, Eligibility, options, time, logger);
         CatchUp = new(Cluster, storage.Configuration, storage.VoteGate, peers.Directory, peers.Channels, logger);
     }
@@ -35,6 +38,12 @@ internal sealed class RaftParts
     public ILogger PackageLogger { get; }
 
     public ReplicaCluster Cluster { get; }
+
+    public VoterWatch Watch { get; }
+
+    public Fitness Fitness { get; }
+
+    public Elections Elections { get; }
 
     public ElectionEligibility Eligibility { get; }
 

@@ -24,9 +24,11 @@ internal sealed class RequestParts
         var (options, time, logger, stopped) = (context.Options, context.Time, context.Logger, lifetime.Stopped);
         var (cluster, log, store, channels, directory) = (raft.Cluster, storage.Log, files.Store, peers.Channels, peers.Directory);
 
-        Leader = new(presentLeader, () => TimeSpan.FromMilliseconds(cluster.Stretch * options.ElectionTimeoutMaxMs), time, stopped);
+        Leader = new(presentLeader, () => cluster.LongestTimeout, time, stopped);
         lifetime.OnClose(Leader.Dispose);
         cluster.LeaderChanged += (_, _) => Leader.Refresh();
+        cluster.Contact.Lost += Leader.Refresh;
+        cluster.Contact.Regained += Leader.Refresh;
         Upgrade = new(cluster, store, options.Limits, raft.IsVoter, peers.Self.Proof?.KeyId, logger);
         var own = new LeaderEntries(store, Upgrade, storage.Views.Checkpoints);
         var notice = new CommitNotice(cluster, log, voter => channels.Find(directory.FindIdByRaftEndPoint(voter.EndPoint)));
@@ -35,11 +37,11 @@ internal sealed class RequestParts
 
         var witness = new TermWitness(() => Leadership.Current?.Term, () => storage.Term, raft.OtherVoters, AskTermAsync);
         Reads = new(cluster, witness, log, channels, leaderId, Leader, files.Quarantine, options, time, stopped);
-        var forwarder = new LeaderForwarder(channels, log, leaderId, Leader, options.ForwardLimit);
+        var forwarder = new LeaderForwarder(channels, log, leaderId, Leader, () => options.ForwardLimit(cluster.Stretch));
         Proposals = new(Leadership, forwarder, Leader, files.Quarantine, options.Limits, options.RequestLimit, time, stopped) { Checks = new(store, Reads, time) };
         lifetime.OnClose(Proposals.Dispose);
 
-        var transfer = new LeadershipTransfer(cluster, log, Leadership, channels, directory, options, time, logger);
+        var transfer = new LeadershipTransfer(cluster, raft.Elections, raft.Fitness, log, Leadership, channels, directory, options, time, logger);
         var readers = new ReaderChanges(cluster, store, directory, own, Reads, options.Limits, time, logger);
         Changes = new(
             cluster, storage.Configuration, directory, channels, log, transfer, readers, options.SecretId, RequireOwnEntry, CountWarmupRounds,

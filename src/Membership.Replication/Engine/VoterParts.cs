@@ -18,8 +18,7 @@ internal sealed class VoterParts : IRoleParts
         var (context, _, files, peers, storage, raft) = _common = common;
         var (options, time, log) = (context.Options, context.Time, storage.Log);
         _cluster = raft.Cluster;
-        Requests = new(common, () => LeaderId, () => _cluster.PresentLeader);
-        Elections = new(_cluster, log, options, context.Logger);
+        Requests = new(common, () => LeaderId, () => _cluster.LeaderEndPoint);
         Calls = new(common);
         _firstVote = new(
             files.Folder, options, _cluster, peers.Channels, storage.VoteGate, raft.CatchUp, () => log.LastEntryIndex > 0 || files.Store.Revision > 0, time,
@@ -30,7 +29,11 @@ internal sealed class VoterParts : IRoleParts
             () => common.DescribeSource(storage.Term, LeaderId), time);
     }
 
-    public Elections Elections { get; }
+    public Elections Elections => _common.Raft.Elections;
+
+    public VoterWatch Watch => _common.Raft.Watch;
+
+    public Fitness Fitness => _common.Raft.Fitness;
 
     public LeaderCalls Calls { get; }
 
@@ -69,8 +72,8 @@ internal sealed class VoterParts : IRoleParts
         lifetime.OnClose(peers.ListenForRaft(server.ServeAsync).DisposeAsync);
         _cluster.Join();
         lifetime.Run(Elections.RunAsync);
-        lifetime.Run(new Heartbeats(_cluster, context.Options, context.Logger).RunAsync);
-        lifetime.Run(new StretchWatch(_cluster, peers.Channels, raft.IsVoter, context.Options, context.Time, context.Logger).RunAsync);
+        lifetime.Run(new Heartbeats(_cluster, Elections, context.Options, context.Logger).RunAsync);
+        lifetime.Run(new StretchWatch(_cluster, peers.Channels, raft.IsVoter, Fitness, context.Options, context.Time, context.Logger).RunAsync);
 
         // The clocks are compared once before the first leadership, so that a leader with a wrong clock proposes nothing.
         await raft.Clocks.CompareAsync(token);
@@ -87,6 +90,7 @@ internal sealed class VoterParts : IRoleParts
         peers.Poller.Add(ClientEndPoints.Period, peers.Clients.CheckAsync);
         lifetime.Run(peers.Poller.RunAsync);
         lifetime.Run(_firstVote.RunAsync);
+        lifetime.Run(new FitnessWatch(_cluster, Watch, Fitness, () => LeaderId, GiveWayAsync, context.Logger).RunAsync);
     }
 
     /// <summary>
@@ -97,14 +101,27 @@ internal sealed class VoterParts : IRoleParts
     {
         var context = _common.Context;
         if (!_cluster.IsLeading || _cluster.Members.Count == 1 || context.Options.HandOverLimit == TimeSpan.Zero) return;
-        using var limit = new TimeLimit(context.Options.HandOverLimit, _cluster.Clock, token);
+        if (await TryTransferAsync(null, context.Options.HandOverLimit, token) is { } problem) context.Logger.StopsWithoutSuccessor(problem);
+    }
+
+    // A transfer waits for the open proposals, which a leader that applies nothing never decides.
+    private async Task GiveWayAsync(string? successor, CancellationToken token)
+    {
+        if (successor is null || await TryTransferAsync(successor, _cluster.LongestTimeout, token) is not null) await Elections.StepDownAsync(token);
+    }
+
+    // Returns the reason for a failure; null when the successor leads.
+    private async Task<string?> TryTransferAsync(string? successor, TimeSpan timeMax, CancellationToken token)
+    {
+        using var limit = new TimeLimit(timeMax, _cluster.Clock, token);
         try
         {
-            await Requests.Changes.RunAsync(ClusterChange.Transfer(null), limit.Token);
+            await Requests.Changes.RunAsync(ClusterChange.Transfer(successor), limit.Token);
+            return null;
         }
         catch (Exception e)
         {
-            context.Logger.StopsWithoutSuccessor(e is OperationCanceledException ? "no other replica took over in time." : e.Message);
+            return e is OperationCanceledException ? "no other replica took over in time." : e.Message;
         }
     }
 }

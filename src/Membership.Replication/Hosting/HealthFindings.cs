@@ -46,6 +46,15 @@ internal static class HealthFindings
         ? "No leader is known: wait for an election. If it lasts, check that a majority of the replicas runs and can reach one another."
         : null, IsServed: status.Role == ReplicaRole.Reader);
 
+    public static HealthFinding CallsLeader(string? leader, bool canCall) => new("calls_leader", canCall
+        ? null
+        : $"The leader '{leader}' sends heartbeats, but does not answer this replica's calls: send clients to another replica, and check firewalls and routes "
+            + "towards the leader's peer address.");
+
+    public static HealthFinding Applies(bool standsStill) => new("applies", standsStill
+        ? "Committed entries wait, but this replica applies none of them: send clients to another replica. If it lasts, check the disk and the link from the leader."
+        : null);
+
     public static HealthFinding ReaderHasState(bool waits) => new("reader_has_state", waits
         ? "The reader has not copied the state yet: add it with 'membership cluster add-reader', and check that it reaches a voter."
         : null);
@@ -163,7 +172,9 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
             HealthFindings.DiskWritable(await engine.Disk.FindProblemAsync(cancellationToken)),
         ];
-        if (engine.IsReader) findings = [.. findings, HealthFindings.ReaderHasState(engine.WaitsForState), HealthFindings.ReaderIsFresh(status.StateAge)];
+        findings = engine.Voter is { } voter
+            ? [.. findings, HealthFindings.CallsLeader(status.Leader, voter.Watch.CanCall(status.Leader)), HealthFindings.Applies(voter.Fitness.StandsStill)]
+            : [.. findings, HealthFindings.ReaderHasState(engine.WaitsForState), HealthFindings.ReaderIsFresh(status.StateAge)];
         var figures = FiguresOf(status).Concat(FiguresOf(tolerance)).ToDictionary();
         if (status.StateAge is { } age) figures["age_ms"] = (long)age.TotalMilliseconds;
         return HealthFinding.ToResult(findings, context, figures, status.Fault?.Exception, tolerance?.ToString());

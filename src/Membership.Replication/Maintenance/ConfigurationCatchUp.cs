@@ -49,7 +49,7 @@ internal sealed class ConfigurationCatchUp(
     /// <inheritdoc cref="StatusCheck"/>
     public async Task CheckAsync(Lazy<Task<IReadOnlyList<PeerStatus>>> statuses, CancellationToken stop)
     {
-        if (cluster.PresentLeader is not null) return;
+        if (cluster.LeaderEndPoint is not null) return;
 
         // While this replica was away, replicas that it knows as removed may have replaced the voters. They are asked only if the voters lack a majority.
         var answers = await statuses.Value;

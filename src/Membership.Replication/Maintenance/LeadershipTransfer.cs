@@ -13,7 +13,7 @@ namespace Membership.Replication.Maintenance;
 /// </summary>
 /// <remarks>Source: Raft dissertation, 3.10. The Raft package has no such request, so the peer channel carries it.</remarks>
 internal sealed class LeadershipTransfer(
-    ReplicaCluster cluster, DurableLog log, LeadershipLoop leadership, PeerSet peers, ReplicaDirectory directory,
+    ReplicaCluster cluster, Elections elections, Fitness fitness, DurableLog log, LeadershipLoop leadership, PeerSet peers, ReplicaDirectory directory,
     MembershipReplicaOptions options, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
@@ -22,7 +22,7 @@ internal sealed class LeadershipTransfer(
 
     // The longest wait for the successor. Callers cannot make changes meanwhile, so a longer wait would harm them more than a transfer helps. A successor
     // that needs more time is too far behind.
-    private TimeSpan WaitMax => cluster.Stretch * TimeSpan.FromMilliseconds(2 * options.ElectionTimeoutMaxMs);
+    private TimeSpan WaitMax => 2 * cluster.LongestTimeout;
 
     /// <summary>Hands leadership over. Returns when the successor leads, and at once when this replica is the successor.</summary>
     /// <param name="successor">The next leader; null to choose the voter with the longest log among those that answer first.</param>
@@ -46,6 +46,7 @@ internal sealed class LeadershipTransfer(
         var voters = OtherVoters();
         if (successor is not null && !voters.Contains(successor))
             throw new ClusterChangeException(Code.ReplicaNotFound, $"'{successor}' has no vote, so it cannot lead.");
+        if (successor is null && voters.Any(fitness.IsFit)) voters.RemoveWhere(fitness.IsUnfit);
         var committed = log.LastCommittedEntryIndex;
         var statuses = await peers.AskAllAsync(
             id => successor is null ? voters.Contains(id) : id == successor,
@@ -101,8 +102,7 @@ internal sealed class LeadershipTransfer(
         var name = next.Address.ReplicaId;
         var notice = new HandOverNotice(cluster.AuditTrail.Term, log.LastEntryIndex, name);
         await TellVotersAsync(notice);
-        if (!await cluster.StepDownAsync(CancellationToken.None)) throw new ReplicaUnavailableException("Leadership was lost before the hand-over.");
-        cluster.AllowImmediateVotes();
+        if (!await elections.StepDownAsync(CancellationToken.None)) throw new ReplicaUnavailableException("Leadership was lost before the hand-over.");
         using var limit = new CancellationTokenSource(WaitMax, cluster.Clock);
         try
         {

@@ -14,26 +14,26 @@ namespace Membership.Replication.Maintenance;
 /// does not look like a slow disk.
 /// </remarks>
 internal sealed class SlowDiskWatch(
-    DurableLog log, ElectionEligibility eligibility, MembershipReplicaOptions options, FaultSignal fault, TimeProvider time, ILogger logger)
+    DurableLog log, Func<int> stretch, ElectionEligibility eligibility, MembershipReplicaOptions options, FaultSignal fault, TimeProvider time, ILogger logger)
 {
     private const int LooksPerTimeout = 10;
 
     // The disk counts as paused after this number of checks, which take one and a half election timeouts. So a leader can give up leadership before a second
-    // election timeout is over.
+    // election timeout is over. The number grows with the timeouts, because no other replica has a faster disk then.
     private const int PauseLooks = 15;
 
     private readonly TimeSpan _period = TimeSpan.FromMilliseconds(options.ElectionTimeoutMaxMs) / LooksPerTimeout;
-    private volatile int _looks;
+    private volatile int _pausedLooks;
 
     /// <summary>The time for which the disk has not responded to a write of the log or of a vote; null while it responds.</summary>
-    public TimeSpan? Pause => _looks is var looks and >= PauseLooks ? looks * _period : null;
+    public TimeSpan? Pause => _pausedLooks is var looks and > 0 ? looks * _period : null;
 
     /// <summary>Checks the write in progress until the token is cancelled or a fault ends the replica.</summary>
     public async Task WatchAsync(CancellationToken stop)
     {
         var ticker = new Ticker(_period, time);
         var looksMax = Math.Max(PauseLooks, TimeSpan.FromMilliseconds(options.DiskWaitLimitMs) / _period);
-        long? write = null;
+        var (write, looks) = (default(long?), 0);
         while (await ticker.NextAsync(stop))
         {
             var before = write;
@@ -41,12 +41,12 @@ internal sealed class SlowDiskWatch(
             if (write is null || write != before)
             {
                 if (Pause is { TotalSeconds: var seconds }) logger.DiskAnswers(seconds);
-                _looks = 0;
+                _pausedLooks = looks = 0;
                 continue;
             }
 
-            var looks = ++_looks;
-            if (looks == PauseLooks) logger.DiskPauses(Pause!.Value.TotalSeconds, options.DiskWaitLimitMs / 1_000.0);
+            if (++looks < Math.Min(looksMax, stretch() * PauseLooks) && Pause is null) continue;
+            if (Interlocked.Exchange(ref _pausedLooks, looks) == 0) logger.DiskPauses(Pause!.Value.TotalSeconds, options.DiskWaitLimitMs / 1_000.0);
             if (looks < looksMax) continue;
             fault.Raise(new(ReplicaFaultKind.DiskSlow, $"The disk has not responded for {Pause!.Value.TotalSeconds:0.0} s."));
             return;

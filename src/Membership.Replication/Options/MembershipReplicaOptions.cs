@@ -189,7 +189,7 @@ public sealed class MembershipReplicaOptions
     /// The longest time for one attempt to forward a proposal to the leader. Without this limit, an attempt to reach a silent leader could use up the caller's
     /// whole time. When the limit is reached, there usually is a new leader, which receives the next attempt under the same request id.
     /// </summary>
-    internal TimeSpan ForwardLimit => TimeSpan.FromMilliseconds(Math.Min(RequestLimitMs, 4 * ElectionTimeoutMaxMs));
+    internal TimeSpan ForwardLimit(int stretch) => TimeSpan.FromMilliseconds(Math.Min(RequestLimitMs, 4L * stretch * ElectionTimeoutMaxMs));
 
     /// <summary>The longest time for a proposal or a confirmed read.</summary>
     internal TimeSpan RequestLimit => TimeSpan.FromMilliseconds(RequestLimitMs);

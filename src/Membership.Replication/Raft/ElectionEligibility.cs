@@ -22,7 +22,7 @@ internal enum IneligibilityReason
 /// give up leadership each time, so that the cluster would have no leader.
 /// </summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class ElectionEligibility(ReplicaCluster cluster)
+internal sealed class ElectionEligibility(Elections elections)
 {
     private int _reasons;
 
@@ -33,7 +33,7 @@ internal sealed class ElectionEligibility(ReplicaCluster cluster)
     public Task RefuseAsync(IneligibilityReason reason, CancellationToken token)
     {
         Interlocked.Or(ref _reasons, (int)reason);
-        return cluster.StepDownAsync(token);
+        return elections.StepDownAsync(token);
     }
 
     /// <summary>Removes a reason. The replica stands for election again when no other reason is left.</summary>

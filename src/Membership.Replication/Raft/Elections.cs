@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
 using Membership.Replication.Transport;
@@ -5,26 +6,55 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Raft;
 
-/// <summary>Decides when this replica stands for election: after its election timeout, or when the leader names it as its successor.</summary>
-/// <remarks>Source: Raft dissertation, 3.4 and 3.10. The Raft package still compares terms and logs. Thread-safe.</remarks>
-internal sealed class Elections(ReplicaCluster cluster, DurableLog log, MembershipReplicaOptions options, ILogger logger)
+/// <summary>
+/// Owns this replica's part in elections. One loop handles all events in order, and runs at most one attempt to become the leader. An attempt is a pre-vote,
+/// and then a vote if the pre-vote is won.
+/// </summary>
+/// <remarks>Source: Raft dissertation, 3.4, 3.10 and 9.6. The Raft package still compares terms and logs, and counts the votes. Thread-safe.</remarks>
+/// <param name="cluster">The Raft package's cluster.</param>
+/// <param name="log">The log.</param>
+/// <param name="defers">Returns whether another voter would be a better leader.</param>
+/// <param name="options">The timeouts.</param>
+/// <param name="logger">The logger.</param>
+internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Func<bool> defers, MembershipReplicaOptions options, ILogger logger)
 {
-    /// <summary>The factor by which this replica's configured timeouts are multiplied.</summary>
-    public int Stretch => cluster.Stretch;
+    // A replica that defers waits this many longest timeouts more. It still stands in the end, because it may be the only voter that can win.
+    private const int DeferredTimeouts = 3;
 
-    /// <summary>Runs the election timer until the token is cancelled. Each election has a new random timeout.</summary>
+    private readonly Channel<Event> _events = Channel.CreateUnbounded<Event>(new() { SingleReader = true });
+    private readonly LogThrottle _lines = new(LogThrottle.AbsencePause, cluster.Clock);
+
+    // Only the loop uses these fields.
+    private Attempt? _attempt;
+    private TimeSpan _timeout;
+
+    /// <summary>Handles events until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        while (true)
+        await using var timer = cluster.Clock.CreateTimer(_ => Post(new TimerEnded()), null, DrawTimeout(), Timeout.InfiniteTimeSpan);
+        cluster.Contact.Regained += () => Post(new LeaderHeard());
+        try
         {
-            var timeoutMs = Random.Shared.NextInt64(options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs + 1L);
-            while (Stretch * timeoutMs - (long)cluster.Waited.TotalMilliseconds is > 0 and var leftMs)
+            await foreach (var next in _events.Reader.ReadAllAsync(stop))
             {
-                // The stretch may shrink meanwhile, so no pause is longer than the timeout without it.
-                await Task.Delay(TimeSpan.FromMilliseconds(long.Min(leftMs, timeoutMs)), cluster.Clock, stop);
+                try
+                {
+                    await HandleAsync(next, timer, stop);
+                }
+                catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or LogFailedException)
+                {
+                    // The replica is stopping. LogWatch reports a failed log.
+                }
+                finally
+                {
+                    (next as Request)?.Reply.TrySetResult(false);
+                }
             }
-
-            await cluster.StandAsync(stop);
+        }
+        finally
+        {
+            _events.Writer.Complete();
+            while (_events.Reader.TryRead(out var left)) (left as Request)?.Reply.TrySetResult(false);
         }
     }
 
@@ -33,27 +63,126 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     public async Task<bool> OnHandOverAsync(HandOverNotice notice, CancellationToken token)
     {
         if (!cluster.IsVoter || cluster.AuditTrail.Term != notice.Term || cluster.IsLeading) return false;
-        if (notice.Successor == options.ReplicaId) return log.LastEntryIndex >= notice.LastIndex && await SucceedAsync(notice, token);
-        cluster.AllowImmediateVotes();
+        if (notice.Successor != options.ReplicaId)
+        {
+            cluster.AllowImmediateVotes();
+            return true;
+        }
+
+        if (log.LastEntryIndex < notice.LastIndex) return false;
+        logger.StandsForElection(notice.Term);
+        await cluster.WaitForStoredVotersAsync(token);
+        return await SucceedAsync(notice.Term, token);
+    }
+
+    /// <summary>Stands for election as the successor of the leader of a term.</summary>
+    /// <returns>False when this replica must not lead. True when it stands, or when the term has ended.</returns>
+    public Task<bool> SucceedAsync(long term, CancellationToken token) => AskAsync(new Stand(term), token);
+
+    /// <summary>Stands for election as if the election timeout had passed.</summary>
+    /// <returns>False when this replica must not lead, or when it is elected already.</returns>
+    public Task<bool> StandAsync(CancellationToken token) => AskAsync(new Stand(Succeeds: null), token);
+
+    /// <summary>Gives up leadership. Returns false when this replica is not elected.</summary>
+    public Task<bool> StepDownAsync(CancellationToken token) => cluster.IsElected ? AskAsync(new StepDown(), token) : Task.FromResult(false);
+
+    private bool Post(Event next) => _events.Writer.TryWrite(next);
+
+    private Task<bool> AskAsync(Request request, CancellationToken token) => Post(request) ? request.Reply.Task.WaitAsync(token) : Task.FromResult(false);
+
+    private async Task HandleAsync(Event next, ITimer timer, CancellationToken stop)
+    {
+        switch (next)
+        {
+            case TimerEnded:
+                timer.Change(OnTimer(stop), Timeout.InfiniteTimeSpan);
+                break;
+            case Stand stand:
+                stand.Reply.SetResult(OnStand(stand.Succeeds, stop));
+                break;
+            case LeaderHeard when _attempt is { IsSuccession: false, IsVoting: false } && !cluster.Contact.IsLost:
+                _attempt = null;
+                break;
+            case Answered answered when ReferenceEquals(answered.Attempt, _attempt):
+                await OnAnsweredAsync(answered.Attempt, answered.Verdict, stop);
+                break;
+            case StepDown stepDown:
+                // A former leader must not stand for election before its successor does.
+                cluster.Contact.RestartWait();
+                stepDown.Reply.SetResult(await cluster.StepDownAsync(stop));
+                break;
+        }
+    }
+
+    // Returns the time until the next check. The stretch may shrink meanwhile, so that time is never longer than the timeout without it.
+    private TimeSpan OnTimer(CancellationToken stop)
+    {
+        var left = cluster.Stretch * _timeout - cluster.Contact.Waited;
+        if (left <= TimeSpan.Zero)
+        {
+            if (cluster.IsVoter) cluster.Contact.Lose();
+            if (defers()) left += DeferredTimeouts * cluster.LongestTimeout;
+        }
+
+        if (left > TimeSpan.Zero) return left < _timeout ? TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)) : _timeout;
+        if (Begin(isSuccession: false, stop) && _lines.IsDue("pre-vote")) logger.AsksForPreVotes(cluster.AuditTrail.Term);
+        return DrawTimeout();
+    }
+
+    // A new attempt may replace a pre-vote, which changes nothing. It would waste the term of a running vote.
+    private bool OnStand(long? succeeds, CancellationToken stop) =>
+        cluster.AuditTrail.Term > succeeds || (succeeds is null && _attempt is { IsVoting: true }) || Begin(succeeds is not null, stop);
+
+    private bool Begin(bool isSuccession, CancellationToken stop)
+    {
+        cluster.Contact.RestartWait();
+        _attempt = null;
+        if (!cluster.IsVoter || cluster.IsElected || !cluster.MayStand()) return false;
+        cluster.Contact.Lose();
+        var term = cluster.AuditTrail.Term;
+        Follow(new(term, isSuccession, IsVoting: false), cluster.AskForPreVotesAsync(term, stop));
         return true;
     }
 
-    /// <summary>Stands for election now.</summary>
-    /// <returns>False when this replica must not lead, or when it already leads.</returns>
-    public async Task<bool> StandAsync(CancellationToken token) => cluster.IsEligible() && await cluster.StandAsync(token);
-
-    private async Task<bool> SucceedAsync(HandOverNotice notice, CancellationToken token)
+    private async Task OnAnsweredAsync(Attempt attempt, Verdict verdict, CancellationToken stop)
     {
-        logger.StandsForElection(notice.Term);
-        try
-        {
-            await cluster.WaitForStoredVotersAsync(token);
-            return cluster.IsEligible() && await cluster.SucceedAsync(notice.Term, token);
-        }
-        catch (ObjectDisposedException)
-        {
-            // This replica is stopping, too.
-            return false;
-        }
+        _attempt = null;
+        if (attempt.IsVoting) return;
+
+        // Without the higher term, the replica with the longest log could be refused for its old term, while it refuses all others for their logs.
+        if (verdict.Term > attempt.Term) await cluster.RaiseTermAsync(verdict.Term, stop);
+        else if (verdict.IsWon && await cluster.BeginVoteAsync(attempt.Term, attempt.IsSuccession, stop) is { } vote) Follow(attempt with { IsVoting = true }, vote.Verdict);
     }
+
+    private void Follow(Attempt attempt, Task<Verdict> verdict)
+    {
+        _attempt = attempt;
+        _ = PostAsync();
+
+        async Task PostAsync() => Post(new Answered(attempt, await verdict));
+    }
+
+    private TimeSpan DrawTimeout() => _timeout = TimeSpan.FromMilliseconds(Random.Shared.NextInt64(options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs + 1L));
+
+    /// <param name="Term">The term in which the attempt began.</param>
+    /// <param name="IsSuccession">Whether the leader has named this replica. The leader has stepped down, so its late requests do not end the attempt.</param>
+    /// <param name="IsVoting">False during the pre-vote.</param>
+    private sealed record Attempt(long Term, bool IsSuccession, bool IsVoting);
+
+    private abstract record Event;
+
+    private sealed record TimerEnded : Event;
+
+    private sealed record LeaderHeard : Event;
+
+    private sealed record Answered(Attempt Attempt, Verdict Verdict) : Event;
+
+    private abstract record Request : Event
+    {
+        public TaskCompletionSource<bool> Reply { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    private sealed record Stand(long? Succeeds) : Request;
+
+    private sealed record StepDown : Request;
 }

@@ -13,14 +13,12 @@ namespace Membership.Replication.Raft;
 /// have unanswered requests of many rounds, which fail one after another. This class does not wait for rounds. A slow follower that still answers counts for
 /// the majority.
 /// </remarks>
-internal sealed class Heartbeats(ReplicaCluster cluster, MembershipReplicaOptions options, ILogger logger)
+internal sealed class Heartbeats(ReplicaCluster cluster, Elections elections, MembershipReplicaOptions options, ILogger logger)
 {
     // The number of heartbeats in a row that must find no majority. After a pause of the whole process, the first ones see only old answers.
     private const int SilentBeatsMax = 4;
 
     private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(Math.Max(1, options.HeartbeatThreshold * options.ElectionTimeoutMinMs));
-
-    private TimeSpan SilenceMax => cluster.Stretch * TimeSpan.FromMilliseconds(options.ElectionTimeoutMaxMs);
 
     /// <summary>Runs until the token is cancelled.</summary>
     /// <exception cref="UnreachableException">The package has stopped for good, because it could not store a term or a vote.</exception>
@@ -33,8 +31,8 @@ internal sealed class Heartbeats(ReplicaCluster cluster, MembershipReplicaOption
 
             // Only this property shows that the package has stopped.
             var isLeading = !cluster.LeadershipToken.IsCancellationRequested;
-            silentBeats = isLeading && cluster.Silence > SilenceMax ? silentBeats + 1 : 0;
-            if (silentBeats >= SilentBeatsMax && await cluster.StepDownAsync(stop)) logger.LostMajority((int)SilenceMax.TotalMilliseconds);
+            silentBeats = isLeading && cluster.Silence > cluster.LongestTimeout ? silentBeats + 1 : 0;
+            if (silentBeats >= SilentBeatsMax && await elections.StepDownAsync(stop)) logger.LostMajority((int)cluster.LongestTimeout.TotalMilliseconds);
         }
     }
 
@@ -42,7 +40,7 @@ internal sealed class Heartbeats(ReplicaCluster cluster, MembershipReplicaOption
     private TimeSpan Beat()
     {
         if (!cluster.IsElected) return _interval;
-        cluster.RestartWait();
+        cluster.Contact.RestartWait();
         var idle = cluster.Members.Where(voter => voter.IsRemote).Select(voter => voter.SinceAsked).DefaultIfEmpty(_interval).Max();
         if (idle < 0.9 * _interval) return TimeSpan.FromMilliseconds(Math.Ceiling((_interval - idle).TotalMilliseconds));
         cluster.StartRound();

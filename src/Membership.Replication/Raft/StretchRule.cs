@@ -5,13 +5,16 @@ namespace Membership.Replication.Raft;
 
 /// <summary>
 /// Calculates the factor by which the timeouts between replicas are multiplied. On an overloaded machine or network, answers arrive late. With the
-/// configured timeouts, elections could then fail again and again.
+/// configured timeouts, elections could then fail again and again. The same holds for slow disks, because a replica writes before it answers.
 /// </summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class StretchRule(MembershipReplicaOptions options)
 {
-    /// <summary>The greatest factor.</summary>
+    /// <summary>The greatest factor that failed elections can cause.</summary>
     public const int Max = 16;
+
+    /// <summary>The greatest factor that slow disks can cause.</summary>
+    public const int ForDisksMax = 64;
 
     /// <summary>The time for which one leader must lead before the timeouts shrink.</summary>
     public static readonly TimeSpan CalmMin = TimeSpan.FromSeconds(5);
@@ -27,6 +30,12 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     // makes it unlikely that two replicas stand for election at the same moment.
     private const int AnswersPerTimeout = 5;
 
+    // A timeout must be long enough for this many writes. A voter stores the term and then the vote, and a write may be in progress when the request arrives.
+    private const int WritesPerTimeout = 3;
+
+    // The factor for slow disks has this reserve, so that it does not change with each measurement.
+    private const double DiskReserve = 1.2;
+
     // The factor grows by at most this number in one step, because two answer times may both come from a process that has just started.
     private const int StepMax = 4;
 
@@ -34,19 +43,24 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     private static readonly TimeSpan LookMax = TimeSpan.FromSeconds(1);
 
     private TimeSpan? _firstAnswerTime;
+    private int _forElections = 1;
     private int _forSlowAnswers = 1;
+    private TimeSpan _withFasterDisks;
     private TimeSpan _without;
     private TimeSpan _with;
     private TimeSpan _longestSilence;
 
     /// <summary>The present factor.</summary>
-    public int Stretch { get; private set; } = 1;
+    public int Stretch => int.Max(_forElections, ForDisks);
+
+    /// <summary>The factor that the disks need.</summary>
+    public int ForDisks { get; private set; } = 1;
 
     /// <summary>True when elections have failed for so long that the timeouts must grow.</summary>
     public bool IsTooShort => Stretch < Max && _without >= FailingMin;
 
     /// <summary>True when slow answers have raised the factor, and there is no leader. Fast answers can then lower it: see <see cref="OnProbed"/>.</summary>
-    public bool MayShrinkWithoutLeader => _forSlowAnswers > 1 && Stretch > 1 && _with == TimeSpan.Zero;
+    public bool MayShrinkWithoutLeader => _forSlowAnswers > 1 && _forElections > 1 && _with == TimeSpan.Zero;
 
     private TimeSpan LongestTimeout => TimeSpan.FromMilliseconds((double)Stretch * options.ElectionTimeoutMaxMs);
 
@@ -74,10 +88,22 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
         // that.
         if (_with >= LeaderHoldMin * LongestTimeout || _with >= CalmMin) Reset();
         if (_with < CalmMin) return;
-        while (Stretch > 1 && _longestSilence <= SilenceMax(Stretch / 2)) Stretch /= 2;
-        _forSlowAnswers = Math.Min(_forSlowAnswers, Stretch);
+        while (_forElections > 1 && _longestSilence <= SilenceMax(_forElections / 2)) _forElections /= 2;
+        _forSlowAnswers = Math.Min(_forSlowAnswers, _forElections);
         _with = TimeSpan.Zero;
         _longestSilence = TimeSpan.Zero;
+    }
+
+    /// <summary>Raises the factor at once when the disks need it. Lowers it when they have needed at most half of it for <see cref="CalmMin"/>.</summary>
+    /// <param name="passed">The time since the last call.</param>
+    /// <param name="flush">The time of a write on the slowest disk that a majority needs.</param>
+    public void LookAtDisks(TimeSpan passed, TimeSpan flush)
+    {
+        var needed = WritesPerTimeout * (flush / options.RequestTimeout);
+        _withFasterDisks = ForDisks > 1 && needed <= ForDisks / 2.0 ? _withFasterDisks + passed : TimeSpan.Zero;
+        if (needed <= ForDisks && _withFasterDisks < CalmMin) return;
+        ForDisks = (int)Math.Clamp(Math.Ceiling(DiskReserve * needed), 1, ForDisksMax);
+        _withFasterDisks = TimeSpan.Zero;
     }
 
     /// <summary>
@@ -97,8 +123,8 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
 
         if (first < answerTime) answerTime = first;
         var needed = StretchFor(answerTime);
-        Stretch = Math.Min(Math.Clamp(needed, 2 * Stretch, StepMax * Stretch), Max);
-        _forSlowAnswers = Math.Min(needed, Stretch);
+        _forElections = Math.Min(Math.Clamp(needed, 2 * Stretch, StepMax * Stretch), Max);
+        _forSlowAnswers = Math.Min(needed, _forElections);
         Reset();
     }
 
@@ -110,7 +136,7 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     {
         if (!MayShrinkWithoutLeader || StretchFor(answerTime) >= _forSlowAnswers) return;
         _forSlowAnswers /= 2;
-        Stretch /= 2;
+        _forElections /= 2;
     }
 
     /// <summary>Lets one more election timeout pass before <see cref="IsTooShort"/> is true again.</summary>

@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Raft;
 
-/// <summary>Lets the timeouts of Raft grow while elections fail, and shrink when answers come in time again.</summary>
+/// <summary>Lets the timeouts of Raft grow while elections fail or the disks are slow, and shrink when answers come in time again.</summary>
 internal sealed class StretchWatch(
-    ReplicaCluster cluster, PeerSet peers, Func<string, bool> isVoter, MembershipReplicaOptions options, TimeProvider time, ILogger logger)
+    ReplicaCluster cluster, PeerSet peers, Func<string, bool> isVoter, Fitness fitness, MembershipReplicaOptions options, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ProbePause = TimeSpan.FromSeconds(1);
@@ -22,7 +22,9 @@ internal sealed class StretchWatch(
         while (await ticker.NextAsync(stop))
         {
             var now = time.GetTimestamp();
-            rule.Look(time.GetElapsedTime(last, now), cluster.PresentLeader is not null || IsSpectator, cluster.Silence);
+            var flush = fitness.MajorityFlush;
+            rule.Look(time.GetElapsedTime(last, now), cluster.LeaderEndPoint is not null || IsSpectator, cluster.Silence);
+            rule.LookAtDisks(Period, flush);
             last = now;
             if (rule.IsTooShort || (rule.MayShrinkWithoutLeader && probe.IsOver))
             {
@@ -32,14 +34,18 @@ internal sealed class StretchWatch(
             }
 
             if (rule.Stretch == cluster.Stretch) continue;
-            if (rule.Stretch > cluster.Stretch) logger.TimeoutsGrow(rule.Stretch);
-            else logger.TimeoutsShrink(rule.Stretch);
+            if (rule.Stretch < cluster.Stretch) logger.TimeoutsShrink(rule.Stretch);
+            else if (rule.Stretch > rule.ForDisks) logger.TimeoutsGrow(rule.Stretch);
+            else if (HasDoubled(rule.Stretch)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, rule.Stretch);
             cluster.Stretch = rule.Stretch;
         }
     }
 
     // A replica without a vote does not stand for election. The same is true for a replica whose disk, clock or state keeps it from leading.
     private bool IsSpectator => !cluster.IsVoter || !cluster.IsEligible();
+
+    // The factor rises in many small steps during a slow write. Only those that pass a power of two are logged.
+    private bool HasDoubled(int stretch) => int.Log2(stretch) > int.Log2(cluster.Stretch);
 
     // Asks the other voters before the timeouts grow. If no majority answers, this replica is cut off or the others are down. In both cases longer timeouts
     // would only delay the next election. If another voter knows a leader, only this replica's link to that leader is broken, and the timeouts do not grow,
@@ -51,7 +57,7 @@ internal sealed class StretchWatch(
         var answers = await peers.AskAllAsync(isVoter, (peer, t) => peer.GetStatusAsync(t), token, answers => answers.Count >= others, AnswerMax);
         if (answers.Count < others) rule.Reset();
         else if (!rule.IsTooShort) rule.OnProbed(time.GetElapsedTime(asked));
-        else if (cluster.PresentLeader is not null || answers.Any(answer => answer.Leader is not null)) rule.Wait();
+        else if (cluster.LeaderEndPoint is not null || answers.Any(answer => answer.Leader is not null)) rule.Wait();
         else rule.OnAnswered(time.GetElapsedTime(asked));
     }
 }

@@ -9,7 +9,7 @@ namespace Membership.Replication.Requests;
 /// An attempt ends when the leader changes, because the former leader may never answer. A new attempt uses the same request id, so the change happens
 /// at most once.
 /// </remarks>
-internal sealed class LeaderForwarder(PeerSet peers, DurableLog log, Func<string?> leader, LeaderTracker leaderTracker, TimeSpan deadline)
+internal sealed class LeaderForwarder(PeerSet peers, DurableLog log, Func<string?> leader, LeaderTracker leaderTracker, Func<TimeSpan> deadline)
 {
     private static readonly TimeSpan DeadlineMax = TimeSpan.FromMilliseconds(PeerCallHandler.DeadlineMsMax);
 
@@ -24,7 +24,7 @@ internal sealed class LeaderForwarder(PeerSet peers, DurableLog log, Func<string
     private async Task ForwardAsync(BatchingForwarder forwarder, IReadOnlyList<PendingProposal> proposals, CancellationToken leaderChanged)
     {
         using var trace = ProposalTrace.Forward(proposals, leader());
-        var limit = deadline + TransferTime.Of(proposals.Sum(static proposal => (long)proposal.Encoded.Length));
+        var limit = deadline() + TransferTime.Of(proposals.Sum(static proposal => (long)proposal.Encoded.Length));
         if (limit > DeadlineMax) limit = DeadlineMax;
         var result = await forwarder.ForwardAsync([.. proposals.Select(proposal => proposal.Encoded)], limit, leaderChanged).ConfigureAwait(false);
         if (result.Verdict != ForwardVerdict.Decided)

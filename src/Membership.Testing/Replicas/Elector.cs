@@ -88,7 +88,7 @@ internal sealed class Elector : IAsyncDisposable
     {
         try
         {
-            foreach (var voter in voters) voter.Cluster.EndElectionTimeout();
+            foreach (var voter in voters) voter.Cluster.Contact.EndElectionTimeout();
             await candidate.Replica.Engine.Voter!.Elections.StandAsync(_stop.Token);
         }
         catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException or InvalidOperationException)

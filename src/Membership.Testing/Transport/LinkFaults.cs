@@ -12,9 +12,13 @@ internal enum Traffic
 }
 
 /// <summary>One direction of the connections between two replicas.</summary>
-internal readonly record struct Link(string From, string To, Traffic Traffic)
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
+/// <param name="Traffic">The kind of the connections.</param>
+/// <param name="IsAnswer">False when the sender has opened the connections, and true when it has accepted them.</param>
+internal readonly record struct Link(string From, string To, Traffic Traffic, bool IsAnswer = false)
 {
-    public Link Back => new(To, From, Traffic);
+    public Link Back => new(To, From, Traffic, !IsAnswer);
 }
 
 /// <summary>Cuts, delays and throttles the links of a <see cref="MemoryNetwork"/>. Thread-safe.</summary>
@@ -38,6 +42,10 @@ internal sealed class LinkFaults(TimeProvider? time = null)
 
     /// <summary>Holds the bytes of one direction back. Neither end sees an error.</summary>
     public void Cut(string from, string to, Traffic traffic = Traffic.All) => Cut(link => link.From == from && link.To == to && traffic.HasFlag(link.Traffic));
+
+    /// <summary>Cuts the connections that one replica opens to another, as a firewall does. Connections that the other one opens still work.</summary>
+    public void Block(string caller, string callee, Traffic traffic = Traffic.All) =>
+        Cut(link => (link.IsAnswer ? link.Back : link) is var call && call.From == caller && call.To == callee && traffic.HasFlag(link.Traffic));
 
     /// <summary>Cuts all links between one replica and the others.</summary>
     public void Isolate(string replica, Traffic traffic = Traffic.All) =>

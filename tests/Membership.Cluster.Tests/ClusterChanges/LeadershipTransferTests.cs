@@ -100,7 +100,7 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
         Assert.InRange(group.Running.First().State.NodeCount, done, done + unknown);
     }
 
-    // A late request of the former leader makes the successor stand again. On a busy machine, this call can run after the vote has begun.
+    // On a busy machine, a repeated notice can arrive after the vote has begun.
     [Fact]
     public async Task A_late_call_to_stand_does_not_end_the_vote_of_the_successor()
     {
@@ -112,7 +112,7 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
         var transfer = leader.TransferLeadershipAsync(successor.Status.ReplicaId);
         await Wait.UntilAsync(() => successor.Status.Term > term, "the vote");
 
-        Assert.True(await successor.Engine.Cluster.SucceedAsync(term, CancellationToken.None));
+        Assert.True(await successor.Engine.Voter!.Elections.SucceedAsync(term, CancellationToken.None));
 
         await transfer;
         Assert.Equal(term + 1, successor.Status.Term);
@@ -132,11 +132,11 @@ public sealed class LeadershipTransferTests(ITestOutputHelper output)
             var term = leader.Status.Term;
             using (await leader.Engine.Leadership.HoldAsync(CancellationToken.None))
             {
-                Assert.True(await leader.Engine.Cluster.StepDownAsync(CancellationToken.None));
+                Assert.True(await leader.Engine.Voter!.Elections.StepDownAsync(CancellationToken.None));
                 foreach (var replica in group.Running) replica.Engine.Cluster.AllowImmediateVotes();
-                await leader.Engine.Cluster.SucceedAsync(term, CancellationToken.None);
+                await leader.Engine.Voter!.Elections.SucceedAsync(term, CancellationToken.None);
                 Thread.SpinWait(round % 150 * 10);
-                await leader.Engine.Cluster.SucceedAsync(term, CancellationToken.None);
+                await leader.Engine.Voter!.Elections.SucceedAsync(term, CancellationToken.None);
                 await Wait.UntilAsync(() => leader.Engine.Cluster.IsElected, $"the election of round {round}");
             }
 

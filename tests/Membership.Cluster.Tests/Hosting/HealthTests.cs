@@ -15,7 +15,10 @@ namespace Membership.Cluster.Tests.Hosting;
 public sealed class HealthTests(ITestOutputHelper output)
 {
     private static readonly string[] looked =
-        ["caught_up", "certificates_valid", "clock_agrees", "cluster_time", "disk_answers", "disk_writable", "has_leader", "has_vote", "lag", "not_fenced", "not_stopped", "snapshots_have_room"];
+    [
+        "applies", "calls_leader", "caught_up", "certificates_valid", "clock_agrees", "cluster_time", "disk_answers", "disk_writable", "has_leader", "has_vote",
+        "lag", "not_fenced", "not_stopped", "snapshots_have_room",
+    ];
 
     [Fact]
     public async Task A_serving_replica_is_alive_and_ready()

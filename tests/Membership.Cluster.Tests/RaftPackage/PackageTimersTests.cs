@@ -35,7 +35,7 @@ public sealed class PackageTimersTests(ITestOutputHelper output)
         {
             if (follower.Status.Role == ReplicaRole.Leader) return true;
             foreach (var replica in group.Running) replica.Engine.Cluster.AllowImmediateVotes();
-            if (follower.Status.Term == term) await follower.Engine.Cluster.StandAsync(CancellationToken.None);
+            if (follower.Status.Term == term) await follower.Engine.Voter!.Elections.StandAsync(CancellationToken.None);
             return false;
         }
     }

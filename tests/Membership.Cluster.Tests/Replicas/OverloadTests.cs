@@ -32,7 +32,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
     [Fact]
     public async Task A_replica_that_alone_misses_the_leader_keeps_its_timeouts()
     {
-        const int ElectionEligibility = 74002;
+        const int AsksForPreVotes = 203;
         await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
         group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (300, 600);
         await group.StartAllAsync();
@@ -47,7 +47,7 @@ public sealed class OverloadTests(ITestOutputHelper output)
         Assert.Equal(1, other.Engine.Cluster.Stretch);
         Assert.Equal(ReplicaRole.Leader, leader.Status.Role);
 
-        int CountElections() => group.Log.Events.Count(entry => entry.Replica == here && entry.Id == ElectionEligibility);
+        int CountElections() => group.Log.Events.Count(entry => entry.Replica == here && entry.Id == AsksForPreVotes);
     }
 
     [Trait("Category", "Slow")]

@@ -1,4 +1,3 @@
-using System.Net;
 using Membership.Replication.Raft;
 using Membership.Replication.Transport;
 using Microsoft.Extensions.Time.Testing;
@@ -9,10 +8,11 @@ namespace Membership.Cluster.Tests.Transport;
 /// <summary>The time for which a candidate waits for voters that do not answer.</summary>
 public sealed class BallotTests
 {
+    private const long Term = 7;
+
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(30);
-    private static readonly RaftRequest Question = new(RaftRequestKind.Vote, default, 7, new(10, 6));
-    private static readonly RaftAnswer Yes = new(7, RaftAnswer.Granted);
-    private static readonly RaftAnswer No = new(7, RaftAnswer.Refused);
+    private static readonly RaftAnswer Yes = new(Term, RaftAnswer.Granted);
+    private static readonly RaftAnswer No = new(Term, RaftAnswer.Refused);
 
     private readonly FakeTimeProvider _time = new();
 
@@ -25,7 +25,7 @@ public sealed class BallotTests
     [InlineData(5, 1, 3)]
     public async Task A_silent_voter_refuses_when_the_others_have_decided(int voters, int granted, int refused)
     {
-        var ballot = new Ballot(Question, voters, Grace, _time);
+        var ballot = new Ballot(Term, voters, Grace, _time);
         var silent = ballot.AskAsync(Never);
 
         foreach (var answer in Answers(granted, refused)) Assert.Equal(answer, await ballot.AskAsync(_ => Task.FromResult(answer)));
@@ -41,7 +41,7 @@ public sealed class BallotTests
     [InlineData(5, 2, 2)]
     public async Task The_voter_that_decides_is_awaited(int voters, int granted, int refused)
     {
-        var ballot = new Ballot(Question, voters, Grace, _time);
+        var ballot = new Ballot(Term, voters, Grace, _time);
         var (last, giveUp) = (new TaskCompletionSource<RaftAnswer>(), CancellationToken.None);
         var asked = ballot.AskAsync(token => (giveUp = token).IsCancellationRequested ? Never(token) : last.Task);
 
@@ -56,7 +56,7 @@ public sealed class BallotTests
     [Fact]
     public async Task A_request_is_given_up_a_moment_after_the_decision()
     {
-        var ballot = new Ballot(Question, 3, Grace, _time);
+        var ballot = new Ballot(Term, 3, Grace, _time);
         foreach (var answer in Answers(2, 0)) await ballot.AskAsync(_ => Task.FromResult(answer));
         var giveUp = CancellationToken.None;
 
@@ -68,16 +68,13 @@ public sealed class BallotTests
     }
 
     [Fact]
-    public void Another_question_or_a_voter_that_was_asked_belongs_to_another_ballot()
+    public async Task The_verdict_has_the_highest_term_of_the_answers()
     {
-        var ballot = new Ballot(Question, 3, Grace, _time);
-        var (one, other) = (new IPEndPoint(IPAddress.Loopback, 1), new IPEndPoint(IPAddress.Loopback, 2));
+        var ballot = new Ballot(Term, 3, Grace, _time);
 
-        Assert.True(ballot.TryEnter(one, Question with { }));
+        foreach (var answer in new[] { No with { Term = Term + 2 }, Yes, No }) await ballot.AskAsync(_ => Task.FromResult(answer));
 
-        Assert.False(ballot.TryEnter(one, Question));
-        Assert.False(ballot.TryEnter(other, Question with { Term = 8 }));
-        Assert.True(ballot.TryEnter(other, Question));
+        Assert.Equal(new(IsWon: false, Term + 2), await ballot.Verdict);
     }
 
     private static IEnumerable<RaftAnswer> Answers(int granted, int refused) => [.. Enumerable.Repeat(No, refused), .. Enumerable.Repeat(Yes, granted)];

@@ -46,7 +46,7 @@ public sealed class ConnectionLimitTests(ITestOutputHelper output)
             }
 
             await Wait.UntilAsync(() => crowd.Count(connection => !connection.IsClosed) <= Places, "the connections above the limit to end");
-            Assert.Contains(group.Log.Events, e => e.Id == TooManyPeers);
+            await Wait.UntilAsync(() => group.Log.Events.Any(e => e.Id == TooManyPeers), "the warning");
 
             // Without r3, the new leader needs each kind of connection to r1.
             var returned = await group.StartAsync("r2");

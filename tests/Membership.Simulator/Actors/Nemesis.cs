@@ -148,12 +148,12 @@ internal sealed class Nemesis
 
     private async Task SlowDiskAsync()
     {
-        var machine = Victim;
-        machine.DiskDelay = _chance.Ms(20, _chance.Pick(200, 2_000));
-        Say($"the disk of {machine} takes {machine.DiskDelay.TotalMilliseconds:F0} ms");
+        var (machine, delay) = (Victim, _chance.Ms(20, _chance.Pick(200, 2_000)));
+        machine.SlowDiskBy(delay);
+        Say($"the disk of {machine} takes {delay.TotalMilliseconds:F0} ms");
         await LastAsync();
         Say($"the disk of {machine} is fast again");
-        machine.DiskDelay = TimeSpan.Zero;
+        machine.SlowDiskBy(TimeSpan.Zero);
     }
 
     // A replica that misses changes of the voters has its own idea of a majority. So it is cut off as soon as the leader has two voters more or fewer.

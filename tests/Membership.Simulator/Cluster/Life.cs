@@ -13,15 +13,11 @@ internal sealed class Life
         var cluster = machine.Cluster;
         (Machine, Options, Folder) = (machine, options, options.DataFolder);
         Process = new(cluster.Time, () => machine.ClockError);
-        Disk = new(Process, machine.WriteTime, OnWritten);
+        Disk = new(Process, machine.LogWrites, machine.VoteWrites);
         Network = new(cluster.Network.For(machine.Id, machine.RaftPort), Process, to => new RaftTap(this, cluster.MachineAt(to)));
         options.LogScheduler = Disk;
         options.Peers = new() { Network = Network };
-        options.Joined = engine =>
-        {
-            Engine = (ReplicaEngine)engine;
-            OnWritten();
-        };
+        options.Joined = engine => Engine = (ReplicaEngine)engine;
         Replica = new(options, cluster.Trace.LoggersOf(machine.Id), Process);
         cluster.OnStarting(this);
         Started = Replica.StartAsync();
@@ -53,22 +49,14 @@ internal sealed class Life
     /// <summary>True while the replica takes calls.</summary>
     public bool Serves => Started.IsCompletedSuccessfully && !IsStopping && !Process.Killed.IsCompleted && Engine!.Fault.Current is null;
 
-    // The position in the log's files up to which everything is written.
-    private LogPosition Written { get; set; }
-
     /// <summary>Returns whether the disk has an entry, or a snapshot that includes its index.</summary>
     public bool HasOnDisk(LogEntry entry) => Engine is { Log: var log }
-        && (log.Find(entry.Index) is { } own ? own.Term == entry.Term && own.End <= Written : entry.Index <= log.LastEntryIndex);
+        && (log.Find(entry.Index) is { } own ? own.Term == entry.Term && own.End <= log.Durable : entry.Index <= log.LastEntryIndex);
 
     public void Kill()
     {
         Process.Kill();
         Network.CloseAll();
         Replica.Meter.Dispose();
-    }
-
-    private void OnWritten()
-    {
-        if (Engine?.Log is { } log && log.Find(log.LastEntryIndex) is { } last) Written = last.End;
     }
 }

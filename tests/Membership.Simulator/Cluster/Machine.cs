@@ -1,5 +1,6 @@
 using System.Net;
 using Membership.Replication;
+using Membership.Simulator.World;
 
 namespace Membership.Simulator.Cluster;
 
@@ -37,10 +38,12 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
 
     public TimeSpan ClockError { get; set; }
 
-    /// <summary>The time that each write takes in addition.</summary>
-    public TimeSpan DiskDelay { get; set; }
+    public WriteSpeed LogWrites { get; } = new(() => cluster.Chance.Ms(0.1, cluster.Setting.WriteMsMax));
 
-    public TimeSpan WriteTime() => DiskDelay + cluster.Chance.Ms(0.1, cluster.Setting.WriteMsMax);
+    public WriteSpeed VoteWrites { get; } = new(() => cluster.Chance.Ms(0.1, cluster.Setting.WriteMsMax));
+
+    /// <summary>Sets the time that each write of the log or of a vote takes in addition.</summary>
+    public void SlowDiskBy(TimeSpan delay) => LogWrites.Delay = VoteWrites.Delay = delay;
 
     /// <summary>Starts a replica on an empty folder. An earlier replica crashes, and its folder is lost.</summary>
     public void Install(IEnumerable<Machine> replicas, bool bootstrap)

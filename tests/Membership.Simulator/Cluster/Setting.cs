@@ -12,7 +12,8 @@ internal sealed record Setting
         WriteMsMax = chance.Pick(1, 10, 40);
         SnapshotBytes = chance.Pick(64 << 10, 64 << 10, 256 << 10, 64 << 20);
         CheckpointEntries = chance.Pick(16, 1_024);
-        RequestLimitMs = chance.Pick(500, 2_000);
+        SlowDisksMs = chance.OneIn(6) ? chance.Next(100, 1_001) : 0;
+        RequestLimitMs = SlowDisksMs > 0 ? 10_000 : chance.Pick(500, 2_000);
         HasLargeEntries = chance.OneIn(3);
         ChangesVoters = Founders == 1 || chance.OneIn(2);
         Readers = hasReaders ? chance.Pick(1, 2, 2, 3) : 0;
@@ -31,6 +32,9 @@ internal sealed record Setting
     public long SnapshotBytes { get; }
 
     public int CheckpointEntries { get; }
+
+    /// <summary>The time of a write on all voters during the lasting faults; 0 when the disks keep their speed.</summary>
+    public int SlowDisksMs { get; }
 
     public int RequestLimitMs { get; }
 

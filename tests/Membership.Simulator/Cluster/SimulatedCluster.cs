@@ -60,6 +60,9 @@ internal sealed class SimulatedCluster
     /// <summary>True from the first jump of a wall clock on.</summary>
     public bool HadWrongClock { get; set; }
 
+    /// <summary>The highest revision of which a client has learned that its change has succeeded.</summary>
+    public ulong AcknowledgedRevision { get; private set; }
+
     public IReadOnlyList<Machine> InUse => [.. All.Where(machine => machine.IsInUse)];
 
     /// <summary>The machine that leads in the newest term; null when none leads.</summary>
@@ -83,7 +86,11 @@ internal sealed class SimulatedCluster
 
     public Machine? MachineAt(EndPoint? raftAddress) => All.FirstOrDefault(machine => machine.RaftPort == (raftAddress as IPEndPoint)?.Port);
 
-    public void OnAcknowledged(ulong revision) => Acknowledged?.Invoke(revision);
+    public void OnAcknowledged(ulong revision)
+    {
+        AcknowledgedRevision = ulong.Max(AcknowledgedRevision, revision);
+        Acknowledged?.Invoke(revision);
+    }
 
     public void OnRequest(Machine from, Machine to, RaftRequest request)
     {

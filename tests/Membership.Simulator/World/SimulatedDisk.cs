@@ -2,29 +2,24 @@ using Membership.Replication.Storage;
 
 namespace Membership.Simulator.World;
 
-/// <summary>Writes a log's frames after a random time, so that a crash loses the frames that wait. It can also hold back the applying of entries.</summary>
+/// <summary>Writes a log's frames and votes after a random time, so that a crash loses the writes that wait. It can also hold back the applying of entries.</summary>
 /// <param name="process">The process that owns the log.</param>
-/// <param name="latency">Returns the time of a write.</param>
-/// <param name="written">Called after each write.</param>
-internal sealed class SimulatedDisk(SimulatedProcess process, Func<TimeSpan> latency, Action written) : ILogScheduler
+/// <param name="log">The speed of the log's writes.</param>
+/// <param name="votes">The speed of the vote file's writes.</param>
+internal sealed class SimulatedDisk(SimulatedProcess process, WriteSpeed log, WriteSpeed votes) : ILogScheduler
 {
-    private bool _isWriting;
+    private static readonly TimeSpan HangPause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>No entry is applied before this task has completed.</summary>
     public Task Applying { get; set; } = Task.CompletedTask;
 
-    public void Schedule(Action write)
-    {
-        if (_isWriting) return;
-        _isWriting = true;
-        process.CreateTimer(_ => Write(), null, latency(), Timeout.InfiniteTimeSpan);
+    public void Schedule(Action write) => After(log.Draw(), log, write);
 
-        void Write()
-        {
-            _isWriting = false;
-            write();
-            written();
-        }
+    public Task BeforeVoteAsync()
+    {
+        var due = new TaskCompletionSource();
+        After(votes.Draw(), votes, due.SetResult);
+        return due.Task;
     }
 
     public async Task BeforeApplyAsync(CancellationToken token)
@@ -33,4 +28,12 @@ internal sealed class SimulatedDisk(SimulatedProcess process, Func<TimeSpan> lat
         await Applying.WaitAsync(token);
         await process.WhenRunning();
     }
+
+    private void After(TimeSpan time, WriteSpeed speed, Action write) => process.CreateTimer(
+        _ =>
+        {
+            if (speed.Hangs) After(HangPause, speed, write);
+            else write();
+        },
+        null, time, Timeout.InfiniteTimeSpan);
 }

@@ -3,137 +3,114 @@ using Membership.Replication.Transport;
 
 namespace Membership.Replication.Raft;
 
-// Asks for votes and answers candidates. The package compares terms and logs. This part decides when it may do so.
+// Asks for votes and answers candidates. The package compares terms and logs, and Elections decides when this replica stands.
 internal sealed partial class ReplicaCluster
 {
     // After the deciding answer, the other voters can still answer for a short time: the request timeout divided by this number.
     private const int GracePart = 10;
 
-    private readonly Lock _voting = new();
-    private readonly SemaphoreSlim _standing = new(1, 1);
-    private Ballot? _ballot;
-    private Deadline _immediateVotes;
-    private Deadline _rival;
-    private long _succeedsTerm = -1;
-    private long _heardAt;
-    private long _waitsSince;
-    private volatile bool _protectsLeader;
+    private volatile Vote? _vote;
+    private volatile Release? _release;
+    private volatile bool _asksForPreVotes;
+    private long _rivalAt = long.MinValue;
 
-    /// <summary>Returns whether this replica may become the leader. Otherwise it refuses its own questions before it sends them.</summary>
+    /// <summary>Returns false while a known defect keeps this replica from leading.</summary>
     public Func<bool> IsEligible { get; set; } = static () => true;
-
-    /// <summary>The time since this replica has received a message of a leader, has led, has granted a vote or has asked for votes.</summary>
-    public TimeSpan Waited => Clock.GetElapsedTime(Volatile.Read(ref _waitsSince));
-
-    private TimeSpan ElectionTimeoutMin => TimeSpan.FromMilliseconds((double)_stretch * _options.ElectionTimeoutMinMs);
 
     private TimeSpan Grace => RequestTimeout / GracePart;
 
+    // A candidate waits for a vote only as long as for any request.
+    private bool CanStoreVote => _log.Flushes.Writing < RequestTimeout;
+
     // While a leader lives, no candidate gets a vote. So a replica with a broken link cannot end a leadership. Source: Raft dissertation, 4.2.3.
-    private bool HasLivingLeader
-    {
-        get
-        {
-            lock (_voting) return (_protectsLeader || IsElected) && Silence < ElectionTimeoutMin && _immediateVotes.IsOver;
-        }
-    }
+    private bool HasLivingLeader => AuditTrail.Term is var term
+        && (Contact.HeardTerm == term || IsElected) && Silence < ShortestTimeout && !(_release is { Until.IsOver: false } release && release.Term == term);
 
-    /// <summary>Lets this replica vote as if its election timeout had passed, until the next message of a leader.</summary>
-    public void EndElectionTimeout() => _protectsLeader = false;
+    // The time that a rival needs from this replica's pre-vote until its request for the vote arrives.
+    private TimeSpan RivalTime => 2 * Grace + _log.Flushes.Usual;
 
-    /// <summary>Lets this replica vote for half an election timeout, even if a message of the leader arrives meanwhile.</summary>
+    private bool HasRival => Volatile.Read(ref _rivalAt) is var at and not long.MinValue && Clock.GetElapsedTime(at) < RivalTime;
+
+    /// <summary>Returns whether this replica may ask for votes now.</summary>
+    public bool MayStand() => IsEligible() && CanStoreVote && !MissesConfiguration();
+
+    /// <summary>Lets this replica vote although the leader of the present term lives, for as long as a transfer of leadership can take.</summary>
     public void AllowImmediateVotes()
     {
-        lock (_voting) _immediateVotes = Deadline.After(ElectionTimeoutMin / 2, Clock);
+        Contact.RestartWait();
+        _release = new(AuditTrail.Term, Deadline.After(LongestTimeout, Clock));
     }
 
-    /// <summary>Sets <see cref="Waited"/> to zero.</summary>
-    public void RestartWait() => Volatile.Write(ref _waitsSince, Clock.GetTimestamp());
-
-    /// <summary>Starts a pre-vote now, and a vote if the pre-vote succeeds. Returns false when this replica has no vote or is elected already.</summary>
-    public Task<bool> StandAsync(CancellationToken token) => StandAsync(onlyInTerm: null, token);
-
-    /// <summary>Stands for election at the request of the leader of a term, and again after each late request of that leader.</summary>
-    /// <returns>False when no election has begun.</returns>
-    /// <remarks>The package drops a pre-vote when a request of the leader arrives meanwhile. The leader has stepped down, so the request is only a late one.</remarks>
-    public async Task<bool> SucceedAsync(long term, CancellationToken token)
+    /// <summary>Asks the voters whether they would elect this replica in the term after the given one. No replica stores anything.</summary>
+    public async Task<Verdict> AskForPreVotesAsync(long term, CancellationToken token)
     {
-        Volatile.Write(ref _succeedsTerm, term);
-        return await StandAsync(term, token) || AuditTrail.Term > term;
+        var voters = Members;
+        var ballot = new Ballot(term, voters.Count, Grace, Clock);
+        var question = new RaftRequest(RaftRequestKind.PreVote, Id, term, _log.ReadLastEntry());
+        _asksForPreVotes = true;
+        foreach (var voter in voters) _ = ballot.AskAsync(giveUp => voter.AskAsync(question, giveUp, token));
+        var verdict = await ballot.Verdict;
+
+        // Two candidates would each vote for themselves, and possibly neither would win. So the later one waits, and votes for the other one meanwhile.
+        if (verdict.IsWon && HasRival) await Task.Delay(RivalTime, Clock, CancellationToken.None);
+        _asksForPreVotes = false;
+        return verdict;
     }
 
-    /// <summary>Called for each voter when the package asks for its vote or pre-vote.</summary>
-    public async Task<RaftAnswer> AskAsync(Voter voter, RaftRequest question, CancellationToken token)
+    /// <summary>Makes the package begin the next term and ask for votes. The caller has won a pre-vote in the given term.</summary>
+    /// <param name="term">The term of the pre-vote.</param>
+    /// <param name="ignoresLeader">Whether the vote begins even if this replica has answered a leader or granted a vote since the pre-vote began.</param>
+    /// <param name="token">Cancelled when the replica stops.</param>
+    /// <returns>The ballot of the vote; null when the pre-vote is outdated.</returns>
+    public async Task<Ballot?> BeginVoteAsync(long term, bool ignoresLeader, CancellationToken token)
     {
-        // The package may ask before StandAsync has reset the timeout, and reads the timeout again after the pre-vote. A reset here could cancel a later call
-        // of StandAsync, which has already replaced this pre-vote.
-        if (question.Kind == RaftRequestKind.PreVote)
-        {
-            await _standing.WaitAsync(CancellationToken.None);
-            _standing.Release();
-        }
-
-        if (!IsEligible() || MissesConfiguration()) return new(question.Term, RaftAnswer.Refused);
-        var answer = await BallotFor(voter, question).AskAsync(giveUp => voter.AskAsync(question, giveUp, token));
-
-        // Two simultaneous candidates would each vote for themselves, and possibly neither would win. So the one with the lower id waits, and votes for
-        // the other one meanwhile.
-        if (question.Kind == RaftRequestKind.PreVote && HasRival()) await Task.Delay(2 * Grace, Clock, CancellationToken.None);
-        return answer;
-    }
-
-    private async Task<bool> StandAsync(long? onlyInTerm, CancellationToken token)
-    {
-        await _standing.WaitAsync(token);
+        await _turn.WaitAsync(token);
         try
         {
-            // An earlier call may begin the vote at any moment. A new pre-vote would end that vote.
             var termEnded = _log.TermEnded;
-            if (AuditTrail.Term > onlyInTerm) return false;
-            RestartWait();
+            if (AuditTrail.Term != term || IsElected || !(ignoresLeader || Contact.IsLost)) return null;
+            var vote = _vote = new(new(term + 1, Members.Count, Grace, Clock));
+            if (!await TimeOutAsync(vote, token)) return null;
 
-            // Only a new follower state reads the timeout, and the way to one leads through the standby state.
-            if (!IsVoter || IsElected || !(Standby || await TryStandbyAsync(termEnded, token))) return false;
+            // The package continues on a task of its own, and a request of another replica would make it give up. So requests wait until the term is stored.
+            using var stored = new TimeLimit(RequestTimeout, Clock, termEnded, token);
+            await Task.Delay(Timeout.InfiniteTimeSpan, Clock, stored.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return vote.Ballot;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    /// <summary>Answers the pre-vote that the package holds before each vote. <see cref="AskForPreVotesAsync"/> has asked the voters already.</summary>
+    public async Task<bool> HasWonPreVoteAsync(long term) => _vote is { } vote && vote.Ballot.Term == term + 1 && await vote.MayBegin.Task;
+
+    /// <summary>Called for each voter when the package asks for its vote.</summary>
+    public Task<RaftAnswer> AskForVoteAsync(Voter voter, RaftRequest question, CancellationToken token)
+    {
+        Contact.RestartWait();
+        var refusal = Task.FromResult(new RaftAnswer(question.Term, RaftAnswer.Refused));
+        return _vote?.Ballot is { } ballot && ballot.Term == question.Term
+            ? ballot.AskAsync(giveUp => MayStand() ? voter.AskAsync(question, giveUp, token) : refusal)
+            : refusal;
+    }
+
+    // Only a new follower state reads the timeout, and the way to one leads through the standby state. The package reads the timeout again after its
+    // pre-vote, so the pre-vote is answered only after the reset.
+    private async Task<bool> TimeOutAsync(Vote vote, CancellationToken token)
+    {
+        var hasTimedOut = false;
+        try
+        {
+            if (!Standby && !await EnableStandbyModeAsync(token)) return false;
             PackageTimers.SetExpired(this, true);
-            return await RevertToNormalModeAsync(token);
+            return hasTimedOut = await RevertToNormalModeAsync(token);
         }
         finally
         {
             PackageTimers.SetExpired(this, false);
-            _standing.Release();
-        }
-    }
-
-    // The package reads its state before it checks the token. So it cannot replace a candidate's state of the next term.
-    private async Task<bool> TryStandbyAsync(CancellationToken termEnded, CancellationToken token)
-    {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(termEnded, token);
-        try
-        {
-            return await EnableStandbyModeAsync(either.Token);
-        }
-        catch (OperationCanceledException) when (termEnded.IsCancellationRequested)
-        {
-            return false;
-        }
-    }
-
-    private bool HasRival()
-    {
-        lock (_voting) return !_rival.IsOver;
-    }
-
-    private Ballot BallotFor(Voter voter, RaftRequest question)
-    {
-        lock (_voting)
-        {
-            while (_ballot?.TryEnter(voter.EndPoint, question) is not true)
-            {
-                _ballot = new(question, Members.Count, Grace, Clock);
-                RestartWait();
-            }
-
-            return _ballot;
+            vote.MayBegin.SetResult(hasTimedOut);
         }
     }
 
@@ -141,31 +118,34 @@ internal sealed partial class ReplicaCluster
     {
         var (kind, sender, term, (index, indexTerm)) = request;
         if (HasLivingLeader) return new(AuditTrail.Term, RaftAnswer.Refused);
-        if (string.CompareOrdinal(candidate, _options.ReplicaId) > 0)
-        {
-            lock (_voting) _rival = Deadline.After(2 * Grace, Clock);
-        }
-
         if (kind == RaftRequestKind.PreVote)
         {
             var opinion = await PreVoteAsync(sender, term + 1, index, indexTerm, RaftFormat.MachineVersion, token);
-            return new(opinion.Term, opinion.Value == PreVoteResult.Accepted ? RaftAnswer.Granted : RaftAnswer.Refused);
+            if (opinion.Value != PreVoteResult.Accepted || !CanStoreVote) return new(opinion.Term, RaftAnswer.Refused);
+
+            // Of two simultaneous candidates, the one with the lower id counts as the later one.
+            if (!_asksForPreVotes || string.CompareOrdinal(candidate, _options.ReplicaId) > 0) Volatile.Write(ref _rivalAt, Clock.GetTimestamp());
+            return new(opinion.Term, RaftAnswer.Granted);
         }
 
-        var vote = await VoteAsync(sender, term, index, indexTerm, RaftFormat.MachineVersion, token);
-        if (vote.Value) RestartWait();
-        return new(vote.Term, vote.Value ? RaftAnswer.Granted : RaftAnswer.Refused);
+        await _turn.WaitAsync(token);
+        try
+        {
+            var vote = await VoteAsync(sender, term, index, indexTerm, RaftFormat.MachineVersion, token);
+            if (vote.Value) Contact.OnVoted();
+            return new(vote.Term, vote.Value ? RaftAnswer.Granted : RaftAnswer.Refused);
+        }
+        finally
+        {
+            _turn.Release();
+        }
     }
 
-    private void StandAgainAfter(long term)
+    private sealed record Vote(Ballot Ballot)
     {
-        if (term == Volatile.Read(ref _succeedsTerm)) _ = StandAsync(term, CancellationToken.None);
+        public TaskCompletionSource<bool> MayBegin { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    private void OnLeaderHeard()
-    {
-        RestartWait();
-        Volatile.Write(ref _heardAt, Clock.GetTimestamp());
-        _protectsLeader = true;
-    }
+    /// <summary>The leader of a term needs no protection until a deadline.</summary>
+    private sealed record Release(long Term, Deadline Until);
 }

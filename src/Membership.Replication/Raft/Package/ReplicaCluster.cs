@@ -26,6 +26,9 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     private readonly MembershipReplicaOptions _options;
     private readonly DurableLog _log;
     private readonly Func<EndPoint, RaftClient> _connect;
+
+    // Requests of other replicas and the beginning of a vote take turns. It has no wait handle, so it needs no disposal.
+    private readonly SemaphoreSlim _turn = new(1, 1);
     private volatile int _stretch = 1;
 
     /// <summary>Creates the cluster object without starting it.</summary>
@@ -45,7 +48,7 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
 
         // A reader may have the address of a former voter. With an id that no address has, no list of voters gives it a vote.
         Id = options.Reader ? default : ClusterMemberId.FromEndPoint(options.Self.RaftEndPoint);
-        _heardAt = _waitsSince = clock.GetTimestamp();
+        Contact = new(clock);
         LeaderChanged += (cluster, leader) =>
         {
             if (leader is { IsRemote: false }) _ = BeginLeadingAsync();
@@ -57,6 +60,9 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
 
     /// <summary>The clock of elections, heartbeats and Raft requests. A wait that must fit them uses it, too.</summary>
     public TimeProvider Clock { get; }
+
+    /// <summary>The contact with the leader.</summary>
+    public LeaderContact Contact { get; }
 
     /// <summary>Cancelled when this leadership ends, and while this replica does not lead.</summary>
     /// <remarks>The package's own property throws after the log has failed.</remarks>
@@ -78,19 +84,15 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     /// <summary>True while this replica leads, as far as it knows, and its first entry is committed.</summary>
     public bool IsLeading => !Leadership.IsCancellationRequested;
 
-    /// <summary>True from a won election until the leadership ends.</summary>
+    /// <summary>True from a won election until the leadership ends. An elected replica sends heartbeats, but serves only when <see cref="IsLeading"/>.</summary>
     [SuppressMessage("Reliability", "CA2012", Justification = "The package answers at once.")]
     public bool IsElected => SynchronizeAsync(long.MaxValue, CancellationToken.None) is { IsCompletedSuccessfully: true, Result: not null };
 
-    /// <summary>The Raft address of the leader, as far as this replica knows.</summary>
-    /// <remarks>The package forgets a silent leader when this replica stands for election. A replica without a vote never does that.</remarks>
-    public EndPoint? LeaderEndPoint => Leader is { } leader && (IsVoter || Silence < ElectionTimeoutMin) ? leader.EndPoint : null;
-
-    /// <summary>
-    /// The Raft address of the leader. Unlike <see cref="LeaderEndPoint"/>, it is null when the package still names this replica although this replica no
-    /// longer leads. The package corrects its own value only at the next election.
-    /// </summary>
-    public EndPoint? PresentLeader => Leader is { IsRemote: false } && !IsLeading ? null : LeaderEndPoint;
+    /// <summary>The Raft address of the leader, as far as this replica knows. It is this replica's own only while <see cref="IsLeading"/>.</summary>
+    /// <remarks>The package names a leader until the next term. A replica without a vote has no election timeout, so it judges by the silence.</remarks>
+    public EndPoint? LeaderEndPoint => Leader is { } leader && (leader.IsRemote ? IsVoter ? !Contact.IsLost : Silence < ShortestTimeout : IsLeading)
+        ? leader.EndPoint
+        : null;
 
     /// <summary>True while this replica has a vote.</summary>
     public bool IsVoter => TryGetMember(Id) is not null;
@@ -105,10 +107,16 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     /// <summary>The present time limit of a Raft request.</summary>
     public TimeSpan RequestTimeout => _stretch * _options.RequestTimeout;
 
+    /// <summary>The present lower bound of the election timeout.</summary>
+    public TimeSpan ShortestTimeout => TimeSpan.FromMilliseconds((double)_stretch * _options.ElectionTimeoutMinMs);
+
+    /// <summary>The present upper bound of the election timeout.</summary>
+    public TimeSpan LongestTimeout => TimeSpan.FromMilliseconds((double)_stretch * _options.ElectionTimeoutMaxMs);
+
     /// <summary>The time since the last message of the leader or, on the leader, since a majority answered.</summary>
     public TimeSpan Silence => IsElected && Members is { Count: > 0 } voters
         ? voters.Select(voter => voter.Silence).Order().ElementAt(voters.Count / 2)
-        : Clock.GetElapsedTime(Volatile.Read(ref _heardAt));
+        : Contact.Silence;
 
     /// <inheritdoc/>
     protected override ILogger Logger { get; }
@@ -138,13 +146,8 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     /// <remarks>The package's leader starts a round for a follower that asks for the commit index with a lower one.</remarks>
     public void StartRound() => _ = SynchronizeAsync(-1, CancellationToken.None).AsTask();
 
-    /// <summary>Gives up leadership. Returns false when this replica does not lead.</summary>
-    public async Task<bool> StepDownAsync(CancellationToken token)
-    {
-        // A former leader must not stand for election before its successor does.
-        if (IsElected) RestartWait();
-        return await ResignAsync(token);
-    }
+    /// <summary>Gives up leadership. Returns false when this replica is not elected. Only <see cref="Elections"/> calls this method.</summary>
+    public ValueTask<bool> StepDownAsync(CancellationToken token) => ResignAsync(token);
 
     /// <summary>Stores a term if it is newer than the present one.</summary>
     /// <remarks>The package takes the term from any request of a leader, even if it then rejects the request.</remarks>
@@ -163,29 +166,28 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
         // A replica that has lost its folder has forgotten the newer terms. Its answers would give a majority to a leader that was replaced long ago.
         if (!_configuration.IsAdmitted) await Task.Delay(RefusalPause, Clock, token);
         if (!_configuration.IsAdmitted) return null;
-        var (_, sender, term, (index, indexTerm)) = request;
-        var isPresent = term >= AuditTrail.Term;
-        if (isPresent) OnLeaderHeard();
-        if (request.Kind == RaftRequestKind.Snapshot)
-        {
-            await InstallConfigurationAsync(term, new BinaryTransferObject(request.Configuration), request.ConfigurationVersion, token);
-            var installed = await InstallSnapshotAsync(sender, term, request.Entries[0], index, RaftFormat.MachineVersion, token);
-            return new(installed.Term, (byte)installed.Value);
-        }
-
-        var entries = new LogEntryProducer<RaftEntry>(request.Entries);
+        if (request.Term >= AuditTrail.Term) Contact.OnHeard(request.Term);
+        await _turn.WaitAsync(token).ConfigureAwait(false);
         try
         {
+            var (_, sender, term, (index, indexTerm)) = request;
+            if (request.Kind == RaftRequestKind.Snapshot) return await InstallAsync(request, token);
+            var entries = new LogEntryProducer<RaftEntry>(request.Entries);
             var appended = await AppendEntriesAsync(sender, term, entries, index, indexTerm, request.CommitIndex, RaftFormat.MachineVersion, token).ConfigureAwait(false);
-
-            // The leader waits for this answer before it sends more. So the time of the write does not count as silence of the leader.
-            if (isPresent) OnLeaderHeard();
             return new(appended.Term, (byte)appended.Value.Result, appended.Value.LastIndex);
         }
         finally
         {
-            StandAgainAfter(term);
+            if (request.Term == AuditTrail.Term) Contact.OnAnswered(request.Term);
+            _turn.Release();
         }
+    }
+
+    private async Task<RaftAnswer> InstallAsync(RaftRequest request, CancellationToken token)
+    {
+        await InstallConfigurationAsync(request.Term, new BinaryTransferObject(request.Configuration), request.ConfigurationVersion, token);
+        var installed = await InstallSnapshotAsync(request.Sender, request.Term, request.Entries[0], request.Position.Index, RaftFormat.MachineVersion, token);
+        return new(installed.Term, (byte)installed.Value);
     }
 
     // A sole voter leads without an election, so its term would stay the same after a restart. Two leaderships with the same term could write different

@@ -54,16 +54,13 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     public void OnHeard() => client?.OnHeard();
 
     /// <inheritdoc/>
-    public async Task<Result<PreVoteResult>> PreVoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken token)
-    {
-        var answer = await cluster.AskAsync(this, new(RaftRequestKind.PreVote, cluster.Id, term, new(lastLogIndex, lastLogTerm)), token);
-        return new() { Term = answer.Term, Value = answer.Result == RaftAnswer.Granted ? PreVoteResult.Accepted : PreVoteResult.RejectedByFollower };
-    }
+    public async Task<Result<PreVoteResult>> PreVoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken token) =>
+        new() { Term = term, Value = await cluster.HasWonPreVoteAsync(term) ? PreVoteResult.Accepted : PreVoteResult.RejectedByFollower };
 
     /// <inheritdoc/>
     public async Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken token)
     {
-        var answer = await cluster.AskAsync(this, new(RaftRequestKind.Vote, cluster.Id, term, new(lastLogIndex, lastLogTerm)), token);
+        var answer = await cluster.AskForVoteAsync(this, new(RaftRequestKind.Vote, cluster.Id, term, new(lastLogIndex, lastLogTerm)), token);
         return new() { Term = answer.Term, Value = answer.Result == RaftAnswer.Granted };
     }
 

@@ -175,11 +175,13 @@ internal sealed partial class DurableLog : IPersistentState
     bool IPersistentState.IsVotedFor(in ClusterMemberId id) => _folder.Vote.Current.Candidate is not { } candidate || candidate == id;
 
     async ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token) =>
-        (await _folder.Vote.ChangeAsync(vote => new(vote.Term + 1, member), token)).Term;
+        (await ChangeVoteAsync(vote => new(vote.Term + 1, member), token)).Term;
 
     async ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token) =>
-        await _folder.Vote.ChangeAsync(vote => new(term, resetLastVote ? null : vote.Candidate), token);
+        await ChangeVoteAsync(vote => new(term, resetLastVote ? null : vote.Candidate), token);
 
     async ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token) =>
-        await _folder.Vote.ChangeAsync(vote => vote with { Candidate = member }, token);
+        await ChangeVoteAsync(vote => vote with { Candidate = member }, token);
+
+    private ValueTask<Vote> ChangeVoteAsync(Func<Vote, Vote> change, CancellationToken token) => _folder.Vote.ChangeAsync(change, Flushes, _apply.Scheduler, token);
 }

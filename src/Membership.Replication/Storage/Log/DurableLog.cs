@@ -73,6 +73,12 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <summary>The duration of the last write.</summary>
     public TimeSpan LastFlush => _writer.LastWrite;
 
+    /// <inheritdoc cref="LogWriter.Flushes"/>
+    public FlushTimes Flushes => _writer.Flushes;
+
+    /// <inheritdoc cref="LogWriter.Durable"/>
+    public LogPosition Durable => _writer.Durable;
+
     /// <summary>
     /// Identifies the write in progress; null when there is none. While the value stays the same, the disk has not responded. The value also stays the same
     /// when a caller stops waiting for the write.

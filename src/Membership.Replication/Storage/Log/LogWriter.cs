@@ -22,6 +22,10 @@ internal sealed class LogWriter : IDisposable
     private readonly List<LogSegment> _segments;
     private readonly Queue<LogSegment> _unwritten = [];
     private readonly TaskCompletionSource _failed = NewSource();
+
+    // The frames of the write in progress. Only the writing thread uses them.
+    private readonly List<(LogSegment Segment, int From, int To)> _group = [];
+    private long _groupBegun;
     private LogSegment _active;
     private TaskCompletionSource _current = NewSource();
     private TaskCompletionSource _next = NewSource();
@@ -47,6 +51,7 @@ internal sealed class LogWriter : IDisposable
         _segments = [.. segments];
         _segmentBytes = segmentBytes;
         _time = time;
+        Flushes = new(time.Running());
         _beforeWrite = beforeWrite;
         _onWrite = onWrite;
         _active = _segments[^1];
@@ -69,6 +74,18 @@ internal sealed class LogWriter : IDisposable
 
     /// <summary>The duration of the last write.</summary>
     public TimeSpan LastWrite => TimeSpan.FromTicks(Interlocked.Read(ref _lastWriteTicks));
+
+    /// <summary>The times of the recent writes.</summary>
+    public FlushTimes Flushes { get; }
+
+    /// <summary>The position before which everything is on the disk.</summary>
+    public LogPosition Durable
+    {
+        get
+        {
+            lock (_sync) return _durable;
+        }
+    }
 
     /// <summary>Faults when a write fails. Nothing is written after that.</summary>
     public Task Failed => _failed.Task;
@@ -169,7 +186,7 @@ internal sealed class LogWriter : IDisposable
     private LogPosition Enqueue(LogSegment segment, in LogFrame frame)
     {
         segment.End += frame.PaddedBytes;
-        _scheduler?.Schedule(WriteAll);
+        if (_scheduler is not null) Schedule(_scheduler);
         lock (_workSignal)
         {
             if (!_hasWork) Monitor.Pulse(_workSignal);
@@ -203,52 +220,67 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    private void WriteAll()
+    private void Schedule(ILogScheduler scheduler)
     {
-        var group = new List<(LogSegment Segment, int From, int To)>();
-        while (TakeGroup(group))
+        if (_group.Count > 0 || !TakeGroup()) return;
+        scheduler.Schedule(() =>
         {
-            var took = TimeSpan.Zero;
-            var started = BeginStep();
-            _beforeWrite?.Invoke();
-            foreach (var (segment, from, to) in group)
-            {
-                if (segment.Number > _durable.Segment)
-                {
-                    // The measured time covers only writes. It excludes the wait for a new file, because a busy disk creates files slowly.
-                    took += _time.GetElapsedTime(started);
-                    SwitchTo(segment);
-                    started = BeginStep();
-                }
-
-                if (to > from) segment.Write(from, to);
-            }
-
-            Interlocked.Exchange(ref _writeStarted, NotWriting);
-            took += _time.GetElapsedTime(started);
-            Interlocked.Exchange(ref _lastWriteTicks, took.Ticks);
-            _onWrite?.Invoke(took);
-            Finish();
-        }
+            // The end of the log may have written the group already.
+            if (_group.Count > 0) WriteGroup();
+            Schedule(scheduler);
+        });
     }
 
-    // Collects all frames that are not written yet. Returns false when there are none. The segments in the group are consecutive.
-    private bool TakeGroup(List<(LogSegment Segment, int From, int To)> group)
+    private void WriteAll()
     {
-        group.Clear();
+        while (_group.Count > 0 || TakeGroup()) WriteGroup();
+    }
+
+    // Begins a write of all frames that are not written yet. Returns false when there are none. The segments in the group are consecutive.
+    private bool TakeGroup()
+    {
         lock (_sync)
         {
             if (_durable == _active.Position) return false;
             foreach (var segment in _unwritten)
             {
                 var from = segment.Number == _durable.Segment ? _durable.Offset : LogSegment.HeaderBytes;
-                group.Add((segment, from, segment.End));
+                _group.Add((segment, from, segment.End));
             }
 
             _writing = _active.Position;
             (_current, _next) = (_next, NewSource());
-            return true;
         }
+
+        _groupBegun = Flushes.Begin();
+        BeginStep();
+        return true;
+    }
+
+    private void WriteGroup()
+    {
+        var (took, started) = (TimeSpan.Zero, BeginStep());
+        _beforeWrite?.Invoke();
+        foreach (var (segment, from, to) in _group)
+        {
+            if (segment.Number > _durable.Segment)
+            {
+                // The reported time covers only writes. It excludes the wait for a new file, because a busy disk creates files slowly.
+                took += _time.GetElapsedTime(started);
+                SwitchTo(segment);
+                started = BeginStep();
+            }
+
+            if (to > from) segment.Write(from, to);
+        }
+
+        _group.Clear();
+        Flushes.EndLogWrite(_groupBegun);
+        Interlocked.Exchange(ref _writeStarted, NotWriting);
+        took += _time.GetElapsedTime(started);
+        Interlocked.Exchange(ref _lastWriteTicks, took.Ticks);
+        _onWrite?.Invoke(took);
+        Finish();
     }
 
     private long BeginStep()

@@ -82,15 +82,19 @@ internal sealed class VoteFile : IDisposable
     }
 
     /// <summary>Changes the vote. The new vote is on the disk when the method returns.</summary>
+    /// <param name="change">Returns the new vote for the present one.</param>
+    /// <param name="flushes">Measures the write.</param>
+    /// <param name="scheduler">Delays the write; null outside the simulator.</param>
+    /// <param name="token">Cancels the wait for an earlier write.</param>
     /// <exception cref="LogFailedException">This write or an earlier one failed.</exception>
-    public async ValueTask<Vote> ChangeAsync(Func<Vote, Vote> change, CancellationToken token)
+    public async ValueTask<Vote> ChangeAsync(Func<Vote, Vote> change, FlushTimes flushes, ILogScheduler? scheduler, CancellationToken token)
     {
         await _writing.WaitAsync(token);
         try
         {
             if (_failed.Task.IsFaulted) await _failed.Task;
             var next = change(_current);
-            await WriteAsync(next);
+            await WriteAsync(next, flushes, scheduler);
             Publish(next);
             return next;
         }
@@ -115,11 +119,13 @@ internal sealed class VoteFile : IDisposable
     }
 
     // This write cannot be cancelled, because after half a write the vote would be unknown.
-    private async Task WriteAsync(Vote vote)
+    private async Task WriteAsync(Vote vote, FlushTimes flushes, ILogScheduler? scheduler)
     {
         Interlocked.Exchange(ref _writeInProgress, ++_writes);
+        var begun = flushes.Begin();
         try
         {
+            if (scheduler is not null) await scheduler.BeforeVoteAsync();
             await RandomAccess.WriteAsync(_file, CheckedFile.Seal(vote.ToBytes()), 0, CancellationToken.None);
             DataSync.FlushWrittenThrough(_file);
         }
@@ -131,6 +137,7 @@ internal sealed class VoteFile : IDisposable
         }
         finally
         {
+            flushes.EndVoteWrite(begun);
             Interlocked.Exchange(ref _writeInProgress, 0);
         }
     }

@@ -64,6 +64,11 @@ internal abstract class PeerCalls(PeerAddress address)
     /// <summary>Returns the peer's wall clock in Unix milliseconds.</summary>
     public Task<long> GetClockAsync(CancellationToken token = default) => CallAsync(GetClock, default, token);
 
+    public static readonly PeerCall<ValueTuple, Vitals?> GetVitals = new("GetVitalsAsync", NoArguments, Optional(Vitals.Format)) { IsOpen = true };
+
+    /// <summary>Returns what the peer measures about itself; null unless it takes part in Raft. Releases before 0.5.0 do not have this call.</summary>
+    public Task<Vitals?> GetVitalsAsync(CancellationToken token = default) => CallAsync(GetVitals, default, token);
+
     public static readonly PeerCall<byte[], bool> HasSnapshot = new("HasSnapshotAsync", Bytes, Flag) { IsForReaders = true };
 
     /// <inheritdoc cref="ISnapshotSource.HasSnapshotAsync"/>

@@ -57,6 +57,9 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
     /// <summary>The number of bytes that have arrived on the open connection; 0 when there is none.</summary>
     public long Received => OpenConnection?.Calls.Received ?? 0;
 
+    /// <summary>The bytes of forwarded proposals that wait for their answers on the open connection. Other calls queue behind them.</summary>
+    public long BatchBytes => OpenConnection?.BatchBytes ?? 0;
+
     string ISnapshotSource.Name => Address.ToString();
 
     private PeerConnection? OpenConnection

@@ -1,0 +1,31 @@
+using Microsoft.Extensions.Logging;
+
+namespace Membership.Replication.Telemetry;
+
+// The log events of a running replica that cannot serve.
+internal static partial class ReplicaLog
+{
+    /// <summary>Each change needs a write on a majority of the voters, so changes are slow, and so is the next election.</summary>
+    [OperatorAction("Check the disks of the voters. The timeouts shrink again when the writes are faster.")]
+    [LoggerMessage(202, LogLevel.Warning, "A majority of the voters needs {Milliseconds} ms for a write. Raised the timeouts to {Times} times their configured values.")]
+    public static partial void TimeoutsFollowDisks(this ILogger logger, long milliseconds, int times);
+
+    /// <summary>No leader has sent a request for an election timeout. Repeated attempts are logged every ten seconds.</summary>
+    [LoggerMessage(203, LogLevel.Information, "No leader is heard in term {Term}. This replica asks for pre-votes.")]
+    public static partial void AsksForPreVotes(this ILogger logger, long term);
+
+    /// <summary>Another voter takes over. This replica lets the others stand for election first while the cause lasts.</summary>
+    [OperatorAction("Remove the cause that the message names. The cluster serves meanwhile.")]
+    [LoggerMessage(204, LogLevel.Warning, "This replica gives up leadership, because {Cause}.")]
+    public static partial void GivesWay(this ILogger logger, string cause);
+
+    /// <summary>This replica can neither forward changes nor confirm reads, and is not ready.</summary>
+    [OperatorAction("Check firewalls and routes from this replica to the leader's peer address.")]
+    [LoggerMessage(205, LogLevel.Warning, "The leader {Leader} sends heartbeats, but does not answer the calls of this replica.")]
+    public static partial void CannotCallLeader(this ILogger logger, string leader);
+
+    /// <summary>This replica answers no linearizable reads, and is not ready.</summary>
+    [OperatorAction("If it lasts, check the disk and the link from the leader. A replica that fetches a large snapshot continues by itself.")]
+    [LoggerMessage(206, LogLevel.Warning, "Committed entries wait, but this replica has stopped applying at index {Index}.")]
+    public static partial void ApplyingStandsStill(this ILogger logger, long index);
+}
