@@ -169,6 +169,8 @@ public sealed partial class MembershipClient
         SecretId = a.OptionalText("secret_id"),
         AdminTokens = a.OptionalText("admin_tokens"),
         WeakTokens = (int?)a.OptionalInt64("weak_tokens"),
+        HeldVersion = (uint?)a.OptionalInt64("held_version"),
+        FoundingId = a.OptionalText("founding_id"),
         CertificateUntil = a.OptionalInt64("certificate_until"),
         Renewal = a.OptionalText("renewal"),
         Health = a.Texts("health"),

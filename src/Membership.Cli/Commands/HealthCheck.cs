@@ -89,6 +89,9 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
             IsAdvice = true,
         };
 
+        foreach (var replica in replicas.Where(replica => replica.HeldVersion is not null))
+            yield return new("version_free", replica.Replica, DescribeHold(replica)) { IsAdvice = true };
+
         foreach (var replica in replicas.Where(replica => replica.CertificateUntil is not null))
         {
             var until = DateTimeOffset.FromUnixTimeMilliseconds(replica.CertificateUntil!.Value);
@@ -103,6 +106,14 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
         var differences = digests.Select(same => DifferenceIn(same.Select(progress => progress.Digest)));
         yield return new("same_digest", Cluster, differences.FirstOrDefault(problem => problem is not null));
     }
+
+    private static string DescribeHold(ReplicaAnswer replica) => replica switch
+    {
+        _ when replica.Progress?.Version > replica.HeldVersion =>
+            $"the hold at {replica.HeldVersion} came too late: the state version is {replica.Progress.Version}, so there is no way back",
+        _ when IsReader(replica) => "only voters can hold the state version",
+        _ => $"holds the state version at {replica.HeldVersion}, start it without --hold-state-version to complete the upgrade",
+    };
 
     private static bool IsReader(ReplicaAnswer replica) => replica.IsReader || replica.Role == "reader";
 

@@ -126,6 +126,8 @@ internal static class StatusCommands
         { "digest", replica.Progress?.Digest },
         { "snapshot", replica.Progress?.SnapshotIndex },
         { "version", replica.Progress?.Version },
+        { "held_version", replica.HeldVersion },
+        { "founding_id", replica.FoundingId },
         { "secret_id", replica.SecretId },
         { "admin_tokens", replica.AdminTokens },
         { "weak_tokens", replica.WeakTokens },

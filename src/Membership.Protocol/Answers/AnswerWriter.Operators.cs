@@ -152,6 +152,8 @@ public sealed partial class AnswerWriter
             if (replica.SecretId is { } secret) _json.WriteString("secret_id", secret);
             if (replica.AdminTokens is { } tokens) _json.WriteString("admin_tokens", tokens);
             if (replica.WeakTokens is { } weak) _json.WriteNumber("weak_tokens", weak);
+            if (replica.HeldVersion is { } held) _json.WriteNumber("held_version", held);
+            if (replica.FoundingId is { } founding) _json.WriteString("founding_id", founding);
             if (replica.CertificateUntil is { } until) _json.WriteNumber("certificate_until", until);
             if (replica.Renewal is { } renewal) _json.WriteString("renewal", renewal);
             _json.WriteStartArray("health");

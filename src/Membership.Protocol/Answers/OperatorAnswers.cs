@@ -99,6 +99,12 @@ public sealed record ReplicaAnswer
     /// </summary>
     public int? WeakTokens { get; init; }
 
+    /// <summary>The state version at which the replica holds the cluster; null when it has no hold, or does not report it.</summary>
+    public uint? HeldVersion { get; init; }
+
+    /// <summary>The random id of the cluster's founding as 16 hex digits; null before state version 9, or when the replica does not report it.</summary>
+    public string? FoundingId { get; init; }
+
     /// <summary>
     /// The time at which the first of the replica's TLS certificates expires, in Unix ms; null without TLS, and when the replica does not report it.
     /// </summary>

@@ -95,6 +95,8 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
         SecretId = report.SecretId,
         AdminTokens = report.AdminTokens,
         WeakTokens = report.WeakTokens,
+        HeldVersion = report.HeldStateVersion,
+        FoundingId = report.FoundingId,
         CertificateUntil = report.CertificateUntil?.ToUnixTimeMilliseconds(),
         Renewal = report.Renewal,
         Health = report.Health,

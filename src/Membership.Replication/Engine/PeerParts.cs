@@ -22,6 +22,7 @@ internal sealed class PeerParts
         Self = new(options.ClusterId, options.ReplicaId, files.Folder.Meta?.Incarnation ?? FolderMeta.NewIncarnation())
         {
             Proof = options.PeerKey.IsEmpty ? null : new(options.PeerKey, () => store.Summary.Version >= PeerProof.SinceStateVersion),
+            Founding = new(() => store.Summary.FoundingId),
         };
         Directory = new(options.Self, options.Replicas, files.Folder.ReplicasFile, context.Logger, time);
         Readers = new(store, Directory);

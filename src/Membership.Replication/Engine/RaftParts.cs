@@ -19,7 +19,7 @@ internal sealed class RaftParts
     {
         _peers = peers;
         var (options, time, logger, log) = (context.Options, context.Time, context.Logger, storage.Log);
-        peers.Handshake.Called = log.RequireOwnCluster;
+        peers.Handshake.Called = peers.Self.Founding!.ForeignVoterCalled = log.RequireOwnCluster;
         peers.Handshake.IsMember = peers.Directory.IsMember;
         PackageLogger = new PackageLoggers(context.Loggers, time).CreateLogger<RaftCluster>();
         Cluster = new(options, log, storage.VoteGate, to => Connect(context, to), time.Running(), PackageLogger);

@@ -75,6 +75,12 @@ public sealed record ReplicaReport
     /// </summary>
     public int? WeakTokens { get; init; }
 
+    /// <summary>The replica's <see cref="MembershipReplicaOptions.HoldStateVersion"/>; null when it has none, or does not report it.</summary>
+    public uint? HeldStateVersion { get; init; }
+
+    /// <summary>The founding id in the replica's state as 16 hex digits; null when it has none, or does not report it.</summary>
+    public string? FoundingId { get; init; }
+
     /// <summary>The expiry of the TLS certificate that must be renewed first; null when the replica uses no TLS or does not report the expiry.</summary>
     public DateTimeOffset? CertificateUntil { get; init; }
 
@@ -158,6 +164,8 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             SecretId = answered.SecretId,
             AdminTokens = answered.AdminTokens,
             WeakTokens = answered.WeakTokens,
+            HeldStateVersion = answered.HeldStateVersion,
+            FoundingId = FoundingCheck.ToText(answered.FoundingId),
             CertificateUntil = answered.CertificateUntil is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,
             Renewal = answered.Renewal,
         };

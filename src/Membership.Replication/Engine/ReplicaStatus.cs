@@ -53,6 +53,9 @@ public sealed record ReplicaStatus
     /// <summary>The newest state version that this replica supports. The cluster upgrades to the newest version that all voters support.</summary>
     public uint NewestStateVersion { get; init; }
 
+    /// <summary>The value of <see cref="MembershipReplicaOptions.HoldStateVersion"/>.</summary>
+    public uint? HeldStateVersion { get; init; }
+
     /// <summary>The cluster time in Unix ms.</summary>
     public required long ClusterTime { get; init; }
 

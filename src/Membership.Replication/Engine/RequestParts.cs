@@ -29,7 +29,7 @@ internal sealed class RequestParts
         cluster.LeaderChanged += (_, _) => Leader.Refresh();
         cluster.Contact.Lost += Leader.Refresh;
         cluster.Contact.Regained += Leader.Refresh;
-        Upgrade = new(cluster, store, options.Limits, raft.IsVoter, peers.Self.Proof?.KeyId, logger);
+        Upgrade = new(cluster, store, options.AllowedStateVersion, raft.IsVoter, peers.Self.Proof?.KeyId, logger);
         var own = new LeaderEntries(store, Upgrade, storage.Views.Checkpoints);
         var notice = new CommitNotice(cluster, log, voter => channels.Find(directory.FindIdByRaftEndPoint(voter.EndPoint)));
         Leadership = new(

@@ -176,6 +176,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             ? [.. findings, HealthFindings.CallsLeader(status.Leader, voter.Watch.CanCall(status.Leader)), HealthFindings.Applies(voter.Fitness.StandsStill)]
             : [.. findings, HealthFindings.ReaderHasState(engine.WaitsForState), HealthFindings.ReaderIsFresh(status.StateAge)];
         var figures = FiguresOf(status).Concat(FiguresOf(tolerance)).ToDictionary();
+        if (status.HeldStateVersion is { } held) figures["held_version"] = held;
         if (status.StateAge is { } age) figures["age_ms"] = (long)age.TotalMilliseconds;
         return HealthFinding.ToResult(findings, context, figures, status.Fault?.Exception, tolerance?.ToString());
     }

@@ -56,7 +56,10 @@ internal sealed class ConfigurationCatchUp(
         if (2 * (answers.Count + 1) <= cluster.Members.Count)
             answers = [.. answers, .. await peers.AskAllAsync(directory.IsFormer, static (peer, token) => peer.GetStatusAsync(token), stop)];
 
-        var newest = answers.Where(status => status.Voters is { Length: > 0 }).MaxBy(status => status.ConfigurationIndex);
+        // The handshake lets a replica without a founding id pass. But a replica of this cluster with a newer configuration has applied the id.
+        var founding = peers.Founding?.Id ?? 0;
+        var newest = answers.Where(status => status.Voters is { Length: > 0 } && (founding == 0 || status.FoundingId == founding))
+            .MaxBy(status => status.ConfigurationIndex);
         if (newest is null || newest.ConfigurationIndex <= await configuration.ReadVersionAsync(stop)) return;
 
         // The present leader may be one of the voters that this replica did not know. These voters must be able to connect, even if this replica does not

@@ -135,6 +135,15 @@ public sealed class MembershipReplicaOptions
     /// <summary>The number of committed but unapplied entries above which the replica reports that it is not ready: 1 or more.</summary>
     public int ReadyLagMax { get; set; } = 1_024;
 
+    /// <summary>
+    /// The state version above which this voter does not let the cluster rise: 8 to the newest version; null for none. With 8, each replica can return to
+    /// release 0.4.0 on its own folder. A version that has already risen does not fall, and the hold of a reader has no effect.
+    /// </summary>
+    public uint? HoldStateVersion { get; set; }
+
+    /// <summary>The newest state version to which this replica lets the cluster rise.</summary>
+    internal uint AllowedStateVersion => uint.Min(Limits.NewestStateVersion, HoldStateVersion ?? uint.MaxValue);
+
     /// <summary>The network between replicas, and the limits of the peer channel. Tests use a network in memory, and longer limits.</summary>
     internal PeerOptions Peers { get; set; } = new();
 

@@ -38,6 +38,7 @@ internal static class ReplicaConfiguration
         ["DiskWaitLimitMs"] = (o, s) => o.DiskWaitLimitMs = Number<int>(s),
         ["HandOverLimitMs"] = (o, s) => o.HandOverLimitMs = Number<int>(s),
         ["ReadyLagMax"] = (o, s) => o.ReadyLagMax = Number<int>(s),
+        ["HoldStateVersion"] = (o, s) => o.HoldStateVersion = Number<uint>(s),
     };
 
     /// <summary>

@@ -8,6 +8,9 @@ namespace Membership.Replication;
 /// <summary>The rules for the options of a replica.</summary>
 internal static class ReplicaOptionRules
 {
+    // The version of release 0.4.0. A hold promises a way back, which is not tested for earlier releases.
+    private const uint HeldVersionMin = 8;
+
     private const int PeerKeyBytesMin = 32;
     private const string IdForm = "1 to 64 of a-z, 0-9 and '-'";
 
@@ -105,5 +108,8 @@ internal static class ReplicaOptionRules
         yield return Unless(o.WatchEventsMax >= 1, nameof(o.WatchEventsMax), o.WatchEventsMax, "1 or more");
         yield return Unless(o.WatchBytesMax >= 64 << 10, nameof(o.WatchBytesMax), o.WatchBytesMax, "65536 or more");
         yield return Unless(o.ReadyLagMax >= 1, nameof(o.ReadyLagMax), o.ReadyLagMax, "1 or more");
+        yield return Unless(
+            o.HoldStateVersion is null or (>= HeldVersionMin and <= MembershipState.NewestVersion), nameof(o.HoldStateVersion), o.HoldStateVersion,
+            $"{HeldVersionMin} to {MembershipState.NewestVersion}, or leave it out");
     }
 }

@@ -18,6 +18,9 @@ internal sealed class PeerSet(
     private readonly List<Task> _closing = [];
     private bool _isClosed;
 
+    /// <inheritdoc cref="PeerIdentity.Founding"/>
+    public FoundingCheck? Founding => self.Founding;
+
     /// <summary>The readers; null for none. They have channels, but only <see cref="AskReadersAsync"/> asks them all.</summary>
     public ReaderList? Readers { get; init; }
 

@@ -47,6 +47,10 @@ internal sealed class LogPuller(
             var problem = await TryPullAsync(source, stop);
             if (_leaderUntil.IsOver) SetLeader(null);
             if (problem is null) continue;
+
+            // A single voter of another founding may be a removed machine that was used again.
+            if (peers.Founding is { } founding && sources.AreAllVoters(founding.IsForeign))
+                throw new ReplicaFaultException(new(ReplicaFaultKind.HistoryLost, $"All voters have founded the cluster again: {problem}."));
             if (_lines.IsDue($"{source} {problem}")) logger.SourceFails(source, problem);
             chain.Via = [];
             _window.Close();

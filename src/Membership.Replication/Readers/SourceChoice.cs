@@ -32,6 +32,9 @@ internal sealed class SourceChoice(MembershipReplicaOptions options, ReplicaDire
         }
     }
 
+    /// <summary>Returns true when the reader knows voters, and the condition holds for all of them.</summary>
+    public bool AreAllVoters(Func<string, bool> condition) => directory.Voters.ToArray() is { Length: > 0 } voters && voters.All(condition);
+
     /// <summary>Moves on from a source that has failed.</summary>
     public void Leave(string source)
     {

@@ -45,7 +45,7 @@ internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrad
     public bool TryWrite(IBufferWriter<byte> output)
     {
         var state = store.Summary;
-        if (upgrade.IsDue(state)) EntryFormat.WriteStateVersion(output, upgrade.Target);
+        if (upgrade.IsDue(state)) upgrade.Write(output, state);
         else if (DueReader is { } reader) EntryFormat.WriteReaderChange(output, reader);
         else if (checkpoints.IsDue(state)) EntryFormat.WriteCheckpoint(output, new(state.AppliedIndex, state.Digest));
         else return false;

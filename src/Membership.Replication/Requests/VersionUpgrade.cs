@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Security.Cryptography;
 using Membership.Replication.Raft;
 using Membership.Replication.Telemetry;
 using Membership.Replication.Transport;
@@ -11,29 +12,37 @@ namespace Membership.Replication.Requests;
 /// <remarks>
 /// Source: command specification, 2.1. The cluster keeps its version while a voter does not answer or supports no newer version. It also keeps its version
 /// while a voter has a different peer key or lacks one, because from <see cref="PeerProof.SinceStateVersion"/> on, the other replicas would refuse the
-/// connections of that voter.
+/// connections of that voter. A voter that holds the version reports the held version as its newest one.
 /// </remarks>
-internal sealed class VersionUpgrade(ReplicaCluster cluster, MembershipStore store, Limits limits, Func<string, bool> isVoter, string? peerKeyId, ILogger logger)
+internal sealed class VersionUpgrade(ReplicaCluster cluster, MembershipStore store, uint newest, Func<string, bool> isVoter, string? peerKeyId, ILogger logger)
 {
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private readonly HashSet<string> _withOtherKey = [];
     private volatile TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // The state version that every voter supports; 0 when it is not known.
     private volatile uint _target;
 
-    /// <summary>The state version to which the cluster can upgrade, because every voter supports it; 0 when no such version is known.</summary>
-    public uint Target => _target;
-
     /// <summary>Completes after the next answers of the voters; null when the state has the newest version.</summary>
-    public Task? NextCheck => store.Summary.Version < limits.NewestStateVersion ? _checked.Task : null;
+    public Task? NextCheck => store.Summary.Version < newest ? _checked.Task : null;
 
-    /// <summary>True when <see cref="Target"/> is newer than the version of the state.</summary>
-    public bool IsDue(StateSummary state) => _target > state.Version;
+    /// <summary>True when every voter supports a newer version than that of the state, or when a restored state still lacks its founding id.</summary>
+    public bool IsDue(StateSummary state) => _target > state.Version || state is { Version: >= MembershipState.FoundingIdSinceVersion, FoundingId: 0 };
+
+    /// <summary>Writes the entry that is due.</summary>
+    public void Write(IBufferWriter<byte> output, StateSummary state)
+    {
+        // The highest bit keeps the id from being 0, and gives all ids the same length.
+        var version = uint.Max(_target, state.Version);
+        if (version < MembershipState.FoundingIdSinceVersion || state.FoundingId != 0) EntryFormat.WriteStateVersion(output, version);
+        else EntryFormat.WriteFounding(output, version, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | (1UL << 63));
+    }
 
     /// <inheritdoc cref="StatusCheck"/>
     public async Task CheckAsync(Lazy<Task<IReadOnlyList<PeerStatus>>> statuses, CancellationToken stop)
     {
         // Usually this replica itself supports no newer version. In that case it has no reason to ask the others.
-        if (!cluster.IsLeading || store.Summary.Version >= limits.NewestStateVersion) _target = 0;
+        if (!cluster.IsLeading || store.Summary.Version >= newest) _target = 0;
         else FindTarget([.. (await statuses.Value).Where(status => isVoter(status.ReplicaId))]);
     }
 
@@ -44,7 +53,7 @@ internal sealed class VersionUpgrade(ReplicaCluster cluster, MembershipStore sto
             logger.HoldsVersion(other.ReplicaId);
         var isReady = statuses.Count >= cluster.Members.Count - 1 && statuses.All(
             status => status.NewestStateVersion < PeerProof.SinceStateVersion || HasOurKey(status));
-        var target = isReady ? statuses.Select(status => status.NewestStateVersion).Append(limits.NewestStateVersion).Min() : 0;
+        var target = isReady ? statuses.Select(status => status.NewestStateVersion).Append(newest).Min() : 0;
         if (target > store.Summary.Version && target != _target) logger.VersionKnown(target);
         _target = target;
         Interlocked.Exchange(ref _checked, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();

@@ -146,7 +146,7 @@ internal class ReplicaSet : IAsyncDisposable
         await Task.Run(() => replica.StartAsync());
         if (!_running.TryAdd(id, replica)) throw new InvalidOperationException($"Replica {id} is already running.");
         if (Elector.IsSoleVoter(replica))
-            await UntilAsync(() => replica.Status is var s && (s.StateVersion == s.NewestStateVersion || s.Fault is not null), "the state version");
+            await UntilAsync(() => replica.Status is var s && (s.StateVersion >= AllowedVersionOf(s) || s.Fault is not null), "the state version");
         return replica;
     }
 
@@ -237,6 +237,8 @@ internal class ReplicaSet : IAsyncDisposable
 
     protected virtual Task AfterStopAsync(MembershipReplicaOptions options) => Task.CompletedTask;
 
+    private static uint AllowedVersionOf(ReplicaStatus status) => status.HeldStateVersion ?? status.NewestStateVersion;
+
     private static bool IsLeader(MembershipReplica replica) => replica.Status.Role == ReplicaRole.Leader;
 
     private static bool IsFollowing(MembershipReplica replica) => replica.Status is { Role: ReplicaRole.Follower, Leader: not null };
@@ -245,7 +247,7 @@ internal class ReplicaSet : IAsyncDisposable
 
     private Task ReadyAsync()
     {
-        var version = Running.Min(replica => replica.Status.NewestStateVersion);
+        var version = Running.Min(replica => AllowedVersionOf(replica.Status));
         var voters = Running.Where(replica => !IsReader(replica)).ToArray();
         return UntilAsync(
             () => voters.Any(IsLeader) && voters.All(replica => (IsLeader(replica) || IsFollowing(replica)) && replica.Status.StateVersion >= version),

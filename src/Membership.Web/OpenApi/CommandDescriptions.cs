@@ -34,7 +34,7 @@ internal static class CommandDescriptions
         ["Event"] = EventFields,
         ["AuditRecord"] = $"number {EventFields} previous_hash hash",
         ["Replica"] = "replica raft_address peer_address client_address? role:ReplicaRole voter? term? commit? applied? lag? revision? digest? snapshot? version? "
-            + "reader? source? age_ms? secret_id? admin_tokens? weak_tokens? certificate_until? renewal? health",
+            + "reader? source? age_ms? secret_id? admin_tokens? weak_tokens? held_version? founding_id? certificate_until? renewal? health",
         ["EarlierStep"] = "step",
         ["Signature"] = "keyid sig",
         ["Claims"] = "signer cluster issued_at request_id? idempotency_key? settled?",

@@ -194,6 +194,8 @@ internal static class FieldDescriptions
         new("voter", Flag(), "True when the configuration names the replica.", "true"),
         new("voters", Number(), "The number of voters.", "3"),
         new("wait_ms", Number(), "The longest wait for an event.", "10000"),
+        new("held_version", Number(), "The state version at which the replica holds the cluster.", "8"),
+        new("founding_id", Text(), "The random id of the cluster's founding.", Quoted("9c41d07be2a3f568")),
         new("weak_tokens", Number(), "The number of tokens that are easy to guess.", "0"),
         new("writers", Text(), "Who writes the value: admins or holder.", Quoted("admins")),
         new("x", Text(), "The public key, in base64url.", Quoted("6kpsY-KcUgq-9VB7Ey7F-ZVHdq6-vnuSQh7qaRRG0iw")),

@@ -8,18 +8,20 @@ namespace Membership;
 /// <summary>
 /// The form of a log entry: <c>[format, leader's time in Unix ms, [mutation, …]]</c>. Each mutation is a byte string. An unreadable mutation therefore does not
 /// affect the others, and the leader can add a mutation from a follower to an entry without decoding it. The leader also writes checkpoints
-/// <c>[2, index, digest]</c>, which change nothing, state versions <c>[3, version]</c>, and changes of readers <c>[4, id, address]</c>.
+/// <c>[2, index, digest]</c>, which change nothing, state versions <c>[3, version]</c>, changes of readers <c>[4, id, address]</c>, and state versions
+/// with the id of the founding <c>[5, version, id]</c>.
 /// </summary>
 /// <remarks>Thread-safe, because it has no state.</remarks>
 public static class EntryFormat
 {
     /// <summary>The newest supported format.</summary>
-    public const uint Newest = Reader;
+    public const uint Newest = Founding;
 
     private const uint Mutations = 1;
     private const uint Checkpoint = 2;
     private const uint StateVersion = 3;
     private const uint Reader = 4;
+    private const uint Founding = 5;
     private const int DigestLength = 16;
 
     // HeaderBytesMax covers the array header, the format, the time and the list header. MutationHeaderBytesMax covers the header of one mutation.
@@ -65,6 +67,23 @@ public static class EntryFormat
         w.WriteArrayHeader(2);
         w.Write(StateVersion);
         w.Write(version);
+        w.Flush();
+    }
+
+    /// <summary>Writes an entry that raises the state version, and sets <see cref="MembershipState.FoundingId"/> unless the state has one.</summary>
+    /// <param name="output">Receives the entry.</param>
+    /// <param name="version">The version, at least <see cref="MembershipState.FoundingIdSinceVersion"/>. Every voter must support it.</param>
+    /// <param name="foundingId">A random number other than 0.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The version is too old, or the id is 0.</exception>
+    public static void WriteFounding(IBufferWriter<byte> output, uint version, ulong foundingId)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(version, StateVersions.Founding);
+        ArgumentOutOfRangeException.ThrowIfZero(foundingId);
+        var w = new FieldWriter(output);
+        w.WriteArrayHeader(3);
+        w.Write(Founding);
+        w.Write(version);
+        w.Write(foundingId);
         w.Flush();
     }
 
@@ -116,6 +135,7 @@ public static class EntryFormat
                 (Checkpoint, 3) => new() { Checkpoint = ReadCheckpoint(ref r) },
                 (StateVersion, 2) => new() { StateVersion = r.ReadUInt32() },
                 (Reader, 3) => new() { Reader = RecordFormat.ReadReaderChange(ref r) },
+                (Founding, 3) => ReadFounding(ref r),
                 _ => throw new FormatViolationException("wrong number of fields"),
             };
             r.ReadEnd();
@@ -136,6 +156,10 @@ public static class EntryFormat
         return new(time, new(buffer, 0, count));
     }
 
+    private static EntryFrame ReadFounding(ref FieldReader r) => r.ReadUInt32() is >= StateVersions.Founding and var version
+        ? new() { StateVersion = version, FoundingId = RecordFormat.ReadFoundingId(ref r) }
+        : throw new FormatViolationException("state version of a founding");
+
     private static StateCheckpoint ReadCheckpoint(ref FieldReader r)
     {
         var index = r.ReadInt64();
@@ -145,8 +169,9 @@ public static class EntryFormat
     }
 }
 
-/// <summary>The content of an entry, with the mutations still encoded. Only one of the fields has a value.</summary>
-internal readonly record struct EntryFrame(EntryBatch? Batch, StateCheckpoint? Checkpoint, uint? StateVersion, ReaderChange? Reader = null);
+/// <summary>The content of an entry, with the mutations still encoded. Only one of the fields has a value, but a founding id comes with a version.</summary>
+internal readonly record struct EntryFrame(
+    EntryBatch? Batch, StateCheckpoint? Checkpoint, uint? StateVersion, ReaderChange? Reader = null, ulong? FoundingId = null);
 
 /// <summary>The encoded mutations of an entry, and the leader's time.</summary>
 internal readonly record struct EntryBatch(long Time, ArraySegment<ReadOnlyMemory<byte>> Mutations);

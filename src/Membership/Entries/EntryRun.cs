@@ -29,6 +29,7 @@ internal sealed class EntryRun(Draft state)
     {
         state.Term = term;
         if (entry.StateVersion > state.Header.StateVersion) ClusterClock.RaiseVersion(state, entry.StateVersion.Value);
+        if (entry.FoundingId is { } founding && state.Header.FoundingId == 0) state.Header.FoundingId = founding;
         if (entry.Reader is { } reader) state.ChangeReader(reader);
         if (entry.Batch is not { } batch) return new([], [], IsReadable: true) { Checkpoint = entry.Checkpoint };
 

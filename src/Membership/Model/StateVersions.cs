@@ -11,4 +11,7 @@ internal static class StateVersions
 
     /// <summary>Adds the list of readers.</summary>
     public const uint Readers = 8;
+
+    /// <summary>Adds the random id of the founding.</summary>
+    public const uint Founding = 9;
 }

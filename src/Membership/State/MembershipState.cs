@@ -16,6 +16,9 @@ public sealed class MembershipState
     /// <summary>The first state version that can list <see cref="Readers"/>.</summary>
     public const uint ReadersSinceVersion = StateVersions.Readers;
 
+    /// <summary>The first state version that can have a <see cref="FoundingId"/>.</summary>
+    public const uint FoundingIdSinceVersion = StateVersions.Founding;
+
     // New clusters start with the oldest version, because the founding replicas can have different library versions. The leader raises the version
     // when all replicas know a newer one.
     private const uint FoundingVersion = 1;
@@ -72,6 +75,12 @@ public sealed class MembershipState
     /// <summary>The id of the cluster.</summary>
     public string ClusterId => Header.ClusterId;
 
+    /// <summary>
+    /// A random number that tells this cluster from any other with the same <see cref="ClusterId"/>; 0 until the leader has chosen it. It never changes
+    /// afterwards.
+    /// </summary>
+    public ulong FoundingId => Header.FoundingId;
+
     /// <summary>The latest revision.</summary>
     public ulong Revision => Header.Revision;
 
@@ -103,7 +112,8 @@ public sealed class MembershipState
     public ReadOnlyMemory<byte> AuditHead => Header.AuditHead.Bytes.ToArray();
 
     /// <summary>
-    /// Returns the same state for another cluster, which continues independently. The digest differs, because it includes the cluster id.
+    /// Returns the same state for another cluster, which continues independently. The digest differs, because it includes the cluster id. The new
+    /// state has no <see cref="FoundingId"/> yet.
     /// </summary>
     /// <param name="clusterId">1 to 64 characters of <c>a-z 0-9 -</c>.</param>
     /// <exception cref="ArgumentException">The cluster id is invalid, or an entry is being applied to the state in place.</exception>
@@ -113,7 +123,7 @@ public sealed class MembershipState
         if (!TryMarkShared()) throw new ArgumentException("An entry is being applied to the state.", nameof(clusterId));
 
         // Signatures of the former cluster are invalid in the new one, so they need no time floor.
-        return new(Tables, Header with { ClusterId = clusterId, TimeFloor = 0 }, RecordSum, Limits, AppliedIndex, AppliedTerm);
+        return new(Tables, Header with { ClusterId = clusterId, FoundingId = 0, TimeFloor = 0 }, RecordSum, Limits, AppliedIndex, AppliedTerm);
     }
 
     /// <summary>Returns the same state, whose next nodes and networks get higher ids. A restore skips the ids that may have been issued after its backup.</summary>

@@ -13,7 +13,7 @@ internal static partial class RecordFormat
 {
     public static void Write(ref FieldWriter w, in StateHeader c)
     {
-        w.WriteArrayHeader(HeaderFieldsOf(c.StateVersion));
+        w.WriteArrayHeader(HeaderFieldsOf(c.StateVersion) + (c.FoundingId == 0 ? 0 : 1));
         w.Write(c.StateVersion);
         w.Write(c.ClusterId);
         w.Write(c.Revision);
@@ -33,13 +33,15 @@ internal static partial class RecordFormat
         w.Write(c.RenewalWait);
         w.Write(c.SigningKey);
         w.Write(c.FormerSigningKeyUntil);
+        if (c.FoundingId != 0) w.Write(c.FoundingId);
     }
 
     public static StateHeader ReadHeader(ref FieldReader r)
     {
         var fields = r.ReadArrayHeader(int.MaxValue);
         var version = r.ReadUInt32();
-        if (fields != HeaderFieldsOf(version)) throw new FormatViolationException("wrong number of fields");
+        var hasFoundingId = version >= StateVersions.Founding && fields == HeaderFieldsOf(version) + 1;
+        if (fields != HeaderFieldsOf(version) && !hasFoundingId) throw new FormatViolationException("wrong number of fields");
         var header = new StateHeader
         {
             StateVersion = version,
@@ -61,8 +63,11 @@ internal static partial class RecordFormat
             (header.SigningKey, header.FormerSigningKeyUntil) = (r.ReadUInt32(), r.ReadTime());
         }
 
+        if (hasFoundingId) header.FoundingId = ReadFoundingId(ref r);
         return MembershipState.IsClusterId(header.ClusterId) ? header : throw new FormatViolationException("cluster id");
     }
+
+    public static ulong ReadFoundingId(ref FieldReader r) => r.ReadUInt64() is not 0 and var id ? id : throw new FormatViolationException("founding id");
 
     private static int HeaderFieldsOf(uint stateVersion) =>
         stateVersion switch { < 2 => 10, < StateVersions.Transactions => 12, < StateVersions.Lifetimes => 13, _ => 17 };

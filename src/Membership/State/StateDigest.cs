@@ -52,11 +52,15 @@ public readonly record struct StateSummary(
     /// </summary>
     public long? TimeToNextEnd { get; init; }
 
+    /// <inheritdoc cref="MembershipState.FoundingId"/>
+    public ulong FoundingId { get; init; }
+
     internal static StateSummary Of(MembershipState state) =>
         new(state.AppliedIndex, state.AppliedTerm, state.Revision, state.ClusterTime, state.Version, state.Digest)
         {
             MembersOfDeleted = state.Tables.MembersOfDeleted,
             TimeToNextEnd = state.TimeToNextEnd,
+            FoundingId = state.FoundingId,
         };
 }
 

@@ -116,6 +116,9 @@ internal struct StateHeader
     /// <summary>The cluster time until which the previous signing key is published, in Unix ms.</summary>
     public long FormerSigningKeyUntil;
 
+    /// <summary>The random id of the founding; 0 until the leader has chosen it. Used since state version 9.</summary>
+    public ulong FoundingId;
+
     /// <summary>The highest network id that was assigned.</summary>
     public ushort LastNetworkId;
 

@@ -35,7 +35,7 @@ public sealed class RecoveryTests(ITestOutputHelper output)
         Assert.Equal(group.Addresses, survivor.Voters.OrderBy(voter => voter.Id));
         Assert.Equal([group.AddressOf("r1")], founded.Cluster.Replicas);
         var skipped = survivor.Replay.State.WithSkippedIds(RestoreOptions.UsuallySkippedNodeIds, RestoreOptions.UsuallySkippedNetworkIds);
-        Assert.Equal(skipped.Digest, founded.State.WithClusterId("old").Digest);
+        Assert.Equal(skipped.WithClusterId("new").Digest, founded.State.Digest);
         Assert.All(Former, name => Assert.True(Path.Exists(Path.Combine(founded.Aside!, name)), name));
 
         var refused = await Assert.ThrowsAsync<DataFolderException>(() => group.StartAsync("r1", bootstrap: false));
@@ -139,7 +139,7 @@ public sealed class RecoveryTests(ITestOutputHelper output)
             Assert.Equal(OfflineProblem.FolderUnfinished, Assert.Throws<OfflineException>(() => OfflineReplica.Open(layout.Path)).Problem);
             var (again, founded) = await Recovery.RunAsync(layout.Path, "new");
             Assert.Null(again);
-            Assert.Equal(stopped.Last.Digest, founded.State.WithClusterId("alpha").Digest);
+            Assert.Equal(stopped.Last.WithClusterId("new").Digest, founded.State.Digest);
             var former = Path.Combine(layout.Path, "former-x");
             Assert.All(Former.Append("evidence"), name => Assert.True(Path.Exists(Path.Combine(former, name)), $"{killedAt}: {name}"));
             Assert.False(Path.Exists(layout.UnfinishedPath));

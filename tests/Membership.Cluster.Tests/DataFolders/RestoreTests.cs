@@ -38,13 +38,15 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
         {
             var founded = await Restore.IntoAsync(backup, group.FolderOf(replica.Id), new("new", replica.Id, [.. group.Addresses], null), sameIds, default);
             Assert.Equal((backup.Header.Revision, backup.Header.Index), (founded.State.Revision, founded.State.AppliedIndex));
-            Assert.Equal(backup.Header.Digest, founded.State.WithClusterId("old").Digest);
+            Assert.Equal(backup.State.WithClusterId("new").Digest, founded.State.Digest);
             Assert.Null(founded.Aside);
         }
 
         await Task.WhenAll(group.Addresses.Select(replica => group.StartAsync(replica.Id, bootstrap: false)));
         var next = await group.LeaderAsync();
-        Assert.All(group.Running, replica => Assert.Equal(backup.Header.Digest, replica.State.WithClusterId("old").Digest));
+        Assert.All(group.Running, replica => Assert.Equal(backup.State.WithClusterId("old").Digest, replica.State.WithClusterId("old").Digest));
+        await Wait.UntilAsync(() => next.State.FoundingId != 0, "a founding id");
+        Assert.NotEqual(backup.State.FoundingId, next.State.FoundingId);
 
         // Repeated requests return the old cluster's outcomes, and nothing is applied twice.
         for (var i = 0; i < requests.Length; i++) Assert.Equal(outcomes[i] with { Repeated = true }, await next.ProposeAsync(requests[i]));

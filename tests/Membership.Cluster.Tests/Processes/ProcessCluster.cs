@@ -18,6 +18,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     private readonly SortedDictionary<string, ReplicaPorts> _ports = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, ReplicaProcess> _processes = new(StringComparer.Ordinal);
 
+    private readonly Dictionary<string, string[]> _ownArguments = [];
     private readonly string[] _more;
     private readonly string[] _first;
     private string? _program;
@@ -43,7 +44,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public static Task<ProcessCluster> StartAsync(string clusterId, params string[] more) => StartAsync(clusterId, program: null, [], more);
 
     /// <summary>Starts all three replicas with the program of an earlier release.</summary>
-    public static Task<ProcessCluster> StartFormerAsync(string clusterId, string program) => StartAsync(clusterId, program, [], []);
+    public static Task<ProcessCluster> StartFormerAsync(string clusterId, string program, params string[] more) => StartAsync(clusterId, program, [], more);
 
     /// <summary>Starts all three replicas with the leader job of <c>Membership.FaultReplica</c>.</summary>
     public static Task<ProcessCluster> StartWithJobAsync(string clusterId) =>
@@ -86,10 +87,13 @@ internal sealed class ProcessCluster : IAsyncDisposable
 
     /// <summary>Stops a replica and starts this build's program on its data folder.</summary>
     /// <returns>A task that completes when the replica has applied every entry that any replica had applied at its start.</returns>
-    public async Task UpgradeAsync(string id, TimeSpan limit)
+    public Task UpgradeAsync(string id, TimeSpan limit, params string[] arguments) => ReplaceAsync(id, program: null, limit, arguments);
+
+    /// <summary>Restarts a replica on its folder with another program and further arguments, and waits until it has caught up.</summary>
+    public async Task ReplaceAsync(string id, string? program, TimeSpan limit, params string[] arguments)
     {
         await _processes[id].DisposeAsync();
-        _program = null;
+        (_program, _ownArguments[id]) = (program, arguments);
         Restart(id);
         var applied = (await StatusesAsync()).Max(status => status?.AppliedIndex ?? 0);
         await WaitForAsync(statuses => statuses.Any(status => status?.ReplicaId == id && status.AppliedIndex >= applied), $"{id} to catch up", limit);
@@ -131,7 +135,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
         [
             .. _first, "--id", id, "--cluster", _clusterId, "--replicas", ReplicaPorts.List(_ports), "--data", FolderOf(id),
             "--secret-file", SecretFile, "--election-ms", "500-1000",
-            "--listen-wire", $"{WireOf(id)}", .. _more,
+            "--listen-wire", $"{WireOf(id)}", .. _more, .. _ownArguments.GetValueOrDefault(id, []),
         ];
         if (!_more.Contains("--snapshot-bytes")) arguments.AddRange("--snapshot-bytes", "1048576");
         if (bootstrap) arguments.Add("--bootstrap");

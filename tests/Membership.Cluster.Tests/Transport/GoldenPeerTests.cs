@@ -17,7 +17,7 @@ public sealed class GoldenPeerTests
         Revision = 60_000, Digest = [1, 2, 3], NewestStateVersion = 8, HasDiverged = true, IsVoter = true, IsReader = true, Source = "c", AgeMs = 9,
         MissingVote = "has_moved", HasClockSkew = true, IsDiskPaused = true, SnapshotIndex = 400, SnapshotTime = 1_763_900_000_123, StateVersion = 4,
         SecretId = "secret", PeerKeyId = "key", AdminTokens = "tokens", WeakTokens = 2, ClientAddress = "host:1", CertificateUntil = 1_863_900_000_123,
-        Renewal = "soon", IsClosed = true, Fault = "fault",
+        Renewal = "soon", IsClosed = true, Fault = "fault", HeldStateVersion = 10, FoundingId = 0x8123456789abcdef,
     };
 
     private static readonly PullRequest Pull = new(70_000, 3, 65_536) { Offset = 4, VotersIndex = 5, WantsConfirmation = true, PauseMs = 6 };

@@ -9,6 +9,17 @@ public sealed class HealthCheckTests
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.FromUnixTimeSeconds(1_763_900_000);
 
+    [Theory]
+    [InlineData(8u, "follower", "holds the state version at 8")]
+    [InlineData(9u, "follower", "came too late")]
+    [InlineData(8u, "reader", "only voters")]
+    public void A_hold_is_shown_as_advice(uint version, string role, string text)
+    {
+        var progress = new ReplicaProgress { Term = 1, CommitIndex = 1, AppliedIndex = 1, Lag = 0, Revision = 1, Digest = "d", SnapshotIndex = 0, Version = version };
+        var replica = new ReplicaAnswer { Replica = "a", RaftAddress = "a:1", PeerAddress = "a:1", Role = role, Health = [], Progress = progress, HeldVersion = 8 };
+        Assert.True(Assert.Single(HealthCheck.OfCluster([replica]), check => check.Problem?.Contains(text, StringComparison.Ordinal) is true).IsOk);
+    }
+
     [Fact]
     public void Removed_replica_is_not_a_problem() => Assert.All(
         HealthCheck.OfCluster([Replica("a", "leader"), Replica("c", "removed", "no_vote")]), check => Assert.Null(check.Problem));

@@ -18,6 +18,8 @@ public sealed class GoldenTests
 
     private static readonly StateCheckpoint Checkpoint = new(123_456_789, new(new(0x0123456789abcdef, 0xfedcba9876543210)));
 
+    private static readonly byte[] Founding = Written(output => EntryFormat.WriteFounding(output, 9, 0x8123456789abcdef));
+
     private static readonly Dictionary<string, byte[][]> Stories = new()
     {
         ["story"] = GoldenStory.Log,
@@ -25,6 +27,7 @@ public sealed class GoldenTests
         ["story.version5"] = GoldenStory.LogOfVersion5,
         ["story.version7"] = GoldenStory.LogOfVersion7,
         ["story.version8"] = GoldenStory.LogOfVersion8,
+        ["story.version9"] = [.. GoldenStory.LogOfVersion8, Founding],
     };
 
     public static TheoryData<string> StoryNames => [.. Stories.Keys];
@@ -80,6 +83,7 @@ public sealed class GoldenTests
         GoldenFile.Demand("entry.three_mutations", Entry("register_node.by_key", "create_network.most", "respond_invite.accept"));
         GoldenFile.Demand("entry.checkpoint", Written(output => EntryFormat.WriteCheckpoint(output, Checkpoint)));
         GoldenFile.Demand("entry.state_version", Written(output => EntryFormat.WriteStateVersion(output, 2)));
+        GoldenFile.Demand("entry.founding", Founding);
     }
 
     // Tests a buffer that is too small, and one that still has items of an earlier entry.
@@ -248,6 +252,16 @@ public sealed class GoldenTests
     {
         var t = Play(GoldenStory.LogOfVersion7).Tables;
         Assert.Equal((2, 1, 2, 1), (t.Ends.Nodes.Count, t.Ends.Members.Count, t.Joins.Keys.Count, t.Joins.Requests.Count));
+    }
+
+    [Fact]
+    public void The_first_founding_id_stays_until_the_state_goes_to_another_cluster()
+    {
+        var state = Play([Founding, Written(output => EntryFormat.WriteFounding(output, 9, 7))]);
+        Assert.Equal((9u, 0x8123456789abcdef), (state.Version, state.FoundingId));
+        Assert.Equal(state.FoundingId, SnapshotReader.Read(new MemoryStream(Snapshot(state))).FoundingId);
+        Assert.NotEqual(state.Digest, Play([Written(output => EntryFormat.WriteFounding(output, 9, 7))]).Digest);
+        Assert.Equal(0ul, state.WithClusterId(state.ClusterId).FoundingId);
     }
 
     private static string FileOfEvent(string name) => GoldenEvents.All[name] is ValueEvent ? $"trail.{name}" : $"event.{name}";

@@ -92,8 +92,7 @@ internal static class PeerHandshake
             var check = new CertificateCheck(null, TimeProvider.System);
             if (stream is SslStream secured)
                 await SecureAsync(check, token => secured.AuthenticateAsServerAsync(tls!.ServerOptions(check), token), timeout, time, cancellationToken);
-            var (peer, protocol) = await Preamble.AcceptAsync(stream, protocols, self, peer => Admit(stream, peer), timeout, time, cancellationToken);
-            return new(stream, peer, protocol);
+            return await Preamble.AcceptAsync(stream, protocols, self, peer => Admit(stream, peer), timeout, time, cancellationToken);
         }
         catch (PreambleCutException e) when (stream is SslStream)
         {

@@ -54,7 +54,7 @@ internal sealed record PeerStatus
     /// <summary>The digest of the state: 16 bytes, big-endian; empty while the replica does not take part in the cluster.</summary>
     public byte[] Digest { get; init; } = [];
 
-    /// <summary>The newest state version that the replica supports; 0 when not reported.</summary>
+    /// <summary>The newest state version that the replica supports and its hold allows; 0 when not reported.</summary>
     public uint NewestStateVersion { get; init; }
 
     /// <summary>True when the state differs, or may differ, from that of the majority. Such a replica does not serve its state.</summary>
@@ -119,6 +119,12 @@ internal sealed record PeerStatus
     /// <summary>The fault that stopped the replica; null when there is none.</summary>
     public string? Fault { get; init; }
 
+    /// <summary>The value of <see cref="MembershipReplicaOptions.HoldStateVersion"/>; null when there is none, or when not reported.</summary>
+    public uint? HeldStateVersion { get; init; }
+
+    /// <summary>The founding id in the replica's state; 0 when there is none, or when not reported.</summary>
+    public ulong FoundingId { get; init; }
+
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PeerStatus> Format = new PeerRecord<PeerStatus>(new() { ReplicaId = "", Incarnation = 0 })
         .With("ReplicaId", OptionalText, s => s.ReplicaId, (s, value) => s with { ReplicaId = value ?? "" })
@@ -157,6 +163,8 @@ internal sealed record PeerStatus
         .With("IsReader", Flag, s => s.IsReader, (s, value) => s with { IsReader = value })
         .With("Source", OptionalText, s => s.Source, (s, value) => s with { Source = value })
         .With("AgeMs", OptionalNumber(I64), s => s.AgeMs, (s, value) => s with { AgeMs = value })
+        .With("HeldStateVersion", OptionalNumber(U32), s => s.HeldStateVersion, (s, value) => s with { HeldStateVersion = value })
+        .With("FoundingId", U64, s => s.FoundingId, (s, value) => s with { FoundingId = value })
         .Build(s => s.ReplicaId.Length > 0 ? null : "a status without a replica id");
 }
 

@@ -23,8 +23,9 @@ internal enum PreambleProtocol : byte
 /// </summary>
 /// <remarks>
 /// Layout: <c>MBRLINK</c>, format (1 byte), protocol (1), length of the cluster id (1) and of the replica id (1), incarnation (8, big-endian), cluster id,
-/// replica id. If 64 is added to the protocol, the connecting end continues with the random bytes of a <see cref="PeerProof"/>. Nothing beyond that is read
-/// from the stream. Thread-safe.
+/// replica id. If 128 is added to the protocol, the founding id follows (8, big-endian). The accepting end sends its own only to a caller that has sent
+/// one, because release 0.4.0 would refuse it. If 64 is added, the connecting end continues with the random bytes of a <see cref="PeerProof"/>. Nothing
+/// beyond that is read from the stream. Thread-safe.
 /// </remarks>
 internal static class Preamble
 {
@@ -32,6 +33,7 @@ internal static class Preamble
     private const int HeaderLength = 19;
     private const int IdBytesMax = 64;
     private const byte WithProof = 64;
+    private const byte WithFounding = 128;
 
     private static ReadOnlySpan<byte> Magic => "MBRLINK"u8;
 
@@ -63,12 +65,13 @@ internal static class Preamble
             var nonce = proof is null ? [] : RandomNumberGenerator.GetBytes(PeerProof.NonceBytes);
             try
             {
-                await WriteAsync(stream, protocol, self, nonce, token);
-                var (peer, _, _) = await ReadAsync(stream, [protocol], token);
+                await WriteAsync(stream, protocol, self, self.Founding?.Id ?? 0, nonce, token);
+                var (peer, _, _, founding) = await ReadAsync(stream, [protocol], token);
                 Check(self, peer);
                 if (expectedReplica is not null && peer.ReplicaId != expectedReplica)
                     throw new PreambleException($"replica {expectedReplica} expected, {peer} found");
                 if (proof is not null) await proof.ConnectAsync(stream, nonce, self, peer, token);
+                self.Founding?.CheckCalled(peer, founding);
                 return peer;
             }
             catch (IOException)
@@ -89,9 +92,9 @@ internal static class Preamble
     /// <param name="timeout">The time limit.</param>
     /// <param name="time">The clock.</param>
     /// <param name="cancellationToken">Cancels the exchange.</param>
-    /// <returns>The identity of the other end and its protocol.</returns>
+    /// <returns>The stream to use from now on, the identity of the other end, and its protocol.</returns>
     /// <inheritdoc cref="ConnectAsync"/>
-    public static Task<(PeerIdentity Peer, PreambleProtocol Protocol)> AcceptAsync(
+    public static Task<PeerLink> AcceptAsync(
         Stream stream,
         IReadOnlyList<PreambleProtocol> protocols,
         PeerIdentity self,
@@ -103,16 +106,19 @@ internal static class Preamble
         time,
         async token =>
         {
-            var (peer, protocol, isProven) = await ReadAsync(stream, protocols, token);
+            var (peer, protocol, isProven, founding) = await ReadAsync(stream, protocols, token);
             admit(peer);
             if (isProven && self.Proof is null) throw new PreambleException($"{peer} proves that it has a key, but this replica has none");
             if (!isProven && self.Proof is { IsRequired: true }) throw new PreambleException($"{peer} does not prove that it has the cluster's key");
             var nonce = new byte[isProven ? PeerProof.NonceBytes : 0];
             await stream.ReadExactlyAsync(nonce, token);
-            await WriteAsync(stream, protocol, self, [], token);
+            await WriteAsync(stream, protocol, self, founding == 0 ? 0 : self.Founding?.Id ?? 0, [], token);
             Check(self, peer);
             if (isProven) await self.Proof!.AcceptAsync(stream, nonce, self, peer, token);
-            return (peer, protocol);
+
+            // The proof comes first, because the call of another founding can stop this replica.
+            var link = new PeerLink(stream, peer, protocol);
+            return self.Founding?.CheckCaller(link, founding) ?? link;
         },
         cancellationToken);
 
@@ -144,22 +150,24 @@ internal static class Preamble
     }
 
     private static async ValueTask WriteAsync(
-        Stream stream, PreambleProtocol protocol, PeerIdentity self, byte[] nonce, CancellationToken cancellationToken)
+        Stream stream, PreambleProtocol protocol, PeerIdentity self, ulong founding, byte[] nonce, CancellationToken cancellationToken)
     {
-        var bytes = new byte[HeaderLength + self.ClusterId.Length + self.ReplicaId.Length + nonce.Length];
+        var idsEnd = HeaderLength + self.ClusterId.Length + self.ReplicaId.Length;
+        var bytes = new byte[idsEnd + (founding == 0 ? 0 : sizeof(ulong)) + nonce.Length];
         Magic.CopyTo(bytes);
         bytes[7] = Format;
-        bytes[8] = (byte)((int)protocol + (nonce.Length > 0 ? WithProof : 0));
+        bytes[8] = (byte)((int)protocol + (nonce.Length > 0 ? WithProof : 0) + (founding == 0 ? 0 : WithFounding));
         bytes[9] = (byte)self.ClusterId.Length;
         bytes[10] = (byte)self.ReplicaId.Length;
         BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(11), self.Incarnation);
         Encoding.ASCII.GetBytes(self.ClusterId + self.ReplicaId, bytes.AsSpan(HeaderLength));
+        if (founding != 0) BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(idsEnd), founding);
         nonce.CopyTo(bytes, bytes.Length - nonce.Length);
         await stream.WriteAsync(bytes, cancellationToken);
         await stream.FlushAsync(cancellationToken);
     }
 
-    private static async ValueTask<(PeerIdentity Peer, PreambleProtocol Protocol, bool IsProven)> ReadAsync(
+    private static async ValueTask<(PeerIdentity Peer, PreambleProtocol Protocol, bool IsProven, ulong Founding)> ReadAsync(
         Stream stream, IReadOnlyList<PreambleProtocol> protocols, CancellationToken cancellationToken)
     {
         var header = new byte[HeaderLength];
@@ -170,16 +178,18 @@ internal static class Preamble
         await stream.ReadExactlyAsync(header.AsMemory(Magic.Length), cancellationToken);
         if (header[7] != Format) throw new PreambleException($"preamble of format {header[7]}");
         var isProven = (header[8] & WithProof) != 0;
-        var protocol = (PreambleProtocol)(header[8] & ~WithProof);
+        var protocol = (PreambleProtocol)(header[8] & ~(WithProof | WithFounding));
         if (!protocols.Contains(protocol)) throw new PreambleException($"a preamble of protocol {header[8]} at the port of {protocols[0]}");
         if (header[9] > IdBytesMax || header[10] > IdBytesMax) throw new PreambleException("id too long");
-        var ids = new byte[header[9] + header[10]];
+        var hasFounding = (header[8] & WithFounding) != 0;
+        var ids = new byte[header[9] + header[10] + (hasFounding ? sizeof(ulong) : 0)];
         await stream.ReadExactlyAsync(ids, cancellationToken);
         try
         {
             var cluster = Encoding.ASCII.GetString(ids, 0, header[9]);
             var replica = Encoding.ASCII.GetString(ids, header[9], header[10]);
-            return (new(cluster, replica, BinaryPrimitives.ReadUInt64BigEndian(header.AsSpan(11))), protocol, isProven);
+            var founding = hasFounding ? BinaryPrimitives.ReadUInt64BigEndian(ids.AsSpan(^sizeof(ulong))) : 0;
+            return (new(cluster, replica, BinaryPrimitives.ReadUInt64BigEndian(header.AsSpan(11))), protocol, isProven, founding);
         }
         catch (ArgumentException)
         {
