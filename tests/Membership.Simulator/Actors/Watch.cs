@@ -29,6 +29,9 @@ internal sealed class Watch(SimulatedCluster cluster, EventRecord record, GuestR
         {
             await cluster.WaitAsync(10, 200);
             if (cluster.Chance.Pick(cluster.InUse).Life is not { Serves: true } life) continue;
+
+            // The first events are often gone, so a watch from the beginning receives a state.
+            if (cluster.Chance.OneIn(4)) _next = 0;
             try
             {
                 await ReadAsync(life);
