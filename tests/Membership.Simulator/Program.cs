@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Membership.Simulator;
+using Membership.Simulator.Schedules;
 
 const string Usage = """
     Runs whole clusters in virtual time. The same seed gives the same run.
@@ -8,6 +9,8 @@ const string Usage = """
       seeds FIRST COUNT   runs seeds, and prints the end of the trace of each one that fails
       hashes SEED...      prints the hash of each run's traffic
       trace SEED          prints the whole trace of a run
+      schedules FIRST COUNT [NAME]
+                          runs the fixed schedules with these seeds; with a name, also prints the trace of a failure
       plant SOURCE        writes the planted faults into a copy of the folder src
       faults COUNT [NAME] with such a library, looks for each fault in this number of seeds
     """;
@@ -26,6 +29,8 @@ switch (args.FirstOrDefault(), numbers)
         return 0;
     case ("trace", [>= 0 and var seed]):
         return Simulation.Run(seed, folder, Console.Out).Violation is null ? 0 : 1;
+    case ("schedules", [>= 0 and var first, > 0 and var count, ..]):
+        return RunSchedules(Enumerable.Range(first, count), args.ElementAtOrDefault(3));
     case ("plant", [_]):
         foreach (var fault in PlantedFault.All) File.WriteAllText(Path.Combine(args[1], fault.File), fault.Plant(File.ReadAllText(Path.Combine(args[1], fault.File))));
         return 0;
@@ -52,6 +57,21 @@ int RunSeeds(int first, int count)
     Console.WriteLine(string.Join(", ", counts.Select(kind => $"{kind.Value} {kind.Key}")));
     Console.WriteLine($"{passed} seeds passed, {failed} failed, in {clock.Elapsed.TotalSeconds:F0} s");
     return failed == 0 ? 0 : 1;
+}
+
+int RunSchedules(IEnumerable<int> seeds, string? name)
+{
+    var (passed, failed) = (0, 0);
+    foreach (var schedule in Schedule.All.Where(schedule => schedule.Name.Contains(name ?? "", StringComparison.Ordinal)))
+    {
+        var (seed, violation) = seeds.Select(seed => (seed, schedule.Run(seed, folder, null).Violation)).FirstOrDefault(run => run.Violation is not null);
+        _ = violation is null ? passed++ : failed++;
+        if (violation is not null && name is not null) schedule.Run(seed, folder, Console.Out);
+        Console.WriteLine($"{schedule.Name}: {(violation is null ? "passed" : $"seed {seed} failed: {violation.Split('\n')[0]}")}");
+    }
+
+    Console.WriteLine($"{passed} schedules passed, {failed} failed");
+    return passed > 0 && failed == 0 ? 0 : 1;
 }
 
 bool Find(PlantedFault fault, int count)

@@ -35,13 +35,17 @@ internal sealed class Simulation
     /// <param name="seed">Determines the whole run.</param>
     /// <param name="folder">An unused path for the data folders.</param>
     /// <param name="output">Receives the trace; null for none.</param>
-    public static SimulationResult Run(int seed, string folder, TextWriter? output)
+    public static SimulationResult Run(int seed, string folder, TextWriter? output) =>
+        Run(seed, folder, output, hasReaders: seed % SeedsPerReaderRun == 0, cluster => new Simulation(cluster).Run());
+
+    /// <summary>Runs any story on a new cluster, and removes the cluster afterwards.</summary>
+    public static SimulationResult Run(int seed, string folder, TextWriter? output, bool hasReaders, Action<SimulatedCluster> play)
     {
         var (time, chance) = (new VirtualTime(), new Chance(seed));
-        var cluster = new SimulatedCluster(time, chance, new(time, output), folder, hasReaders: seed % SeedsPerReaderRun == 0);
+        var cluster = new SimulatedCluster(time, chance, new(time, output), folder, hasReaders);
         try
         {
-            new Simulation(cluster).Run();
+            play(cluster);
             return new(null, cluster.Trace);
         }
         catch (Exception e)

@@ -43,6 +43,14 @@ public sealed class SimulatorTests(ITestOutputHelper output)
 
     private async Task<string[]> RunAsync(string command, params int[] numbers)
     {
+        var (exitCode, lines) = await StartAsync(command, numbers);
+        output.WriteLine(string.Join(Environment.NewLine, lines));
+        Assert.Equal(0, exitCode);
+        return lines;
+    }
+
+    internal static async Task<(int ExitCode, string[] Lines)> StartAsync(string command, params int[] numbers)
+    {
         var program = Path.Combine(AppContext.BaseDirectory, "Membership.Simulator.dll");
         var start = new ProcessStartInfo("dotnet", [program, command, .. numbers.Select(number => number.ToString(CultureInfo.InvariantCulture))])
         {
@@ -51,8 +59,6 @@ public sealed class SimulatorTests(ITestOutputHelper output)
         using var process = Process.Start(start)!;
         var text = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
-        output.WriteLine(text);
-        Assert.Equal(0, process.ExitCode);
-        return text.TrimEnd().Split(Environment.NewLine);
+        return (process.ExitCode, text.TrimEnd().Split(Environment.NewLine));
     }
 }

@@ -1,0 +1,41 @@
+using Membership.Simulator.Rules;
+using Membership.Simulator.World;
+
+namespace Membership.Simulator.Schedules;
+
+/// <summary>A fixed order of faults and requests, with the behaviour that it must cause. The seed varies only delays and timeouts.</summary>
+/// <param name="Name">The group and the expected behaviour.</param>
+/// <param name="Play">Plays the schedule.</param>
+internal sealed record Schedule(string Name, Func<Stage, Task> Play)
+{
+    private static readonly TimeSpan LengthMax = TimeSpan.FromMinutes(2);
+
+    public static IReadOnlyList<Schedule> All { get; } =
+    [
+        .. Group("election", ElectionSchedules.All), .. Group("disruption", DisruptionSchedules.All), .. Group("transfer", TransferSchedules.All),
+        .. Group("read", ReadSchedules.All), .. Group("expiry", ExpirySchedules.All),
+    ];
+
+    /// <summary>Plays the schedule under the safety rules. The parameters are those of <see cref="Simulation.Run(int, string, TextWriter)"/>.</summary>
+    public SimulationResult Run(int seed, string folder, TextWriter? output) => Simulation.Run(seed, folder, output, hasReaders: true, cluster =>
+    {
+        var (stage, rules, readerRules) = (new Stage(cluster), new RaftRules(cluster), new ReaderRules(cluster));
+        Task? story = null;
+        cluster.Time.After(TimeSpan.Zero, () =>
+        {
+            cluster.Chance.SeedShared();
+            story = Play(stage);
+        });
+        cluster.Time.Run(() =>
+        {
+            rules.Check();
+            readerRules.Check();
+            stage.AfterStep();
+            if (cluster.Time.Now > LengthMax) throw new ViolationException("The schedule does not end.");
+            return story is not { IsCompleted: true };
+        });
+        story!.GetAwaiter().GetResult();
+    });
+
+    private static IEnumerable<Schedule> Group(string group, IEnumerable<Schedule> schedules) => schedules.Select(one => one with { Name = $"{group}: {one.Name}" });
+}
