@@ -11,7 +11,7 @@ internal static partial class ReplicaLog
     public static partial void TimeoutsFollowDisks(this ILogger logger, long milliseconds, int times);
 
     /// <summary>No leader has sent a request for an election timeout. Repeated attempts are logged every ten seconds.</summary>
-    [LoggerMessage(203, LogLevel.Information, "No leader is heard in term {Term}. This replica asks for pre-votes.")]
+    [LoggerMessage(203, LogLevel.Information, "No leader sends requests in term {Term}. This replica asks for pre-votes.")]
     public static partial void AsksForPreVotes(this ILogger logger, long term);
 
     /// <summary>Another voter takes over. This replica lets the others stand for election first while the cause lasts.</summary>
