@@ -203,7 +203,8 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
             var stamp = await _session.BeginAsync(cancel) with { OmitsTime = omitsTime };
             try
             {
-                var request = Seal(Explain(change.Command), KeyedId is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
+                var key = KeyedId ?? (change.Command.CreatesKey ? RequestId.ForKey(RandomNumberGenerator.GetHexString(32)) : null);
+                var request = Seal(Explain(change.Command), key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
                 var result = await _sender.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel);
                 if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
                     return ToOutcome(result, change.Read, new(request, change.Read));

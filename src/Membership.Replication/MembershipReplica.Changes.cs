@@ -41,12 +41,13 @@ public sealed partial class MembershipReplica
     public Task<Outcome> ProposeAsync(Proposal proposal, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(proposal);
-        return proposal.CheckShape() is { } shape ? Task.FromResult(shape.ToOutcome()) : ProposeAsync(proposal.WithFingerprint(), canGoElsewhere: false, token);
+        if (proposal.CheckShape() is { } shape) return Task.FromResult(shape.ToOutcome());
+        return proposal.Fingerprint == default ? ProposeWithFingerprintAsync(proposal, token) : ProposeAsync(proposal, canGoElsewhere: false, token);
     }
 
     /// <summary>
     /// Proposes a change under an idempotency key. A repeated call with the same key returns the first outcome, on any replica and for 24 hours. The same key
-    /// with another change is rejected with <see cref="Code.RequestIdReused"/>.
+    /// with another change is rejected with <see cref="Code.RequestIdReused"/>. <c>IMembership.WithIdempotencyKey</c> and remote clients have the same keys.
     /// </summary>
     /// <param name="idempotencyKey">Any text of 1 to 256 UTF-8 bytes, such as a UUID.</param>
     /// <param name="mutation">The change.</param>
@@ -103,6 +104,9 @@ public sealed partial class MembershipReplica
             ? ProposeSlowlyAsync(proposal, canGoElsewhere, token)
             : SendAsync(proposal, canGoElsewhere, token);
     }
+
+    private Task<Outcome> ProposeWithFingerprintAsync(Proposal proposal, CancellationToken token) =>
+        KeyedProposals.SendAsync(proposal, sent => ProposeAsync(sent, canGoElsewhere: false, token), token);
 
     // This is a method of its own, so that other proposals do not allocate its closure.
     private Task<Outcome> InterceptAsync(ProposalInterceptor intercept, Proposal proposal, bool canGoElsewhere, CancellationToken token) =>

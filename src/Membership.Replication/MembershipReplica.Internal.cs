@@ -40,6 +40,9 @@ public sealed partial class MembershipReplica
     /// <summary>The keys and tokens of the present <see cref="State"/>.</summary>
     internal CredentialRecords Credentials => new(Serving.Store);
 
+    /// <summary>Proposes changes with an idempotency key.</summary>
+    internal KeyedProposals KeyedProposals => Engine.Proposals.Checks.Keyed;
+
     /// <summary>Lets a test cluster fail proposals. Lanes do not use it.</summary>
     internal ProposalInterceptor? Intercept { get; set; }
 

@@ -24,10 +24,11 @@ internal static partial class Changes
     {
         ArgumentNullException.ThrowIfNull(key);
         var (tags, lifetime) = (key.Tags.ToArray(), SecondsOf(key.MemberLifetime));
-        return Of(
+        var change = Of(
             "create_join_key",
             f => f.Write(network).Write("label", key.Label).Write(key.Expiry).Write("uses", key.Uses).Write("tags", tags).Write(FieldNames.MemberLifetime, lifetime),
             a => new CreatedJoinKey(a.Network(), a.UInt32(FieldNames.KeyId), a.OptionalText(FieldNames.Key) ?? ""));
+        return change with { Command = change.Command with { CreatesKey = true } };
     }
 
     public static Change<uint> RevokeJoinKey(NetworkRef network, uint keyId) =>

@@ -157,7 +157,7 @@ public sealed class Transaction
         Change<object>[] steps = [.. _steps.Select(step => step(cluster))];
         Condition[] conditions = [.. _conditions];
         var command = new WireCommand("run_transaction", f => f.WriteSteps(steps.Select(step => step.Command)).Write(conditions));
-        return new(command with { ShowsKey = steps.Any(step => step.Command.ShowsKey) }, Read);
+        return new(command with { ShowsKey = steps.Any(step => step.Command.ShowsKey), CreatesKey = steps.Any(step => step.Command.CreatesKey) }, Read);
 
         TransactionResult Read(AnswerReader a)
         {

@@ -14,6 +14,9 @@ internal sealed record WireCommand(string Type, Action<RequestWriter> Write)
     /// <summary>True when the fields have a join key, which needs the same protection as a token.</summary>
     public bool ShowsKey { get; init; }
 
+    /// <summary>True when the answer has the text of a new join key. Anyone who can guess the request id could get the text by a repetition.</summary>
+    public bool CreatesKey { get; init; }
+
     /// <summary>True for a query that a node may ask without a signature, on a connection that remembers the node.</summary>
     public bool IsPlainQuery { get; init; }
 

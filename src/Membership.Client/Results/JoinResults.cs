@@ -24,7 +24,8 @@ public sealed record NewJoinKey
 /// <summary>A new join key. No later query shows its text.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="KeyId">The id, by which the key is listed and revoked.</param>
-/// <param name="Key">The text that a node needs to join. It is empty in the answer to a dry run.</param>
+/// <param name="Key">The text that a node needs to join.
+/// It is empty in the answer to a dry run, and to a repetition with a replaced key or an old signature.</param>
 public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
 {
     /// <summary>Returns a text without the secret.</summary>

@@ -6,7 +6,8 @@ namespace Membership.Protocol.Requests;
 
 /// <summary>
 /// The part of a request by which a replica recognizes a repetition. For a signed request it is the payload. For any other request it is the received bytes
-/// without the fields <c>admin_token</c> and <c>signature</c>. For a request with an idempotency key, it is the command with its own fields.
+/// without the fields <c>admin_token</c> and <c>signature</c>. For a request with an idempotency key, it is the command with its own fields. Since state
+/// version 9, this last form only recognizes keys that an earlier version has stored.
 /// </summary>
 /// <remarks>Source: command specification, section 5. The object refers to the received bytes, which must not change while the object is used.</remarks>
 public sealed class RequestContent
@@ -40,6 +41,10 @@ public sealed class RequestContent
         static ReadOnlyMemory<byte>[] PartsOf(string name, ReadOnlyMemory<byte> value) =>
             [Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{name.Length}:{name}{value.Length}:")), value];
     }
+
+    /// <summary>Returns a content that consists of texts.</summary>
+    internal static RequestContent OfTexts(IEnumerable<string> texts) =>
+        new([.. texts.Select(static text => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"text {text.Length}:{text}")))]);
 
     private static ReadOnlyMemory<byte>[] Without(ReadOnlyMemory<byte> json, Range field) => [json[..field.Start], json[field.End..]];
 }

@@ -11,9 +11,9 @@ namespace Membership.Registry.Handling;
 /// <summary>Proposes the mutation of a request, and answers with its outcome.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class MutationHandler(
-    MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, MutationLimits limits)
+    MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, MutationLimits limits, TimeProvider time)
 {
-    private readonly OutcomeAnswers _answers = new(replica, options);
+    private readonly OutcomeAnswers _answers = new(replica, options, time);
     private readonly Func<CredentialRecords> _credentials = () => replica.Credentials;
 
     /// <summary>Watches the process for pauses.</summary>
@@ -62,21 +62,21 @@ internal sealed class MutationHandler(
             }
 
             var actor = identity.Actor!.Value;
+            var change = new RequestedChange(request, command, actor, replica, secret);
             if (command.IsDryRun)
             {
-                await DryRunAsync(request, command, actor, writer, token);
+                await DryRunAsync(change, actor, writer, token);
                 if (checksToken && writer.Code != Code.JoinTokenInvalid) limits.JoinTokenAttempts.GiveBack(actor.Node);
                 return identity;
             }
 
-            var keys = KeysOf(request, command, actor);
             var lane = position is null ? null : source.History?.OrderedLane(replica);
-            var proposing = ProposeAsync(request, command, keys, actor, lane, token);
+            var proposing = ProposeAsync(change, actor, lane, token);
             position?.MarkProposed();
             var outcome = await proposing;
             if (outcome.Code == Code.StaleCredential)
             {
-                (identity, outcome) = await RetryAsync(request, command, keys, identity, position, token);
+                (identity, outcome) = await RetryAsync(change, position, token);
                 actor = identity.Actor ?? actor;
             }
 
@@ -86,9 +86,7 @@ internal sealed class MutationHandler(
             if (hasOrder && isRejected) source.History?.StartRejecting();
             else if (isRejected) lane?.Resume();
 
-            // A former key of a node may fetch a stored outcome, but not a secret.
-            if (!identity.IsByFormerKey) writer.JoinKeys = keys;
-            await _answers.WriteAsync(request, command, outcome, actor, writer, token);
+            await _answers.WriteAsync(change, outcome, actor, writer, token);
             return identity;
         }
         finally
@@ -107,72 +105,61 @@ internal sealed class MutationHandler(
     // must be proposed a second time. The second proposal would come after later mutations.
     private static bool MayBePipelined(Identity identity) => identity.Actor is { Kind: ActorKind.Admin or ActorKind.Node };
 
-    private async Task DryRunAsync(Request request, MutationCommand command, Actor actor, AnswerWriter writer, CancellationToken token)
+    private async Task DryRunAsync(RequestedChange change, Actor actor, AnswerWriter writer, CancellationToken token)
     {
         // The proof of a join token depends on the state, so the state must be current.
-        if (command.ShowsJoinToken) await replica.ConfirmForClientAsync(token);
-        var (outcome, events) = await replica.DryRunAsync(
-            Complete(command, KeysOf(request, command, actor)), actor, request.IssuedAt, canGoElsewhere: true, Visible, token);
-        if (outcome.IsOk) writer.WriteDryRun(request, outcome, events);
-        else await _answers.WriteAsync(request, command, outcome, actor, writer, token);
+        if (change.Command.ShowsJoinToken) await replica.ConfirmForClientAsync(token);
+        var (outcome, events) = await replica.DryRunAsync(Complete(change), actor, change.Request.IssuedAt, canGoElsewhere: true, Visible, token);
+        if (outcome.IsOk) writer.WriteDryRun(change.Request, outcome, events);
+        else await _answers.WriteAsync(change, outcome, actor, writer, token);
 
         Events.AppliedEvent[] Visible(DryRun run) => [.. run.Events.Where(new Viewer(run.After, actor, options.DirectoryAccess).MaySee)];
     }
 
     // Called when the credential was replaced after its check. Checks the credential against a confirmed state, and proposes the mutation again with the same
     // request id.
-    private async ValueTask<(Identity Identity, Outcome Outcome)> RetryAsync(
-        Request request, MutationCommand command, JoinKeySecrets? keys, Identity identity, PipelinePosition? position, CancellationToken token)
+    private async ValueTask<(Identity Identity, Outcome Outcome)> RetryAsync(RequestedChange change, PipelinePosition? position, CancellationToken token)
     {
         if (position is not null) await position.WaitForEarlierAsync();
         await replica.ConfirmForClientAsync(token);
-        identity = await authenticator.IdentifyConfirmedAsync(request, token);
+        var identity = await authenticator.IdentifyConfirmedAsync(change.Request, token);
         return identity.Actor is { } actor
-            ? (identity, await ProposeAsync(request, Complete(command, keys), actor, lane: null, token))
+            ? (identity, await ProposeAsync(change, Complete(change), actor, lane: null, token))
             : (identity, new(identity.Code, 0));
     }
 
-    private Task<Outcome> ProposeAsync(
-        Request request, MutationCommand command, JoinKeySecrets? keys, Actor actor, ProposalLane? lane, CancellationToken token)
+    private Task<Outcome> ProposeAsync(in RequestedChange change, Actor actor, ProposalLane? lane, CancellationToken token)
     {
-        var inputs = new StateInputs(_credentials, secret, keys);
-        var mutation = command.ReplaceTokens(inputs);
-        return inputs.HasInvalidToken
-            ? ProposeConfirmedAsync(request, command, keys, actor, lane, token)
-            : ProposeAsync(request, mutation, actor, lane, token);
+        var inputs = new StateInputs(_credentials, secret, change.JoinKeys);
+        var mutation = change.Command.ReplaceTokens(inputs);
+        return inputs.HasInvalidToken ? ProposeConfirmedAsync(change, actor, lane, token) : ProposeAsync(change, mutation, actor, lane, token);
     }
 
-    private async Task<Outcome> ProposeConfirmedAsync(
-        Request request, MutationCommand command, JoinKeySecrets? keys, Actor actor, ProposalLane? lane, CancellationToken token)
+    private async Task<Outcome> ProposeConfirmedAsync(RequestedChange change, Actor actor, ProposalLane? lane, CancellationToken token)
     {
         await replica.ConfirmForClientAsync(token);
-        return await ProposeAsync(request, Complete(command, keys), actor, lane, token);
+        return await ProposeAsync(change, Complete(change), actor, lane, token);
     }
 
-    // The seed is the same for all attempts that can receive the same stored outcome. All admin tokens share their outcomes.
-    private JoinKeySecrets? KeysOf(Request request, MutationCommand command, Actor actor)
-    {
-        if (!command.CreatesJoinKey) return null;
-        var caller = actor.IsAdmin ? Actor.Admin() : actor;
-        return new(secret, request.RequestId is { } id && !IsLegacy(request, actor) ? $"{caller} {id} {secret.FingerprintOf(request.Content)}" : null);
-    }
-
-    private Mutation Complete(MutationCommand command, JoinKeySecrets? keys) => command.ReplaceTokens(new StateInputs(_credentials, secret, keys));
+    private Mutation Complete(in RequestedChange change) => change.Command.ReplaceTokens(new StateInputs(_credentials, secret, change.JoinKeys));
 
     // A lane proposes mutations in order. A mutation without a lane needs no order.
-    private Task<Outcome> ProposeAsync(Request request, Mutation mutation, Actor actor, ProposalLane? lane, CancellationToken token)
+    private Task<Outcome> ProposeAsync(in RequestedChange change, Mutation mutation, Actor actor, ProposalLane? lane, CancellationToken token)
     {
         // The id of a request with a legacy signature is ignored, because the signature does not cover it. An attacker could otherwise choose the id and
         // `settled` so that the state discards outcomes that the node still needs.
+        var request = change.Request;
         if (request.RequestId is not { } id || IsLegacy(request, actor))
             return lane?.ProposeAsync(mutation, actor, token) ?? replica.ProposeAsync(mutation, actor, token);
-        var proposal = new Proposal(id, secret.FingerprintOf(request.Content), actor, mutation)
-        {
-            Settled = request.Settled,
-            IssuedAt = request.IssuedAt,
-        };
-        return lane?.ProposeAsync(proposal, token) ?? replica.ProposeAsync(proposal, canGoElsewhere: true, token);
+        var proposal = new Proposal(id, change.Fingerprint, actor, mutation) { Settled = request.Settled, IssuedAt = request.IssuedAt };
+        return change.Keyed is { } keyed ? SendKeyedAsync(proposal, keyed, lane, token) : SendAsync(proposal, lane, token);
     }
+
+    private Task<Outcome> SendKeyedAsync(Proposal proposal, KeyedContent keyed, ProposalLane? lane, CancellationToken token) =>
+        replica.KeyedProposals.SendAsync(proposal, keyed, sent => SendAsync(sent, lane, token), canGoElsewhere: true, token);
+
+    private Task<Outcome> SendAsync(Proposal proposal, ProposalLane? lane, CancellationToken token) =>
+        lane?.ProposeAsync(proposal, token) ?? replica.ProposeAsync(proposal, canGoElsewhere: true, token);
 }
 
 /// <summary>

@@ -1,7 +1,9 @@
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Queries;
+using Membership.Registry.Authentication;
 using Membership.Replication;
+using Membership.State;
 
 namespace Membership.Registry.Handling;
 
@@ -9,16 +11,17 @@ namespace Membership.Registry.Handling;
 /// <remarks>
 /// An outcome contains neither the documents of a network nor the right of the caller to see them. Both are read from the network as it was directly after
 /// the mutation. The present state is unsuitable, because a follower may not have applied the mutation yet, and any replica may have applied later mutations.
-/// The confirmed present state serves only a repeated request and a rejected transaction. Thread-safe.
+/// The confirmed present state serves only a repeated request and a rejected transaction. A replaced credential and an old signature get nothing from it.
+/// Thread-safe.
 /// </remarks>
-internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions options)
+internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions options, TimeProvider time)
 {
-    public async ValueTask WriteAsync(
-        Request request, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
+    public async ValueTask WriteAsync(RequestedChange change, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
-        var isTransaction = command.Mutation is RunTransaction;
-        command = command.FindRejected(outcome);
-        if (command.Network is null || !NeedsNetwork(command, outcome))
+        var (request, command) = (change.Request, change.Command.FindRejected(outcome));
+        var repeatsSecret = outcome is { Repeated: true, IsOk: true } && change.JoinKeys is not null;
+        if (!outcome.Repeated) writer.JoinKeys = change.JoinKeys;
+        if (!repeatsSecret && (command.Network is null || !NeedsNetwork(command, outcome)))
         {
             writer.WriteOutcome(request, outcome, network: null);
             return;
@@ -26,9 +29,9 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
 
         try
         {
-            if (outcome.Repeated || isTransaction || outcome.Code is Code.EnterpriseRequired or Code.NotInviteNetwork)
-                await WriteRepeatedAsync(request, command, outcome, actor, writer, token);
-            else await WriteFirstAsync(request, command, outcome, actor, writer, token);
+            if (outcome.Repeated || change.Command.Mutation is RunTransaction || outcome.Code is Code.EnterpriseRequired or Code.NotInviteNetwork)
+                await WriteRepeatedAsync(change, command, outcome, actor, writer, token);
+            else await WriteFirstAsync(change, command, outcome, actor, writer, token);
         }
         catch (ReplicaUnavailableException) when (outcome.IsOk)
         {
@@ -52,14 +55,15 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
     };
 
     private async ValueTask WriteFirstAsync(
-        Request request, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
+        RequestedChange change, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
+        var request = change.Request;
         var network = await replica.ReadNetworkAsync(command.Network!.Value, outcome.Revision, CanGoElsewhere(request, actor), token);
         if (network?.Revision > outcome.Revision)
         {
             // The replica no longer has the network as it was directly after the mutation. The caller may have left the network since then, so the present
             // state determines the answer.
-            await WriteRepeatedAsync(request, command, outcome, actor, writer, token);
+            await WriteRepeatedAsync(change, command, outcome, actor, writer, token);
             return;
         }
 
@@ -67,14 +71,22 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
     }
 
     private async ValueTask WriteRepeatedAsync(
-        Request request, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
+        RequestedChange change, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
+        var request = change.Request;
         if (CanGoElsewhere(request, actor)) await replica.ConfirmForClientAsync(token);
         else await replica.ReadAsync(token);
         var present = replica.State;
-        var isSeen = outcome.IsOk || new Viewer(present, actor, options.DirectoryAccess).GetNetwork(command.Network!.Value).IsOk;
-        writer.WriteOutcome(request, Hide(outcome, isSeen), present, actor);
+        var mayRead = MayRead(present, request, actor);
+        if (mayRead && outcome is { Repeated: true, IsOk: true }) writer.JoinKeys = change.FindJoinKeys(present, actor, outcome.Revision);
+        var isSeen = outcome.IsOk || new Viewer(present, mayRead ? actor : null, options.DirectoryAccess).GetNetwork(command.Network!.Value).IsOk;
+        writer.WriteOutcome(request, Hide(outcome, isSeen), mayRead ? present : null, actor);
     }
+
+    // The credential must pass the checks of a query. The authentication before the proposal may have used a state that was behind.
+    private bool MayRead(MembershipState present, Request request, Actor actor) =>
+        !Authenticator.IsReplaced(actor, new(present))
+        && (request.Claims is not { } claims || QueryHandler.CheckSignature(claims, Identity.Proven(actor), present, time).IsProven);
 
     // A caller that may not see a network must not learn that it exists.
     private static Outcome Hide(Outcome outcome, bool isSeen) => isSeen ? outcome : outcome with { Code = Code.NetworkNotFound };

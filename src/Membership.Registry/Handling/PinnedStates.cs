@@ -23,9 +23,10 @@ internal sealed class PinnedStates(MembershipReplica replica, TimeProvider time)
     /// <param name="revision">The revision. For 0 the method returns a recently kept state, or keeps the present one.</param>
     /// <param name="least">The lowest revision that the method may return when <paramref name="revision"/> is 0.</param>
     /// <param name="lagMsMax">The greatest age of a reader's state that the method may share when <paramref name="revision"/> is 0; null for any.</param>
+    /// <param name="mayRead">Returns whether the caller may read a kept state.</param>
     /// <param name="isFull">True when the result is null because no more states can be kept.</param>
     /// <exception cref="ReplicaUnavailableException">The state may be wrong, or the replica has stopped.</exception>
-    public (MembershipState State, TimeSpan? Age)? Take(ulong revision, ulong least, uint? lagMsMax, out bool isFull)
+    public (MembershipState State, TimeSpan? Age)? Take(ulong revision, ulong least, uint? lagMsMax, Func<MembershipState, bool> mayRead, out bool isFull)
     {
         var replacements = replica.StateReplacements;
         lock (_sync)
@@ -37,6 +38,7 @@ internal sealed class PinnedStates(MembershipReplica replica, TimeProvider time)
             var found = revision == 0
                 ? _held.FindLast(held => time.GetElapsedTime(held.Since) < SharedFor && held.State.Revision >= least && !(AgeOf(held)?.TotalMilliseconds > lagMsMax))
                 : _held.Find(held => held.State.Revision == revision);
+            if (found is not null && !mayRead(found.State)) found = null;
             isFull = revision == 0 && found is null && _held.Count == Max;
             if (revision == 0 && !isFull) found ??= Add(replica.StateAge, replica.State);
             if (found is not null) found.LastUsed = time.GetTimestamp();

@@ -36,11 +36,13 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
             return replica.Read(reader, TryWrite) ? identity : Identity.Refused(writer.Code);
         }
 
+        // This replica may not have applied the caller's removal yet. Without a leader, the first page is as old as a stale read.
+        if (revision == 0 && query.Consistency == Consistency.Linearizable && identity.Actor is not { IsAdmin: true }) await TryConfirmAsync(token);
         if (Authenticator.IsReplaced(identity.Actor, replica.Credentials))
         {
             writer.WriteError(new(Code.StaleCredential));
         }
-        else if (_held.Take(revision, query.MinRevision ?? 0, isStale ? query.MaxLagMs : null, out var isFull) is var (state, age))
+        else if (_held.Take(revision, query.MinRevision ?? 0, isStale ? query.MaxLagMs : null, MayRead(query, identity.Actor), out var isFull) is var (state, age))
         {
             if (isStale && revision == 0) writer.Age = age;
             Write(state, reader);
@@ -118,6 +120,9 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
 
     private static void Write(MembershipState state, (AnswerWriter Writer, Request Request, Actor? Actor, DirectoryAccess Access) reader) =>
         QueryDefinitions.WriteAnswer(reader.Writer, reader.Request, new(state, reader.Actor, reader.Access));
+
+    private Func<MembershipState, bool> MayRead(Query query, Actor? caller) =>
+        kept => !replica.Read(query.Network, (present, network) => LostAccess.Between(kept, present, caller, network, options.DirectoryAccess));
 
     private static bool IsLinearizable(Query query) => query is { Consistency: Consistency.Linearizable, AtRevision: null };
 

@@ -67,7 +67,7 @@ public sealed partial class RegistryHandlers
         replica.Accept(tokens);
         _authenticator = new(replica, options, tokens);
         _queries = new(replica, options, _authenticator, time);
-        _mutations = new(replica, options, secret, _authenticator, new(replica, options, _queries, time));
+        _mutations = new(replica, options, secret, _authenticator, new(replica, options, _queries, time), time);
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
         _watches = new(replica, options, _queries, _authenticator, time);

@@ -17,6 +17,9 @@ internal sealed class ProposalChecks(MembershipStore store, ReadBarrier reads, T
     // The state has at least this version.
     private volatile uint _version;
 
+    /// <summary>Gives proposals their fingerprints.</summary>
+    public KeyedProposals Keyed => field ??= new(this, store, reads);
+
     /// <summary>Returns the proposal with the verdicts on its keys and documents, and with the key version of its actor.</summary>
     /// <param name="proposal">A proposal whose shape is valid.</param>
     public Proposal Prepare(Proposal proposal)

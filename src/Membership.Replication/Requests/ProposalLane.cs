@@ -67,7 +67,8 @@ public sealed class ProposalLane
     public Task<Outcome> ProposeAsync(Proposal proposal, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(proposal);
-        return proposal.CheckShape() is { } shape ? Task.FromResult(shape.ToOutcome()) : ProposeAsync(proposal.WithFingerprint(), canGoElsewhere: IsOfClient, token);
+        if (proposal.CheckShape() is { } shape) return Task.FromResult(shape.ToOutcome());
+        return proposal.Fingerprint == default ? ProposeWithFingerprintAsync(proposal, token) : ProposeAsync(proposal, canGoElsewhere: IsOfClient, token);
     }
 
     /// <summary>Accepts proposals again after a refusal. Call this method once you know which proposals were refused.</summary>
@@ -75,6 +76,9 @@ public sealed class ProposalLane
     {
         lock (_sync) _refusal = null;
     }
+
+    private Task<Outcome> ProposeWithFingerprintAsync(Proposal proposal, CancellationToken token) =>
+        _router.Checks.Keyed.SendAsync(proposal, sent => ProposeAsync(sent, canGoElsewhere: IsOfClient, token), token);
 
     private Task<Outcome> ProposeAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
     {

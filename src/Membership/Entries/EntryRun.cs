@@ -112,7 +112,7 @@ internal sealed class EntryRun(Draft state)
         if (ExactlyOnce.Admit(_context, header, mutation, out var session) is { } outcome) return outcome;
         outcome = mutation is null ? new(proposal.Fault, _context.Revision) : Proposal.CheckShape(mutation)?.ToOutcome(_context.Revision) ?? Apply(mutation);
         ExactlyOnce.Store(_context, header, session, outcome);
-        if (outcome.IsOk) PublishEvents(header.RequestId, mutation!.AuditReason);
+        if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, header.RequestId, mutation!), mutation!.AuditReason);
         return outcome;
     }
 

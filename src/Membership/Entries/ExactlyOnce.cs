@@ -77,6 +77,17 @@ internal static class ExactlyOnce
         }
     }
 
+    /// <summary>Returns true when neither the age of the request nor the version of its credential would refuse a new request.</summary>
+    public static bool IsFreshAndCurrent(MutationContext c, in ProposalHeader header) => CheckFreshness(c, header) == Code.Ok && ActorGate.IsCurrent(c);
+
+    /// <summary>Returns the request id that the events of a mutation show.</summary>
+    /// <remarks>A repetition gets the text of a join key, so the id of such a request must stay as secret as the key.</remarks>
+    public static RequestId ShownId(MutationContext c, RequestId id, Mutation mutation) =>
+        CreatesJoinKey(mutation) && c.State.Header.StateVersion >= StateVersions.Repetitions ? new(Client: 0, c.Revision) : id;
+
+    private static bool CreatesJoinKey(Mutation mutation) =>
+        mutation is CreateJoinKey || (mutation is RunTransaction { Steps: var steps } && steps.Any(static step => step.Mutation is CreateJoinKey));
+
     private static Session? FindLive(Draft state, in SessionKey key) =>
         state.TryGetSession(key, out var session) && session.ExpiresAfter(state.Limits) >= state.SessionNow ? session : null;
 

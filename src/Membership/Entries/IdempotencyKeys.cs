@@ -16,8 +16,8 @@ internal static class IdempotencyKeys
         if (!c.State.Tables.KeyedOutcomes.TryGetValue(key, out var keyed)) return null;
         if (keyed.Outcome.Content != header.Fingerprint) return new(Code.RequestIdReused, c.Revision);
 
-        // A repetition has its own time of issue. The key must outlive that time, too.
-        Store(c, key, header, keyed.Outcome);
+        // A repetition has its own time of issue, and the key must outlive that time, too. A recorded request or a former credential must not keep a key.
+        if (c.State.Header.StateVersion < StateVersions.Repetitions || ExactlyOnce.IsFreshAndCurrent(c, header)) Store(c, key, header, keyed.Outcome);
         return keyed.Outcome.ToRepeated();
     }
 

@@ -14,4 +14,7 @@ internal static class StateVersions
 
     /// <summary>Adds the random id of the founding.</summary>
     public const uint Founding = 9;
+
+    /// <summary>Changes what a repeated request renews and reveals, and gives each caller a share of the stored outcomes.</summary>
+    public const uint Repetitions = 9;
 }

@@ -117,4 +117,8 @@ public readonly struct SessionRecords
         return (id.IsOfKey && _state.Tables.KeyedOutcomes.ContainsKey(key))
             || (_state.Tables.Sessions.TryGetValue(key, out var session) && (id.Sequence < session.MinSequence || session.Outcomes.ContainsKey(id.Sequence)));
     }
+
+    /// <summary>Returns the fingerprint that is stored with an idempotency key; null when the state does not have the key.</summary>
+    internal Fingerprint? FingerprintOfKey(Actor actor, RequestId id) =>
+        _state.Tables.KeyedOutcomes.TryGetValue(SessionKey.Of(actor, id.Client), out var keyed) ? keyed.Outcome.Content : null;
 }

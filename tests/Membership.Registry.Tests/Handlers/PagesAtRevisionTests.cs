@@ -37,6 +37,28 @@ public sealed class PagesAtRevisionTests
         }
     }
 
+    [Theory]
+    [InlineData("kick_member", "list_nodes", Code.NetworkNotFound)]
+    [InlineData("demote_member", "list_invites", Code.RoleRequired)]
+    [InlineData("kick_member", "list_networks", Code.Ok)]
+    public async Task A_kept_state_does_not_serve_a_node_that_has_lost_its_access(string change, string query, Code code)
+    {
+        await using var host = await ReplicaHost.StartAsync();
+        var client = host.Client();
+        var (owner, node) = (await client.RegisterAsync(), await client.RegisterAsync());
+        var network = await client.CreateAsync(owner, ("enterprise", true), ("join_rule", "invite"));
+        Ok(await client.AdminAsync("set_member", ("network_id", network), ("target_node_id", node.Id), ("role", "admin")));
+        (string, object?)[] named = query == "list_networks" ? [] : [("network_id", network)];
+        var kept = Ok(await client.SignedAsync(owner, query, [.. named, ("at_revision", 0)])).Revision;
+        Ok(await client.AdminAsync(change, ("network_id", network), ("target_node_id", node.Id)));
+
+        var first = await client.SignedAsync(node, query, [.. named, ("at_revision", 0)]);
+        Assert.Equal(code, first.Code);
+        Assert.DoesNotContain("net-", first.Fields.ToString(), StringComparison.Ordinal);
+        Refused(Code.InvalidArgument, await client.SignedAsync(node, query, [.. named, ("at_revision", kept)]));
+        Ok(await client.SignedAsync(owner, query, [.. named, ("at_revision", kept)]));
+    }
+
     [Fact]
     public async Task An_unknown_revision_is_refused_and_an_old_state_is_not_shared()
     {

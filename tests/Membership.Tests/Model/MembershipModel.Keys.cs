@@ -14,9 +14,23 @@ internal sealed partial class MembershipModel
     {
         if (key.Stored.Content != proposal.Fingerprint) return Refused(Code.RequestIdReused, "key");
         Hits.Add("session", "repeated with a key");
+        var repeated = key.Stored.Outcome with { Repeated = true };
+        if (Version >= 9 && (FaultOfAge(proposal) is not null || IsStale(proposal.Actor)))
+        {
+            Hits.Add("session", "key not renewed");
+            return repeated;
+        }
+
         Keys.Remove(key);
         Keep(key.Owner, proposal, key.Stored.Outcome);
-        return key.Stored.Outcome with { Repeated = true };
+        return repeated;
+    }
+
+    /// <summary>The events of a request that creates a join key do not show its id (section 4).</summary>
+    private RequestId ShownId(Proposal proposal)
+    {
+        var mutations = proposal.Mutation is RunTransaction transaction ? transaction.Steps.Select(step => step.Mutation) : [proposal.Mutation];
+        return Version >= 9 && mutations.OfType<CreateJoinKey>().Any() ? new(0, Revision) : proposal.RequestId;
     }
 
     private Outcome? MakeRoomForKey(ModelSessionOwner owner)

@@ -23,12 +23,7 @@ internal sealed partial class MembershipModel
         if (HasKey(proposal) && Keys.Find(held => held.Owner == owner) is { } key) return Repeat(key, proposal);
 
         // (2) the age of a signed request
-        if (proposal.IssuedAt * 1000 is { } issuedAt)
-        {
-            if (Time - issuedAt > Limits.FreshnessBehindMs) return Refused(Code.RequestExpired, "behind");
-            if (issuedAt - Time > Limits.FreshnessAheadMs) return Refused(Code.RequestFromFuture);
-            if (SessionTime - (Time - issuedAt) <= SessionFloorTime) return Refused(Code.RequestExpired, "floor time");
-        }
+        if (FaultOfAge(proposal) is var (fault, variant)) return Refused(fault, variant);
 
         // (3) the version of the key or token, including the join token (2.7)
         if (IsStale(proposal.Actor)) return Refused(Code.StaleCredential, proposal.Actor.Kind.ToString());
@@ -56,6 +51,14 @@ internal sealed partial class MembershipModel
         else Record(owner, session, proposal, outcome);
         Hits.AddDecided(proposal.Mutation, outcome, Events.Skip(eventsBefore));
         return outcome;
+    }
+
+    private (Code Code, string? Variant)? FaultOfAge(Proposal proposal)
+    {
+        if (proposal.IssuedAt * 1000 is not { } issuedAt) return null;
+        if (Time - issuedAt > Limits.FreshnessBehindMs) return (Code.RequestExpired, "behind");
+        if (issuedAt - Time > Limits.FreshnessAheadMs) return (Code.RequestFromFuture, null);
+        return SessionTime - (Time - issuedAt) <= SessionFloorTime ? (Code.RequestExpired, "floor time") : null;
     }
 
     /// <summary>Since state version 5, the key version 0 stands for the node's current key (2.7).</summary>

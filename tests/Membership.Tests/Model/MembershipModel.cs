@@ -116,7 +116,7 @@ internal sealed partial class MembershipModel(Limits limits)
         if (!outcome.IsOk) return outcome;
 
         foreach (var (role, text) in events)
-            Events.Add(new(Revision, Time, _actor.ToString(), role, proposal.RequestId, text) { Reason = proposal.Mutation.AuditReason });
+            Events.Add(new(Revision, Time, _actor.ToString(), role, ShownId(proposal), text) { Reason = proposal.Mutation.AuditReason });
         return outcome;
     }
 

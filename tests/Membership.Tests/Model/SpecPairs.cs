@@ -104,7 +104,7 @@ internal static class SpecPairs
             "stale_credential (Node)", "stale_credential (NetworkAdmin)", "stale_credential (proof)", "too_many_sessions (Admin)",
             "too_many_sessions (NetworkAdmin)", "too_many_sessions (Node)", "too_many_sessions (Key)",
             "pushed out, signed", "pushed out, unsigned", "gone by age", "current key", "current key, rotated", "repeated with a key",
-            "request_id_reused (key)", "too_many_sessions (keys)", "overloaded (keys)", "key gone by age", "key crowded out"),
+            "request_id_reused (key)", "too_many_sessions (keys)", "overloaded (keys)", "key gone by age", "key crowded out", "key not renewed"),
         .. Row("entry", "unknown_command invalid_argument", "unreadable mutation"),
         .. Row("sweep", "some full"),
         .. Row("time", "", "went back"),

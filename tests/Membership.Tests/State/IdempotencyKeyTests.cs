@@ -47,6 +47,23 @@ public sealed class IdempotencyKeyTests
         Assert.Equal("b", Kept("a", "b"));
     }
 
+    [Theory]
+    [InlineData(8, 1, 0, true)]
+    [InlineData(9, 2, 0, true)]
+    [InlineData(9, 1, 0, false)]
+    [InlineData(9, 2, 121, false)]
+    public void Only_a_fresh_request_with_the_present_key_renews_an_idempotency_key(uint version, uint keyVersion, int ageS, bool isRenewed)
+    {
+        Begin(new() { IdempotencyKeyTtlMs = 10 * Minute }, version);
+        var first = Send("a", Alice);
+        _local.Change(new RotateNodeKey(Alice.Node, new([.. new byte[31], 1])));
+        _local.Pass(9 * Minute);
+        Assert.Equal(first with { Repeated = true }, Send("a", Actor.ForNode(Alice.Node, keyVersion), _local.Clock / 1000 - ageS));
+
+        _local.Pass(2 * Minute);
+        Assert.Equal(isRenewed, new SessionRecords(_local.State).IsDecided(Alice, RequestId.ForKey("a")));
+    }
+
     [Fact]
     public void A_key_survives_a_leap_of_the_clock_and_needs_no_session()
     {
