@@ -1,29 +1,21 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Unicode;
+using MessagePack;
 
 namespace Membership.Serialization;
 
 /// <summary>
-/// Reads MessagePack strictly: only the expected types, values in range, and valid UTF-8. It never skips unknown data, and it never allocates memory
-/// for a length that exceeds the input.
+/// Reads fields with the MessagePack package, and is stricter than the package: it accepts only the expected types, values in range, and valid UTF-8. It
+/// never skips unknown data, and it never allocates memory for a length that exceeds the input.
 /// </summary>
-/// <remarks>
-/// Throws only <see cref="FormatViolationException"/>. Accepts integers in every form that MessagePack defines. Source: MessagePack specification,
-/// formats.
-/// </remarks>
-internal ref struct FieldReader
+/// <remarks>Throws only <see cref="FormatViolationException"/>. Accepts integers in every form that MessagePack defines.</remarks>
+internal ref struct FieldReader(ReadOnlyMemory<byte> input)
 {
-    private readonly ReadOnlyMemory<byte> _memory;
-    private readonly ReadOnlySpan<byte> _bytes;
-    private int _at;
+    private const string EndsEarly = "the input ends too early";
 
-    public FieldReader(ReadOnlyMemory<byte> bytes)
-    {
-        _memory = bytes;
-        _bytes = bytes.Span;
-    }
+    private readonly int _length = input.Length;
+    private MessagePackReader _reader = new(input);
 
     /// <summary>Replaces the ids that are read; null to keep them.</summary>
     public IIdSubstitution? Ids { get; init; }
@@ -31,7 +23,9 @@ internal ref struct FieldReader
     /// <summary>The state version in force, which determines the known kinds of mutations; null when all kinds of this library are known.</summary>
     public uint? StateVersion { get; init; }
 
-    public readonly bool End => _at == _bytes.Length;
+    public bool End => _reader.End;
+
+    private long Remaining => _length - _reader.Consumed;
 
     /// <summary>
     /// Reads the header of an array with up to <paramref name="countMax"/> items. Each item has at least one byte, so the length of the input also
@@ -39,16 +33,9 @@ internal ref struct FieldReader
     /// </summary>
     public int ReadArrayHeader(int countMax)
     {
-        var type = ReadType();
-        var count = type switch
-        {
-            >= 0x90 and <= 0x9F => (uint)(type & 0x0F),
-            0xDC => ReadBig16(),
-            0xDD => ReadBig32(),
-            _ => throw Violation("list expected"),
-        };
-        if (count > (uint)countMax) throw Violation("list too long");
-        return count <= (uint)(_bytes.Length - _at) ? (int)count : throw Violation("list longer than the input");
+        var count = ReadCount(MessagePackType.Array, "list expected");
+        if (count > countMax) throw Violation("list too long");
+        return count <= Remaining ? (int)count : throw Violation("list longer than the input");
     }
 
     public void ReadArrayHeaderOf(int count)
@@ -67,19 +54,13 @@ internal ref struct FieldReader
     /// <summary>Reads an optional position in a list.</summary>
     public int? ReadIndex() => TryReadNil() ? null : ReadUInt16();
 
-    public bool TryReadNil()
-    {
-        if (Peek() != 0xC0) return false;
-        _at++;
-        return true;
-    }
+    public bool TryReadNil() => Peek() == MessagePackType.Nil && _reader.TryReadNil();
 
-    public bool ReadBoolean() => ReadType() switch
+    public bool ReadBoolean()
     {
-        0xC2 => false,
-        0xC3 => true,
-        _ => throw Violation("boolean expected"),
-    };
+        Expect(MessagePackType.Boolean, "boolean expected");
+        return _reader.ReadBoolean();
+    }
 
     public byte ReadByte() => ReadUInt64() is var value and <= byte.MaxValue ? (byte)value : throw Violation("number out of range");
 
@@ -89,18 +70,28 @@ internal ref struct FieldReader
 
     public ulong ReadUInt64()
     {
-        var type = ReadType();
-        if (type < 0x80) return type;
-        if (type is >= 0xCC and <= 0xCF) return ReadUnsigned(type);
-        return ReadSigned(type) is var value and >= 0 ? (ulong)value : throw Violation("number out of range");
+        Expect(MessagePackType.Integer, "number expected");
+        try
+        {
+            return _reader.ReadUInt64();
+        }
+        catch (Exception e) when (IsMalformed(e))
+        {
+            throw Violation(e);
+        }
     }
 
     public long ReadInt64()
     {
-        var type = ReadType();
-        if (type < 0x80) return type;
-        if (type is < 0xCC or > 0xCF) return ReadSigned(type);
-        return ReadUnsigned(type) is var value and <= long.MaxValue ? (long)value : throw Violation("number out of range");
+        Expect(MessagePackType.Integer, "number expected");
+        try
+        {
+            return _reader.ReadInt64();
+        }
+        catch (Exception e) when (IsMalformed(e))
+        {
+            throw Violation(e);
+        }
     }
 
     /// <summary>Reads a time in Unix ms, from 0 to the end of the year 9999.</summary>
@@ -131,34 +122,36 @@ internal ref struct FieldReader
     /// <summary>Returns the bytes of a text without checking them.</summary>
     public ReadOnlySpan<byte> ReadUtf8()
     {
-        var type = ReadType();
-        return Take(type switch
+        Expect(MessagePackType.String, "text expected");
+        try
         {
-            >= 0xA0 and <= 0xBF => (uint)(type & 0x1F),
-            0xD9 => ReadType(),
-            0xDA => ReadBig16(),
-            0xDB => ReadBig32(),
-            _ => throw Violation("text expected"),
-        });
+            return _reader.TryReadStringSpan(out var text) ? text : throw Violation(EndsEarly);
+        }
+        catch (Exception e) when (IsMalformed(e))
+        {
+            throw Violation(e);
+        }
     }
 
     /// <summary>Returns a copy of a byte string.</summary>
-    public ReadOnlyMemory<byte> ReadBytes() => ReadBinary().ToArray();
+    public ReadOnlyMemory<byte> ReadBytes() => ReadBytesInPlace().ToArray();
 
     /// <summary>Returns a byte string without copying it. The result refers to the memory of the input.</summary>
     public ReadOnlyMemory<byte> ReadBytesInPlace()
     {
-        var length = ReadBinary().Length;
-        return _memory.Slice(_at - length, length);
+        Expect(MessagePackType.Binary, "bytes expected");
+        try
+        {
+            return _reader.ReadBytes().GetValueOrDefault().First;
+        }
+        catch (Exception e) when (IsMalformed(e))
+        {
+            throw Violation(e);
+        }
     }
 
     /// <summary>Reads a byte string that has exactly the length of <paramref name="destination"/>.</summary>
-    public void ReadBytesInto(scoped Span<byte> destination)
-    {
-        var bytes = ReadBinary();
-        if (bytes.Length != destination.Length) throw Violation("wrong number of bytes");
-        bytes.CopyTo(destination);
-    }
+    public void ReadBytesInto(scoped Span<byte> destination) => ReadBinaryOf(destination.Length).CopyTo(destination);
 
     public PublicKey ReadPublicKey() => new(ReadBinaryOf(PublicKey.Length));
 
@@ -186,15 +179,8 @@ internal ref struct FieldReader
 
     public int ReadMapHeader()
     {
-        var type = ReadType();
-        var count = type switch
-        {
-            >= 0x80 and <= 0x8F => (uint)(type & 0x0F),
-            0xDE => ReadBig16(),
-            0xDF => ReadBig32(),
-            _ => throw Violation("map expected"),
-        };
-        return count <= (uint)(_bytes.Length - _at) / 2 ? (int)count : throw Violation("map longer than the input");
+        var count = ReadCount(MessagePackType.Map, "map expected");
+        return count <= Remaining / 2 ? (int)count : throw Violation("map longer than the input");
     }
 
     /// <summary>Reads an integer, a boolean, a text or a list of these.</summary>
@@ -202,9 +188,9 @@ internal ref struct FieldReader
     {
         switch (Peek())
         {
-            case 0xC2 or 0xC3:
+            case MessagePackType.Boolean:
                 return ReadBoolean();
-            case (>= 0x90 and <= 0x9F) or 0xDC or 0xDD:
+            case MessagePackType.Array:
                 var list = new List<object>();
                 for (var count = ReadArrayHeader(int.MaxValue); count > 0; count--) list.Add(ReadTextOrNumber());
                 return list;
@@ -213,65 +199,46 @@ internal ref struct FieldReader
         }
     }
 
-    public readonly void ReadEnd()
+    public void ReadEnd()
     {
         if (!End) throw Violation("bytes after the end");
     }
 
-    private object ReadTextOrNumber() => Peek() is (>= 0xA0 and <= 0xBF) or (>= 0xD9 and <= 0xDB) ? ReadText() : ReadUInt64();
+    private object ReadTextOrNumber() => Peek() == MessagePackType.String ? ReadText() : ReadUInt64();
 
     private ReadOnlySpan<byte> ReadBinaryOf(int length)
     {
-        var bytes = ReadBinary();
+        var bytes = ReadBytesInPlace().Span;
         return bytes.Length == length ? bytes : throw Violation("wrong number of bytes");
     }
 
-    private ReadOnlySpan<byte> ReadBinary() => Take(ReadType() switch
+    // Depending on its version, the package throws for a count of 2^31 or more, or returns a negative number.
+    private uint ReadCount(MessagePackType type, string otherwise)
     {
-        0xC4 => ReadType(),
-        0xC5 => ReadBig16(),
-        0xC6 => ReadBig32(),
-        _ => throw Violation("bytes expected"),
-    });
-
-    private ulong ReadUnsigned(byte type) => type switch
-    {
-        0xCC => ReadType(),
-        0xCD => ReadBig16(),
-        0xCE => ReadBig32(),
-        _ => BinaryPrimitives.ReadUInt64BigEndian(Take(sizeof(ulong))),
-    };
-
-    private long ReadSigned(byte type) => type switch
-    {
-        >= 0xE0 => (sbyte)type,
-        0xD0 => (sbyte)ReadType(),
-        0xD1 => (short)ReadBig16(),
-        0xD2 => (int)ReadBig32(),
-        0xD3 => BinaryPrimitives.ReadInt64BigEndian(Take(sizeof(long))),
-        _ => throw Violation("number expected"),
-    };
-
-    private readonly byte Peek() => _at < _bytes.Length ? _bytes[_at] : throw Violation("the input ends too early");
-
-    private byte ReadType()
-    {
-        var type = Peek();
-        _at++;
-        return type;
+        Expect(type, otherwise);
+        try
+        {
+            var isRead = type == MessagePackType.Map ? _reader.TryReadMapHeader(out var count) : _reader.TryReadArrayHeader(out count);
+            return isRead ? (uint)count : throw Violation(EndsEarly);
+        }
+        catch (Exception e) when (IsMalformed(e))
+        {
+            throw Violation(e);
+        }
     }
 
-    private uint ReadBig16() => BinaryPrimitives.ReadUInt16BigEndian(Take(sizeof(ushort)));
-
-    private uint ReadBig32() => BinaryPrimitives.ReadUInt32BigEndian(Take(sizeof(uint)));
-
-    private ReadOnlySpan<byte> Take(uint length)
+    // The package alone would read nil as an absent text, and a text as bytes.
+    private void Expect(MessagePackType type, string otherwise)
     {
-        if (length > (uint)(_bytes.Length - _at)) throw Violation("the input ends too early");
-        var taken = _bytes.Slice(_at, (int)length);
-        _at += (int)length;
-        return taken;
+        if (Peek() != type) throw Violation(otherwise);
     }
+
+    private MessagePackType Peek() => End ? throw Violation(EndsEarly) : _reader.NextMessagePackType;
+
+    private static bool IsMalformed(Exception e) =>
+        e is EndOfStreamException or OverflowException or ArgumentOutOfRangeException or MessagePackSerializationException;
+
+    private static FormatViolationException Violation(Exception e) => new(e is OverflowException ? "number out of range" : EndsEarly);
 
     private static FormatViolationException Violation(string what) => new(what);
 }
