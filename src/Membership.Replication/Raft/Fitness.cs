@@ -24,7 +24,7 @@ internal sealed class Fitness(ReplicaCluster cluster, DurableLog log, VoterWatch
     // A leader that has given way defers to the others for this many looks, even if the cause ends. They take ten election timeouts.
     private const int RestLooks = 20;
 
-    // A voter has missed writes when its last one is older by this many looks than that of another voter.
+    // A voter has missed writes when it lacks a term or an entry, and its last write is older by this many looks than that of another voter.
     private const int StaleLooks = 4;
 
     private volatile int _looksWithoutApplying;
@@ -62,7 +62,9 @@ internal sealed class Fitness(ReplicaCluster cluster, DurableLog log, VoterWatch
 
         // A voter that the entries do not reach still reports the time of its old writes. A disk that hangs does so, too. So both come last.
         var idleMsMax = all.Min(vitals => vitals.IdleMs) + StaleLooks * watch.Period.TotalMilliseconds;
-        var fastest = all.OrderBy(vitals => vitals.IdleMs > idleMsMax).ThenBy(vitals => long.Max(vitals.FlushMs, vitals.WritingMs));
+        var newest = all.Max(vitals => (vitals.Term, vitals.LastIndex));
+        var fastest = all.OrderBy(vitals => vitals.IdleMs > idleMsMax && (vitals.Term, vitals.LastIndex) != newest)
+            .ThenBy(vitals => long.Max(vitals.FlushMs, vitals.WritingMs));
         MajorityFlush = TimeSpan.FromMilliseconds(fastest.Take(cluster.Members.Count / 2 + 1).Max(vitals => vitals.FlushMs));
     }
 
@@ -89,5 +91,6 @@ internal sealed class Fitness(ReplicaCluster cluster, DurableLog log, VoterWatch
 
     private Vitals Measure(bool isFit) => new(
         isFit, log.LastCommittedEntryIndex, log.LastAppliedIndex,
-        (long)log.Flushes.Usual.TotalMilliseconds, (long)log.Flushes.Writing.TotalMilliseconds, (long)log.Flushes.Idle.TotalMilliseconds);
+        (long)log.Flushes.Usual.TotalMilliseconds, (long)log.Flushes.Writing.TotalMilliseconds, (long)log.Flushes.Idle.TotalMilliseconds,
+        cluster.AuditTrail.Term, log.LastEntryIndex);
 }

@@ -8,6 +8,9 @@ namespace Membership.Simulator.Actors;
 /// <param name="session">A session that no other client uses.</param>
 internal sealed class Probe(Machine machine, ulong session)
 {
+    // This change succeeds in every state version. The version does not rise while a voter is missing.
+    private static readonly DeregisterNode Change = new(new(4_000_000));
+
     private readonly SimulatedCluster _cluster = machine.Cluster;
     private TimeSpan _changedAt;
     private TimeSpan _readAt;
@@ -25,8 +28,7 @@ internal sealed class Probe(Machine machine, ulong session)
     {
         for (var sequence = 1UL; !until.IsCompleted; sequence++)
         {
-            var (begun, change) = (_cluster.Time.Now, new SetValue(Scope.Cluster, $"probe-{machine.Id}", ValueContent.FromBytes([1])));
-            var proposal = new Proposal(new(session, sequence), default, Actor.Admin(), change);
+            var (begun, proposal) = (_cluster.Time.Now, new Proposal(new(session, sequence), default, Actor.Admin(), Change));
             if (await machine.CallAsync<Outcome?>(async replica => await replica.ProposeAsync(proposal)) is { IsOk: true } outcome)
             {
                 _changedAt = begun;
