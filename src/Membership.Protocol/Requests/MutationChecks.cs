@@ -9,27 +9,21 @@ namespace Membership.Protocol.Requests;
 /// <remarks>Source: command specification, 2.1.</remarks>
 internal static class MutationChecks
 {
-    /// <summary>Returns the mutation with its verdict. An error that the mutation already has is kept.</summary>
+    /// <summary>Returns the mutation with its verdict, and without the excess of oversized fields. An error that the mutation already has is kept.</summary>
     /// <param name="mutation">A mutation whose shape is valid.</param>
-    public static Mutation Judge(Mutation mutation) => mutation switch
+    public static Mutation Judge(Mutation mutation) => Oversize.Cut(mutation) switch
     {
         RegisterNode m when !KeyValidity.IsValid(m.PublicKey) => m with { Verdict = Code.KeyInvalid },
         RotateNodeKey m when !KeyValidity.IsValid(m.PublicKey) => m with { Verdict = Code.KeyInvalid },
         CreateNetwork { Rules: { } rules } m when !IsValid(rules) => m with { Rules = null, Verdict = Code.RulesInvalid },
         CreateNetwork { Verdict: Code.Ok } m when !IsPolicy(m.ExprPolicy, needsRules: false) => m with { ExprPolicy = default, Verdict = Code.ExprPolicyInvalid },
         SetExprPolicy m when !IsPolicy(m.Document, needsRules: true) => m with { Document = default, Verdict = Code.ExprPolicyInvalid },
-        SetValue m => Judge(m),
+        SetValue { Content.Kind: ValueKind.Json } m when !IsJsonOrTooLarge(m.Content) => m with { Verdict = Code.ValueInvalid },
         RunTransaction m => m with { Steps = [.. m.Steps.Select(static step => step with { Mutation = Judge(step.Mutation) })] },
-        _ => mutation,
+        var other => other,
     };
 
-    private static SetValue Judge(SetValue m)
-    {
-        // The state machine needs only one byte beyond the limit to reject a content, so the log does not get the rest.
-        var bytesMax = Limits.Production.ValueBytesMax;
-        if (m.Content.Bytes.Length > bytesMax) return m with { Content = m.Content with { Bytes = m.Content.Bytes[..(bytesMax + 1)] } };
-        return m.Content.Kind != ValueKind.Json || ValueJson.IsValid(m.Content.Bytes.Span) ? m : m with { Verdict = Code.ValueInvalid };
-    }
+    private static bool IsJsonOrTooLarge(ValueContent content) => content.Bytes.Length > Limits.Production.ValueBytesMax || ValueJson.IsValid(content.Bytes.Span);
 
     private static bool IsPolicy(ReadOnlyMemory<byte> document, bool needsRules) => document.IsEmpty || ExprPolicyJson.IsValid(document, needsRules);
 

@@ -9,6 +9,9 @@ namespace Membership.Registry.Handling;
 /// <remarks>Thread-safe. The caller must have checked that the request comes from an admin.</remarks>
 internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider time)
 {
+    private const int ReplicaLengthMax = 64;
+    private const int AddressLengthMax = 300;
+
     // The maximum duration of a change. It is long, because a new replica must first receive the state. Clients wait a little longer than this time.
     private static readonly TimeSpan ChangeMax = TimeSpan.FromMinutes(2);
 
@@ -63,12 +66,17 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
     private static string? AddressFaultOf(Command command) => command switch
     {
         ClusterAdd add when !State.MembershipState.IsClusterId(add.Replica) => "replica",
-        ClusterAdd add when ReplicaAddress.TryParseEndPoint(add.RaftAddress) is null => "raft_address",
-        ClusterAdd add when ReplicaAddress.TryParseEndPoint(add.PeerAddress) is null => "peer_address",
+        ClusterAdd add when !IsAddress(add.RaftAddress) => "raft_address",
+        ClusterAdd add when !IsAddress(add.PeerAddress) => "peer_address",
         ClusterAddReader add when !State.MembershipState.IsClusterId(add.Replica) => "replica",
-        ClusterAddReader add when ReplicaAddress.TryParseEndPoint(add.PeerAddress) is null => "peer_address",
+        ClusterAddReader add when !IsAddress(add.PeerAddress) => "peer_address",
+
+        // Errors and log messages repeat the id.
+        ClusterRemove { Replica.Length: > ReplicaLengthMax } or ClusterTransfer { Replica.Length: > ReplicaLengthMax } => "replica",
         _ => null,
     };
+
+    private static bool IsAddress(string text) => text.Length <= AddressLengthMax && ReplicaAddress.TryParseEndPoint(text) is not null;
 
     private static ReplicaAnswer ToAnswer(ReplicaReport report) => new()
     {
