@@ -19,7 +19,7 @@ public sealed partial class MembershipClient
         MutateAsync(Changes.RevokeJoinKey(network, keyId), cancel);
 
     /// <summary>Adds a node to the network of a join key. Allowed for the node itself and registry admins.</summary>
-    /// <remarks>A key that is wrong, expired, used up or revoked gives <c>join_token_invalid</c>.</remarks>
+    /// <remarks>A key that is wrong, expired, used up or revoked gives <c>join_token_invalid</c>. A member gets <c>already_member</c> with any key.</remarks>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>join_token_invalid</c>, <c>already_member</c>, <c>network_full</c>.</returns>
     public Task<ClientOutcome<Admission>> JoinWithKeyAsync(NodeId node, string key, CancellationToken cancel = default) =>
         MutateAsync(Changes.JoinWithKey(node, key), cancel);

@@ -114,7 +114,7 @@ public sealed partial class MembershipClient
         f => f.Write("network_id", filter?.Network).Write("node_id", filter?.Node).Write("action", filter?.Action)
             .Write("from_revision", filter?.FromRevision),
         options,
-        a => new AuditPage(a.List("records", ReadRecord), a.Number("oldest"), a.Next),
+        a => new AuditPage(a.List("records", ReadRecord), a.Number("oldest"), a.Next) { IsTruncated = a.Flag("truncated") },
         cancel);
 
     /// <summary>Enumerates the audit trail. Registry admins only.</summary>

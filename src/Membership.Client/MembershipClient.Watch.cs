@@ -33,6 +33,7 @@ public sealed partial class MembershipClient
         using var replicas = new ReplicaSelector(_options with { ConnectionsPerReplica = 1 }, _learned, limit);
         var sender = new RequestSender(replicas, _options);
         FollowingAnswers? following = null;
+        var client = this;
         while (true)
         {
             WatchPage page;
@@ -45,13 +46,15 @@ public sealed partial class MembershipClient
                 // If the replica stopped answering, the next request goes to another replica. If the replica sent an error, it receives the next request,
                 // too, and its answer contains the reason.
                 if (following is { TimedOut: true }) replicas.MoveOnFrom(replicas.Current);
-                (page, following) = await BeginAsync(sender, filter, fromRevision, cancel);
+                (page, following) = await client.BeginAsync(sender, filter, fromRevision, cancel);
             }
 
+            // Once it has reached the right cluster, a watch continues through a restore, which changes the id. The present state then names the new id.
+            if (client.NamesCluster) client = new(this) { NamesCluster = false };
             if (page.Cluster is { } cluster && cluster != filter.HistoryOf) filter = filter with { HistoryOf = cluster };
             if (page.OldestRevision is { } oldest)
             {
-                var present = await ReadPresentAsync(sender, filter, oldest, cancel);
+                var present = await client.ReadPresentAsync(sender, filter, oldest, cancel);
                 fromRevision = present.NextRevision;
                 yield return present with { Cluster = page.Cluster };
             }

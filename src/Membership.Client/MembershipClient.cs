@@ -58,6 +58,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         _options = options;
         Identity = Admit(identity);
         Limit = options.RequestLimit;
+        NamesCluster = options is { NamesCluster: true, InProcess: null };
         _ownsConnections = true;
         _learned = new(options);
         _replicas = new(options, _learned, options.AnswerLimit);
@@ -77,6 +78,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         _sender = of._sender;
         Identity = of.Identity;
         Limit = of.Limit;
+        NamesCluster = of.NamesCluster;
         KeyedId = of.KeyedId;
         AuditReason = of.AuditReason;
         ReportDryRun = of.ReportDryRun;
@@ -89,6 +91,9 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     public long RetryCount => _sender.RetryCount;
 
     private TimeSpan Limit { get; init; }
+
+    // A signed request always names the cluster.
+    private bool NamesCluster { get; init; }
 
     // The request id that stands for the idempotency key.
     private RequestId? KeyedId { get; init; }
@@ -264,7 +269,12 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     private SealedRequest Seal(WireCommand command, RequestStamp? stamp, ClientIdentity? identity = null)
     {
         var asking = _learned.ShouldAsk() ? command.With(fields => fields.Write(FieldNames.EndPoints, true)) : command;
-        var request = (identity ?? Identity).Seal(asking, stamp, _options.Cluster, _options.TimeProvider);
+        identity ??= Identity;
+
+        // An anonymous caller may ask for the status to learn the id.
+        if (NamesCluster && !identity.Signs(stamp) && !(identity == ClientIdentity.Anonymous && command.Type == Status.Type))
+            asking = asking.With(fields => fields.Write(FieldNames.Cluster, _options.Cluster));
+        var request = identity.Seal(asking, stamp, _options.Cluster, _options.TimeProvider);
         if (request.Frame.Length > Frame.AnonymousBytesMax) request.Introduction = () => Introduce(request);
         return request;
     }

@@ -42,6 +42,7 @@ internal static class AuditCommands
 
     private static async Task ShowAsync(CommandContext context, RegistryConnection registry)
     {
+        await WarnOfTruncationAsync(context, registry);
         var records = registry.Client.EnumerateAuditAsync(AuditOptions.FilterOf(context), registry.ReadOptions, context.Cancel)
             .Where(record => AuditOptions.Selects(context, record));
         if (context.Get(To) is { } file)
@@ -56,6 +57,13 @@ internal static class AuditCommands
         {
             await context.ShowAsync(new("records", AuditExport.Columns, records.Select(AuditExport.ToFields)));
         }
+    }
+
+    private static async Task WarnOfTruncationAsync(CommandContext context, RegistryConnection registry)
+    {
+        var first = await registry.Client.GetAuditAsync(filter: null, new() { Limit = 1, Consistency = registry.ReadOptions.Consistency }, context.Cancel);
+        if (first.Require() is { IsTruncated: true, Records: [var oldest] } page && AuditOptions.BeginsUpTo(context, oldest))
+            context.Terminal.WriteError($"warning: the audit trail is truncated, it is complete from revision {page.OldestRevision} on");
     }
 
     private static async Task ExportAsync(CommandContext context, RegistryConnection registry, IAsyncEnumerable<AuditEntry> records, string path)

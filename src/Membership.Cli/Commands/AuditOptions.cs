@@ -38,6 +38,9 @@ internal static class AuditOptions
         && (context.Get(Since) is not { } since || record.Time >= since.ToUnixTimeMilliseconds())
         && (context.Get(Until) is not { } until || record.Time < until.ToUnixTimeMilliseconds());
 
+    /// <summary>Returns true when the options could select records before this one. The replicas check a first revision themselves.</summary>
+    public static bool BeginsUpTo(CommandContext context, AuditEntry record) => context.Get(From) is null && !(context.Get(Since)?.ToUnixTimeMilliseconds() > record.Time);
+
     private static Option<string> Text(string name, string description, string form) => new(name) { Description = description, HelpName = form };
 
     private static Option<DateTimeOffset?> Time(string name, string description) => new(name)

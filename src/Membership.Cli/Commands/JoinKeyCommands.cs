@@ -77,8 +77,21 @@ internal static class JoinKeyCommands
         };
         return context.ShowAsync(
             registry.Client.CreateJoinKeyAsync(context.Get(Network), key, context.Cancel),
-            created => new() { { "network_id", created.Network }, { "key_id", created.KeyId }, { "key", created.Key } });
+            created => new()
+            {
+                { "network_id", created.Network },
+                { "key_id", created.KeyId },
+                { "key", created.Key },
+                { "expires_at", Timestamp.OfEnd(created.ExpiresAt ?? Estimate(key.Expiry)) },
+                { "uses", created.Uses },
+                { "tags", key.Tags },
+                { "member_lifetime_s", (long?)created.MemberLifetime?.TotalSeconds },
+            });
     }
+
+    // The answer to a dry run has no date.
+    private static DateTimeOffset? Estimate(Expiry expiry) =>
+        expiry.Seconds == 0 ? null : (expiry.IsDate ? DateTimeOffset.UnixEpoch : DateTimeOffset.UtcNow).AddSeconds(expiry.Seconds);
 
     private static async Task ListAsync(CommandContext context, RegistryConnection registry)
     {

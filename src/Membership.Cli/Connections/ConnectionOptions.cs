@@ -17,7 +17,7 @@ internal static class ConnectionOptions
 
     public static Option<string> Cluster { get; } = new("--cluster")
     {
-        Description = "the cluster's id; required with --key, because a signature is valid for one cluster [env MEMBERSHIP_CLUSTER]",
+        Description = "the cluster's id; another cluster refuses the command. Required with --key [env MEMBERSHIP_CLUSTER]",
         HelpName = "ID",
     };
 

@@ -12,7 +12,7 @@ namespace Membership.Cli.Connections;
 /// <summary>A client with the replicas and the credential of the command line. It connects when the first request is sent.</summary>
 internal sealed class RegistryConnection : IAsyncDisposable
 {
-    // Replaces a missing cluster id. The client requires an id, but only signed requests contain it.
+    // Replaces a missing cluster id. The client requires an id, but does not send this one.
     private const string NoCluster = "unknown";
 
     private static readonly TimeSpan DefaultLimit = TimeSpan.FromSeconds(10);
@@ -59,6 +59,7 @@ internal sealed class RegistryConnection : IAsyncDisposable
         var options = new MembershipClientOptions
         {
             Cluster = ClusterOf(context) ?? NoCluster,
+            NamesCluster = ClusterOf(context) is not null,
             Replicas = EndPointsOf(context),
             Tls = TlsOf(context),
             AllowPlaintextTokens = context.Get(ConnectionOptions.InsecurePlaintext),
@@ -84,7 +85,7 @@ internal sealed class RegistryConnection : IAsyncDisposable
     /// <exception cref="ToolException">The cluster's id is missing.</exception>
     public void RequireCluster(string signed)
     {
-        if (_options.Cluster == NoCluster) throw ToolException.WrongArgument($"{signed} is valid for one cluster only, set --cluster");
+        if (!_options.NamesCluster) throw ToolException.WrongArgument($"{signed} is valid for one cluster only, set --cluster");
     }
 
     public async ValueTask DisposeAsync()

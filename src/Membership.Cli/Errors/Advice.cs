@@ -16,7 +16,7 @@ internal static class Advice
         Code.Backbone => "use a network other than 0",
         Code.SignatureRequired or Code.AdminRequired or Code.LegacyDisabled => "set --token-file, or --key and --node if a node may do this",
         Code.SignatureInvalid or Code.UnknownSigner or Code.StaleCredential => "check that --key is the current key of --node",
-        Code.WrongCluster => "set --cluster to the id that 'membership status' shows",
+        Code.WrongCluster => "correct --endpoints or --cluster",
         Code.RequestExpired or Code.RequestFromFuture => "this machine's clock differs from cluster time: 'membership health' shows which clock to correct",
         Code.RequestIdReused => "use a new --idempotency-key for each change",
         Code.RequestSettled or Code.TooManyUnsettled or Code.TooManySessions => "run the command again",

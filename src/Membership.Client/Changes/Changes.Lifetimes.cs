@@ -27,7 +27,12 @@ internal static partial class Changes
         var change = Of(
             "create_join_key",
             f => f.Write(network).Write("label", key.Label).Write(key.Expiry).Write("uses", key.Uses).Write("tags", tags).Write(FieldNames.MemberLifetime, lifetime),
-            a => new CreatedJoinKey(a.Network(), a.UInt32(FieldNames.KeyId), a.OptionalText(FieldNames.Key) ?? ""));
+            a => new CreatedJoinKey(a.Network(), a.UInt32(FieldNames.KeyId), a.OptionalText(FieldNames.Key) ?? "")
+            {
+                ExpiresAt = a.OptionalSeconds(FieldNames.ExpiresAt),
+                Uses = a.OptionalUInt32("uses") ?? key.Uses,
+                MemberLifetime = a.Lifetime(FieldNames.MemberLifetime) ?? key.MemberLifetime,
+            });
         return change with { Command = change.Command with { CreatesKey = true } };
     }
 

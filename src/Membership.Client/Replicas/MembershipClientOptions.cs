@@ -3,7 +3,10 @@ namespace Membership.Client;
 /// <summary>The replicas of a cluster, and the time limits for requests.</summary>
 public sealed record MembershipClientOptions
 {
-    /// <summary>The cluster's id. Signatures are valid for this cluster only, so the id is configured and never requested from a server.</summary>
+    /// <summary>
+    /// The cluster's id. Another cluster rejects the requests with <c>wrong_cluster</c>, for every credential. So the id is configured and never requested from
+    /// a server.
+    /// </summary>
     public required string Cluster { get; init; }
 
     /// <summary>The replicas, at least one. The client starts with a random one, and uses the same replica as long as that replica serves requests.</summary>
@@ -71,6 +74,9 @@ public sealed record MembershipClientOptions
 
     /// <summary>Answers all requests in place of a connection; null for remote replicas.</summary>
     internal InProcessCall? InProcess { get; init; }
+
+    /// <summary>False when requests without a signature may go to any cluster.</summary>
+    internal bool NamesCluster { get; init; } = true;
 
     internal void Check()
     {

@@ -69,6 +69,9 @@ public abstract class ClientIdentity
     /// <summary>The registered node that signs; null for other identities.</summary>
     internal NodeId? Signer { get; private init; }
 
+    /// <summary>Returns true when <see cref="Seal"/> signs a request with this stamp.</summary>
+    internal virtual bool Signs(RequestStamp? stamp) => false;
+
     /// <summary>Creates the final bytes of a request, including the credential.</summary>
     /// <param name="command">The command.</param>
     /// <param name="stamp">The request id, and the number of the last settled request (see <see cref="ClientSession"/>); null for a query.</param>
@@ -80,11 +83,13 @@ public abstract class ClientIdentity
     {
         public override string ToString() => node.IsNobody ? "new key" : $"node {node}";
 
+        // A key that is not registered can sign only its own registration.
+        internal override bool Signs(RequestStamp? stamp) => !node.IsNobody || stamp is not null;
+
         // Section 5 of the command specification describes a signed request.
         internal override SealedRequest Seal(WireCommand command, RequestStamp? stamp, string cluster, TimeProvider time)
         {
-            // A key that is not registered can sign only its own registration.
-            if (node.IsNobody && stamp is null) return Anonymous.Seal(command, stamp, cluster, time);
+            if (!Signs(stamp)) return Anonymous.Seal(command, stamp, cluster, time);
             var payload = RequestWriter.Write(
                 command,
                 fields => fields

@@ -28,6 +28,18 @@ public sealed record NewJoinKey
 /// It is empty in the answer to a dry run, and to a repetition with a replaced key or an old signature.</param>
 public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
 {
+    /// <summary>
+    /// The expiry, to the second; null for none. It is also null when the date is unknown: for a lifetime in a dry run or of a key that no longer exists, and
+    /// from replicas before version 0.5.0.
+    /// </summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The number of nodes that the key admits; 0 for any number.</summary>
+    public uint Uses { get; init; }
+
+    /// <summary>The time after which each new membership expires; null for no expiry.</summary>
+    public TimeSpan? MemberLifetime { get; init; }
+
     /// <summary>Returns a text without the secret.</summary>
     public override string ToString() => $"key {KeyId} of network {Network}";
 }

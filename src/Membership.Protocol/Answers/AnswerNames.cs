@@ -15,6 +15,8 @@ internal static class AnswerNames
     public const string Reason = "reason";
     public const string Leader = "leader";
     public const string Oldest = "oldest";
+    public const string Truncated = "truncated";
+    public const string IgnoredFields = "ignored_fields";
     public const string Revision = "revision";
     public const string Next = "next";
     public const string More = "more";

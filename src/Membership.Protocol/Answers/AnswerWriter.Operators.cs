@@ -20,6 +20,7 @@ public sealed partial class AnswerWriter
         Begin(request, revision);
         WriteList("records", answer.Records, WriteRecord);
         _json.WriteNumber(AnswerNames.Oldest, answer.OldestRevision);
+        if (answer.IsTruncated) _json.WriteBoolean(AnswerNames.Truncated, true);
         if (answer.Next is { } next) _json.WriteNumber(AnswerNames.Next, next);
         End();
     }

@@ -52,6 +52,9 @@ public sealed partial class AnswerWriter : IDisposable
     /// <summary>The endpoints of all replicas; null when the client did not ask for them.</summary>
     internal IEnumerable<string>? EndPoints { get; set; }
 
+    /// <summary>The unknown fields of the request; null when it has none.</summary>
+    internal IEnumerable<string>? IgnoredFields { get; set; }
+
     /// <summary>The remembered signer, if this request has proved or used it; otherwise null.</summary>
     internal NodeId? RememberedSigner { get; set; }
 
@@ -165,11 +168,11 @@ public sealed partial class AnswerWriter : IDisposable
         _finished = answer;
     }
 
-    /// <summary>Releases the memory until the next answer is written. Later answers do not contain the endpoints.</summary>
+    /// <summary>Releases the memory until the next answer is written. Later answers contain neither the endpoints nor the unknown fields.</summary>
     internal void Rest()
     {
         Clear();
-        EndPoints = null;
+        (EndPoints, IgnoredFields) = (null, null);
         _buffer.Dispose();
     }
 
@@ -212,6 +215,7 @@ public sealed partial class AnswerWriter : IDisposable
 
     private void Close()
     {
+        if (IgnoredFields is { } ignored) _json.WriteTexts(AnswerNames.IgnoredFields, ignored);
         if (EndPoints is { } endPoints) _json.WriteTexts(FieldNames.EndPoints, endPoints);
         if (ConnectionId is { } connection) _json.WriteString(FieldNames.ConnectionId, connection);
         if (RememberedSigner is { } signer) _json.WriteNumber(FieldNames.RememberedSigner, signer.Value);

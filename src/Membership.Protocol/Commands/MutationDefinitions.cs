@@ -137,11 +137,7 @@ internal static class MutationDefinitions
 
         new MutationDefinition<CreateJoinKey>("create_join_key", Credential.Any, CommandOrder.Pipelined,
             read: LifetimeReaders.ReadCreateJoinKey,
-            answer: (m, a) =>
-            {
-                a.Write(FieldNames.NetworkId, m.Network).Write(FieldNames.KeyId, a.Results.Number);
-                if (a.JoinKeys is { } keys) a.Write(FieldNames.Key, keys.Reveal(m.Network, a.Results.Number));
-            }),
+            answer: WriteJoinKey),
 
         new MutationDefinition<RevokeJoinKey>("revoke_join_key", Credential.Any, CommandOrder.Pipelined,
             read: f => new RevokeJoinKey(f.MutatedNetwork(), (uint)f.Number(FieldNames.KeyId, uint.MaxValue), f.OptionalNode()),
@@ -210,6 +206,16 @@ internal static class MutationDefinitions
         read: f => new DeregisterNode(f.Node()),
         answer: (_, a) => a.Write(FieldNames.NodeId, a.Results.Node).Write(AnswerNames.Existing, a.Results.Flag),
         challenge: m => new(m.Node, SignedText.Deregister(m.Node)));
+
+    // The limits come from the request. Only the state knows the date of an expiry that was given in seconds.
+    private static void WriteJoinKey(CreateJoinKey m, MutationAnswer a)
+    {
+        a.Write(FieldNames.NetworkId, m.Network).Write(FieldNames.KeyId, a.Results.Number);
+        if (a.JoinKeys is { } keys) a.Write(FieldNames.Key, keys.Reveal(m.Network, a.Results.Number));
+        if (m.Expiry.Seconds > 0) a.Write(m.Expiry.IsDate ? FieldNames.ExpiresAt : FieldNames.ExpiresIn, (ulong)m.Expiry.Seconds);
+        if (m.Expiry is { Seconds: > 0, IsDate: false } && a.JoinKeys?.FindExpiry(m.Network, a.Results.Number) is { } date) a.Write(FieldNames.ExpiresAt, (ulong)date / 1000);
+        a.Write("uses", m.Uses).Write(FieldNames.MemberLifetime, m.MemberLifetimeS).Json.WriteTexts(AnswerNames.Tags, m.Tags.Distinct(StringComparer.Ordinal));
+    }
 
     private static void WriteAdmission(MutationAnswer a, NetworkId network, NodeId node)
     {

@@ -18,7 +18,7 @@ internal static class MutationReaders
     public static FieldProblem UnusedToken { get; } = new(FieldNames.Token, "has no effect in an open network: set join_rule to token, or send no token");
 
     /// <summary>The keys of an item of <c>set_rbac_preassignments</c>.</summary>
-    public static KnownKeys PreAssignmentKeys { get; } = new([FieldNames.ExternalId, "role"]);
+    public static KnownKeys PreAssignmentKeys { get; } = new([FieldNames.ExternalId, "role"], "a pre-assigned role");
 
     public static ParsedMutation<RegisterNode> ReadRegisterNode(RequestFields f)
     {

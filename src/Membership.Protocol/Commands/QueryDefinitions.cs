@@ -35,7 +35,7 @@ internal static class QueryDefinitions
             answer: (q, a) => a.Write(a.Viewer.GetNetwork(q.Id), a.Writer.WriteNetwork)),
         new QueryDefinition<ListNodes>("list_nodes", CommandOrder.Concurrent,
             read: f => new(f.Network(), f.Limit(), AfterMember(f), Requester(f)) { Selection = Selection(f) },
-            answer: (q, a) => a.WritePage(q.Limit, Find(q, a.Viewer), q.Id, a.Writer.WriteMembers)),
+            answer: WriteNodes),
         new QueryDefinition<GetMemberRole>("get_member_role", CommandOrder.Concurrent,
             read: f => new(f.Network(), f.AnyNode(FieldNames.Target)),
             answer: (q, a) => a.Write(a.Viewer.GetMemberRole(q.Id, q.Target), a.Writer.WriteRole)),
@@ -126,6 +126,14 @@ internal static class QueryDefinitions
 
     // For a legacy signature, stock clients send the id of the signing node in one of these two fields.
     private static NodeId? Requester(RequestFields f) => f.FirstNode("requester_id", FieldNames.NodeId);
+
+    // A caller that selects one member and receives all of them would take each of them for a match.
+    private static void WriteNodes(ListNodes q, QueryAnswer a)
+    {
+        var selector = q.Id.IsBackbone ? null : q.Selection switch { ({ }, _) => FieldNames.PublicKey, (_, { }) => FieldNames.ExternalId, _ => null };
+        if (selector is null) a.WritePage(q.Limit, Find(q, a.Viewer), q.Id, a.Writer.WriteMembers);
+        else a.Writer.WriteError(ErrorAnswer.From(RequestFault.Argument(selector) with { Problem = "selects nodes only in the backbone: set network_id to 0" }));
+    }
 
     private static NodeSelection? Selection(RequestFields f)
     {

@@ -34,6 +34,20 @@ public sealed class RequestParser
         StringComparer.Ordinal,
         [.. SharedFields.Except([FieldNames.Type]), FieldNames.RequestId, FieldNames.Settled, FieldNames.IdempotencyKey, FieldNames.AdminToken, FieldNames.Signature]);
 
+    // Only these commands are read leniently, because stock clients send no others.
+    private static readonly FrozenSet<string> SentByStockClients = FrozenSet.Create(
+        StringComparer.Ordinal,
+        [
+            .. MutationDefinitions.StockRows.Select(row => row.Name), .. QueryDefinitions.StockRows.Select(row => row.Name),
+            "register_node", "deregister_node", "set_external_id", "set_task_exec", "create_network", "delete_network", "rename_network", "set_network_enterprise",
+            "set_join_rule", "set_network_policy", "set_expr_policy", "set_rbac_preassignments", "join_network", "leave_network", "kick_member", "promote_member",
+            "demote_member", "transfer_ownership", "set_member_tags", "invite_to_network", "respond_invite", "list_networks", "list_nodes", "get_member_role",
+            "get_member_tags", "get_network_policy", "get_expr_policy", "poll_invites",
+        ]);
+
+    private static readonly KnownKeys EnvelopeKeys = new(
+        [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, "payloadType", "payload", "signatures"], "the envelope: put it into the payload");
+
     private static readonly ConcurrentDictionary<CommandDefinition, KnownKeys> Keys = [];
 
     private readonly FrozenDictionary<string, CommandDefinition> _commands;
@@ -87,7 +101,7 @@ public sealed class RequestParser
             return false;
         }
 
-        return JsonObject.TryParse(envelope.Payload, out var payload) && TryReadSigned(envelope, payload, call, IsInAnyOrder(parsed, call), out request, out fault);
+        return JsonObject.TryParse(envelope.Payload, out var payload) && TryReadSigned(parsed, envelope, payload, call, out request, out fault);
     }
 
     // The call number is outside the signed payload, because it serves only to match the answer to the request.
@@ -104,21 +118,32 @@ public sealed class RequestParser
 
     private static RequestFields FieldsOf(JsonObject json, CommandDefinition definition, bool isLenient)
     {
-        var fields = new RequestFields(json) { IsLenient = isLenient };
-        fields.RefuseIfStrict(FindMisspelt(json, definition));
-        if (definition is not MutationDefinition) return fields;
+        var fields = new RequestFields(json) { IsLenient = isLenient && SentByStockClients.Contains(definition.Name) };
 
-        // The caller expects that these fields prevent a change. If they were ignored like other unknown fields, the change would happen.
-        if (json[FieldNames.DryRun] is { IsAbsent: false, Token: not JsonTokenType.False })
-            fields.RefuseIfStrict(new(FieldNames.DryRun, "is not a field: send the change as a step of the command dry_run"));
+        // These two guards have a remedy of their own.
+        if (definition is MutationDefinition && json[FieldNames.DryRun] is { IsAbsent: false, Token: not JsonTokenType.False })
+            fields.Refuse(new FieldProblem(FieldNames.DryRun, "is not a field: send the change as a step of the command dry_run"));
         if (definition is not MutationDefinition<RunTransaction> && !json[FieldNames.Conditions].IsAbsent)
-            fields.RefuseIfStrict(new(FieldNames.Conditions, "is not a field of this command: send the change as a step of run_transaction"));
+            fields.Refuse(new FieldProblem(FieldNames.Conditions, "is not a field of this command: send a change as a step of run_transaction"));
+        fields.CheckKeys(KeysOf(definition));
         return fields;
     }
 
-    /// <summary>Returns the first key that differs only in its spelling from a field of the command; null when there is none.</summary>
-    internal static FieldProblem? FindMisspelt(JsonObject json, CommandDefinition definition) =>
-        Keys.GetOrAdd(definition, static command => new(SchemaOf(command).Names.Concat([.. SharedFields, FieldNames.Conditions, FieldNames.DryRun]))).FindMisspelt(json);
+    /// <summary>Returns the keys that a request with this command can have.</summary>
+    internal static KnownKeys KeysOf(CommandDefinition definition) => Keys.GetOrAdd(definition, static command =>
+    {
+        var own = new FieldSchema();
+        command.Parse(own);
+        string[] shared = [.. SharedFields, FieldNames.RememberSigner, FieldNames.RememberedSigner, FieldNames.Conditions, FieldNames.DryRun];
+
+        // Clients send the size of a page with any query whose options have one. A query with only the shared fields has nothing to restrict.
+        var isBare = command is QueryDefinition && own.Names.First() == "consistency";
+        return new(SchemaOf(command).Names.Concat(shared), command.Name)
+        {
+            Offered = [.. own.Names],
+            IsHarmless = name => isBare || (command is QueryDefinition && name == "limit"),
+        };
+    });
 
     private bool TryReadPlain(
         ReadOnlyMemory<byte> json, JsonObject parsed, ulong? call, [NotNullWhen(true)] out Request? request, out RequestFault fault)
@@ -131,6 +156,7 @@ public sealed class RequestParser
         var (id, settled) = ReadIdentity(f);
         var issuedAt = id is null ? null : ReadIssuedAt(f, command);
         var (adminToken, signature) = ReadCredentials(f);
+        var cluster = f.OptionalText(FieldNames.Cluster);
         var remembered = adminToken is null && signature is null && !f.IsAbsent(FieldNames.RememberedSigner) ? f.AnyNode(FieldNames.RememberedSigner) : (NodeId?)null;
         if (HasFault(f, ref fault)) return false;
         var content = id is { IsOfKey: true }
@@ -147,16 +173,19 @@ public sealed class RequestParser
             AdminToken = adminToken,
             LegacySignature = signature,
             RememberedSigner = remembered,
+            Cluster = cluster,
+            IgnoredFields = f.Ignored,
         };
         return true;
     }
 
     private bool TryReadSigned(
-        SignedEnvelope envelope, JsonObject payload, ulong? call, bool isInAnyOrder, [NotNullWhen(true)] out Request? request, out RequestFault fault)
+        JsonObject outside, SignedEnvelope envelope, JsonObject payload, ulong? call, [NotNullWhen(true)] out Request? request, out RequestFault fault)
     {
         request = null;
         if (!TryFindCommand(payload, out var definition, out fault)) return false;
         var f = FieldsOf(payload, definition, isLenient: false);
+        f.CheckKeys(EnvelopeKeys, outside);
         var command = definition.Parse(f);
         var claims = ReadClaims(f, command, envelope);
         var (id, settled) = ReadIdentity(f);
@@ -170,10 +199,11 @@ public sealed class RequestParser
             WantsEndPoints = f.IsTrue(FieldNames.EndPoints),
             RequestId = id,
             Settled = settled,
-            IsInAnyOrder = isInAnyOrder,
+            IsInAnyOrder = IsInAnyOrder(outside, call),
             IssuedAt = claims.IssuedAt,
             Claims = claims,
             RememberOn = rememberOn,
+            IgnoredFields = f.Ignored,
         };
         return true;
     }
@@ -245,6 +275,7 @@ public sealed class RequestParser
         ReadIdentity(fields);
         ReadIssuedAt(fields, parsed);
         ReadCredentials(fields);
+        fields.OptionalText(FieldNames.Cluster);
         return fields;
     }
 

@@ -11,12 +11,13 @@ namespace Membership.Protocol.Commands;
 /// <remarks>Source: command specification, section 3, transactions.</remarks>
 internal static class TransactionReader
 {
-    private static readonly KnownKeys ConditionKeys = new(["check", FieldNames.NetworkId, FieldNames.NodeId, FieldNames.Name, "revision", "term"]);
+    private static readonly string[] ConditionFields = ["check", FieldNames.NetworkId, FieldNames.NodeId, FieldNames.Name, "revision", "term"];
+    private static readonly KnownKeys ConditionKeys = new(ConditionFields, "a condition") { Offered = ConditionFields, IsOfCondition = true };
 
     /// <summary>These fields belong to the request as a whole. In a step, they would lose their effect in silence.</summary>
     public static readonly IReadOnlyList<string> RequestFieldNames =
         [FieldNames.AdminToken, FieldNames.Signature, FieldNames.RequestId, FieldNames.IdempotencyKey, FieldNames.Conditions, FieldNames.DryRun,
-            FieldNames.AuditReason];
+            FieldNames.AuditReason, FieldNames.Cluster, FieldNames.Signer];
 
     private static readonly Lazy<FrozenDictionary<string, MutationDefinition>> StepRows = new(() => MutationDefinitions.Rows
         .Where(row => row is not (MutationDefinition<RunTransaction> or MutationDefinition<CorrectClusterTime>))
@@ -35,16 +36,17 @@ internal static class TransactionReader
         f.ForEachObject(FieldNames.Steps, max, describe: step => step.Word(FieldNames.Type, [.. StepRows.Value.Keys.Order(StringComparer.Ordinal)]), json =>
         {
             var fields = new StepFields(json, steps);
-            var command = ReadStep(json, fields);
+            var command = ReadStep(fields);
             if (fields.Fault is { } fault) return fault with { Step = steps.Count };
 
+            if (fields.Ignored is { } ignored) f.Ignore(ignored, $"{FieldNames.Steps}[{steps.Count}].");
             commands.Add(command!);
             steps.Add(new(command!.Mutation) { NetworkFrom = fields.NetworkFrom });
             return null;
         });
 
         var conditions = ImmutableArray.CreateBuilder<Condition>();
-        if (!f.IsAbsent(FieldNames.Conditions)) f.ForEachObject(FieldNames.Conditions, max, DescribeCondition, json => ReadCondition(json, conditions));
+        if (!f.IsAbsent(FieldNames.Conditions)) f.ForEachObject(FieldNames.Conditions, max, DescribeCondition, json => ReadCondition(json, f, conditions));
 
         var transaction = new RunTransaction(steps.DrainToImmutable()) { Conditions = conditions.DrainToImmutable() };
         if (transaction.CheckShape() is { } shape) f.Refuse(new RequestFault(shape.Code, shape.Field) { Step = shape.Step, Condition = shape.Condition });
@@ -52,7 +54,7 @@ internal static class TransactionReader
         return new(transaction) { Steps = all, CarriesToken = all.Any(step => step.CarriesToken), Complete = inputs => Complete(transaction, all, inputs) };
     }
 
-    private static MutationCommand? ReadStep(JsonObject json, StepFields fields)
+    private static MutationCommand? ReadStep(StepFields fields)
     {
         if (!StepRows.Value.TryGetValue(fields.Text(FieldNames.Type), out var row))
         {
@@ -60,7 +62,7 @@ internal static class TransactionReader
             return null;
         }
 
-        fields.RefuseIfStrict(RequestParser.FindMisspelt(json, row));
+        fields.CheckKeys(RequestParser.KeysOf(row));
         foreach (var name in RequestFieldNames)
         {
             if (!fields.IsAbsent(name)) fields.RefuseIfStrict(new(name, "belongs to the transaction, not to a step"));
@@ -69,16 +71,17 @@ internal static class TransactionReader
         return (MutationCommand)row.Parse(fields);
     }
 
-    private static RequestFault? ReadCondition(JsonObject json, ImmutableArray<Condition>.Builder conditions)
+    private static RequestFault? ReadCondition(JsonObject json, RequestFields request, ImmutableArray<Condition>.Builder conditions)
     {
         var f = new RequestFields(json);
-        f.RefuseIfStrict(ConditionKeys.FindMisspelt(json));
+        f.CheckKeys(ConditionKeys);
         var (kind, scope, name) = (ReadKind(f), ValueReaders.ReadScope(f), f.OptionalText(FieldNames.Name));
         var (revision, term) = (f.OptionalNumber("revision", ulong.MaxValue), f.OptionalNumber("term", long.MaxValue));
         if (revision is null == (kind == ConditionKind.Unchanged)) f.Refuse("revision");
         if (term is null == (kind == ConditionKind.Leader)) f.Refuse("term");
         if (f.Fault is { } fault) return fault with { Condition = conditions.Count };
 
+        if (f.Ignored is { } ignored) request.Ignore(ignored, $"{FieldNames.Conditions}[{conditions.Count}].");
         conditions.Add(new(kind, scope, name, revision ?? term ?? 0));
         return null;
     }

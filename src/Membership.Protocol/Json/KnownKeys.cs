@@ -1,38 +1,80 @@
 using System.Collections.Frozen;
+using System.Text;
 
 namespace Membership.Protocol.Json;
 
 /// <summary>
-/// Finds a key that differs from a known key only in case, underscores or hyphens, such as <c>joinRule</c>. Unknown keys are ignored, so such a key would
-/// lose its value in silence.
+/// The keys of one kind of object. Other keys are ignored, except those whose sender must not lose them in silence: a key that differs from a known key only in
+/// case, underscores or hyphens, such as <c>joinRule</c>, and a key that <see cref="GuardNames"/> recognizes.
 /// </summary>
-internal sealed class KnownKeys(IEnumerable<string> keys)
+/// <param name="keys">The known keys.</param>
+/// <param name="owner">The words for the object in an error.</param>
+internal sealed class KnownKeys(IEnumerable<string> keys, string owner)
 {
-    // Longer keys are not compared, so an error never repeats a long text of the caller.
-    private const int KeyBytesMax = 64;
-
     private readonly FrozenDictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> _byLetters = keys.Distinct()
-        .ToFrozenDictionary(key => key.Replace("_", "", StringComparison.Ordinal), StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
+        .ToFrozenDictionary(key => key.Replace("_", "", StringComparison.Ordinal), StringComparer.OrdinalIgnoreCase).GetAlternateLookup<ReadOnlySpan<char>>();
 
-    /// <summary>Returns the first misspelt key of the object; null when there is none.</summary>
-    public FieldProblem? FindMisspelt(JsonObject json)
+    /// <summary>The fields that an error offers instead.</summary>
+    public IReadOnlyList<string> Offered { get; init; } = [];
+
+    /// <summary>Returns true for a key that is ignored even if it looks like a guard.</summary>
+    public Func<string, bool> IsHarmless { get; init; } = static _ => false;
+
+    /// <summary>True for the keys of a condition.</summary>
+    public bool IsOfCondition { get; init; }
+
+    /// <summary>Returns the first key of the object that must not be ignored; null when there is none.</summary>
+    /// <param name="json">The object.</param>
+    /// <param name="ignored">Receives the other unknown keys.</param>
+    /// <param name="isLenient">True when the object may come from a stock client. Its misspelt keys and further subjects are ignored.</param>
+    public FieldProblem? Check(JsonObject json, ref List<string>? ignored, bool isLenient = false)
     {
-        Span<char> letters = stackalloc char[KeyBytesMax];
         for (var i = 0; i < json.Count; i++)
         {
             var key = json.KeyAt(i);
-            if (key.Length > KeyBytesMax) continue;
-            var count = 0;
-            foreach (var c in key)
-            {
-                if (c is not ((byte)'_' or (byte)'-')) letters[count++] = char.IsAsciiLetterUpper((char)c) ? (char)(c | 0x20) : (char)c;
-            }
+            var known = FindSimilar(key);
+            if (known is not null && Ascii.Equals(key, known)) continue;
 
-            if (_byLetters.TryGetValue(letters[..count], out var known) && !System.Text.Ascii.Equals(key, known))
-                return new(System.Text.Encoding.ASCII.GetString(key), $"is not a field: write {known}");
+            // An answer never repeats a long text of the caller.
+            var name = Encoding.UTF8.GetString(key[..Math.Min(key.Length, GuardNames.LengthMax)]);
+            if (known is not null && !isLenient) return new(name, $"is not a field: write {known}");
+            var guard = known is not null || json[Encoding.UTF8.GetString(key)].IsAbsent || IsHarmless(name) ? Guard.None : GuardNames.Of(key, IsOfCondition);
+            if (guard != Guard.None && !(isLenient && guard == Guard.Subject)) return new(name, Explain(guard));
+            IgnoredFields.Add(ref ignored, name);
         }
 
         return null;
+    }
+
+    private string? FindSimilar(ReadOnlySpan<byte> key)
+    {
+        if (key.Length > GuardNames.LengthMax) return null;
+        Span<char> letters = stackalloc char[GuardNames.LengthMax];
+        var count = 0;
+        foreach (var c in key)
+        {
+            if (c is not ((byte)'_' or (byte)'-')) letters[count++] = (char)c;
+        }
+
+        return _byLetters.TryGetValue(letters[..count], out var known) ? known : null;
+    }
+
+    private string Explain(Guard guard)
+    {
+        var kind = guard switch { Guard.Expiry => "an expiry", Guard.Condition => "a condition", Guard.Limit => "a limit", _ => "a subject" };
+        return $"looks like {kind}, but is not a field of {owner}{(Offered.Count == 0 ? "" : $": the fields are {string.Join(", ", Offered)}")}";
+    }
+}
+
+/// <summary>Collects the names of unknown fields for the answer.</summary>
+internal static class IgnoredFields
+{
+    private const int CountMax = 16;
+
+    /// <summary>Adds a name, unless the list is full.</summary>
+    public static void Add(ref List<string>? names, string name)
+    {
+        if ((names ??= []).Count < CountMax && !names.Contains(name)) names.Add(name);
     }
 }
 

@@ -10,7 +10,7 @@ namespace Membership.Protocol.Json;
 internal static class RulesJson
 {
     /// <summary>The keys of the rules.</summary>
-    public static KnownKeys Keys { get; } = new(["links", "cycle", "prune", "fill", "prune_by", "fill_how", "grace"]);
+    public static KnownKeys Keys { get; } = new(["links", "cycle", "prune", "fill", "prune_by", "fill_how", "grace"], "the rules");
 
     /// <summary>Reads and checks the rules.</summary>
     /// <param name="utf8">The rules as UTF-8 JSON, at most 16 KiB.</param>

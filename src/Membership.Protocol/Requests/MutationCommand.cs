@@ -41,6 +41,9 @@ public sealed record MutationCommand : Command
     /// <summary>True when the command or one of its steps creates a join key.</summary>
     internal bool CreatesJoinKey => Mutation is CreateJoinKey || (Steps.Count > 0 && Steps.Any(static step => step.CreatesJoinKey));
 
+    /// <summary>True when the command or one of its steps creates a join key whose expiry is given in seconds.</summary>
+    internal bool NeedsKeyDate => Mutation is CreateJoinKey { Expiry: { Seconds: > 0, IsDate: false } } || Steps.Any(static step => step.NeedsKeyDate);
+
     /// <summary>The order of the command. A transaction has the strictest order of its steps.</summary>
     internal CommandOrder Order =>
         Steps.Count > 0 && Steps.Any(static step => step.Order == CommandOrder.ChangesCredential) ? CommandOrder.ChangesCredential : _definition.Order;

@@ -13,8 +13,8 @@ internal static class PolicyDocuments
     public static (RuleSet? Rules, Code Verdict) ReadRules(RequestFields f)
     {
         if (ReadDocument(f, FieldNames.Rules) is not { } document) return (null, Code.Ok);
-        if (document.Length <= Limits.Production.RulesBytesMax && JsonObject.TryParse(document, out var json) && RulesJson.Keys.FindMisspelt(json) is { } wrong)
-            f.RefuseIfStrict(wrong with { Field = $"{FieldNames.Rules}.{wrong.Field}" });
+        if (document.Length <= Limits.Production.RulesBytesMax && JsonObject.TryParse(document, out var json))
+            f.CheckKeys(RulesJson.Keys, json, $"{FieldNames.Rules}.");
         return RulesJson.TryParse(document, out var rules) ? (rules, Code.Ok) : (null, Code.RulesInvalid);
     }
 

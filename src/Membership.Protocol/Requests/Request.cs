@@ -51,6 +51,12 @@ public sealed class Request
     /// <summary>The node in whose name a query without a credential asks, because its connection remembers that node; otherwise null.</summary>
     internal NodeId? RememberedSigner { get; init; }
 
+    /// <summary>The cluster that a request without an envelope is meant for; null when the request names none.</summary>
+    internal string? Cluster { get; init; }
+
+    /// <summary>The names of the first unknown fields; null when there are none.</summary>
+    internal IReadOnlyList<string>? IgnoredFields { get; init; }
+
     /// <summary>True when the client asks for the endpoints of all replicas.</summary>
     internal bool WantsEndPoints { get; init; }
 

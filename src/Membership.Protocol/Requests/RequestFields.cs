@@ -15,6 +15,7 @@ internal class RequestFields(JsonObject json)
 
     private RequestFault? _fault;
     private bool _namesBackbone;
+    private List<string>? _ignored;
 
     /// <summary>
     /// The fault of the first invalid field, or else <see cref="Code.Backbone"/> if a mutation names the backbone. Null for a valid request. Read this property
@@ -25,10 +26,33 @@ internal class RequestFields(JsonObject json)
     /// <summary>True when the request may come from a stock client. Such a request may have misspelt fields, and a join token for an open network.</summary>
     public bool IsLenient { get; init; }
 
+    /// <summary>The names of the first unknown fields; null when there are none.</summary>
+    public IReadOnlyList<string>? Ignored => _ignored;
+
+    /// <summary>Refuses an unknown field that must not be ignored, and notes the other unknown fields.</summary>
+    /// <param name="keys">The known keys.</param>
+    /// <param name="part">The object; null for that of the request.</param>
+    /// <param name="path">The text before each name, such as <c>rules.</c></param>
+    public void CheckKeys(KnownKeys keys, JsonObject? part = null, string path = "")
+    {
+        List<string>? unknown = null;
+        if (keys.Check(part ?? json, ref unknown, IsLenient) is { } wrong) Refuse(wrong with { Field = path + wrong.Field });
+        if (unknown is not null) Ignore(unknown, path);
+    }
+
+    /// <summary>Notes unknown fields of a part of the request.</summary>
+    public void Ignore(IEnumerable<string> names, string path)
+    {
+        foreach (var name in names) IgnoredFields.Add(ref _ignored, path + name);
+    }
+
+    /// <summary>Reports an invalid field with an explanation.</summary>
+    public void Refuse(FieldProblem problem) => _fault ??= RequestFault.Argument(problem.Field) with { Problem = problem.Problem };
+
     /// <summary>Reports an invalid field with an explanation, unless the request is lenient. Null reports nothing.</summary>
     public void RefuseIfStrict(FieldProblem? problem)
     {
-        if (problem is not null && !IsLenient) _fault ??= RequestFault.Argument(problem.Field) with { Problem = problem.Problem };
+        if (problem is not null && !IsLenient) Refuse(problem);
     }
 
     /// <summary>Reports an invalid field.</summary>
@@ -203,7 +227,7 @@ internal class RequestFields(JsonObject json)
         List(name, item =>
         {
             if (item.Token != JsonTokenType.StartObject || !JsonObject.TryParse(item.Raw, out var parsed)) return false;
-            RefuseIfStrict(keys.FindMisspelt(parsed) is { } wrong ? wrong with { Field = $"{name}.{wrong.Field}" } : null);
+            CheckKeys(keys, parsed, $"{name}.");
             var fields = new RequestFields(parsed);
             objects.Add(read(fields));
             return fields.Fault is null;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Membership.State;
 
 namespace Membership.Protocol.Tokens;
 
@@ -13,6 +14,12 @@ namespace Membership.Protocol.Tokens;
 internal sealed class JoinKeySecrets(ClusterSecret secret, string? request)
 {
     private readonly string _seed = request ?? RandomNumberGenerator.GetHexString(32);
+
+    /// <summary>A state that includes the request; null when there is none.</summary>
+    public MembershipState? State { get; set; }
+
+    /// <summary>Returns the expiry of a key in Unix ms; null when <see cref="State"/> does not have the key.</summary>
+    public long? FindExpiry(NetworkId network, uint id) => State is not null && State.Tables.Joins.Keys.TryGetValue(new(network, id), out var key) ? key.End : null;
 
     /// <summary>Returns the id and the verifier of a new key.</summary>
     public (uint Id, TokenVerifier Verifier) Create()

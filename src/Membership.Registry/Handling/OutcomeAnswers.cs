@@ -20,6 +20,8 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
     {
         var (request, command) = (change.Request, change.Command.FindRejected(outcome));
         var repeatsSecret = outcome is { Repeated: true, IsOk: true } && change.JoinKeys is not null;
+        if (outcome is { Repeated: false, IsOk: true } && change.JoinKeys is { } keys && command.NeedsKeyDate)
+            keys.State = await KeyDates.ReadAsync(replica, outcome.Revision, token);
         if (!outcome.Repeated) writer.JoinKeys = change.JoinKeys;
         if (!repeatsSecret && (command.Network is null || !NeedsNetwork(command, outcome)))
         {
@@ -79,6 +81,7 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
         var present = replica.State;
         var mayRead = MayRead(present, request, actor);
         if (mayRead && outcome is { Repeated: true, IsOk: true }) writer.JoinKeys = change.FindJoinKeys(present, actor, outcome.Revision);
+        writer.JoinKeys?.State = present;
         var isSeen = outcome.IsOk || new Viewer(present, mayRead ? actor : null, options.DirectoryAccess).GetNetwork(command.Network!.Value).IsOk;
         writer.WriteOutcome(request, Hide(outcome, isSeen), mayRead ? present : null, actor);
     }

@@ -123,7 +123,7 @@ public sealed partial class RegistryHandlers
         ReadRequest read, RequestSource source, PipelinePosition? position, string? command, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(source);
-        using var writer = new AnswerWriter { Call = read.Call, LacksVote = _lacksVote, Issuer = _issuer };
+        using var writer = new AnswerWriter { Call = read.Call, LacksVote = _lacksVote, Issuer = _issuer, IgnoredFields = read.Request?.IgnoredFields };
         if (read.Request is { WantsEndPoints: true }) writer.EndPoints = _replica.ClientAddresses;
         var measure = _instruments.Begin(read.Request);
         Code? code = null;
@@ -165,6 +165,13 @@ public sealed partial class RegistryHandlers
         Request request, RequestSource source, PipelinePosition? position, AnswerWriter writer, CancellationToken token)
     {
         if (!_replica.IsStarted) return new(Refuse(writer, Code.Unavailable));
+        if (request.Cluster is { } meant && meant != _replica.ClusterId)
+        {
+            // The id is public, because status shows it to every caller.
+            writer.WriteError(new(Code.WrongCluster) { Detail = $"this is cluster {_replica.ClusterId}" });
+            return new(Identity.Refused(Code.WrongCluster));
+        }
+
         if (StockRegistrationHandler.Handles(request))
             return _registrations.HandleAsync(request, (MutationCommand)request.Command, source, position, writer, token);
         if (_authenticator.CheckRequiredCredential(request, source) is var code and not Code.Ok) return new(Refuse(writer, code));

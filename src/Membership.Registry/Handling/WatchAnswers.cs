@@ -35,7 +35,7 @@ internal sealed class WatchAnswers(MembershipReplica replica)
     {
         var page = shared.Page;
         if (page.OldestRevision is not null) return writer.WriteEvents(request, replica.Revision, new([], page.NextRevision, page.OldestRevision));
-        if (writer is not { Call: null, EndPoints: null })
+        if (writer is not { Call: null, EndPoints: null, IgnoredFields: null })
             return writer.WriteEvents(request, replica.Revision, shared.Text ??= AnswerWriter.ToText(page.Events), page.NextRevision, isFollowed);
         if ((isFollowed ? shared.FollowedAnswer : shared.Answer) is { } answer)
         {

@@ -20,6 +20,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
 {
     private const int PieceBytes = 16 * 1024;
     private const string Scheme = "Bearer ";
+    private const string UseConditions = "is not supported: use the conditions of run_transaction";
 
     /// <summary>The header with the idempotency key of a change.</summary>
     public const string KeyHeader = "Idempotency-Key";
@@ -97,7 +98,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
         if (!JsonObject.TryParse(body, out var fields)) return ReadRequest.Of(body, parser);
         if (token is not null && fields.RangeOf(FieldNames.AdminToken) is not null)
             return new(body, Request: null, RequestFault.Argument(FieldNames.AdminToken), Call: null);
-        if (FindHeaderFault(fields) is { } fault) return new(body, Request: null, fault, Call: null);
+        if ((FindHeaderFault(fields) ?? FindAddressFault()) is { } fault) return new(body, Request: null, fault, Call: null);
 
         // An empty last item adds a comma before the fields of the body.
         List<string> added = [];
@@ -118,7 +119,9 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
     // A caller relies on these headers to prevent a change. So a header that can have no effect is refused.
     private RequestFault? FindHeaderFault(JsonObject fields) => request.Headers switch
     {
-        { IfMatch.Count: > 0 } => RequestFault.Argument("If-Match") with { Problem = "is not supported: use the conditions of run_transaction" },
+        { IfMatch.Count: > 0 } => RequestFault.Argument("If-Match") with { Problem = UseConditions },
+        { IfNoneMatch.Count: > 0 } => RequestFault.Argument("If-None-Match") with { Problem = UseConditions },
+        { IfUnmodifiedSince.Count: > 0 } => RequestFault.Argument("If-Unmodified-Since") with { Problem = UseConditions },
         var all when all[KeyHeader].Count == 0 => null,
         var all when all[KeyHeader].Count > 1 || fields.RangeOf(FieldNames.IdempotencyKey) is not null =>
             RequestFault.Argument(KeyHeader) with { Problem = "must be given only once" },
@@ -126,6 +129,12 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
             RequestFault.Argument(KeyHeader) with { Problem = "is not covered by the signature: put idempotency_key into the payload" },
         _ => null,
     };
+
+    // Commands read no parameter of the address. Parameters that do not look like guards may be meant for the application or a proxy.
+    private RequestFault? FindAddressFault() =>
+        request.QueryString.HasValue && request.Query.Keys.FirstOrDefault(name => GuardNames.Of(Encoding.UTF8.GetBytes(name)) != Guard.None) is { } guard
+            ? RequestFault.Argument(guard[..Math.Min(guard.Length, GuardNames.LengthMax)]) with { Problem = "has no effect in the address: send fields in the body" }
+            : null;
 
     private RegistryAnswer? TryHold(long bytes, bool isProven)
     {

@@ -8,7 +8,7 @@ namespace Membership.Web.OpenApi;
 /// <summary>The named schemas of the document. Each command has a request and an answer, such as <c>JoinNetworkRequest</c> and <c>JoinNetworkAnswer</c>.</summary>
 internal sealed class Components
 {
-    private const string InEachAnswer = "endpoints? connection_id? remembered_signer? call?";
+    private const string InEachAnswer = "ignored_fields? endpoints? connection_id? remembered_signer? call?";
 
     public Components()
     {

@@ -119,7 +119,9 @@ internal sealed class EntryRun(Draft state)
     // All events of a transaction have its last revision, so no page of a watch ends between them.
     private void PublishEvents(RequestId? requestId = null, string? reason = null)
     {
+        var start = _events.Count;
         foreach (var (happened, role) in _context.EventsInOrder()) Publish(happened, role, requestId, reason);
+        LaterAdmissions.Mark(_events, start, _events.Count);
     }
 
     private Outcome Apply(Mutation mutation)

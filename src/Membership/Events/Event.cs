@@ -52,4 +52,13 @@ public abstract record Event
 /// <param name="RequestId">The id of the request; null when the state machine itself made the change.</param>
 /// <param name="Event">The event.</param>
 public sealed record AppliedEvent(
-    ulong Revision, long Time, Actor Actor, string ActorRole, RequestId? RequestId, Event Event);
+    ulong Revision, long Time, Actor Actor, string ActorRole, RequestId? RequestId, Event Event)
+{
+    internal LaterAdmissions Later { get; set; }
+
+    /// <summary>
+    /// Returns true when a later event of the same revision adds a member or opens a network. The new viewers must not see this event. Only this object and its
+    /// copies by <c>with</c> carry that fact, so do not rebuild such an event from its properties.
+    /// </summary>
+    public bool PrecedesAdmission() => !Later.IsEmpty;
+}

@@ -12,6 +12,9 @@ internal static class StateVersions
     /// <summary>Adds the list of readers.</summary>
     public const uint Readers = 8;
 
+    /// <summary>Lets <c>join_with_key</c> check the membership before the key.</summary>
+    public const uint MemberBeforeKey = 9;
+
     /// <summary>Adds the random id of the founding.</summary>
     public const uint Founding = 9;
 

@@ -39,6 +39,10 @@ public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, Tok
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;
         if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
+
+        // A member that repeats its used key learns that it has joined. The answer is the same for every key, so it reveals nothing about the key.
+        if (c.State.Header.StateVersion >= StateVersions.MemberBeforeKey && c.State.TryGetNetwork(Network, out _) && c.State.IsMember(Network, Node))
+            return Code.AlreadyMember;
         var name = new JoinKeyName(Network, KeyId);
         if (!c.State.TryGetJoinKey(name, out var key) || key.Verifier.Mac != Proof || !c.State.Tables.IsLive(Network, key, c.Now)) return Code.JoinTokenInvalid;
 

@@ -116,8 +116,12 @@ public sealed record PreAssignmentsAnswer(ImmutableArray<PreAssignment> Roles, s
 /// <summary>Audit records.</summary>
 /// <param name="Records">The records in ascending order of their numbers.</param>
 /// <param name="Next">The record number after which the next page starts; null on the last page.</param>
-/// <param name="OldestRevision">The revision of the oldest stored record; 0 when there is none.</param>
-public sealed record AuditAnswer(ImmutableArray<AuditEntry> Records, ulong? Next, ulong OldestRevision);
+/// <param name="OldestRevision">The oldest revision whose records are all stored; 0 when there are no records.</param>
+public sealed record AuditAnswer(ImmutableArray<AuditEntry> Records, ulong? Next, ulong OldestRevision)
+{
+    /// <summary>True when the query begins before <see cref="OldestRevision"/>, and earlier records were dropped.</summary>
+    public bool IsTruncated { get; init; }
+}
 
 /// <summary>One page of a list.</summary>
 /// <typeparam name="TItem">The type of the items.</typeparam>

@@ -29,6 +29,7 @@ public sealed record EventHistory(ulong FromRevision, ImmutableArray<AppliedEven
         {
             var events = Merge(audit, values, first);
             CompletePolicies(state, events);
+            MarkAdmissions(events);
             return new(first, events.DrainToImmutable());
         }
         catch (FormatViolationException)
@@ -37,8 +38,8 @@ public sealed record EventHistory(ulong FromRevision, ImmutableArray<AppliedEven
         }
     }
 
-    // A trail that was trimmed may have lost a part of its oldest revision.
-    private static ulong CompleteFrom(in AuditTrail trail)
+    /// <summary>Returns the oldest revision whose records are all kept. A trail that was trimmed may have lost a part of its oldest revision.</summary>
+    internal static ulong CompleteFrom(in AuditTrail trail)
     {
         trail.TryGet(trail.First, out var oldest);
         return oldest.Revision + (trail.First > 1 ? 1UL : 0);
@@ -63,6 +64,16 @@ public sealed record EventHistory(ulong FromRevision, ImmutableArray<AppliedEven
 
         foreach (var (value, _) in waiting) events.Add(value);
         return events;
+    }
+
+    private static void MarkAdmissions(ImmutableArray<AppliedEvent>.Builder events)
+    {
+        for (var (start, end) = (0, 1); end <= events.Count; end++)
+        {
+            if (end < events.Count && events[end].Revision == events[start].Revision) continue;
+            LaterAdmissions.Mark(events, start, end);
+            start = end;
+        }
     }
 
     // A record has only the changed fields of a policy. The other fields follow from the present policy, by going back through the changes.

@@ -42,7 +42,7 @@ public sealed partial class Viewer
     /// <param name="after">The number of the last record on the previous page.</param>
     /// <returns>
     /// The records. The method rejects the backbone and node 0, which have no records. <see cref="Code.AuditTruncated"/> means that some of the requested
-    /// records are no longer stored. The answer then contains the oldest stored revision.
+    /// records are no longer stored. The answer then contains the oldest revision whose records are all stored.
     /// </returns>
     public QueryResult<AuditAnswer> GetAudit(AuditFilter filter, int? limit = null, ulong? after = null)
     {
@@ -51,12 +51,12 @@ public sealed partial class Viewer
         if (filter.Network is { IsBackbone: true }) return QueryResult<AuditAnswer>.Rejected(Code.NetworkNotFound);
         if (filter.Node is { IsNobody: true }) return QueryResult<AuditAnswer>.Rejected(Code.NodeNotFound);
         var audit = _state.Tables.Audit;
-        var hasOldest = audit.TryGet(audit.First, out var oldest);
-        var oldestRevision = hasOldest ? oldest.Revision : 0;
-        var isCut = hasOldest && audit.First > 1;
+        var oldestRevision = audit.Count > 0 ? EventHistory.CompleteFrom(audit) : 0;
+        var isCut = audit.Count > 0 && audit.First > 1;
         if (isCut && (filter.FromRevision < oldestRevision || after + 1 < audit.First))
-            return new(Code.AuditTruncated, new([], null, oldestRevision));
+            return new(Code.AuditTruncated, new([], null, oldestRevision) { IsTruncated = true });
 
+        var isTruncated = isCut && filter.FromRevision is null && after is null;
         var records = ImmutableArray.CreateBuilder<AuditEntry>();
         foreach (var (_, record) in audit.From(Math.Max(after + 1 ?? 0, FirstFrom(filter.FromRevision))))
         {
@@ -65,13 +65,13 @@ public sealed partial class Viewer
             if (records.Count == limit)
             {
                 var next = records.Count > 0 ? records[^1].Number : after;
-                return QueryResult<AuditAnswer>.Ok(new(records.DrainToImmutable(), next, oldestRevision));
+                return QueryResult<AuditAnswer>.Ok(new(records.DrainToImmutable(), next, oldestRevision) { IsTruncated = isTruncated });
             }
 
             records.Add(entry);
         }
 
-        return QueryResult<AuditAnswer>.Ok(new(records.DrainToImmutable(), null, oldestRevision));
+        return QueryResult<AuditAnswer>.Ok(new(records.DrainToImmutable(), null, oldestRevision) { IsTruncated = isTruncated });
     }
 
     // The numbers of the records have no gaps, and a later record never has a lower revision. A binary search therefore finds the first record of a revision.

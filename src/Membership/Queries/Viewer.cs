@@ -105,9 +105,9 @@ public sealed partial class Viewer
         return _requester switch
         {
             { Kind: ActorKind.NetworkAdmin } token when token.Network == id => true,
-            { Kind: ActorKind.Node } actor when _state.Tables.TryGetMember(id, actor.Node, out var member) && member.JoinRevision <= applied.Revision =>
-                !onlyIfManaged || member.Role >= Role.Admin,
-            _ => !onlyIfManaged && network.JoinRule == JoinRule.Open && network.OpenedRevision <= applied.Revision,
+            { Kind: ActorKind.Node } actor when _state.Tables.TryGetMember(id, actor.Node, out var member) && member.JoinRevision <= applied.Revision
+                && !applied.Later.Include(id, actor.Node) => !onlyIfManaged || member.Role >= Role.Admin,
+            _ => !onlyIfManaged && network.JoinRule == JoinRule.Open && network.OpenedRevision <= applied.Revision && !applied.Later.Include(id, NodeId.Nobody),
         };
     }
 

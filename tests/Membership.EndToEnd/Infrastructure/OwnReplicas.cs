@@ -143,7 +143,7 @@ internal sealed class OwnReplicas : IAsyncDisposable
     private async Task<StatusAnswer> ReadStatusAsync(string id)
     {
         await using var client = Connect("any", id);
-        var status = client.GetStatusAsync();
+        var status = client.As(ClientIdentity.Anonymous).GetStatusAsync();
         if (await Task.WhenAny(status, _running[id].Exit) != status) throw new InvalidOperationException($"Replica {id} has ended.\n{Logs}");
         return await status is Done<StatusAnswer> done ? done.Answer : throw new TimeoutException($"Replica {id} does not answer.\n{Logs}");
     }

@@ -33,7 +33,7 @@ internal sealed class ServedReplica : IAsyncDisposable
     public MembershipClient As(TestNode node) => Admin.As(ClientIdentity.Node(node.Id, node.Key));
 
     /// <summary>Returns a client with its own connections.</summary>
-    public MembershipClient Connect(string token) => new(_options, ClientIdentity.AdminToken(token));
+    public MembershipClient Connect(string token, string? cluster = null) => new(_options with { Cluster = cluster ?? _options.Cluster }, ClientIdentity.AdminToken(token));
 
     /// <summary>Registers a new node.</summary>
     public async Task<TestNode> RegisterAsync()

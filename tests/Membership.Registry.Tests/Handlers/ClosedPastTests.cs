@@ -48,6 +48,32 @@ public sealed class ClosedPastTests(SharedReplica shared)
     }
 
     [Fact]
+    public async Task A_transaction_shows_only_the_steps_after_a_join_or_an_opening()
+    {
+        var (owner, network) = await CreateClosedAsync();
+        var guest = await _client.RegisterAsync();
+        var from = Ok(await _client.AdminAsync("run_transaction", ("steps", new[]
+        {
+            Tag("closed"),
+            Fields("set_member", ("network_id", network), ("target_node_id", guest.Id), ("role", "member")),
+            Tag("joined"),
+            Fields("set_join_rule", ("network_id", network), ("join_rule", "open")),
+            Tag("opened"),
+        }))).Revision;
+
+        Assert.Equal(["network.join_rule_changed", "member_tags.changed"], Actions(await WatchAsync(network)));
+        Assert.Equal(
+            ["network.joined", "member_tags.changed", "network.join_rule_changed", "member_tags.changed"], Actions(await _client.SignedAsync(guest, "watch", Watched(network))));
+
+        // After a restart, the events come from the audit trail.
+        var state = shared.Host.Replica.State;
+        Assert.Equal([2, 4, 5], new Actor?[] { null, Actor.ForNode(guest.Id), Actor.ForNode(owner.Id) }.Select(
+            caller => Queries.EventHistory.Of(state, from).Events.Count(new Queries.Viewer(state, caller).MaySee)));
+
+        System.Text.Json.Nodes.JsonObject Tag(string tag) => Fields("set_member_tags", ("network_id", network), ("target_node_id", owner.Id), ("tags", new[] { tag }));
+    }
+
+    [Fact]
     public async Task A_network_that_was_always_open_shows_all_events()
     {
         var owner = await _client.RegisterAsync();

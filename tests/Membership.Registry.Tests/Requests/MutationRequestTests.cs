@@ -103,7 +103,8 @@ public sealed class MutationRequestTests : IDisposable
     [InlineData("set_join_rule", "\"join_rule\":\"closed\",")]
     public void The_parser_accepts_an_unknown_join_rule(string type, string field)
     {
-        var mutation = Wire.Mutation<Mutation>($$"""{"type":"{{type}}",{{field}}"node_id":1001,"network_id":3,"name":"ops"}""");
+        var subject = type == "create_network" ? "\"name\":\"ops\"" : "\"network_id\":3";
+        var mutation = Wire.Mutation<Mutation>($$"""{"type":"{{type}}",{{field}}"node_id":1001,{{subject}}}""");
         Assert.Equal(default, mutation is CreateNetwork created ? created.JoinRule : ((SetJoinRule)mutation).JoinRule);
     }
 

@@ -86,6 +86,8 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
         Refused(Code.InvalidArgument, await AskAsync("deregister_node", $$"""{{step}},"conditions":{{absent}}}""", HttpStatusCode.BadRequest, AdminToken));
         Refused(Code.InvalidArgument, await AskAsync("deregister_node", $$"""{{step}},"dry_run":true}""", HttpStatusCode.BadRequest, AdminToken));
         Refused(Code.InvalidArgument, await AskAsync("deregister_node", step + "}", HttpStatusCode.BadRequest, AdminToken, ("If-Match", "\"7\"")));
+        Refused(Code.InvalidArgument, await AskAsync("deregister_node", step + "}", HttpStatusCode.BadRequest, AdminToken, ("If-None-Match", "*")));
+        Refused(Code.InvalidArgument, await AskAsync("deregister_node?dry_run=true", step + "}", HttpStatusCode.BadRequest, AdminToken));
         Ok(await AskAsync("get_node", $$"""{"node_id":{{node.Id}}}""", HttpStatusCode.OK));
     }
 

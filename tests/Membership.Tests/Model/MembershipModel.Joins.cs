@@ -58,6 +58,7 @@ internal sealed partial class MembershipModel
         if (Fields(m.Network, m.Node) is not Code.Ok and var fault) return fault;
         if (!IsNodeOrAdmin(m.Node)) return Code.NotAuthorized;
         if (Node(m.Node) is not { } node) return Code.NodeNotFound;
+        if (Version >= 9 && Network(m.Network)?.Member(node.Id) is not null) return Code.AlreadyMember;
         if (LiveKey(m.Network, m.KeyId) is not { } key || key.Made.Verifier.Mac != m.Proof) return Code.JoinTokenInvalid;
         var network = Network(m.Network)!;
         if (network.Member(node.Id) is not null) return Code.AlreadyMember;

@@ -27,13 +27,14 @@ internal readonly struct BufferedEvent
     public BufferedEvent(AppliedEvent applied)
     {
         Revision = applied.Revision;
-        Bytes = EventBytes.Of(applied.Event);
+        Bytes = EventBytes.Of(applied.Event) + (applied.PrecedesAdmission() ? EventBytes.Whole : 0);
         _time = applied.Time;
         _actor = applied.Actor;
         _actorRole = applied.ActorRole;
         _requestId = applied.RequestId;
         (_form, _network, _node, _other, _detail, _rest) = applied.Event switch
         {
+            _ when applied.PrecedesAdmission() => (Form.Whole, default, default, default, default, applied),
             NetworkJoined { KeyId: null } x => (Form.Joined, x.Network, x.Node, default, (byte)x.Role, null),
             NetworkLeft { Cause: null } x => (Form.Left, x.Network, x.Node, default, default, null),
             MemberKicked x => (Form.Kicked, x.Network, x.Target, default, (byte)x.Role, null),
@@ -48,6 +49,7 @@ internal readonly struct BufferedEvent
     private enum Form : byte
     {
         Itself,
+        Whole,
         Joined,
         Left,
         Kicked,
@@ -67,12 +69,13 @@ internal readonly struct BufferedEvent
     public EventSubjects Subjects => _form switch
     {
         Form.Itself => EventSubjects.Of((Event)_rest!),
+        Form.Whole => EventSubjects.Of(((AppliedEvent)_rest!).Event),
         Form.Registered => new(null, _node),
         _ => new(_network, _node, _other),
     };
 
-    /// <summary>Returns an equal event, in a new object.</summary>
-    public AppliedEvent ToApplied() => new(Revision, _time, _actor, _actorRole, _requestId, ToEvent());
+    /// <summary>Returns an equal event.</summary>
+    public AppliedEvent ToApplied() => _form == Form.Whole ? (AppliedEvent)_rest! : new(Revision, _time, _actor, _actorRole, _requestId, ToEvent());
 
     private Event ToEvent() => _form switch
     {
@@ -94,6 +97,9 @@ internal static class EventBytes
 {
     /// <summary>The size in bytes of the event's slot and of its objects with a fixed size. Every event counts as at least this many bytes.</summary>
     public const int Fixed = 320;
+
+    /// <summary>The further bytes of an event that is kept as an <see cref="AppliedEvent"/>.</summary>
+    public const int Whole = 160;
 
     private const int ObjectHeader = 32;
 
