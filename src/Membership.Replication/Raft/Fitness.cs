@@ -24,9 +24,10 @@ internal sealed class Fitness(ReplicaCluster cluster, DurableLog log, VoterWatch
     // A leader that has given way defers to the others for this many looks, even if the cause ends. They take ten election timeouts.
     private const int RestLooks = 20;
 
-    // A voter has missed writes when it lacks a term or an entry, and its last write is older by this many looks than that of another voter.
+    // A voter has missed writes when it has not written for this many looks, and lacks a term or an entry that another voter had before them.
     private const int StaleLooks = 4;
 
+    private readonly Queue<(long Term, long Index)> _newest = [];
     private volatile int _looksWithoutApplying;
     private volatile int _restLooks;
     private long _applied;
@@ -42,7 +43,7 @@ internal sealed class Fitness(ReplicaCluster cluster, DurableLog log, VoterWatch
     /// <summary>True when this replica should let the others stand for election first.</summary>
     public bool Defers => _restLooks > 0 || FindHindrance() is { Better: not null };
 
-    /// <summary>The usual time of a write on the slowest disk of the fastest majority. Voters that do not answer are left out.</summary>
+    /// <summary>The usual time of a write on the slowest disk of the fastest majority. While no majority answers, it is that of the fastest known disk.</summary>
     public TimeSpan MajorityFlush { get; private set; }
 
     /// <summary>Returns whether another voter has reported that it could serve as the leader.</summary>
@@ -59,13 +60,7 @@ internal sealed class Fitness(ReplicaCluster cluster, DurableLog log, VoterWatch
         _looksWithoutApplying = applied == _applied && applied < all.Max(vitals => vitals.CommitIndex) ? _looksWithoutApplying + 1 : 0;
         _applied = applied;
         if (_restLooks > 0) _restLooks--;
-
-        // A voter that the entries do not reach still reports the time of its old writes. A disk that hangs does so, too. So both come last.
-        var idleMsMax = all.Min(vitals => vitals.IdleMs) + StaleLooks * watch.Period.TotalMilliseconds;
-        var newest = all.Max(vitals => (vitals.Term, vitals.LastIndex));
-        var fastest = all.OrderBy(vitals => vitals.IdleMs > idleMsMax && (vitals.Term, vitals.LastIndex) != newest)
-            .ThenBy(vitals => long.Max(vitals.FlushMs, vitals.WritingMs));
-        MajorityFlush = TimeSpan.FromMilliseconds(fastest.Take(cluster.Members.Count / 2 + 1).Max(vitals => vitals.FlushMs));
+        MajorityFlush = TimeSpan.FromMilliseconds(FindMajorityFlushMs(all));
     }
 
     /// <summary>Called when this replica gives up leadership because of a hindrance.</summary>
@@ -83,6 +78,18 @@ internal sealed class Fitness(ReplicaCluster cluster, DurableLog log, VoterWatch
         return isSlow && Best(other => WorseDiskFactor * other.FlushMs <= own.FlushMs) is { } faster
             ? new($"its writes take {own.FlushMs} ms, and a majority has much faster disks", faster)
             : null;
+    }
+
+    // A voter that the entries do not reach still reports the time of its old writes. A disk that hangs does so, too. So both come last.
+    private long FindMajorityFlushMs(List<Vitals> all)
+    {
+        _newest.Enqueue(all.Max(vitals => (vitals.Term, vitals.LastIndex)));
+        var known = _newest.Count > StaleLooks ? _newest.Dequeue() : default;
+        bool HasMissedWrites(Vitals vitals) => vitals.IdleMs > StaleLooks * watch.Period.TotalMilliseconds && (vitals.Term, vitals.LastIndex).CompareTo(known) < 0;
+
+        var majority = cluster.Members.Count / 2 + 1;
+        return all.OrderBy(HasMissedWrites).ThenBy(vitals => long.Max(vitals.FlushMs, vitals.WritingMs))
+            .Take(all.Count < majority ? 1 : majority).Max(vitals => vitals.FlushMs);
     }
 
     // Of the better voters, the one that knows the most commits has the best link to the leader.
