@@ -76,4 +76,7 @@ public partial interface IMembership
     /// <inheritdoc cref="MembershipClient.GetCertificateKeysAsync"/>
     Task<ClientOutcome<ImmutableArray<CertificateKey>>> GetCertificateKeysAsync(QueryOptions? options = null, CancellationToken cancel = default) =>
         throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.GetStatusAsync"/>
+    Task<ClientOutcome<Protocol.Answers.StatusAnswer>> GetStatusAsync(CancellationToken cancel = default) => throw new NotSupportedException();
 }

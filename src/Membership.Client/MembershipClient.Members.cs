@@ -177,7 +177,13 @@ public sealed partial class MembershipClient
     {
         var address = a.Address("address");
         var (role, tags) = address.Network.IsBackbone ? (Role.None, ImmutableArray<string>.Empty) : (a.Role("role"), a.Texts("member_tags"));
-        return new(address, role, tags, a.Flag("task_exec"), a.Seconds("joined_at")) { ExpiresAt = a.OptionalSeconds("expires_at"), IsTemporary = a.Flag("temporary") };
+        var (expiry, isTemporary) = (a.OptionalSeconds("expires_at"), a.Flag("temporary"));
+        return new(address, role, tags, a.Flag("task_exec"), a.Seconds("joined_at"))
+        {
+            ExpiresAt = expiry,
+            IsTemporary = isTemporary,
+            OwnExpiresAt = isTemporary ? a.OptionalSeconds("own_expires_at") ?? expiry : null,
+        };
     }
 
     private static MemberInfo ReadSelected(AnswerReader a, NodeSelection selection)

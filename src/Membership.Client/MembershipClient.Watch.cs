@@ -50,7 +50,7 @@ public sealed partial class MembershipClient
             }
 
             // Once it has reached the right cluster, a watch continues through a restore, which changes the id. The present state then names the new id.
-            if (client.NamesCluster) client = new(this) { NamesCluster = false };
+            if (client.NamedCluster is not null) client = new(this) { NamedCluster = null };
             if (page.Cluster is { } cluster && cluster != filter.HistoryOf) filter = filter with { HistoryOf = cluster };
             if (page.OldestRevision is { } oldest)
             {

@@ -58,7 +58,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         _options = options;
         Identity = Admit(identity);
         Limit = options.RequestLimit;
-        NamesCluster = options is { NamesCluster: true, InProcess: null };
+        NamedCluster = options is { NamesCluster: true, InProcess: null } ? options.Cluster : null;
         _ownsConnections = true;
         _learned = new(options);
         _replicas = new(options, _learned, options.AnswerLimit);
@@ -78,7 +78,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         _sender = of._sender;
         Identity = of.Identity;
         Limit = of.Limit;
-        NamesCluster = of.NamesCluster;
+        NamedCluster = of.NamedCluster;
         KeyedId = of.KeyedId;
         AuditReason = of.AuditReason;
         ReportDryRun = of.ReportDryRun;
@@ -92,8 +92,8 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
 
     private TimeSpan Limit { get; init; }
 
-    // A signed request always names the cluster.
-    private bool NamesCluster { get; init; }
+    // The cluster that requests without a signature name; null for none.
+    private string? NamedCluster { get; init; }
 
     // The request id that stands for the idempotency key.
     private RequestId? KeyedId { get; init; }
@@ -184,6 +184,9 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call) => new(
         new() { Cluster = cluster, Replicas = [new("localhost", 1)], LearnsReplicas = false, AnyOrder = true, TimeProvider = time, InProcess = call }, Actor.Admin());
 
+    /// <summary>Returns a client whose requests name this cluster, unless they name one already. The endpoints may belong to several clusters by mistake.</summary>
+    internal MembershipClient StayAt(string cluster) => new(this) { NamedCluster = NamedCluster ?? cluster };
+
     /// <summary>Sends a change, or its dry run if this client is set to do so.</summary>
     internal Task<ClientOutcome<T>> MutateAsync<T>(Change<T> change, CancellationToken cancel)
     {
@@ -272,8 +275,8 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         identity ??= Identity;
 
         // An anonymous caller may ask for the status to learn the id.
-        if (NamesCluster && !identity.Signs(stamp) && !(identity == ClientIdentity.Anonymous && command.Type == Status.Type))
-            asking = asking.With(fields => fields.Write(FieldNames.Cluster, _options.Cluster));
+        if (NamedCluster is not null && !identity.Signs(stamp) && !(identity == ClientIdentity.Anonymous && command.Type == Status.Type))
+            asking = asking.With(fields => fields.Write(FieldNames.Cluster, NamedCluster));
         var request = identity.Seal(asking, stamp, _options.Cluster, _options.TimeProvider);
         if (request.Frame.Length > Frame.AnonymousBytesMax) request.Introduction = () => Introduce(request);
         return request;

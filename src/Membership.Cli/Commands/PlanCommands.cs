@@ -18,6 +18,11 @@ internal static class PlanCommands
     private static readonly Option<string> PlanId = new("--plan") { Description = "apply only if the plan still has this id", HelpName = "ID" };
     private static readonly Option<bool> InParts = new("--in-parts") { Description = "apply a plan that is too large for one transaction network by network" };
 
+    private static readonly Option<bool> OtherCluster = new("--allow-other-cluster")
+    {
+        Description = "accept a file that names another cluster; its node ids may mean other nodes here",
+    };
+
     private static readonly Argument<string> Output = new("FILE")
     {
         Description = "the file to write; - (default) for the standard output",
@@ -28,17 +33,18 @@ internal static class PlanCommands
     [
         new RegistryCommand(
             "export", "Writes all networks with their members, roles, tags and policies as JSON, without secrets.", [Output, CommonOptions.Yes], ExportAsync),
-        new RegistryCommand("plan", "Shows what 'apply' would change, and which nodes would gain or lose access.", [File, Prune], WithFile(PlanAsync)),
+        new RegistryCommand("plan", "Shows what 'apply' would change, and which nodes would gain or lose access.", [File, Prune, OtherCluster], WithFile(PlanAsync)),
         new RegistryCommand(
             "apply", "Makes the registry match a file, in one transaction. Registry admins only.",
-            [File, Prune, PlanId, InParts, CommonOptions.Yes, ChangeCommand.Reason], WithFile(ApplyAsync)),
+            [File, Prune, OtherCluster, PlanId, InParts, CommonOptions.Yes, ChangeCommand.Reason], WithFile(ApplyAsync)),
     ];
 
     private static async Task ExportAsync(CommandContext context, RegistryConnection registry)
     {
         await using var file = await OutputFile.OpenAsync(context, context.Get(Output), isText: true);
-        var networks = await registry.Client.ExportAsync(context.Cancel);
-        PlanFileWriter.Write(file.Content, networks);
+        var cluster = (await registry.Client.GetStatusAsync(context.Cancel)).Require().Cluster;
+        var networks = await registry.Client.StayAt(cluster).ExportAsync(context.Cancel);
+        PlanFileWriter.Write(file.Content, cluster, networks);
         await file.CompleteAsync(context.Cancel);
         context.Show(new() { { "file", file.Path }, { "networks", networks.Count }, { "members", networks.Sum(network => network.Members!.Count) } });
     }
@@ -69,19 +75,27 @@ internal static class PlanCommands
     {
         var needsParts = !plan.IsAtomic && !context.Get(InParts);
         if (context.Get(CommonOptions.Yes) && !needsParts) return false;
-        foreach (var change in plan.Changes) context.Terminal.WriteError($"{change}");
+        foreach (var line in plan.Changes.Concat<object>(plan.Remarks)) context.Terminal.WriteError($"{line}");
         if (needsParts && !(context.Terminal.CanAsk && context.Terminal.Ask($"{TooLarge(plan)}. Apply it network by network?", context.Cancel)))
             throw new ToolException(ExitCode.NotConfirmed, "not_confirmed", $"{TooLarge(plan)}, set --in-parts to apply it network by network");
-        context.Confirm($"{Count(plan, AccessEffect.Gains)} memberships will begin, and {Count(plan, AccessEffect.Loses)} will end");
+        var deleted = plan.DeletedNetworks == 0 ? "" : $"{plan.DeletedNetworks} networks will be deleted, ";
+        context.Confirm($"in cluster {plan.Cluster}, {deleted}{Count(plan, AccessEffect.Gains)} memberships will begin, and {Count(plan, AccessEffect.Loses)} will end");
         return true;
     }
 
     private static Func<CommandContext, RegistryConnection, Task> WithFile(Func<CommandContext, Func<Task<Plan>>, Task> run) => async (context, registry) =>
     {
         var file = new PlanFile(context.Get(File));
+        var cluster = (await registry.Client.GetStatusAsync(context.Cancel)).Require().Cluster;
+        if ((file.Cluster ?? cluster) != cluster && !context.Get(OtherCluster))
+        {
+            var problem = $"{context.Get(File)} is for cluster {file.Cluster}, and this is cluster {cluster}";
+            throw new ToolException(ExitCode.Refused, Code.WrongCluster.ToName(), $"{problem}, correct --endpoints or set {OtherCluster.Name}");
+        }
+
         try
         {
-            await run(context, () => registry.Client.PlanAsync(file.Networks, context.Get(Prune), context.Cancel));
+            await run(context, () => registry.Client.StayAt(cluster).PlanAsync(file.Networks, context.Get(Prune), context.Cancel));
         }
         catch (PlanException e)
         {
@@ -101,7 +115,11 @@ internal static class PlanCommands
         { "gain", Count(plan, AccessEffect.Gains) },
         { "lose", Count(plan, AccessEffect.Loses) },
         { "changes", format == OutputFormat.Json ? plan.Changes.Select(FieldsOf) : plan.Changes.Select(change => $"{change}").ToArray() },
+        { "remarks", format == OutputFormat.Json ? plan.Remarks.Select(FieldsOf) : plan.Remarks.Select(remark => $"{remark}").ToArray() },
+        { "cluster", plan.Cluster },
     };
+
+    private static Fields FieldsOf(PlanRemark remark) => new() { { "network", remark.Network }, { "node_id", remark.Node }, { "remark", remark.Text } };
 
     private static Fields FieldsOf(PlannedChange change) => new()
     {

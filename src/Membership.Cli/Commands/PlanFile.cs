@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
 using Membership.Client;
@@ -8,14 +9,21 @@ using Membership.Protocol.Json;
 namespace Membership.Cli.Commands;
 
 /// <summary>Reads a file that describes networks. Every error names the line and the field.</summary>
-internal sealed class PlanFile
+internal sealed partial class PlanFile
 {
     private const int MebibytesMax = 256;
+
+    // A smaller number is a duration or a year, and a larger one counts milliseconds.
+    private const ulong UnixSecondsMin = 1_000_000_000;
+    private const ulong UnixSecondsMax = 100_000_000_000;
+
     private const string MemberExample = """{"node_id":5,"role":"owner","tags":["gateway"]}""";
     private const string NetworkExample = $$"""{"name":"ops","join_rule":"open","members":[{{MemberExample}}]}""";
 
     private static readonly string[] NetworkKeys =
-        ["name", "join_rule", "enterprise", "max_members", "allowed_ports", "description", "rules", "expr_policy", "roles", "members"];
+        ["name", "renamed_from", "join_rule", "enterprise", "max_members", "allowed_ports", "description", "rules", "expr_policy", "roles", "members"];
+
+    private static readonly string[] MemberKeys = ["node_id", "role", "tags", "expires_at", "optional"];
 
     private readonly JsonFile _file;
 
@@ -26,9 +34,13 @@ internal sealed class PlanFile
     public PlanFile(string name)
     {
         _file = new(name, MebibytesMax);
-        var root = ObjectOf(_file.Root, $$"""{"networks":[{{NetworkExample}}]}""", "networks");
+        var root = ObjectOf(_file.Root, $$"""{"networks":[{{NetworkExample}}]}""", "cluster", "networks");
+        Cluster = TextOf(root, "cluster");
         Networks = ListOf(root, "networks", ReadNetwork) ?? throw _file.Wrong(root, new("networks", "is missing"));
     }
+
+    /// <summary>The cluster that the file is meant for; null for any cluster.</summary>
+    public string? Cluster { get; }
 
     public IReadOnlyList<NetworkDescription> Networks { get; }
 
@@ -38,7 +50,7 @@ internal sealed class PlanFile
         var (place, line) = (fault.Place, "");
         if (_objects.TryGetValue(place.Network, out var network))
         {
-            var members = ListOf(network, "members", item => ObjectOf(item, MemberExample, "node_id", "role", "tags"));
+            var members = ListOf(network, "members", item => ObjectOf(item, MemberExample, MemberKeys));
             var member = members?.FindLast(fields => fields["node_id"].TryGetNumber(uint.MaxValue, out var id) && id == place.Member?.Value);
             line = $"{_file.PlaceOf(member ?? network, place.Field)}: ";
         }
@@ -54,8 +66,15 @@ internal sealed class PlanFile
     {
         using var bytes = new MemoryStream();
         using (var json = new Utf8JsonWriter(bytes, PlanFileWriter.Compact)) document.ToElement().WriteTo(json);
-        return Encoding.UTF8.GetString(bytes.ToArray());
+        var text = Encoding.UTF8.GetString(bytes.ToArray());
+
+        // The writer escapes many characters beyond ASCII, which can make a valid policy too long.
+        return bytes.Length <= Limits.Production.ExprPolicyBytesMax ? text : Escape().Replace(text, escape =>
+            escape.Groups[1].Success && Convert.ToUInt16(escape.Groups[1].Value, 16) is >= 0x7F and var unit ? $"{(char)unit}" : escape.Value);
     }
+
+    [GeneratedRegex(@"\\(?:u([0-9A-F]{4})|.)")]
+    private static partial Regex Escape();
 
     private NetworkDescription ReadNetwork(JsonValue item)
     {
@@ -66,12 +85,8 @@ internal sealed class PlanFile
         {
             JoinRule = TextOf(fields, "join_rule") is not { } word ? null
                 : JoinRuleText.TryParse(word, out var rule) ? rule : throw _file.Wrong(fields, new("join_rule", "must be open, token, invite or approval")),
-            Enterprise = fields["enterprise"] switch
-            {
-                { IsAbsent: true } => null,
-                { Token: JsonTokenType.True or JsonTokenType.False } flag => flag.Token == JsonTokenType.True,
-                _ => throw _file.Wrong(fields, new("enterprise", "must be true or false")),
-            },
+            RenamedFrom = TextOf(fields, "renamed_from"),
+            Enterprise = FlagOf(fields, "enterprise"),
             MaxMembers = fields["max_members"].IsAbsent ? null : NumberOf(fields["max_members"], "max_members"),
             AllowedPorts = ListOf(fields, "allowed_ports", port => NumberOf(port, "each of allowed_ports")),
             Description = TextOf(fields, "description"),
@@ -93,13 +108,28 @@ internal sealed class PlanFile
 
     private MemberDescription ReadMember(JsonValue item)
     {
-        var fields = ObjectOf(item, MemberExample, "node_id", "role", "tags");
+        var fields = ObjectOf(item, MemberExample, MemberKeys);
         if (!fields["node_id"].TryGetNumber(int.MaxValue, out var node) || node == 0) throw _file.Wrong(fields, new("node_id", "must be the id of a node"));
         Role? role = TextOf(fields, "role") is not { } word ? null
             : word.Length > 0 && RoleText.TryParse(word, out var known) ? known : throw _file.Wrong(fields, new("role", "must be owner, admin or member"));
         var tags = ListOf(fields, "tags", tag => tag.Token == JsonTokenType.String ? tag.ToText() : throw _file.Wrong(tag, "each of tags must be a text"));
-        return new(new((uint)node), role, tags);
+        return new(new((uint)node), role, tags) { Expiry = ReadExpiry(fields), IsOptional = FlagOf(fields, "optional") ?? false };
     }
+
+    private Expiry? ReadExpiry(JsonObject fields) => fields["expires_at"] switch
+    {
+        { IsAbsent: true } => null,
+        { Token: JsonTokenType.String } text when Parsing.Expiry(text.ToText()) is { } expiry && (expiry.IsDate || expiry == Expiry.Never) => expiry,
+        var number when number.TryGetNumber(UnixSecondsMax, out var seconds) && seconds >= UnixSecondsMin => Expiry.At(DateTimeOffset.FromUnixTimeSeconds((long)seconds)),
+        _ => throw _file.Wrong(fields, new("expires_at", "must be a date such as \"2030-12-31T18:00:00Z\", Unix seconds, or \"never\"")),
+    };
+
+    private bool? FlagOf(JsonObject fields, string name) => fields[name] switch
+    {
+        { IsAbsent: true } => null,
+        { Token: JsonTokenType.True or JsonTokenType.False } flag => flag.Token == JsonTokenType.True,
+        _ => throw _file.Wrong(fields, new(name, "must be true or false")),
+    };
 
     // An unknown field is refused, because its author expects an effect.
     private JsonObject ObjectOf(JsonValue value, string example, params string[] keys)

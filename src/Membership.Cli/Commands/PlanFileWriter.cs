@@ -1,6 +1,9 @@
+using System.Buffers;
+using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Membership.Cli.Output;
 using Membership.Client;
 using Membership.Protocol.Json;
 
@@ -12,21 +15,37 @@ internal static class PlanFileWriter
     // The file has three levels around a policy. A policy with more levels than the rest of the limit is written as a string.
     private const int PolicyLevelsMax = JsonObject.LevelsMax - 3;
 
+    // Indentation could make a policy thirty times as large. So a policy with more lines is written as a string, too.
+    private const int PolicyLinesMax = 5_000;
+
     /// <summary>The options for JSON on one line.</summary>
     public static JsonWriterOptions Compact => new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static void Write(Stream output, IEnumerable<NetworkDescription> networks)
+    public static void Write(Stream output, string cluster, IEnumerable<NetworkDescription> networks)
     {
-        using (var json = new Utf8JsonWriter(output, Compact with { Indented = true, NewLine = "\n" }))
+        var part = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(part, Compact with { Indented = true, NewLine = "\n" });
+        json.WriteStartObject();
+        json.WriteString("cluster", cluster);
+        json.WriteStartArray("networks");
+        foreach (var network in networks)
         {
-            json.WriteStartObject();
-            json.WriteStartArray("networks");
-            foreach (var network in networks) Write(json, network);
-            json.WriteEndArray();
-            json.WriteEndObject();
+            Write(json, network);
+            Pass();
         }
 
+        json.WriteEndArray();
+        json.WriteEndObject();
+        Pass();
         output.Write("\n"u8);
+
+        // Owners choose some of the texts, and must not be able to hide anything from a review.
+        void Pass()
+        {
+            json.Flush();
+            output.Write(Encoding.UTF8.GetBytes(SafeText.OfJson(Encoding.UTF8.GetString(part.WrittenSpan))));
+            part.ResetWrittenCount();
+        }
     }
 
     private static void Write(Utf8JsonWriter json, NetworkDescription network)
@@ -47,14 +66,21 @@ internal static class PlanFileWriter
 
         json.WritePropertyName("expr_policy");
         if (network.ExprPolicy is not { Length: > 0 } policy) json.WriteNullValue();
-        else if (JsonObject.TryParse(Encoding.UTF8.GetBytes(policy), out _, PolicyLevelsMax)) JsonElement.Parse(policy).WriteTo(json);
+        else if (IsReadable(policy)) JsonElement.Parse(policy).WriteTo(json);
         else json.WriteStringValue(policy);
         WriteLines(json, "roles", network.Roles!.Select(role => $"\"external_id\": {Quote(role.ExternalId)}, \"role\": {Quote(role.Role.ToText())}"));
         WriteLines(json, "members", network.Members!.Select(member =>
-            $"\"node_id\": {member.Node}, \"role\": {Quote(member.Role!.Value.ToText())}, \"tags\": [{string.Join(", ", member.Tags!.Select(Quote))}]"));
+            $"\"node_id\": {member.Node}, \"role\": {Quote(member.Role!.Value.ToText())}, \"tags\": [{string.Join(", ", member.Tags!.Select(Quote))}]"
+            + (member.Expiry is { } expiry ? $", \"expires_at\": {Quote(DateOf(expiry))}" : "")
+            + (member.IsOptional ? ", \"optional\": true" : "")));
         json.WriteEndObject();
-        json.Flush();
     }
+
+    // Each of these characters can begin a line.
+    private static bool IsReadable(string policy) =>
+        policy.Count(c => c is ',' or '[' or ']' or '{' or '}') <= PolicyLinesMax && JsonObject.TryParse(Encoding.UTF8.GetBytes(policy), out _, PolicyLevelsMax);
+
+    private static string DateOf(Expiry expiry) => DateTimeOffset.FromUnixTimeSeconds(expiry.Seconds).ToString("yyyy-MM-ddTHH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     private static void WriteLines(Utf8JsonWriter json, string name, IEnumerable<string> objects)
     {

@@ -64,7 +64,7 @@ internal static class Parsing
     {
         if (word == "never") return Membership.Expiry.Never;
         if (Lifetime(word) is { } time) return time;
-        string[] forms = ["yyyy-MM-dd", "yyyy-MM-ddTHH:mmK", "yyyy-MM-ddTHH:mm:ssK", "yyyy-MM-dd HH:mm:ssK"];
+        string[] forms = ["yyyy-MM-dd", "yyyy-MM-ddTHH:mmK", "yyyy-MM-ddTHH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mm:ssK"];
         var isDate = DateTimeOffset.TryParseExact(word, forms, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date);
         return isDate && date.ToUnixTimeSeconds() > 0 ? Membership.Expiry.At(date) : null;
     }

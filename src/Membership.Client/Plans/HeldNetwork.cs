@@ -6,25 +6,34 @@ namespace Membership.Client;
 /// <param name="Members">All members, in the order in which they joined.</param>
 internal sealed record HeldNetwork(NetworkId Id, NetworkDescription Settings, IReadOnlyList<MemberInfo> Members)
 {
-    // A replica answers a limited number of queries of one connection in parallel.
-    private const int ParallelReads = 16;
+    /// <summary>A replica answers a limited number of queries of one connection in parallel.</summary>
+    public const int ParallelReads = 16;
 
-    /// <summary>Reads the networks with the selected names. The backbone is left out.</summary>
+    /// <summary>Lists all networks except the backbone.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
-    public static async Task<List<HeldNetwork>> ReadAsync(IMembership membership, Func<string, bool> selects, QueryOptions? options, CancellationToken cancel)
+    public static ValueTask<List<NetworkInfo>> ListAsync(IMembership membership, QueryOptions? options, CancellationToken cancel) =>
+        membership.EnumerateNetworksAsync(options, cancel).Where(info => !info.Network.IsBackbone).ToListAsync(cancel);
+
+    /// <summary>Reads the settings and the members of networks.</summary>
+    /// <exception cref="MembershipRequestException">A request was rejected.</exception>
+    public static async Task<List<HeldNetwork>> ReadAsync(IMembership membership, IEnumerable<NetworkInfo> selected, QueryOptions? options, CancellationToken cancel)
     {
-        var selected = await membership.EnumerateNetworksAsync(options, cancel).Where(info => !info.Network.IsBackbone && selects(info.Name)).ToListAsync(cancel);
         List<HeldNetwork> networks = [];
         foreach (var some in selected.Chunk(ParallelReads))
             networks.AddRange(await Task.WhenAll(some.Select(info => ReadAsync(membership, info, options, cancel))));
         return networks;
     }
 
-    /// <summary>Returns false for a temporary member, unless it is the owner. A description would make such a member permanent, so it leaves it out.</summary>
+    /// <summary>Returns false for a temporary member, unless it is the owner. Pruning keeps such a member, because guests come and go without a description.</summary>
     public static bool IsLasting(MemberInfo member) => !member.IsTemporary || member.Role == Role.Owner;
 
-    public NetworkDescription Describe() =>
-        Settings with { Members = [.. Members.Where(IsLasting).Select(member => new MemberDescription(member.Address.Node, member.Role, member.Tags))] };
+    public NetworkDescription Describe() => Settings with { Members = [.. Members.Select(Describe)] };
+
+    public static MemberDescription Describe(MemberInfo member) => new(member.Address.Node, member.Role, member.Tags)
+    {
+        Expiry = member.OwnExpiresAt is { } date ? Expiry.At(date) : null,
+        IsOptional = member.ExpiresAt != member.OwnExpiresAt,
+    };
 
     private static async Task<HeldNetwork> ReadAsync(IMembership membership, NetworkInfo info, QueryOptions? options, CancellationToken cancel)
     {

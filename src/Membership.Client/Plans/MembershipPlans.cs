@@ -8,15 +8,16 @@ public static class MembershipPlans
 {
     private const int ExportAttemptsMax = 3;
 
-    /// <summary>Returns all networks at one revision, ordered by name. Secrets are left out, and so are temporary members, except owners.</summary>
+    /// <summary>Returns all networks at one revision, ordered by name. Each names the cluster. Secrets are left out.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public static async Task<IReadOnlyList<NetworkDescription>> ExportAsync(this IMembership membership, CancellationToken cancel = default)
     {
+        (membership, var cluster, _) = await IdentifyAsync(membership, cancel);
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                return await ExportOnceAsync(membership, cancel);
+                return await ExportOnceAsync(membership, cluster, cancel);
             }
             catch (MembershipRequestException e) when (e.Field == QueryOptions.AtRevisionField && attempt < ExportAttemptsMax)
             {
@@ -28,9 +29,9 @@ public static class MembershipPlans
     /// <summary>Compares a description with the registry, and checks the changes by a dry run. The call changes nothing.</summary>
     /// <param name="membership">The registry.</param>
     /// <param name="networks">The networks as they should be.</param>
-    /// <param name="prune">True to remove the networks and the members that the description lacks. Temporary members stay until their end.</param>
+    /// <param name="prune">True to remove the networks and the members that the description lacks. Temporary members stay until they expire.</param>
     /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="PlanException">The description is invalid.</exception>
+    /// <exception cref="PlanException">The description is invalid, or is meant for another cluster.</exception>
     /// <exception cref="MembershipRequestException">A request was rejected. With <c>condition_failed</c>, the registry has changed during the call.</exception>
     public static async Task<Plan> PlanAsync(
         this IMembership membership, IReadOnlyList<NetworkDescription> networks, bool prune = false, CancellationToken cancel = default)
@@ -40,42 +41,70 @@ public static class MembershipPlans
         if (networks.FirstOrDefault(network => !names.Add(network.Name)) is { } twice)
             throw new PlanException(new(twice.Name, null, "name"), Code.InvalidArgument, "the network is listed twice");
 
+        (membership, var cluster, var now) = await IdentifyAsync(membership, cancel);
+        if (networks.FirstOrDefault(network => cluster is not null && (network.Cluster ?? cluster) != cluster) is { } foreign)
+            throw new PlanException(new(foreign.Name, null, "cluster"), Code.WrongCluster, $"the description is for {foreign.Cluster}, and this is cluster {cluster}");
+
+        names.UnionWith(networks.Select(network => network.RenamedFrom).OfType<string>());
         var revision = await ReadRevisionAsync(membership, options: null, cancel);
-        var held = await HeldNetwork.ReadAsync(membership, name => prune || names.Contains(name), options: null, cancel);
-        var byName = new Dictionary<string, HeldNetwork>(StringComparer.Ordinal);
-        foreach (var network in held) byName[network.Settings.Name] = network;
+        var isRead = (await HeldNetwork.ListAsync(membership, options: null, cancel)).ToLookup(info => prune || names.Contains(info.Name));
+        var held = await HeldNetwork.ReadAsync(membership, isRead[true], options: null, cancel);
+        var basis = new PlanBasis(revision, now, prune, await PlanBasis.FindGoneAsync(membership, networks, held, cancel));
+        var matches = NetworkMatches.Of(networks, held);
         List<NetworkPlan> parts =
         [
-            .. networks.Select(network => NetworkPlan.Of(network, byName.GetValueOrDefault(network.Name), revision, prune)),
-            .. held.Where(network => !names.Contains(network.Settings.Name)).Select(network => NetworkPlan.OfDeletion(network, revision)),
+            .. matches.Select(match => NetworkPlan.Of(match.Wanted, match.Held, basis)),
+            .. held.Where(network => !names.Contains(network.Settings.Name)).Select(network => NetworkPlan.OfDeletion(network, basis)),
         ];
+        foreach (var some in parts.Chunk(HeldNetwork.ParallelReads)) await Task.WhenAll(some.Select(part => part.ListLossesAsync(membership, cancel)));
 
-        var plan = new Plan(membership, parts, IdOf(held, networks, parts, prune));
+        var unlisted = isRead[false].Select(info => new PlanRemark(info.Name, null, "is not listed, and stays"));
+        var plan = new Plan(membership, parts, IdOf(cluster, held, networks, parts, prune), unlisted) { Cluster = cluster };
         await plan.CheckAsync(cancel);
         return plan;
     }
 
-    private static async Task<IReadOnlyList<NetworkDescription>> ExportOnceAsync(IMembership membership, CancellationToken cancel)
+    // Returns the id and the time of the cluster, and a client that stays with this cluster.
+    private static async Task<(IMembership Membership, string? Cluster, DateTimeOffset Now)> IdentifyAsync(IMembership membership, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(membership);
+        try
+        {
+            var status = (await membership.GetStatusAsync(cancel)).Require();
+            var now = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(status.ClusterTime ?? 0, status.Clock ?? 0));
+            return (membership is MembershipClient client ? client.StayAt(status.Cluster) : membership, status.Cluster, now);
+        }
+        catch (NotSupportedException)
+        {
+            // An implementation for version 0.4.0 has no status. No expiry then counts as passed, and the registry rejects a passed one.
+            return (membership, null, DateTimeOffset.UnixEpoch);
+        }
+    }
+
+    private static async Task<IReadOnlyList<NetworkDescription>> ExportOnceAsync(IMembership membership, string? cluster, CancellationToken cancel)
     {
         var current = await ReadRevisionAsync(membership, options: null, cancel);
         var kept = await ReadRevisionAsync(membership, new() { Limit = 1, AtRevision = 0, MinRevision = current }, cancel);
-        var networks = await HeldNetwork.ReadAsync(membership, static _ => true, new() { AtRevision = kept }, cancel);
-        return [.. networks.Select(network => network.Describe()).OrderBy(network => network.Name, StringComparer.Ordinal)];
+        var options = new QueryOptions { AtRevision = kept };
+        var networks = await HeldNetwork.ReadAsync(membership, await HeldNetwork.ListAsync(membership, options, cancel), options, cancel);
+        return [.. networks.Select(network => network.Describe() with { Cluster = cluster }).OrderBy(network => network.Name, StringComparer.Ordinal)];
     }
 
     // Only admins may list all nodes. A caller with fewer rights would get an incomplete picture, so this query refuses it.
     private static async Task<ulong> ReadRevisionAsync(IMembership membership, ListOptions? options, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(membership);
         var outcome = await membership.ListNodesAsync(NetworkId.Backbone, options ?? new() { Limit = 1 }, cancel);
         outcome.Require();
         return outcome.Revision;
     }
 
-    private static string IdOf(IEnumerable<HeldNetwork> held, IEnumerable<NetworkDescription> wanted, IEnumerable<NetworkPlan> parts, bool prune)
+    private static string IdOf(string? cluster, IEnumerable<HeldNetwork> held, IEnumerable<NetworkDescription> wanted, IEnumerable<NetworkPlan> parts, bool prune)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var network in held) Append(network.Describe(), network.Id);
+        Add($"{cluster}");
+
+        // Guests may come and go between the review and its application. A change of a listed guest shows in the changes.
+        foreach (var network in held) Append((network with { Members = [.. network.Members.Where(HeldNetwork.IsLasting)] }).Describe(), network.Id);
         foreach (var network in wanted) Append(network, prune);
         foreach (var change in parts.SelectMany(part => part.Changes)) Add($"{change}");
         return Convert.ToHexStringLower(hash.GetHashAndReset(), 0, 8);
@@ -84,7 +113,7 @@ public static class MembershipPlans
         {
             var settings = network with { AllowedPorts = null, Roles = null, Members = null };
             Add($"{more} {settings} {Join(network.AllowedPorts)} {Join(network.Roles)} {network.Members?.Count}");
-            foreach (var (node, role, tags) in network.Members ?? []) Add($"{node} {role} {Join(tags)}");
+            foreach (var member in network.Members ?? []) Add($"{member with { Tags = null }} {Join(member.Tags)}");
         }
 
         void Add(string line) => hash.AppendData(Encoding.UTF8.GetBytes(line + "\n"));

@@ -4,6 +4,12 @@ namespace Membership.Client;
 /// <param name="Name">The name, which identifies the network.</param>
 public sealed record NetworkDescription(string Name)
 {
+    /// <summary>The cluster that the description is meant for; null for any cluster. An export sets it, because node ids mean other nodes elsewhere.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>An earlier name. A network with that name is renamed, and keeps its id, its addresses and all its content.</summary>
+    public string? RenamedFrom { get; init; }
+
     /// <summary>The join rule. A new network needs one. A change to <see cref="JoinRule.Token"/> sets a random token that nobody knows.</summary>
     public JoinRule? JoinRule { get; init; }
 
@@ -36,4 +42,11 @@ public sealed record NetworkDescription(string Name)
 /// <param name="Node">The node.</param>
 /// <param name="Role">The role. A new member without one becomes a plain member.</param>
 /// <param name="Tags">All tags.</param>
-public sealed record MemberDescription(NodeId Node, Role? Role = null, IReadOnlyList<string>? Tags = null);
+public sealed record MemberDescription(NodeId Node, Role? Role = null, IReadOnlyList<string>? Tags = null)
+{
+    /// <summary>The expiry of the membership: a date, or <see cref="Membership.Expiry.Never"/>. After the date, the node is not meant to be a member.</summary>
+    public Expiry? Expiry { get; init; }
+
+    /// <summary>True to skip the member when its node is not registered. An export sets it for nodes that expire, such as ephemeral ones.</summary>
+    public bool IsOptional { get; init; }
+}

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Membership.Client;
 
 internal sealed partial class NetworkPlan
@@ -8,31 +10,67 @@ internal sealed partial class NetworkPlan
     // The members of the registry that no condition covers yet. Only the first step of a member may have one, because a plan can take several transactions.
     private readonly HashSet<NodeId> _unguarded;
 
+    private readonly Dictionary<NodeId, MemberInfo> _held;
+
+    // The described members, without those that have expired or are gone.
+    private readonly List<MemberDescription> _listed;
+
+    // The expiries after the steps so far.
+    private readonly Dictionary<NodeId, Expiry> _expiries;
+
     private NodeId? _formerOwner;
 
-    private IReadOnlyList<MemberDescription> Listed => _wanted.Members ?? [];
+    // The present owner, when the described one has expired or is gone.
+    private NodeId? _successor;
 
     private NodeId? Owner => _members.Where(member => member.Value.Role == Role.Owner).Select(member => (NodeId?)member.Key).FirstOrDefault();
 
-    // Returns the owner that the description names.
+    private static string TextOf(Expiry expiry) =>
+        expiry == Expiry.Never ? "never" : DateTimeOffset.FromUnixTimeSeconds(expiry.Seconds).ToString("u", CultureInfo.InvariantCulture);
+
+    // Returns the owner that the description names, unless this member has expired or is gone.
     private NodeId? FindOwner()
     {
         var (seen, owner) = (new HashSet<NodeId>(), (NodeId?)null);
-        foreach (var member in Listed)
+        foreach (var member in _wanted.Members ?? [])
         {
             if (!seen.Add(member.Node)) throw Fault("node_id", "the node is listed twice", member.Node);
+            if (member.Expiry is { IsDate: false, Seconds: > 0 }) throw Fault("expires_at", "it must be a date, because a duration would begin anew with each plan", member.Node);
             if (member.Role != Role.Owner) continue;
             owner = owner is null ? member.Node : throw Fault("role", $"node {owner} is the owner already", member.Node);
         }
 
-        return owner;
+        if (owner is null || _listed.Any(member => member.Node == owner)) return owner;
+        if (Owner is { } present && present != owner) Remark($"stays the owner in place of node {owner}", _successor = present);
+        return null;
+    }
+
+    // Returns the members that must leave, and remarks on the others that the description and the registry do not share.
+    private List<NodeId> FindRemoved()
+    {
+        List<NodeId> removed = [];
+        if (_wanted.Members is not { } described) return removed;
+        foreach (var member in described)
+        {
+            if (_basis.HasExpired(member) && _held.ContainsKey(member.Node)) removed.Add(member.Node);
+            else if (_basis.HasExpired(member)) Remark($"is skipped, because it expired at {TextOf(member.Expiry!.Value)}", member.Node);
+            else if (_basis.IsGone(member)) Remark("is skipped, because it is not registered", member.Node);
+        }
+
+        var named = described.Select(member => member.Node).ToHashSet();
+        foreach (var (node, member) in _held.Where(member => !named.Contains(member.Key) && member.Key != _successor))
+        {
+            if (_basis.Prune && HeldNetwork.IsLasting(member)) removed.Add(node);
+            else Remark($"is not listed, and stays as {member.Role.ToText()}{(_expiries.TryGetValue(node, out var date) ? $" until it expires at {TextOf(date)}" : "")}", node);
+        }
+
+        return removed;
     }
 
     // Sets the owner, and removes members.
-    private void MakeRoom(NodeId? owner, IEnumerable<MemberDescription> removable)
+    private void MakeRoom(NodeId? owner)
     {
-        var (listed, former) = (Listed.Select(member => member.Node).ToHashSet(), _formerOwner = Owner);
-        List<NodeId> removed = [.. removable.Select(member => member.Node).Where(node => !listed.Contains(node))];
+        var (listed, former, removed) = (_listed.Select(member => member.Node).ToHashSet(), _formerOwner = Owner, FindRemoved());
         if (owner is null && (former is { } stays ? removed.Contains(stays) : listed.Count > 0)) throw Fault("members", "one of them needs the role owner");
 
         var (count, max) = (_members.Count - removed.Count + listed.Count(node => !_members.ContainsKey(node)), _wanted.MaxMembers ?? _now.MaxMembers);
@@ -46,43 +84,71 @@ internal sealed partial class NetworkPlan
         {
             Guard(node);
             Note("loses access", node, AccessEffect.Loses);
+            Removes(all => all.OfMember(node, leaves: true));
             Add("members", (all, network) => all.LeaveNetwork(node, network));
         }
     }
 
     private void SetMembers()
     {
-        foreach (var member in Listed)
+        foreach (var member in _listed)
         {
-            SetRole(member.Node, member.Role ?? (_members.TryGetValue(member.Node, out var held) ? held.Role : Role.Member), wasOwner: member.Node == _formerOwner);
+            var role = member.Node == _successor ? Role.Owner : member.Role ?? (_members.TryGetValue(member.Node, out var held) ? held.Role : Role.Member);
+            SetRole(member, role, wasOwner: member.Node == _formerOwner);
+            SetExpiry(member);
+            if (!member.IsOptional && _held.TryGetValue(member.Node, out var present) && present.ExpiresAt != present.OwnExpiresAt)
+                Remark("expires with its registration, and then stops the plan unless it is optional", member.Node);
             SetTags(member.Node, member.Tags?.Distinct(StringComparer.Ordinal).ToArray());
         }
     }
 
-    private bool BecomesPlain(NodeId node) => Listed.Any(member => member.Node == node && member.Role == Role.Member);
+    private bool BecomesPlain(NodeId node) => _listed.Any(member => member.Node == node && member.Role == Role.Member);
 
     private void SetOwner(NodeId owner, NodeId? former, bool changesAgain)
     {
         if (former is { } old) Guard(old);
-        SetRole(owner, Role.Owner, wasOwner: false);
+        SetRole(_listed.First(member => member.Node == owner), Role.Owner, wasOwner: false);
         if (former is not { } admin) return;
         _members[admin] = _members[admin] with { Role = Role.Admin };
         if (!changesAgain) Note("role: owner -> admin", admin);
     }
 
-    private void SetRole(NodeId node, Role role, bool wasOwner)
+    private void SetRole(MemberDescription member, Role role, bool wasOwner)
     {
+        var node = member.Node;
         var isMember = _members.TryGetValue(node, out var held);
         if (held.Role == role && isMember) return;
         if (held.Role == Role.Owner) throw Fault("role", "another member needs the role owner", node);
         if (isMember) Note($"role: {(wasOwner ? Role.Owner : held.Role).ToText()} -> {role.ToText()}", node);
         else Note($"joins as {role.ToText()}", node, AccessEffect.Gains);
+        if (isMember && role == Role.Member) Removes(all => all.OfMember(node, leaves: false));
 
         // A node that has joined since the plan could have an end or another role.
         if (!isMember && !Id.IsBackbone) _guards.Add(Condition.Absent(Scope.Of(Id, node)));
         Guard(node);
         Add(isMember ? "role" : "node_id", (all, network) => all.SetMember(network, node, role), node);
         _members[node] = (role, held.Tags ?? []);
+        if (!isMember) SetFirstExpiry(member);
+    }
+
+    // A plan in several transactions must not leave a new member without its expiry.
+    private void SetFirstExpiry(MemberDescription member)
+    {
+        if (member.Expiry is not { IsDate: true }) return;
+        Steps[^1] = Steps[^1] with { NeedsNext = true };
+        SetExpiry(member);
+    }
+
+    private void SetExpiry(MemberDescription member)
+    {
+        var (node, present) = (member.Node, _expiries.GetValueOrDefault(member.Node));
+        if (member.Expiry is null && present != Expiry.Never)
+            Remark($"expires at {TextOf(present)}, and a later plan would add it again without an expiry", node);
+        if (member.Expiry is not { } expiry || expiry == present) return;
+        Guard(node);
+        Note($"expiry: {TextOf(present)} -> {TextOf(expiry)}", node);
+        Add("expires_at", (all, network) => all.SetMemberExpiry(network, node, expiry), node);
+        _expiries[node] = expiry;
     }
 
     private void SetTags(NodeId node, string[]? tags)
@@ -95,6 +161,6 @@ internal sealed partial class NetworkPlan
 
     private void Guard(NodeId node)
     {
-        if (_unguarded.Remove(node)) _guards.Add(Condition.UnchangedSince(_revision, Scope.Of(Id, node)));
+        if (_unguarded.Remove(node)) _guards.Add(Condition.UnchangedSince(_basis.Revision, Scope.Of(Id, node)));
     }
 }

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
+using Membership.Protocol.Json;
 
 namespace Membership.Client;
 
@@ -7,19 +9,25 @@ namespace Membership.Client;
 internal sealed partial class NetworkPlan
 {
     private readonly NetworkDescription _wanted;
-    private readonly ulong _revision;
+    private readonly PlanBasis _basis;
     private readonly List<Condition> _guards = [];
+
+    // The changes that may remove further records, each with the words for these records.
+    private readonly Dictionary<PlannedChange, Func<Belongings, IEnumerable<string>>> _losses = [];
 
     // The settings after the steps so far.
     private NetworkDescription _now;
 
-    private NetworkPlan(NetworkDescription wanted, HeldNetwork? held, ulong revision)
+    private NetworkPlan(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis)
     {
-        (_wanted, _revision, Id) = (wanted, revision, held?.Id ?? default);
+        (_wanted, _basis, Id) = (wanted, basis, held?.Id ?? default);
         _now = held?.Settings ?? new(wanted.Name) { Enterprise = false, MaxMembers = 0, AllowedPorts = [], Description = "", ExprPolicy = "", Roles = [] };
         _members = held?.Members.ToDictionary(member => member.Address.Node, member => (member.Role, (IReadOnlyList<string>)member.Tags)) ?? [];
+        _held = held?.Members.ToDictionary(member => member.Address.Node) ?? [];
         _unguarded = [.. _members.Keys];
-        if (held is not null) _guards.Add(Condition.UnchangedSince(revision, held.Id));
+        _listed = [.. (wanted.Members ?? []).Where(member => !basis.HasExpired(member) && !basis.IsGone(member))];
+        _expiries = _held.Values.Where(member => member.OwnExpiresAt is not null).ToDictionary(member => member.Address.Node, member => Expiry.At(member.OwnExpiresAt!.Value));
+        if (held is not null) _guards.Add(Condition.UnchangedSince(basis.Revision, held.Id));
     }
 
     public string Name => _wanted.Name;
@@ -29,17 +37,21 @@ internal sealed partial class NetworkPlan
 
     public List<PlanStep> Steps { get; } = [];
 
-    public List<PlannedChange> Changes { get; } = [];
+    public List<PlannedChange> Changes { get; private set; } = [];
+
+    public List<PlanRemark> Remarks { get; } = [];
+
+    public bool IsDeletion { get; private init; }
 
     /// <summary>Plans a network of the description.</summary>
     /// <param name="wanted">The description.</param>
     /// <param name="held">The network in the registry; null when it does not exist.</param>
-    /// <param name="revision">A revision from before the network was read.</param>
-    /// <param name="prune">True to remove the lasting members that the description lacks.</param>
+    /// <param name="basis">The facts of the whole plan.</param>
     /// <exception cref="PlanException">The description contradicts itself or the network.</exception>
-    public static NetworkPlan Of(NetworkDescription wanted, HeldNetwork? held, ulong revision, bool prune)
+    public static NetworkPlan Of(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis)
     {
-        var plan = new NetworkPlan(wanted, held, revision);
+        var plan = new NetworkPlan(wanted, held, basis);
+        plan.SetName(isNew: held is null);
         var enterprise = wanted.Enterprise ?? plan._now.Enterprise!.Value;
         if (!enterprise && (wanted.JoinRule ?? plan._now.JoinRule)?.HasInvites() is true) throw plan.Fault("enterprise", "this join rule needs the value true");
         if (enterprise != plan._now.Enterprise) plan.Note($"enterprise: {(enterprise ? "on" : "off")}");
@@ -50,7 +62,7 @@ internal sealed partial class NetworkPlan
         plan.SetJoinRule();
 
         // The settings are final before members join, so a plan that fails between two transactions leaves no provisional setting for long.
-        plan.MakeRoom(owner, prune && wanted.Members is not null ? held?.Describe().Members! ?? [] : []);
+        plan.MakeRoom(owner);
         plan.SetPolicy(held?.Settings.MaxMembers ?? 0);
         plan.SetDocuments();
         plan.SetEnterprise(enterprise);
@@ -59,17 +71,42 @@ internal sealed partial class NetworkPlan
     }
 
     /// <summary>Plans the deletion of a network that the description lacks.</summary>
-    public static NetworkPlan OfDeletion(HeldNetwork held, ulong revision)
+    public static NetworkPlan OfDeletion(HeldNetwork held, PlanBasis basis)
     {
-        var plan = new NetworkPlan(held.Settings, held, revision);
-        plan.Note("is deleted");
+        var plan = new NetworkPlan(held.Settings, held, basis) { IsDeletion = true };
+        plan.Changes.Add(new(plan.Name, null, AccessEffect.None, "is deleted") { Deletes = true });
+        plan.Removes(all => all.OfNetwork(held.Settings));
         foreach (var member in held.Members) plan.Note("loses access", member.Address.Node, AccessEffect.Loses);
         plan.Add("name", (all, network) => all.DeleteNetwork(network));
         return plan;
     }
 
-    private static bool IsSameDocument(string one, string other) =>
-        one == other || (one.Length > 0 && other.Length > 0 && JsonElement.DeepEquals(JsonElement.Parse(one), JsonElement.Parse(other)));
+    /// <summary>Adds a line after each change that removes further records.</summary>
+    /// <exception cref="MembershipRequestException">A request was rejected.</exception>
+    public async Task ListLossesAsync(IMembership membership, CancellationToken cancel)
+    {
+        if (_losses.Count == 0) return;
+        var belongings = await Belongings.ReadAsync(membership, Id, cancel);
+        Changes = [.. Changes.SelectMany(WithLosses)];
+
+        PlannedChange[] WithLosses(PlannedChange change) => _losses.TryGetValue(change, out var find) && string.Join(", ", find(belongings)) is { Length: > 0 } text
+            ? [change, new(Name, change.Node, AccessEffect.None, $"loses {text}") { Deletes = true }]
+            : [change];
+    }
+
+    private static bool IsSameDocument(string one, string other)
+    {
+        if (CanonicalJson.Of(Encoding.UTF8.GetBytes(one)).Span.SequenceEqual(CanonicalJson.Of(Encoding.UTF8.GetBytes(other)).Span)) return true;
+        try
+        {
+            return one.Length > 0 && other.Length > 0 && JsonElement.DeepEquals(JsonElement.Parse(one), JsonElement.Parse(other));
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            // A number has an exponent beyond 32 bits, so only its text can be compared.
+            return false;
+        }
+    }
 
     private static string? TokenFor(JoinRule rule) => rule == JoinRule.Token ? RandomNumberGenerator.GetHexString(48) : null;
 
@@ -80,9 +117,23 @@ internal sealed partial class NetworkPlan
 
     private static string TextOf(JoinRule rule) => rule == JoinRule.Token ? "token, with a random token" : rule.ToText();
 
-    private void Create(NodeId? owner, bool enterprise)
+    private void SetName(bool isNew)
+    {
+        if (isNew && _wanted.RenamedFrom is { } former) Remark($"is new, because no network has the name {former}");
+        if (_now.Name == Name) return;
+        CheckName();
+        Note($"is renamed from {_now.Name}");
+        Add("name", (all, network) => all.RenameNetwork(network, Name));
+    }
+
+    private void CheckName()
     {
         if (NameRules.FindNetworkNameProblem(Name) is { } problem) throw Fault("name", $"{char.ToLowerInvariant(problem[0])}{problem[1..^1]}");
+    }
+
+    private void Create(NodeId? owner, bool enterprise)
+    {
+        CheckName();
         var rule = _wanted.JoinRule ?? throw Fault("join_rule", "a new network needs it");
         var network = new NewNetwork
         {
@@ -100,6 +151,7 @@ internal sealed partial class NetworkPlan
         Note("joins as owner", owner, AccessEffect.Gains);
         _now = _now with { JoinRule = rule, Enterprise = enterprise, ExprPolicy = _wanted.ExprPolicy ?? "" };
         _members[network.Creator] = (Role.Owner, []);
+        SetFirstExpiry(_listed.First(member => member.Node == owner));
     }
 
     private void SetJoinRule()
@@ -108,6 +160,7 @@ internal sealed partial class NetworkPlan
         if (rule.HasInvites()) SetEnterprise(true);
         var token = TokenFor(rule);
         Note($"join rule: {_now.JoinRule!.Value.ToText()} -> {TextOf(rule)}");
+        if (_now.JoinRule.Value.HasInvites()) Removes(all => all.OfJoinRule(rule));
         Add("join_rule", (all, network) => all.SetJoinRule(network, rule, token));
     }
 
@@ -176,6 +229,10 @@ internal sealed partial class NetworkPlan
     }
 
     private void Note(string text, NodeId? node = null, AccessEffect effect = AccessEffect.None) => Changes.Add(new(Name, node, effect, text));
+
+    private void Removes(Func<Belongings, IEnumerable<string>> find) => _losses[Changes[^1]] = find;
+
+    private void Remark(string text, NodeId? node = null) => Remarks.Add(new(Name, node, text));
 
     private PlanException Fault(string field, string problem, NodeId? member = null) => new(new(Name, member, field), Code.InvalidArgument, problem);
 }

@@ -9,20 +9,30 @@ public sealed class Plan
     // Null when one transaction cannot hold the plan.
     private readonly PlanBatch? _whole = new();
 
-    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, string id)
+    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, string id, IEnumerable<PlanRemark> remarks)
     {
+        Remarks = [.. networks.SelectMany(network => network.Remarks), .. remarks];
         (_membership, _networks, Id) = (membership, [.. networks.Where(network => network.Steps.Count > 0)], id);
         Changes = [.. _networks.SelectMany(network => network.Changes)];
         if (!_networks.All(network => _whole.Fill(network.Steps, network.Id) == network.Steps.Count)) _whole = null;
     }
 
     /// <summary>
-    /// A hash of the changes, and of the present content of the described and the deleted networks. An equal id shows that nothing has changed.
+    /// A hash of the cluster id, of the changes, and of the present content of the described and the deleted networks. An equal id shows that nothing has changed.
     /// </summary>
     public string Id { get; }
 
-    /// <summary>The differences, by network. The list is empty when the registry matches the description.</summary>
+    /// <summary>The id of the cluster; null when the registry does not report it.</summary>
+    public string? Cluster { get; internal init; }
+
+    /// <summary>The differences that the plan removes, by network.</summary>
     public IReadOnlyList<PlannedChange> Changes { get; }
+
+    /// <summary>The differences that stay, such as temporary members that the description lacks.</summary>
+    public IReadOnlyList<PlanRemark> Remarks { get; }
+
+    /// <summary>The number of networks that the plan deletes.</summary>
+    public int DeletedNetworks => _networks.Count(network => network.IsDeletion);
 
     /// <summary>The number of steps.</summary>
     public int Steps => _networks.Sum(network => network.Steps.Count);

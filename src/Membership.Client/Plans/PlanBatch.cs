@@ -5,7 +5,11 @@ namespace Membership.Client;
 /// <param name="Add">Adds the step to a transaction. It takes the network, and returns it or the network that it creates.</param>
 /// <param name="Guards">The conditions under which the plan of this step holds.</param>
 /// <param name="Bytes">An upper bound for the size of the step's documents in a request.</param>
-internal sealed record PlanStep(PlanPlace Place, Func<Transaction, NetworkRef, NetworkRef> Add, IReadOnlyList<Condition> Guards, int Bytes);
+internal sealed record PlanStep(PlanPlace Place, Func<Transaction, NetworkRef, NetworkRef> Add, IReadOnlyList<Condition> Guards, int Bytes)
+{
+    /// <summary>True when the next step must be in the same transaction. The next step has no conditions and no documents.</summary>
+    public bool NeedsNext { get; init; }
+}
 
 /// <summary>As many steps of a plan as one transaction holds.</summary>
 internal sealed class PlanBatch
@@ -28,7 +32,8 @@ internal sealed class PlanBatch
         var (network, before, max) = ((NetworkRef)id, Transaction.Count, Limits.Production.TransactionStepsMax);
         foreach (var step in steps)
         {
-            if (Transaction.Count > 0 && (Transaction.Count == max || _conditions + step.Guards.Count > max || _bytes + step.Bytes > BytesMax)) break;
+            var count = Transaction.Count + (step.NeedsNext ? 2 : 1);
+            if (Transaction.Count > 0 && (count > max || _conditions + step.Guards.Count > max || _bytes + step.Bytes > BytesMax)) break;
             foreach (var guard in step.Guards) Transaction.Require(guard);
             _networks[step.Place.Network] = network = step.Add(Transaction, network);
             (_conditions, _bytes) = (_conditions + step.Guards.Count, _bytes + step.Bytes);

@@ -60,6 +60,9 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 
     /// <summary>True when the membership has an end of its own.</summary>
     public bool IsTemporary { get; init; }
+
+    /// <summary>The expiry of the membership itself, to the second; null for none. Its node may expire earlier.</summary>
+    public DateTimeOffset? OwnExpiresAt { get; init; }
 }
 
 /// <summary>The end of a membership.</summary>

@@ -126,6 +126,7 @@ public sealed partial class AnswerWriter
         WriteSeconds("joined_at", member.JoinedAt);
         WriteEnd(member.ExpiresAt);
         if (member.IsTemporary) _json.WriteBoolean("temporary", true);
+        if (member.OwnExpiresAt is { } own && own != member.ExpiresAt) WriteSeconds("own_expires_at", own);
         if (member.PublicKey is { } key) _json.WriteString(FieldNames.PublicKey, key.ToString());
         if (member.ExternalId is { } externalId) _json.WriteString(FieldNames.ExternalId, externalId);
         _json.WriteEndObject();

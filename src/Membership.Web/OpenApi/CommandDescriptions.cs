@@ -22,7 +22,7 @@ internal static class CommandDescriptions
     {
         ["Network"] = NetworkFields,
         ["Rules"] = "links cycle prune? fill? prune_by? fill_how? grace?",
-        ["Member"] = "node_id address role? member_tags? task_exec joined_at expires_at? temporary? public_key? external_id?",
+        ["Member"] = "node_id address role? member_tags? task_exec joined_at expires_at? temporary? own_expires_at? public_key? external_id?",
         ["ReceivedInvite"] = "network_id inviter_id timestamp",
         ["SentInvite"] = "target_node_id inviter_id timestamp",
         ["JoinKey"] = "key_id label creator_node_id? created expires_at? uses used tags member_lifetime_s",

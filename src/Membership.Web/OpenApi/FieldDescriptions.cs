@@ -136,6 +136,7 @@ internal static class FieldDescriptions
         new("offset", Number(), "The position in the snapshot.", "0"),
         new("old_owner", Number(), "The former owner.", "1"),
         new("oldest", Number(), "The oldest revision whose records or events the replica holds completely.", "5"),
+        new("own_expires_at", Number(), "The expiry of the membership itself, in Unix seconds. Present only when its node expires earlier.", "1795436000"),
         new("payload", Text(), "The request with its claims as JSON, in base64.", Quoted("e30=")),
         new("payloadType", Word(SignedEnvelope.PayloadType), "The type of the payload.", Quoted(SignedEnvelope.PayloadType)),
         new("peer_address", Text(), "The second address of the replica. With one address, it equals raft_address.", Quoted("10.0.0.1:7002")),

@@ -45,6 +45,9 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
 
     /// <summary>True when the membership has an end of its own.</summary>
     public bool IsTemporary { get; init; }
+
+    /// <summary>The expiry of the membership itself, in Unix ms; null for none. Its node may expire earlier.</summary>
+    public long? OwnExpiresAt { get; init; }
 }
 
 /// <summary>Selects nodes from the list of all nodes. The answer to such a query also contains the keys and external ids of the nodes.</summary>

@@ -101,7 +101,12 @@ public sealed partial class Viewer
         _state.Tables.Nodes.TryGetValue(address.Node, out var node);
         var end = DateOf(_state.Tables.Ends.EndOf(address.Network, address.Node));
         var isTemporary = _state.Tables.Ends.OwnEndOf(address.Network, address.Node) != EndTables.Never;
-        return new(address, member.Role, member.Tags, node!.TaskExec, member.JoinedAt) { ExpiresAt = end, IsTemporary = isTemporary };
+        return new(address, member.Role, member.Tags, node!.TaskExec, member.JoinedAt)
+        {
+            ExpiresAt = end,
+            IsTemporary = isTemporary,
+            OwnExpiresAt = isTemporary ? DateOf(_state.Tables.Ends.OwnEndOf(address.Network, address.Node)) : null,
+        };
     }
 
     private long? DateOf(long end) => ClusterClock.DateOf(_state.Header, end);

@@ -38,6 +38,49 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
     }
 
     [Fact]
+    public async Task Another_cluster_needs_a_flag()
+    {
+        var file = cluster.Write("""{"cluster":"staging","networks":[]}""");
+        (await cluster.RunAsync($"apply {file} --prune --yes")).Failed(ExitCode.Refused, "wrong_cluster");
+        (await cluster.RunAsync($"apply {cluster.Write("""{"networks":[]}""")} --cluster staging --prune --yes")).Failed(ExitCode.Refused, "wrong_cluster");
+        Assert.Equal(RunningCluster.ClusterId, (await cluster.RunAsync($"apply {file} --allow-other-cluster")).Value("cluster"));
+    }
+
+    [Theory]
+    [InlineData("1e9999999999999", 1)]
+    [InlineData("\"\u202e\U000E0041\"", 1)]
+    [InlineData("\"😀😀😀😀😀😀😀😀😀😀\"", 1_400)]
+    [InlineData("[[[[[[[[[[0]]]]]]]]]]", 2_000)]
+    public async Task An_export_restores_any_policy_and_hides_no_character(string rule, int count)
+    {
+        var ((network, _), file) = (await cluster.CreateAsync(), cluster.NewPath());
+        var guest = await cluster.JoinAsync(network);
+        (await cluster.Client.SetMemberExpiryAsync(network, guest.Id, TimeSpan.FromDays(1))).Require();
+        (await cluster.Client.SetExprPolicyAsync(network, $$"""{"version":1,"rules":[{{string.Join(',', Enumerable.Repeat(rule, count))}}]}""")).Require();
+        (await cluster.Client.SetNetworkPolicyAsync(network, new() { Description = "a\u202eb\u200b\uffff" })).Require();
+        (await cluster.RunAsync($"export {file}")).Succeeded();
+        var text = await File.ReadAllTextAsync(file);
+        Assert.Equal((true, true), (Ascii.IsValid(text), text.Length < 1_000_000));
+        Assert.Equal("0", (await cluster.RunAsync($"plan {file} --prune")).Value("steps"));
+
+        (await cluster.Client.SetExprPolicyAsync(network, null)).Require();
+        (await cluster.Client.SetMemberExpiryAsync(network, guest.Id, Expiry.Never)).Require();
+        Assert.Equal("2", (await cluster.RunAsync($"apply {file} --yes")).Value("steps"));
+        (await cluster.Client.DeleteNetworkAsync(network)).Require();
+    }
+
+    [Theory]
+    [InlineData("\"30d\"")]
+    [InlineData("\"01/02/2030\"")]
+    [InlineData("3600")]
+    [InlineData("1900000000000")]
+    public async Task An_expiry_that_is_not_clearly_a_date_is_refused(string expiry)
+    {
+        var file = cluster.Write($$"""{"networks":[{"name":"ops","members":[{"node_id":1,"expires_at":{{expiry}}}]}]}""");
+        Assert.Contains("line 1: expires_at must be a date", (await cluster.RunAsync($"plan {file}")).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_plan_is_refused_after_another_change()
     {
         var ((network, _), guest) = (await cluster.CreateAsync(), await cluster.RegisterAsync());

@@ -75,7 +75,7 @@ public sealed class EmbeddedTests(SharedReplica shared)
             .Except(typeof(IMembership).GetMethods().Select(method => method.Name));
         Assert.Equal(
             [
-                "AddReaderAsync", "AddReplicaAsync", "CorrectClusterTimeAsync", "DisposeAsync", "GetClusterStatusAsync", "GetStatusAsync", "ReadSnapshotAsync",
+                "AddReaderAsync", "AddReplicaAsync", "CorrectClusterTimeAsync", "DisposeAsync", "GetClusterStatusAsync", "ReadSnapshotAsync",
                 "RemoveReplicaAsync", "TransferLeadershipAsync",
             ],
             missing.Order(StringComparer.Ordinal));

@@ -44,7 +44,7 @@ public sealed class MembershipJsonConverterTests
     {
         AssertJson(
             """{"address":"1:0001.0000.0007","role":"admin","tags":["web"],"taskExec":false,"joinedAt":5,"publicKey":null,"externalId":null,"""
-                + """ "expiresAt":null,"isTemporary":false}""".TrimStart(),
+                + """ "expiresAt":null,"isTemporary":false,"ownExpiresAt":null}""".TrimStart(),
             new MemberAnswer(new(new(1), new(7)), Role.Admin, ["web"], false, 5));
         AssertJson(
             $$"""{"id":7,"publicKey":"{{Key}}","keyVersion":1,"taskExec":true,"registeredAt":5,"networks":[1,2],"externalId":null,"formerKeys":[],"""

@@ -36,7 +36,7 @@ public sealed class PlanProperties(ITestOutputHelper output) : SeededProperties(
     [SeededProperty(60)]
     public Property Applying_an_export_changes_nothing() => ForEveryPlan(async wanted =>
     {
-        // An export leaves out a member with an end, and a plan must not remove it.
+        // An export states the expiry of a member, so nothing differs.
         if (wanted is [var first, ..] && first.Members!.FirstOrDefault(member => member.Role != Role.Owner) is { } guest)
         {
             var network = await Admin.EnumerateNetworksAsync().FirstAsync(network => network.Name == first.Name);
@@ -44,7 +44,7 @@ public sealed class PlanProperties(ITestOutputHelper output) : SeededProperties(
         }
 
         var again = await Admin.PlanAsync(await Admin.ExportAsync(), prune: true);
-        Assert.Equal((0, 0), (again.Steps, again.Changes.Count));
+        Assert.Equal((0, 0, 0), (again.Steps, again.Changes.Count, again.Remarks.Count));
     });
 
     private static Gen<NetworkDescription> Network(string name) =>
@@ -78,7 +78,7 @@ public sealed class PlanProperties(ITestOutputHelper output) : SeededProperties(
     private static string TextOf(NetworkDescription network) => string.Join(
         '\n',
         [
-            $"{network with { AllowedPorts = null, Roles = null, Members = null }} {string.Join(',', network.AllowedPorts!)}",
+            $"{network with { Cluster = null, AllowedPorts = null, Roles = null, Members = null }} {string.Join(',', network.AllowedPorts!)}",
             .. network.Roles!.Select(role => $"{role}").Order(StringComparer.Ordinal),
             .. network.Members!.OrderBy(member => member.Node).Select(member => $"{member.Node} {member.Role} {string.Join(',', member.Tags!)}"),
         ]);

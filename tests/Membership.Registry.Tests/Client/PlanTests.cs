@@ -1,0 +1,132 @@
+using Membership.Client;
+using Membership.Testing;
+
+namespace Membership.Registry.Tests.Client;
+
+/// <summary>A plan shows every difference, and an export stays usable.</summary>
+public sealed class PlanTests : IAsyncLifetime
+{
+    private static readonly NodeId Owner = new(1);
+    private static readonly NodeId Guest = new(2);
+    private static readonly NodeId Other = new(3);
+    private static readonly NetworkId Ops = new(1);
+
+    private MembershipTestCluster _cluster = null!;
+
+    private IMembership Admin => _cluster.Client;
+
+    public async Task InitializeAsync()
+    {
+        _cluster = await MembershipTestCluster.StartAsync(1);
+        for (var i = 0; i < 3; i++) await _cluster.AddNodeAsync();
+        await ApplyAsync(Network("ops", new(Owner, Role.Owner), new(Guest, Role.Admin)));
+    }
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task Access_that_stays_beside_the_description_is_shown()
+    {
+        (await Admin.SetMemberExpiryAsync(Ops, Guest, TimeSpan.FromDays(3000))).Require();
+        (await Admin.SetMemberAsync(Ops, Other, Role.Member)).Require();
+
+        Assert.StartsWith("! ops: node 2 is not listed, and stays as admin until", Assert.Single(await RemarksAsync(true, Network("ops", new(Owner), new(Other)))));
+        Assert.StartsWith("! ops: node 2 expires at", Assert.Single(await RemarksAsync(true, Network("ops", new(Owner), new(Guest), new(Other)))));
+        Assert.Contains("! ops: node 3 is not listed, and stays as member", await RemarksAsync(false, Network("ops", new MemberDescription(Owner))));
+        Assert.Equal(["! ops: is not listed, and stays"], await RemarksAsync(false));
+    }
+
+    [Fact]
+    public async Task A_described_expiry_is_set_once_and_its_member_does_not_return()
+    {
+        var date = DateTimeOffset.FromUnixTimeSeconds(((await Admin.GetStatusAsync()).Require().Clock!.Value / 1000) + 600);
+        var wanted = Network("ops", new(Owner), new(Guest) { Expiry = date }, new(Other) { Expiry = date });
+        await ApplyAsync(wanted);
+        Assert.Equal([null, date, date], (await Admin.ListNodesAsync(Ops)).Require().Items.Select(member => member.ExpiresAt));
+        Assert.Empty(await ApplyAsync(wanted));
+
+        (await Admin.SetMemberExpiryAsync(Ops, Other, Expiry.Never)).Require();
+        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(11));
+        Assert.Equal(["- ops: node 3 loses access"], await ApplyAsync(wanted));
+        Assert.Empty(await ApplyAsync(wanted));
+        await Assert.ThrowsAsync<PlanException>(() => ApplyAsync(Network("ops", new(Owner), new(Guest) { Expiry = TimeSpan.FromDays(1) })));
+    }
+
+    [Fact]
+    public async Task An_export_still_plans_after_its_owner_and_an_ephemeral_node_have_expired()
+    {
+        (await Admin.SetMemberAsync(Ops, Other, Role.Member)).Require();
+        (await Admin.SetMemberExpiryAsync(Ops, Owner, TimeSpan.FromMinutes(1))).Require();
+        var own = (await Admin.SetMemberExpiryAsync(Ops, Other, TimeSpan.FromDays(1))).Require().ExpiresAt!.Value;
+        (await Admin.SetNodeEphemeralAsync(Other, TimeSpan.FromMinutes(1))).Require();
+        var export = await Admin.ExportAsync();
+        Assert.Equal((Expiry.At(own), true), (export[0].Members![2].Expiry!.Value, export[0].Members![2].IsOptional));
+
+        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+
+        var plan = await Admin.PlanAsync(export, prune: true);
+        Assert.Equal(0, plan.Steps);
+        Assert.Equal([Guest, Owner, Other], plan.Remarks.Select(remark => remark.Node!.Value));
+    }
+
+    [Fact]
+    public async Task A_rename_keeps_the_network_and_frees_its_name()
+    {
+        NetworkDescription[] wanted = [Network("ops", new MemberDescription(Other, Role.Owner)), new("core") { RenamedFrom = "ops" }];
+        Assert.Equal(["~ core: is renamed from ops", "~ ops: is created, join rule invite"], (await ApplyAsync(wanted)).Take(2));
+        Assert.Equal("core", (await Admin.GetNetworkAsync(Ops)).Require().Name);
+        Assert.Empty(await ApplyAsync(wanted));
+
+        Assert.Contains("both exist", (await Assert.ThrowsAsync<PlanException>(() => ApplyAsync(wanted[1]))).Message, StringComparison.Ordinal);
+        Assert.Contains("exchange", (await Assert.ThrowsAsync<PlanException>(() => ApplyAsync(wanted[1], wanted[0] with { RenamedFrom = "core" }))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_deletion_shows_the_records_that_it_removes()
+    {
+        (await Admin.SetValueAsync(Scope.Of(Ops, Guest), "a", new(ValueKind.Text, "b"u8.ToArray()))).Require();
+        (await Admin.As(Actor.ForNode(Guest)).CreateJoinKeyAsync(Ops, new())).Require();
+        (await Admin.CreateJoinKeyAsync(Ops, new())).Require();
+        (await Admin.InviteToNetworkAsync(Ops, Owner, Other)).Require();
+
+        Assert.Equal(["- ops: is deleted", "- ops: loses its addresses and tokens, 1 value, 2 join keys, 1 invite"], (await ChangesAsync()).Take(2));
+        Assert.Equal(["- ops: node 2 loses access", "- ops: node 2 loses 1 value, 1 join key"], await ChangesAsync(Network("ops", new MemberDescription(Owner))));
+        Assert.Contains("- ops: node 2 loses 1 join key", await ChangesAsync(Network("ops", new(Owner), new(Guest, Role.Member))));
+        Assert.Contains("- ops: loses 1 invite", await ChangesAsync(new NetworkDescription("ops") { JoinRule = JoinRule.Open }));
+    }
+
+    [Fact]
+    public async Task An_export_and_a_plan_id_belong_to_their_cluster()
+    {
+        var export = Assert.Single(await Admin.ExportAsync());
+        Assert.Equal((await Admin.GetStatusAsync()).Require().Cluster, export.Cluster);
+        Assert.Equal(Code.WrongCluster, (await Assert.ThrowsAsync<PlanException>(() => ApplyAsync(export with { Cluster = "staging" }))).Code);
+
+        await using var host = await Handlers.ReplicaHost.StartAsync();
+        Assert.NotEqual((await Admin.PlanAsync([])).Id, (await host.Client().Handlers.CreateClient().PlanAsync([])).Id);
+    }
+
+    [Fact]
+    public void A_new_member_and_its_expiry_are_in_one_transaction()
+    {
+        var members = Enumerable.Range(1, 600).Select(id => new MemberDescription(new((uint)id), id == 1 ? Role.Owner : null)
+        {
+            Expiry = id == 1 ? null : Expiry.At(DateTimeOffset.MaxValue),
+        });
+        var plan = NetworkPlan.Of(Network("large", [.. members]), held: null, new(1, DateTimeOffset.UnixEpoch, Prune: false, new HashSet<NodeId>()));
+        Assert.Equal(999, new PlanBatch().Fill(plan.Steps, default));
+    }
+
+    private static NetworkDescription Network(string name, params MemberDescription[] members) => new(name) { JoinRule = JoinRule.Invite, Enterprise = true, Members = members };
+
+    private async Task<string[]> RemarksAsync(bool prune, params NetworkDescription[] wanted) => [.. (await Admin.PlanAsync(wanted, prune)).Remarks.Select(remark => $"{remark}")];
+
+    private async Task<string[]> ChangesAsync(params NetworkDescription[] wanted) => [.. (await Admin.PlanAsync(wanted, prune: true)).Changes.Select(change => $"{change}")];
+
+    private async Task<string[]> ApplyAsync(params NetworkDescription[] wanted)
+    {
+        var plan = await Admin.PlanAsync(wanted, prune: true);
+        await plan.ApplyAsync();
+        return [.. plan.Changes.Select(change => $"{change}")];
+    }
+}
