@@ -31,7 +31,7 @@ internal static class JoinKeyCommands
 
     private static readonly Option<uint?> Uses = new("--uses")
     {
-        Description = "the number of nodes that the key admits; default is any number",
+        Description = "the number of joins that the key allows; default is any number",
         HelpName = "N",
         CustomParser = Parsing.Of<uint?>(word => Parsing.Number<uint>(word) is > 0 and var uses ? uses : null, "a number from 1"),
     };
@@ -65,7 +65,7 @@ internal static class JoinKeyCommands
                 admission => NetworkFields.Of(admission).With(new() { { "expires_at", Timestamp.OfEnd(admission.ExpiresAt) } }))),
     ];
 
-    private static Task CreateAsync(CommandContext context, RegistryConnection registry)
+    private static async Task CreateAsync(CommandContext context, RegistryConnection registry)
     {
         var key = new NewJoinKey
         {
@@ -75,7 +75,7 @@ internal static class JoinKeyCommands
             Tags = Parsing.List(context.Get(Tags)),
             MemberLifetime = context.Get(MemberLifetime),
         };
-        return context.ShowAsync(
+        await context.ShowAsync(
             registry.Client.CreateJoinKeyAsync(context.Get(Network), key, context.Cancel),
             created => new()
             {
@@ -87,6 +87,8 @@ internal static class JoinKeyCommands
                 { "tags", key.Tags },
                 { "member_lifetime_s", (long?)created.MemberLifetime?.TotalSeconds },
             });
+        if (key is { MemberLifetime: not null, Uses: not 1 })
+            context.Terminal.WriteError($"warning: a guest can rejoin with this key and start a new lifetime, give each guest its own key with {Uses.Name} 1");
     }
 
     // The answer to a dry run has no date.

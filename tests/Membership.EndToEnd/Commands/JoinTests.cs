@@ -17,6 +17,8 @@ public sealed class JoinTests(RunningCluster cluster)
         var (network, owner) = await cluster.CreateAsync(JoinRule.Invite);
         var (first, second) = (await cluster.RegisterAsync(), await cluster.RegisterAsync());
         var created = await cluster.RunAsync(owner, $"join-key create {network} --uses 2 --expires 1h --tags ci,eu --member-lifetime 8h --label", "build farm");
+        Assert.StartsWith("warning: a guest can rejoin", created.Error, StringComparison.Ordinal);
+        created = created with { Error = "" };
         var (id, file) = (created.Value("key_id"), cluster.Write($"\uFEFF{created.Value("key")}\r\n"));
 
         Assert.Equal("member", (await cluster.RunAsync(first, $"join-key use {first.Id} --join-key-file", file)).Value("role"));
@@ -32,6 +34,17 @@ public sealed class JoinTests(RunningCluster cluster)
         var audit = (await cluster.RunAsync($"audit --network {network} -o json")).Lines().Select(record => record.GetProperty("attributes")).ToList();
         Assert.Contains(audit, fields => fields.TryGetProperty("role", out _) && $"{fields.GetProperty("key_id")}" == id);
         Assert.Equal("it has leaked", audit[^1].GetProperty("audit_reason").GetString());
+    }
+
+    [Theory]
+    [InlineData("--member-lifetime 8h", true)]
+    [InlineData("--member-lifetime 8h --uses 1", false)]
+    [InlineData("--uses 2", false)]
+    public async Task A_key_that_lets_a_guest_rejoin_gets_a_warning(string options, bool warns)
+    {
+        var (network, _) = await cluster.CreateAsync();
+        var run = await cluster.RunAsync($"join-key create {network} {options}");
+        Assert.Equal((ExitCode.Ok, warns), (run.ExitCode, run.Error.StartsWith("warning: a guest can rejoin", StringComparison.Ordinal)));
     }
 
     [Fact]
