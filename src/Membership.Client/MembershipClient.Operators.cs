@@ -79,6 +79,13 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<TimeSpan>> CorrectClusterTimeAsync(CancellationToken cancel = default) =>
         MutateAsync(Changes.CorrectClusterTime(), cancel);
 
+    /// <summary>
+    /// <c>correct_cluster_time</c> with <c>confirm</c>: confirms that the replicas' clocks are right. The cluster then removes the expired records that it has
+    /// held since a long outage. They cannot return afterwards.
+    /// </summary>
+    /// <inheritdoc cref="CorrectClusterTimeAsync"/>
+    public Task<ClientOutcome<TimeSpan>> ConfirmClusterTimeAsync(CancellationToken cancel = default) => MutateAsync(Changes.ConfirmClusterTime(), cancel);
+
     /// <summary>Reads a piece of a snapshot. Registry admins only.</summary>
     /// <param name="index">
     /// The log index of the snapshot. For the first piece, use null: the replica then takes a snapshot of its present state. For the other pieces, use the
@@ -171,6 +178,10 @@ public sealed partial class MembershipClient
         WeakTokens = (int?)a.OptionalInt64("weak_tokens"),
         HeldVersion = (uint?)a.OptionalInt64("held_version"),
         FoundingId = a.OptionalText("founding_id"),
+        StateBytes = a.OptionalInt64("state_bytes"),
+        StateBytesMax = a.OptionalInt64("state_bytes_max"),
+        LeaseGraceMs = a.OptionalInt64("lease_grace_ms"),
+        ExpiryHoldMs = a.OptionalInt64("expiry_hold_ms"),
         CertificateUntil = a.OptionalInt64("certificate_until"),
         Renewal = a.OptionalText("renewal"),
         Health = a.Texts("health"),

@@ -96,5 +96,6 @@ public sealed partial class MembershipClient
         Writers = a.Access("writers"),
         MaxBytes = a.UInt32("max_bytes"),
         Quiet = a.Flag("quiet"),
+        Scopes = a.Document("scopes") is not null && ScopeKindsText.TryParse(a.Texts("scopes"), out var kinds) ? kinds : ScopeKinds.Any,
     };
 }

@@ -18,7 +18,8 @@ public sealed record History
     /// <summary>One step for each command, in order.</summary>
     public ImmutableList<Step> Steps { get; private init; }
 
-    internal static History Empty => new(MembershipState.Founded("properties"), Names.None, Start, []);
+    // A wait stands for time in which the cluster runs, so it must not look like the leap of a clock.
+    internal static History Empty => new(MembershipState.Founded("properties", Limits.Production with { HoldGapMinMs = long.MaxValue }), Names.None, Start, []);
 
     internal Names Names { get; }
 

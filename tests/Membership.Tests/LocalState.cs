@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using Membership.Events;
+using Membership.Snapshots;
 using Membership.State;
 using Membership.Tests.Model;
 using Xunit;
@@ -27,6 +29,23 @@ internal sealed class LocalState
     public ImmutableArray<AppliedEvent> Events { get; private set; }
 
     public void Upgrade(uint version) => Apply(new(Clock, []) { StateVersion = version });
+
+    public void SetLimit(long bytesMax, long callerBytesMax = 0)
+    {
+        var entry = new ArrayBufferWriter<byte>();
+        EntryFormat.WriteSettings(entry, State.Version, foundingId: 1, new(bytesMax, callerBytesMax));
+        _store.Apply(_store.AppliedIndex + 1, term: 1, new(entry.WrittenMemory));
+    }
+
+    /// <summary>Checks the invariants, and continues with the state of a snapshot.</summary>
+    public void Restart()
+    {
+        Assert.Empty(Invariants.Check(State));
+        using var snapshot = new MemoryStream();
+        SnapshotWriter.Write(State, snapshot);
+        snapshot.Position = 0;
+        _store.ReplaceState(snapshot);
+    }
 
     public Outcome Send(Proposal proposal) => Apply(new(Clock, [new(proposal)])).Outcomes[0];
 

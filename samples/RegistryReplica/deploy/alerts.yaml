@@ -68,6 +68,22 @@ groups:
           summary: The clock of replica {{ $labels.otel_scope_membership_replica_id }} differs too much from the clocks of a majority, so the replica cannot lead.
           description: Synchronize the clock with NTP.
 
+      - alert: MembershipStateNearlyFull
+        expr: membership_state_size_bytes / (membership_state_limit_bytes > 0) >= 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The state of replica {{ $labels.otel_scope_membership_replica_id }} has {{ $value | humanizePercentage }} of its limit.
+          description: Delete records, or give each voter more memory. From 87.5 % on, nodes cannot add records, and from 100 % on, admins cannot.
+
+      - alert: MembershipExpiryDelayed
+        expr: membership_expiry_hold_seconds + membership_lease_grace_seconds > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Replica {{ $labels.otel_scope_membership_replica_id }} delays the removal of expired records after a gap in cluster time.
+          description: Check the clocks of the replicas. The command 'membership health' names the remedy.
+
       - alert: MembershipCertificateExpires
         expr: membership_certificate_remaining_seconds < 604800
         for: 1h

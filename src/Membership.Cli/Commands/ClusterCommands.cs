@@ -91,6 +91,16 @@ internal static class ClusterCommands
                     registry.Client.CorrectClusterTimeAsync(context.Cancel), setBack => new() { { "set_back_s", (ulong)setBack.TotalSeconds } });
             }),
 
+        new RegistryCommand(
+            "cluster confirm-time", "Confirms the replicas' clocks after a long outage, so that expired records are removed. Registry admins only.",
+            [CommonOptions.Yes],
+            (context, registry) =>
+            {
+                context.Confirm("if the replicas' clocks are ahead, records are removed before their expiry, and cannot return");
+                return context.ShowAsync(
+                    registry.Client.ConfirmClusterTimeAsync(context.Cancel), setBack => new() { { "set_back_s", (ulong)setBack.TotalSeconds } });
+            }),
+
         new OfflineCommand(
             "cluster move", "Gives a stopped replica the new addresses of its cluster (offline). Run it for every replica with the same list.",
             [NewClusterOptions.Data, NewAddresses],

@@ -24,10 +24,7 @@ internal static class ExpiryCommands
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
-            "member expiry", "Sets, moves or removes the end of a membership.", [Network, Node, End],
-            (context, registry) => context.ShowAsync(
-                registry.Client.SetMemberExpiryAsync(context.Get(Network), context.Get(Node), context.Get(End), context.Cancel),
-                set => new() { { "network_id", set.Network }, { "target_node_id", set.Target }, { "expires_at", Timestamp.OfEnd(set.ExpiresAt) } })),
+            "member expiry", "Sets, moves or removes the end of a membership.", [Network, Node, End], SetMemberExpiryAsync),
 
         new ChangeCommand(
             "node expiry", "Sets, moves or removes the fixed end of a node. Registry admins only.", [Node, End],
@@ -42,6 +39,32 @@ internal static class ExpiryCommands
             "node renew", "Keeps an ephemeral node for another lifetime. For the node itself and registry admins.", [Node],
             (context, registry) => context.ShowAsync(registry.Client.RenewNodeAsync(context.Get(Node), context.Cancel), ToFields)),
     ];
+
+    private static async Task SetMemberExpiryAsync(CommandContext context, RegistryConnection registry)
+    {
+        var (network, expiry) = (context.Get(Network), context.Get(End));
+        await context.ShowAsync(
+            registry.Client.SetMemberExpiryAsync(network, context.Get(Node), expiry, context.Cancel),
+            set => new() { { "network_id", set.Network }, { "target_node_id", set.Target }, { "expires_at", Timestamp.OfEnd(set.ExpiresAt) } });
+        if (expiry != Expiry.Never && await FindWayBackAsync(registry.Client, network, context.Cancel) is { } way)
+            context.Terminal.WriteError($"warning: the node can join again without this expiry, because {way}");
+    }
+
+    // The change has succeeded, so a failed query must not fail the command.
+    private static async Task<string?> FindWayBackAsync(MembershipClient client, NetworkId network, CancellationToken cancel)
+    {
+        try
+        {
+            var rule = (await client.GetNetworkAsync(network, cancel: cancel)).Require().JoinRule;
+            if (rule is JoinRule.Open or JoinRule.Token) return rule == JoinRule.Open ? "the network is open" : "it may know the join token";
+            var keys = (await client.ListJoinKeysAsync(network, cancel: cancel)).Require();
+            return keys.FirstOrDefault(key => key.Used > 0) is { } reusable ? $"it may know the reusable join key {reusable.KeyId}" : null;
+        }
+        catch (MembershipRequestException)
+        {
+            return null;
+        }
+    }
 
     private static Fields ToFields(NodeExpiry node) => new() { { "node_id", node.Node }, { "expires_at", Timestamp.OfEnd(node.ExpiresAt) } };
 }

@@ -89,6 +89,14 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
             IsAdvice = true,
         };
 
+        if (replicas.Where(replica => replica.StateBytesMax is not null).MaxBy(replica => replica.Progress?.AppliedIndex) is { } newest)
+        {
+            // These are advice, because they must not hold up the restarts that give the voters more memory.
+            yield return new("state_has_room", Cluster, StateWarnings.OfSize(newest.StateBytes ?? 0, newest.StateBytesMax ?? 0)) { IsAdvice = true };
+            yield return new("leases_expire", Cluster, StateWarnings.OfLeaseGrace(newest.LeaseGraceMs ?? 0)) { IsAdvice = true };
+            yield return new("expired_are_removed", Cluster, StateWarnings.OfExpiryHold(newest.ExpiryHoldMs ?? 0)) { IsAdvice = true };
+        }
+
         foreach (var replica in replicas.Where(replica => replica.HeldVersion is not null))
             yield return new("version_free", replica.Replica, DescribeHold(replica)) { IsAdvice = true };
 

@@ -128,6 +128,8 @@ internal static class StatusCommands
         { "version", replica.Progress?.Version },
         { "held_version", replica.HeldVersion },
         { "founding_id", replica.FoundingId },
+        { "state_bytes", replica.StateBytes },
+        { "state_bytes_max", replica.StateBytesMax },
         { "secret_id", replica.SecretId },
         { "admin_tokens", replica.AdminTokens },
         { "weak_tokens", replica.WeakTokens },

@@ -32,6 +32,14 @@ internal static class ValueCommands
         CustomParser = Parsing.Of<uint>(word => Parsing.Number<uint>(word), "a number of bytes"),
     };
 
+    private static readonly Option<ScopeKinds> Scopes = new("--scopes")
+    {
+        Description = "where the value can be set, such as node,member; default anywhere",
+        HelpName = "KINDS",
+        CustomParser = Parsing.Of<ScopeKinds>(
+            word => ScopeKindsText.TryParse([.. word.Split(',')], out var kinds) ? kinds : null, "a list of cluster, node, network and member"),
+    };
+
     private static readonly Option<ValueKind> Kind = new("--kind")
     {
         Description = "the kind of the content; default text",
@@ -68,7 +76,7 @@ internal static class ValueCommands
         new RegistryCommand("value list", "Lists the values that you may read.", [Network, Of, OnlyName, Nested, ConnectionOptions.Consistency], ListAsync),
 
         new ChangeCommand(
-            "value declare", "Replaces the rules for all values with one name.", [Name, Unique, Readers, Writers, MaxBytes, Quiet],
+            "value declare", "Replaces the rules for all values with one name.", [Name, Unique, Readers, Writers, MaxBytes, Quiet, Scopes],
             (context, registry) => context.ShowAsync(registry.Client.DeclareValueAsync(DeclarationOf(context), context.Cancel), ToFields)),
 
         new RegistryCommand("value declarations", "Lists the names that have rules.", [ConnectionOptions.Consistency], ListDeclarationsAsync),
@@ -84,7 +92,7 @@ internal static class ValueCommands
     private static async Task ListDeclarationsAsync(CommandContext context, RegistryConnection registry)
     {
         var all = (await registry.Client.ListValueDeclarationsAsync(registry.ReadOptions, context.Cancel)).Require();
-        await context.ShowAsync(new("declarations", ["name", "unique", "readers", "writers", "max_bytes", "quiet"], all.Select(ToFields).ToAsyncEnumerable()));
+        await context.ShowAsync(new("declarations", ["name", "unique", "readers", "writers", "max_bytes", "quiet", "scopes"], all.Select(ToFields).ToAsyncEnumerable()));
     }
 
     private static Option<ValueAccess> Access(string name, string description, ValueAccess max)
@@ -107,6 +115,7 @@ internal static class ValueCommands
         Writers = context.Get(Writers),
         MaxBytes = context.Get(MaxBytes),
         Quiet = context.Get(Quiet),
+        Scopes = context.Get(Scopes),
     };
 
     private static ValueContent ContentOf(CommandContext context)
@@ -139,5 +148,6 @@ internal static class ValueCommands
         { "writers", declaration.Writers.ToText() },
         { "max_bytes", declaration.MaxBytes },
         { "quiet", declaration.Quiet },
+        { "scopes", declaration.Scopes.ToTexts() },
     };
 }

@@ -54,6 +54,7 @@ internal static class Advice
         Code.ValueNameInvalid or Code.ValueInvalid => "see --help for the allowed values",
         Code.ValueTooLarge or Code.ValueNotUnique => "see 'membership value declarations'",
         Code.ValueTaken => "choose another content, or see 'membership value find'",
+        Code.StateFull => "delete records, or give each voter more memory: see 'membership health'",
         Code.TooManyValues or Code.ValuesFull or Code.ValueNameInUse => "remove values first: 'membership value remove'",
         Code.AnswerTooLarge => "request fewer items",
         Code.AuditTruncated => "start at a later revision: --from-revision",

@@ -124,6 +124,9 @@ internal static partial class Changes
 
     public static Change<TimeSpan> CorrectClusterTime() => Of("correct_cluster_time", _ => { }, a => TimeSpan.FromSeconds(a.UInt32("set_back_s")));
 
+    public static Change<TimeSpan> ConfirmClusterTime() =>
+        Of("correct_cluster_time", f => f.Write("confirm", true), a => TimeSpan.FromSeconds(a.UInt32("set_back_s")));
+
     public static Change<ValueDeclaration> DeclareValue(ValueDeclaration declaration)
     {
         ArgumentNullException.ThrowIfNull(declaration);

@@ -155,6 +155,10 @@ public sealed partial class AnswerWriter
             if (replica.WeakTokens is { } weak) _json.WriteNumber("weak_tokens", weak);
             if (replica.HeldVersion is { } held) _json.WriteNumber("held_version", held);
             if (replica.FoundingId is { } founding) _json.WriteString("founding_id", founding);
+            if (replica.StateBytes is { } bytes) _json.WriteNumber("state_bytes", bytes);
+            if (replica.StateBytesMax is { } bytesMax) _json.WriteNumber("state_bytes_max", bytesMax);
+            if (replica.LeaseGraceMs is { } grace) _json.WriteNumber("lease_grace_ms", grace);
+            if (replica.ExpiryHoldMs is { } hold) _json.WriteNumber("expiry_hold_ms", hold);
             if (replica.CertificateUntil is { } until) _json.WriteNumber("certificate_until", until);
             if (replica.Renewal is { } renewal) _json.WriteString("renewal", renewal);
             _json.WriteStartArray("health");

@@ -105,6 +105,18 @@ public sealed record ReplicaAnswer
     /// <summary>The random id of the cluster's founding as 16 hex digits; null before state version 9, or when the replica does not report it.</summary>
     public string? FoundingId { get; init; }
 
+    /// <summary>The size of the state in bytes; null while the state has no limit, or when the replica does not report it.</summary>
+    public long? StateBytes { get; init; }
+
+    /// <summary>The limit of <see cref="StateBytes"/>.</summary>
+    public long? StateBytesMax { get; init; }
+
+    /// <summary>The remaining grace period of ephemeral nodes after an outage, in ms; null when there is none.</summary>
+    public long? LeaseGraceMs { get; init; }
+
+    /// <summary>The remaining time for which expired records are held after a long gap in cluster time, in ms; null when there is no hold.</summary>
+    public long? ExpiryHoldMs { get; init; }
+
     /// <summary>
     /// The time at which the first of the replica's TLS certificates expires, in Unix ms; null without TLS, and when the replica does not report it.
     /// </summary>

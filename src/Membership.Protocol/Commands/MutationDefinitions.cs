@@ -169,7 +169,7 @@ internal static class MutationDefinitions
             answer: (_, a) => a.Write(FieldNames.KeyId, a.Results.Number)),
 
         new MutationDefinition<CorrectClusterTime>("correct_cluster_time", Credential.Admin, CommandOrder.Pipelined,
-            read: _ => new CorrectClusterTime(),
+            read: f => new CorrectClusterTime { Confirms = f.OptionalFlag("confirm") },
             answer: (_, a) => a.Write("set_back_s", a.Results.Number)),
         new MutationDefinition<DeclareValue>("declare_value", Credential.Admin, CommandOrder.Pipelined,
             read: ValueReaders.ReadDeclareValue,

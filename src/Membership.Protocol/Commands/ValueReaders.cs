@@ -22,12 +22,19 @@ internal static class ValueReaders
         Writers = f.IsAbsent("writers") ? default : (ValueAccess)f.Word("writers", "admins", "holder"),
         MaxBytes = (uint)(f.OptionalNumber("max_bytes", uint.MaxValue) ?? 0),
         Quiet = f.OptionalFlag("quiet"),
+        Scopes = ReadScopeKinds(f),
     });
 
     public static FindValue ReadFindValue(RequestFields f) => new(f.Text(FieldNames.Name), ReadContent(f, takesJson: false), f.OptionalNetwork());
 
     public static ListValues ReadListValues(RequestFields f) =>
         new(new(ReadScope(f)) { Name = f.OptionalText(FieldNames.Name), Nested = f.OptionalFlag("nested") }, f.Limit(), ReadCursor(f));
+
+    private static ScopeKinds ReadScopeKinds(RequestFields f)
+    {
+        if (!ScopeKindsText.TryParse(f.IsAbsent("scopes") ? [] : f.Texts("scopes"), out var kinds)) f.Refuse("scopes");
+        return kinds;
+    }
 
     // A request has exactly one of the fields for the content.
     private static ValueContent ReadContent(RequestFields f, bool takesJson)

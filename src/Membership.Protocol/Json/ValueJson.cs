@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Membership.Protocol.Answers;
 
 namespace Membership.Protocol.Json;
 
@@ -52,5 +53,6 @@ internal static class ValueJson
         json.WriteString("writers", declaration.Writers.ToText());
         json.WriteNumber("max_bytes", declaration.MaxBytes);
         json.WriteBoolean("quiet", declaration.Quiet);
+        if (declaration.Scopes != ScopeKinds.Any) json.WriteTexts("scopes", declaration.Scopes.ToTexts());
     }
 }

@@ -29,7 +29,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         var (identity, isAnswered) = await IdentifyAsync(request, query, source, writer, token);
         if (isAnswered) return identity;
         if (request.RememberOn is { } connection && identity.Actor is { Kind: ActorKind.Node } node) source.Signer?.Remember(node, connection, writer);
-        var (reader, isStale) = ((writer, request, identity.Actor, options.DirectoryAccess), query.Consistency == Consistency.Stale);
+        var (reader, isStale) = (new Reading(writer, request, identity.Actor, options.DirectoryAccess, time), query.Consistency == Consistency.Stale);
         if (query.AtRevision is not { } revision)
         {
             if (isStale) writer.Age = replica.StateAge;
@@ -110,7 +110,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     }
 
     // Writes the answer. If the credential was replaced after its check, writes an error and returns false.
-    private static bool TryWrite(MembershipState state, (AnswerWriter Writer, Request Request, Actor? Actor, DirectoryAccess Access) reader)
+    private static bool TryWrite(MembershipState state, Reading reader)
     {
         var isReplaced = Authenticator.IsReplaced(reader.Actor, new(state));
         if (isReplaced) reader.Writer.WriteError(new(Code.StaleCredential));
@@ -118,8 +118,9 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         return !isReplaced;
     }
 
-    private static void Write(MembershipState state, (AnswerWriter Writer, Request Request, Actor? Actor, DirectoryAccess Access) reader) =>
-        QueryDefinitions.WriteAnswer(reader.Writer, reader.Request, new(state, reader.Actor, reader.Access));
+    // Cluster time advances only with entries, so even a confirmed state can be behind the clock.
+    private static void Write(MembershipState state, Reading reader) => QueryDefinitions.WriteAnswer(
+        reader.Writer, reader.Request, new Viewer(state, reader.Actor, reader.Access).At(reader.Time.GetUtcNow().ToUnixTimeMilliseconds()));
 
     private Func<MembershipState, bool> MayRead(Query query, Actor? caller) =>
         kept => !replica.Read(query.Network, (present, network) => LostAccess.Between(kept, present, caller, network, options.DirectoryAccess));
@@ -173,4 +174,6 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         maxLagMs is not { } max
         || (replica.StateAge?.TotalMilliseconds
             ?? Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - replica.Read(0, static (state, _) => state.ClusterTime))) <= max;
+
+    private readonly record struct Reading(AnswerWriter Writer, Request Request, Actor? Actor, DirectoryAccess Access, TimeProvider Time);
 }

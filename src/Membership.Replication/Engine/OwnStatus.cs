@@ -51,7 +51,7 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
     {
         var (context, _, files, peers, storage, raft) = common;
         var (voters, version) = await raft.CatchUp.ReadAsync(token);
-        var status = Read();
+        var (status, state) = (Read(), files.Store.Summary);
 
         // After a fault, the state may contain only a part of an entry. So its credentials are not reported.
         var accepted = common.IsStateSound ? credentials?.Describe(new(files.Store)) : null;
@@ -88,7 +88,12 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
             IsFetchingSnapshot = storage.Installer.IsFetching,
             InstalledSnapshotIndex = storage.Installer.LastFetchedIndex,
             SnapshotTime = storage.Snapshots.Latest?.ReadTime() ?? 0,
-            FoundingId = files.Store.Summary.FoundingId,
+            FoundingId = state.FoundingId,
+            OwnLimit = context.Options.OwnLimit,
+            StateBytes = state.Bytes,
+            StateBytesMax = state.Limit.BytesMax,
+            LeaseGraceMs = state.LeaseGraceMs,
+            ExpiryHoldMs = state.ExpiryHoldMs,
             SecretId = context.Options.SecretId,
             PeerKeyId = peers.Self.Proof?.KeyId,
             AdminTokens = accepted?.AdminTokens,

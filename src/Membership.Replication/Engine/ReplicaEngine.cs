@@ -181,6 +181,7 @@ internal sealed class ReplicaEngine : IAsyncDisposable
         var (context, lifetime, files, peers, storage, raft) = _common;
         var (time, logger) = (context.Time, context.Logger);
         peers.Poller.Add(VersionUpgrade.Period, _role.Requests.Upgrade.CheckAsync);
+        peers.Poller.Add(ClientEndPoints.Period, _role.Requests.Limit.CheckAsync);
         peers.Poller.Add(SnapshotStallDetector.Period, new SnapshotStallDetector(Cluster, Log, raft.IsVoter, time, logger).CheckAsync);
         var rebuild = new StateRebuild(
             Store, Log, Snapshots, Scheduler, storage.Transfer, peers.Channels, Quarantine, storage.Views.ReplaceState, files.Folder.EvidencePath, Fault, logger);

@@ -67,6 +67,13 @@ internal static class ReplicaGauges
         meter.CreateObservableGauge(
             "membership.members", () => engine.Store.Counts.Members, "{member}", "Memberships of all networks, without those of the backbone.");
         meter.CreateObservableGauge("membership.invites", () => engine.Store.Counts.Invites, "{invite}", "Open invites.");
+        meter.CreateObservableGauge("membership.state.size", () => engine.Store.Summary.Bytes, "By", "The size of the state, without its trails.");
+        meter.CreateObservableGauge(
+            "membership.state.limit", () => engine.Store.Summary.Limit.BytesMax, "By", "The size at which the state refuses to grow; 0 before state version 9.");
+        meter.CreateObservableGauge(
+            "membership.lease.grace", () => engine.Store.Summary.LeaseGraceMs / 1000d, "s", "The remaining grace period of ephemeral nodes after an outage.");
+        meter.CreateObservableGauge(
+            "membership.expiry.hold", () => engine.Store.Summary.ExpiryHoldMs / 1000d, "s", "The remaining time for which expired records are held.");
         meter.CreateObservableGauge("membership.values", () => engine.Store.Counts.Values, "{value}", "Values of the application.");
         meter.CreateObservableGauge("membership.values.size", () => engine.Store.Counts.ValueBytes, "By", "The size of all values. Its limit is 256 MiB.");
         meter.CreateObservableGauge(

@@ -81,6 +81,18 @@ public sealed record ReplicaReport
     /// <summary>The founding id in the replica's state as 16 hex digits; null when it has none, or does not report it.</summary>
     public string? FoundingId { get; init; }
 
+    /// <summary>The size of the replica's state in bytes; null while the state has no limit, or when the replica does not report it.</summary>
+    public long? StateBytes { get; init; }
+
+    /// <summary>The limit of <see cref="StateBytes"/>.</summary>
+    public long? StateBytesMax { get; init; }
+
+    /// <summary>The remaining grace period of ephemeral nodes after an outage; null when there is none.</summary>
+    public TimeSpan? LeaseGrace { get; init; }
+
+    /// <summary>The remaining time for which expired records are held after a long gap in cluster time; null when there is no hold.</summary>
+    public TimeSpan? ExpiryHold { get; init; }
+
     /// <summary>The expiry of the TLS certificate that must be renewed first; null when the replica uses no TLS or does not report the expiry.</summary>
     public DateTimeOffset? CertificateUntil { get; init; }
 
@@ -166,6 +178,10 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             WeakTokens = answered.WeakTokens,
             HeldStateVersion = answered.HeldStateVersion,
             FoundingId = FoundingCheck.ToText(answered.FoundingId),
+            StateBytes = answered.StateBytesMax > 0 ? answered.StateBytes : null,
+            StateBytesMax = answered.StateBytesMax > 0 ? answered.StateBytesMax : null,
+            LeaseGrace = answered.LeaseGraceMs > 0 ? TimeSpan.FromMilliseconds(answered.LeaseGraceMs) : null,
+            ExpiryHold = answered.ExpiryHoldMs > 0 ? TimeSpan.FromMilliseconds(answered.ExpiryHoldMs) : null,
             CertificateUntil = answered.CertificateUntil is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,
             Renewal = answered.Renewal,
         };

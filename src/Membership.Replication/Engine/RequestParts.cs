@@ -29,7 +29,8 @@ internal sealed class RequestParts
         cluster.LeaderChanged += (_, _) => Leader.Refresh();
         cluster.Contact.Lost += Leader.Refresh;
         cluster.Contact.Regained += Leader.Refresh;
-        Upgrade = new(cluster, store, options.AllowedStateVersion, raft.IsVoter, peers.Self.Proof?.KeyId, logger);
+        Limit = new(cluster, store, options.OwnLimit, raft.IsVoter);
+        Upgrade = new(cluster, store, options.AllowedStateVersion, Limit, raft.IsVoter, peers.Self.Proof?.KeyId, logger);
         var own = new LeaderEntries(store, Upgrade, storage.Views.Checkpoints);
         var notice = new CommitNotice(cluster, log, voter => channels.Find(directory.FindIdByRaftEndPoint(voter.EndPoint)));
         Leadership = new(
@@ -52,6 +53,8 @@ internal sealed class RequestParts
     public LeaderTracker Leader { get; }
 
     public VersionUpgrade Upgrade { get; }
+
+    public StateLimitChoice Limit { get; }
 
     public LeadershipLoop Leadership { get; }
 

@@ -156,7 +156,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
 
         var engine = replica.Engine;
         var tolerance = await engine.Tolerance.ReadAsync(cancellationToken);
-        var status = replica.Status;
+        var (status, state) = (replica.Status, engine.Store.Summary);
         HealthFinding[] findings =
         [
             HealthFindings.NotStopped(status.Fault),
@@ -170,6 +170,9 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.CaughtUp(status, engine.CommitIndexAtStart),
             HealthFindings.Lag(engine.Lag, replica.ReadyLagMax),
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
+            new("state_has_room", StateWarnings.OfSize(state.Bytes, state.Limit.BytesMax), IsServed: true),
+            new("leases_expire", StateWarnings.OfLeaseGrace(state.LeaseGraceMs), IsServed: true),
+            new("expired_are_removed", StateWarnings.OfExpiryHold(state.ExpiryHoldMs), IsServed: true),
             HealthFindings.DiskWritable(await engine.Disk.FindProblemAsync(cancellationToken)),
         ];
         findings = engine.Voter is { } voter

@@ -141,6 +141,28 @@ public sealed class MembershipReplicaOptions
     /// </summary>
     public uint? HoldStateVersion { get; set; }
 
+    /// <summary>
+    /// The size at which the state refuses to grow, in bytes: 1 MiB or more; null for a fifth of the largest heap. The cluster uses the lowest limit of its
+    /// voters.
+    /// </summary>
+    public long? StateBytesMax { get; set; }
+
+    /// <summary>
+    /// The greatest size of the values that one node or one network's admin token has set, in bytes: 1 or more; null for a sixteenth of the state's limit, but
+    /// at most 16 MiB. The cluster uses the lowest limit of its voters.
+    /// </summary>
+    public long? CallerBytesMax { get; set; }
+
+    /// <summary>The limits of the state that this replica asks for.</summary>
+    internal StateLimit OwnLimit
+    {
+        get
+        {
+            var bytes = StateBytesMax ?? ProcessResources.Own.StateBytes;
+            return new(bytes, CallerBytesMax ?? long.Min(bytes / 16, 16 << 20));
+        }
+    }
+
     /// <summary>The newest state version to which this replica lets the cluster rise.</summary>
     internal uint AllowedStateVersion => uint.Min(Limits.NewestStateVersion, HoldStateVersion ?? uint.MaxValue);
 

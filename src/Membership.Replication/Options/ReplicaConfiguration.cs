@@ -39,6 +39,8 @@ internal static class ReplicaConfiguration
         ["HandOverLimitMs"] = (o, s) => o.HandOverLimitMs = Number<int>(s),
         ["ReadyLagMax"] = (o, s) => o.ReadyLagMax = Number<int>(s),
         ["HoldStateVersion"] = (o, s) => o.HoldStateVersion = Number<uint>(s),
+        ["StateBytesMax"] = (o, s) => o.StateBytesMax = Number<long>(s),
+        ["CallerBytesMax"] = (o, s) => o.CallerBytesMax = Number<long>(s),
     };
 
     /// <summary>

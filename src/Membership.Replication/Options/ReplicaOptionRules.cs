@@ -108,6 +108,8 @@ internal static class ReplicaOptionRules
         yield return Unless(o.WatchEventsMax >= 1, nameof(o.WatchEventsMax), o.WatchEventsMax, "1 or more");
         yield return Unless(o.WatchBytesMax >= 64 << 10, nameof(o.WatchBytesMax), o.WatchBytesMax, "65536 or more");
         yield return Unless(o.ReadyLagMax >= 1, nameof(o.ReadyLagMax), o.ReadyLagMax, "1 or more");
+        yield return Unless(o.StateBytesMax is null or (>= 1 << 20 and <= StateLimit.Highest), nameof(o.StateBytesMax), o.StateBytesMax, "1048576 to 2^50, or leave it out");
+        yield return Unless(o.CallerBytesMax is null or (>= 1 and <= StateLimit.Highest), nameof(o.CallerBytesMax), o.CallerBytesMax, "1 to 2^50, or leave it out");
         yield return Unless(
             o.HoldStateVersion is null or (>= HeldVersionMin and <= MembershipState.NewestVersion), nameof(o.HoldStateVersion), o.HoldStateVersion,
             $"{HeldVersionMin} to {MembershipState.NewestVersion}, or leave it out");

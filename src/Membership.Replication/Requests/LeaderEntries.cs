@@ -7,10 +7,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Requests;
 
-/// <summary>Creates the log entries that do not come from proposals: upgrades of the state version, changes of readers, and checkpoints of the leader's state.</summary>
+/// <summary>Creates the log entries that do not come from proposals: the state version and limit, changes of readers, and checkpoints.</summary>
 internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrade, Checkpoints checkpoints)
 {
-    // While anything has an end, an idle leader writes entries with pauses between these two. Running time would lose a part of a pause of more than 10 s.
+    // While anything has an end, an idle leader writes entries with pauses between these two. A pause of more than 10 s would count as an outage.
     private const long PauseMinMs = 50;
     private const long PauseMaxMs = 5_000;
 

@@ -146,6 +146,7 @@ internal sealed class ProposalRouter(
         Code.RequestExpired
             or Code.RequestFromFuture
             or Code.RequestSettled
+            or Code.StateFull
             or Code.TooManySessions
             or Code.TooManyUnsettled
             or Code.Unavailable when mayHaveHappened => new(Code.OutcomeUnknown, 0),

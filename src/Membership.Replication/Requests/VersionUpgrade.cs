@@ -14,7 +14,8 @@ namespace Membership.Replication.Requests;
 /// while a voter has a different peer key or lacks one, because from <see cref="PeerProof.SinceStateVersion"/> on, the other replicas would refuse the
 /// connections of that voter. A voter that holds the version reports the held version as its newest one.
 /// </remarks>
-internal sealed class VersionUpgrade(ReplicaCluster cluster, MembershipStore store, uint newest, Func<string, bool> isVoter, string? peerKeyId, ILogger logger)
+internal sealed class VersionUpgrade(
+    ReplicaCluster cluster, MembershipStore store, uint newest, StateLimitChoice limit, Func<string, bool> isVoter, string? peerKeyId, ILogger logger)
 {
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private readonly HashSet<string> _withOtherKey = [];
@@ -26,25 +27,34 @@ internal sealed class VersionUpgrade(ReplicaCluster cluster, MembershipStore sto
     /// <summary>Completes after the next answers of the voters; null when the state has the newest version.</summary>
     public Task? NextCheck => store.Summary.Version < newest ? _checked.Task : null;
 
-    /// <summary>True when every voter supports a newer version than that of the state, or when a restored state still lacks its founding id.</summary>
-    public bool IsDue(StateSummary state) => _target > state.Version || state is { Version: >= MembershipState.FoundingIdSinceVersion, FoundingId: 0 };
+    /// <summary>True when every voter supports a newer version than that of the state, or when the state lacks its founding id or the right limit.</summary>
+    public bool IsDue(StateSummary state) =>
+        _target > state.Version || (state.Version >= MembershipState.FoundingIdSinceVersion && (state.FoundingId == 0 || state.Limit != limit.Wanted));
 
     /// <summary>Writes the entry that is due.</summary>
     public void Write(IBufferWriter<byte> output, StateSummary state)
     {
-        // The highest bit keeps the id from being 0, and gives all ids the same length.
         var version = uint.Max(_target, state.Version);
-        if (version < MembershipState.FoundingIdSinceVersion || state.FoundingId != 0) EntryFormat.WriteStateVersion(output, version);
-        else EntryFormat.WriteFounding(output, version, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | (1UL << 63));
+        if (version < MembershipState.FoundingIdSinceVersion) EntryFormat.WriteStateVersion(output, version);
+        else EntryFormat.WriteSettings(output, version, state.FoundingId == 0 ? NewFoundingId() : state.FoundingId, limit.Wanted);
     }
 
     /// <inheritdoc cref="StatusCheck"/>
     public async Task CheckAsync(Lazy<Task<IReadOnlyList<PeerStatus>>> statuses, CancellationToken stop)
     {
         // Usually this replica itself supports no newer version. In that case it has no reason to ask the others.
-        if (!cluster.IsLeading || store.Summary.Version >= newest) _target = 0;
-        else FindTarget([.. (await statuses.Value).Where(status => isVoter(status.ReplicaId))]);
+        if (!cluster.IsLeading || store.Summary.Version >= newest)
+        {
+            _target = 0;
+            return;
+        }
+
+        await limit.CheckAsync(statuses, stop);
+        FindTarget([.. (await statuses.Value).Where(status => isVoter(status.ReplicaId))]);
     }
+
+    // The highest bit keeps the id from being 0, and gives all ids the same length.
+    private static ulong NewFoundingId() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | (1UL << 63);
 
     private void FindTarget(List<PeerStatus> statuses)
     {

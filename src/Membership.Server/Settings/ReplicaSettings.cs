@@ -47,6 +47,8 @@ internal static class ReplicaSettings
         if (settings["listen"] is { } listen) options.RaftListenEndPoint = ParseListen("listen", listen);
         if (settings["listen-peers"] is { } listenPeers) options.PeerListenEndPoint = ParseListen("listen-peers", listenPeers);
         if (settings["snapshot-bytes"] is { } bytes) options.SnapshotBytes = ParseNumber("snapshot-bytes", bytes);
+        if (settings["state-bytes"] is { } limit) options.StateBytesMax = ParseNumber("state-bytes", limit);
+        if (settings["caller-bytes"] is { } share) options.CallerBytesMax = ParseNumber("caller-bytes", share);
         if (settings["hold-state-version"] is { } held) options.HoldStateVersion = uint.CreateSaturating(ParseNumber("hold-state-version", held));
         if (settings["election-ms"] is { } election) SetElectionTimeouts(options, election);
     }

@@ -32,6 +32,8 @@ internal static class SettingTable
         new("admin-tokens-file", "FILE", "the admin tokens, one per line; # begins a comment line", "Registry:AdminTokensFile") { IsPrivate = true },
         new("read-only-tokens-file", "FILE", "tokens that may only read and take backups, in the same form", "Registry:ReadOnlyTokensFile") { IsPrivate = true },
         new("snapshot-bytes", "N", "the size of the log after which a snapshot is taken (default 67108864)", "Membership:SnapshotBytes"),
+        new("state-bytes", "N", "the size at which the state refuses to grow (default: a fifth of the heap)", "Membership:StateBytesMax"),
+        new("caller-bytes", "N", "the size of the values that one node or network token may set (default: at most 16 MiB)", "Membership:CallerBytesMax"),
         new("hold-state-version", "N", "keeps the state version from rising above N; 8 allows a return to 0.4.0", "Membership:HoldStateVersion"),
         new(
             "tls-certificate", "FILE", "this replica's certificate (PEM) for other replicas, with any intermediate certificates",

@@ -26,6 +26,7 @@ public static class CodeStatus
         Code.InvalidFrame => StatusCodes.Status413PayloadTooLarge,
         Code.RateLimited or Code.TooManyUnsettled or Code.TooManySessions => StatusCodes.Status429TooManyRequests,
         Code.NotLeader or Code.Unavailable or Code.Overloaded => StatusCodes.Status503ServiceUnavailable,
+        Code.StateFull => StatusCodes.Status507InsufficientStorage,
         Code.OutcomeUnknown => StatusCodes.Status504GatewayTimeout,
         _ => StatusCodes.Status409Conflict,
     };

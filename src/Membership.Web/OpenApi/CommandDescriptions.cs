@@ -30,11 +30,12 @@ internal static class CommandDescriptions
         ["Jwk"] = "kty crv alg use kid x",
         ["PreAssignment"] = "external_id role",
         ["Value"] = "network_id? node_id? name text? json? bytes? revision",
-        ["ValueDeclaration"] = "name unique readers writers max_bytes quiet",
+        ["ValueDeclaration"] = "name unique readers writers max_bytes quiet scopes?",
         ["Event"] = EventFields,
         ["AuditRecord"] = $"number {EventFields} previous_hash hash",
         ["Replica"] = "replica raft_address peer_address client_address? role:ReplicaRole voter? term? commit? applied? lag? revision? digest? snapshot? version? "
-            + "reader? source? age_ms? secret_id? admin_tokens? weak_tokens? held_version? founding_id? certificate_until? renewal? health",
+            + "reader? source? age_ms? secret_id? admin_tokens? weak_tokens? held_version? founding_id? certificate_until? renewal? health "
+            + "state_bytes? state_bytes_max? lease_grace_ms? expiry_hold_ms?",
         ["EarlierStep"] = "step",
         ["Signature"] = "keyid sig",
         ["Claims"] = "signer cluster issued_at request_id? idempotency_key? settled?",

@@ -151,7 +151,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
     private (Viewer Viewer, MembershipState State) ReadState()
     {
         var state = replica.Value.State;
-        return (new(state, Actor.Admin()), state);
+        return (new Viewer(state, Actor.Admin()).At(Now), state);
     }
 
     private static bool Matches(NetworkAnswer network, string wanted) =>

@@ -18,8 +18,10 @@ internal readonly struct AuditTrail
     /// <param name="end">The index after the page with the last record.</param>
     /// <param name="first">The number of the first record.</param>
     /// <param name="next">The number after the last record.</param>
-    public AuditTrail(AuditPage[] pages, int start, int end, ulong first, ulong next)
+    /// <param name="bytes">The size of all records.</param>
+    public AuditTrail(AuditPage[] pages, int start, int end, ulong first, ulong next, long bytes)
     {
+        Bytes = bytes;
         _pages = pages;
         _start = start;
         _end = end;
@@ -32,6 +34,9 @@ internal readonly struct AuditTrail
 
     /// <summary>The number after the last record. Undefined for an empty trail.</summary>
     public ulong Next { get; }
+
+    /// <summary>The size of all encoded records.</summary>
+    public long Bytes { get; }
 
     /// <summary>The number of records.</summary>
     public int Count => (int)(Next - First);

@@ -6,6 +6,9 @@ namespace Membership.Audit;
 /// </summary>
 internal sealed class AuditTrailBuilder
 {
+    // One large transaction can add and drop many pages. They must not stay in memory.
+    private const int SparePagesMax = 64;
+
     private readonly Stack<AuditPage> _spare = [];
     private AuditPage[] _pages;
     private int _start;
@@ -19,6 +22,7 @@ internal sealed class AuditTrailBuilder
 
     private ulong _first;
     private ulong _next;
+    private long _bytes;
 
     /// <summary>Continues the trail of a state. Never appends to the pages of that state, because other builders can continue the same trail.</summary>
     public AuditTrailBuilder(in AuditTrail trail)
@@ -27,10 +31,11 @@ internal sealed class AuditTrailBuilder
         _end = _sharedEnd = _foreignEnd = _pages.Length;
         _first = trail.First;
         _next = trail.Next;
+        _bytes = trail.Bytes;
     }
 
     /// <summary>The current records.</summary>
-    public AuditTrail Trail => new(_pages, _start, _end, _first, _next);
+    public AuditTrail Trail => new(_pages, _start, _end, _first, _next, _bytes);
 
     /// <summary>Appends a record.</summary>
     /// <param name="number">The record's number, which is the number of the last record plus 1. The first record can have any number.</param>
@@ -44,23 +49,33 @@ internal sealed class AuditTrailBuilder
         if (_end == _foreignEnd || !_pages[_end - 1].TryAdd(number, revision, encoded))
             BeginPage(encoded.Length).TryAdd(number, revision, encoded);
         _next++;
+        _bytes += encoded.Length;
         return true;
     }
 
-    /// <summary>Drops the oldest records until at most <paramref name="max"/> are left.</summary>
-    public void Trim(int max)
+    /// <summary>Drops the oldest records until the rest is within both limits. The newest record stays even if it has too many bytes.</summary>
+    public void Trim(int countMax, long bytesMax = long.MaxValue)
     {
-        if (_next - _first <= (ulong)max) return;
-        _first = _next - (ulong)max;
-        while (_end - _start > 1 && _pages[_start + 1].First <= _first)
+        while (_next - _first > (ulong)countMax || (_bytes > bytesMax && _next - _first > 1))
         {
-            if (_start >= _sharedEnd && _pages[_start].Capacity == AuditPage.BytesMax) _spare.Push(_pages[_start]);
-            _start++;
+            DropPagesBefore(_first);
+            _bytes -= _pages[_start][_first++].Encoded.Length;
         }
+
+        DropPagesBefore(_first);
     }
 
     /// <summary>Marks all current pages as visible to readers. A reader can keep a page for any length of time.</summary>
     public void MarkShared() => _sharedEnd = _end;
+
+    private void DropPagesBefore(ulong number)
+    {
+        while (_end - _start > 1 && _pages[_start + 1].First <= number)
+        {
+            if (_start >= _sharedEnd && _pages[_start].Capacity == AuditPage.BytesMax && _spare.Count < SparePagesMax) _spare.Push(_pages[_start]);
+            _start++;
+        }
+    }
 
     private void BeginAt(ulong number)
     {

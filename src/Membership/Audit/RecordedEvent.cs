@@ -77,7 +77,7 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
         "cluster.time_corrected" => new ClusterTimeCorrected((long)Number(), (long)Number()),
         "value.set" => new ValueSet(NextScope(), Text()),
         "value.removed" => new ValueRemoved(NextScope(), Text()),
-        "value.declared" => new ValueDeclared(new(Text()) { Unique = Flag(), Readers = Access(), Writers = Access(), MaxBytes = (uint)Number(), Quiet = Flag() }),
+        "value.declared" => new ValueDeclared(NextDeclaration()),
         "member.expiry_set" => new MemberExpirySet(Network(), Node(), (uint)Number()),
         "node.expiry_set" => new NodeExpirySet(Node(), (uint)Number()),
         "node.ephemeral_set" => new NodeEphemeralSet(Node(), (uint)Number()),
@@ -106,6 +106,16 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
     }
 
     private string? OptionalCause() => IsNext("cause"u8) ? Text() : null;
+
+    private ValueDeclaration NextDeclaration() => new(Text())
+    {
+        Unique = Flag(),
+        Readers = Access(),
+        Writers = Access(),
+        MaxBytes = (uint)Number(),
+        Quiet = Flag(),
+        Scopes = ScopeKindsText.TryParse(IsNext("scopes"u8) ? Texts() : [], out var kinds) ? kinds : throw new FormatViolationException("scopes"),
+    };
 
     private Scope NextScope() => new(IsNext("network_id"u8) ? Network() : null, IsNext("node_id"u8) ? Node() : null);
 

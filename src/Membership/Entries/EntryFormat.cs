@@ -8,20 +8,20 @@ namespace Membership;
 /// <summary>
 /// The form of a log entry: <c>[format, leader's time in Unix ms, [mutation, …]]</c>. Each mutation is a byte string. An unreadable mutation therefore does not
 /// affect the others, and the leader can add a mutation from a follower to an entry without decoding it. The leader also writes checkpoints
-/// <c>[2, index, digest]</c>, which change nothing, state versions <c>[3, version]</c>, changes of readers <c>[4, id, address]</c>, and state versions
-/// with the id of the founding <c>[5, version, id]</c>.
+/// <c>[2, index, digest]</c>, which change nothing, state versions <c>[3, version]</c>, changes of readers <c>[4, id, address]</c>, and the cluster's
+/// settings <c>[5, version, founding id, limit of the state, limit of a caller]</c>.
 /// </summary>
 /// <remarks>Thread-safe, because it has no state.</remarks>
 public static class EntryFormat
 {
     /// <summary>The newest supported format.</summary>
-    public const uint Newest = Founding;
+    public const uint Newest = Settings;
 
     private const uint Mutations = 1;
     private const uint Checkpoint = 2;
     private const uint StateVersion = 3;
     private const uint Reader = 4;
-    private const uint Founding = 5;
+    private const uint Settings = 5;
     private const int DigestLength = 16;
 
     // HeaderBytesMax covers the array header, the format, the time and the list header. MutationHeaderBytesMax covers the header of one mutation.
@@ -70,20 +70,22 @@ public static class EntryFormat
         w.Flush();
     }
 
-    /// <summary>Writes an entry that raises the state version, and sets <see cref="MembershipState.FoundingId"/> unless the state has one.</summary>
+    /// <summary>Writes an entry that raises the state version and sets the state's limit. It also sets the founding id, unless the state has one.</summary>
     /// <param name="output">Receives the entry.</param>
     /// <param name="version">The version, at least <see cref="MembershipState.FoundingIdSinceVersion"/>. Every voter must support it.</param>
     /// <param name="foundingId">A random number other than 0.</param>
+    /// <param name="limit">The limits of the state's size.</param>
     /// <exception cref="ArgumentOutOfRangeException">The version is too old, or the id is 0.</exception>
-    public static void WriteFounding(IBufferWriter<byte> output, uint version, ulong foundingId)
+    public static void WriteSettings(IBufferWriter<byte> output, uint version, ulong foundingId, StateLimit limit)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(version, StateVersions.Founding);
         ArgumentOutOfRangeException.ThrowIfZero(foundingId);
         var w = new FieldWriter(output);
-        w.WriteArrayHeader(3);
-        w.Write(Founding);
+        w.WriteArrayHeader(5);
+        w.Write(Settings);
         w.Write(version);
         w.Write(foundingId);
+        RecordFormat.Write(ref w, limit);
         w.Flush();
     }
 
@@ -135,7 +137,7 @@ public static class EntryFormat
                 (Checkpoint, 3) => new() { Checkpoint = ReadCheckpoint(ref r) },
                 (StateVersion, 2) => new() { StateVersion = r.ReadUInt32() },
                 (Reader, 3) => new() { Reader = RecordFormat.ReadReaderChange(ref r) },
-                (Founding, 3) => ReadFounding(ref r),
+                (Settings, 5) => ReadSettings(ref r),
                 _ => throw new FormatViolationException("wrong number of fields"),
             };
             r.ReadEnd();
@@ -156,9 +158,9 @@ public static class EntryFormat
         return new(time, new(buffer, 0, count));
     }
 
-    private static EntryFrame ReadFounding(ref FieldReader r) => r.ReadUInt32() is >= StateVersions.Founding and var version
-        ? new() { StateVersion = version, FoundingId = RecordFormat.ReadFoundingId(ref r) }
-        : throw new FormatViolationException("state version of a founding");
+    private static EntryFrame ReadSettings(ref FieldReader r) => r.ReadUInt32() is >= StateVersions.Founding and var version && r.ReadUInt64() is not 0 and var id
+        ? new() { StateVersion = version, Settings = (id, RecordFormat.ReadLimit(ref r)) }
+        : throw new FormatViolationException("state version or founding id");
 
     private static StateCheckpoint ReadCheckpoint(ref FieldReader r)
     {
@@ -169,9 +171,9 @@ public static class EntryFormat
     }
 }
 
-/// <summary>The content of an entry, with the mutations still encoded. Only one of the fields has a value, but a founding id comes with a version.</summary>
+/// <summary>The content of an entry, with the mutations still encoded. Only one of the fields has a value, but settings come with a version.</summary>
 internal readonly record struct EntryFrame(
-    EntryBatch? Batch, StateCheckpoint? Checkpoint, uint? StateVersion, ReaderChange? Reader = null, ulong? FoundingId = null);
+    EntryBatch? Batch, StateCheckpoint? Checkpoint, uint? StateVersion, ReaderChange? Reader = null, (ulong FoundingId, StateLimit Limit)? Settings = null);
 
 /// <summary>The encoded mutations of an entry, and the leader's time.</summary>
 internal readonly record struct EntryBatch(long Time, ArraySegment<ReadOnlyMemory<byte>> Mutations);

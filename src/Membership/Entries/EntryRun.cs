@@ -29,13 +29,17 @@ internal sealed class EntryRun(Draft state)
     {
         state.Term = term;
         if (entry.StateVersion > state.Header.StateVersion) ClusterClock.RaiseVersion(state, entry.StateVersion.Value);
-        if (entry.FoundingId is { } founding && state.Header.FoundingId == 0) state.Header.FoundingId = founding;
+        if (entry.Settings is var (founding, limit))
+        {
+            if (state.Header.FoundingId == 0) state.Header.FoundingId = founding;
+            state.SetLimit(limit);
+        }
+
         if (entry.Reader is { } reader) state.ChangeReader(reader);
         if (entry.Batch is not { } batch) return new([], [], IsReadable: true) { Checkpoint = entry.Checkpoint };
 
         MoveTime(batch.Time);
-        RemoveExpiredInvites(state.Limits.SweepMax);
-        if (Sweep.RemoveKeysAndRequests(state.Limits.SweepMax)) PublishEvents();
+        RemoveExpiredOffers(state.Limits.SweepMax);
         if (Sweep.RemoveOldest()) PublishEvents();
         var isBehind = Sweep.IsBehind;
         ReadOnlySpan<ReadOnlyMemory<byte>> mutations = batch.Mutations;
@@ -50,8 +54,8 @@ internal sealed class EntryRun(Draft state)
             _lookahead.FetchRecords(_decoded.AsSpan(0, count));
             for (var i = 0; i < count; i++)
             {
-                if (isBehind && Sweep.RemoveThoseOf(_decoded[i].Header.Actor, _decoded[i].Mutation)) PublishEvents();
-                outcomes[start + i] = Run(_decoded[i]);
+                var rejection = isBehind ? RemoveExpiredBefore(_decoded[i]) : null;
+                outcomes[start + i] = Run(_decoded[i], rejection);
             }
         }
 
@@ -63,20 +67,46 @@ internal sealed class EntryRun(Draft state)
         };
     }
 
-    // Moves cluster time (section 2.3) before anything else. Expired records must be removed before time goes back, or they would become live again.
+    // Moves cluster time (section 2.3) before anything else. Expired records that are not held must not become live again when time goes back.
     private void MoveTime(long leaderTime)
     {
-        ref var header = ref state.Header;
         state.LeaderTime = leaderTime;
-        ClusterClock.Advance(ref header, state.Tables.Ends, leaderTime, state.Limits);
-        state.Tables.Ends.Now = header.RunningTime;
-        if (!ClusterClock.IsAhead(header, leaderTime, state.Limits) || leaderTime < header.TimeFloor) return;
-        RemoveExpiredInvites(int.MaxValue);
-        if (Sweep.RemoveKeysAndRequests(int.MaxValue)) PublishEvents();
+        ClusterClock.Advance(state, leaderTime);
+        if (!ClusterClock.IsAhead(state.Header, leaderTime, state.Limits) || leaderTime < state.Header.TimeFloor) return;
+        RemoveExpiredOffers(int.MaxValue);
         BeginSystemMutation();
-        var before = header.Time;
-        ClusterClock.SetBack(ref header, leaderTime);
-        Publish(new ClusterTimeCorrected(before, leaderTime), _context.ActorRole, requestId: null);
+        TimeCorrection.SetBack(_context);
+        PublishEvents();
+    }
+
+    // Removes expired invites, join keys and join requests.
+    private void RemoveExpiredOffers(int max)
+    {
+        if (state.Header.Hold.IsActive) return;
+        RemoveExpiredInvites(max);
+        if (Sweep.RemoveKeysAndRequests(max)) PublishEvents();
+    }
+
+    // Removes the expired records that a mutation names. A request that fails must not remove held records, so it is first tried on a savepoint. Returns its
+    // rejection in that case.
+    private Outcome? RemoveExpiredBefore(in DecodedProposal proposal)
+    {
+        var (header, mutation) = (proposal.Header, proposal.Mutation);
+        if (state.Header.Hold.IsActive)
+        {
+            if (mutation is null || !Sweep.NamesExpired(header.Actor, mutation)) return null;
+            var saved = state.Save();
+            Sweep.RemoveThoseOf(header.Actor, mutation);
+            state.Header.Revision++;
+            _context.Begin(WithKeyVersion(header.Actor));
+            var code = ActorGate.IsCurrent(_context) ? ExactlyOnce.CheckFreshness(_context, header) : Code.StaleCredential;
+            var tried = code == Code.Ok ? Decide(proposal) : new(code, 0);
+            state.RollBack(saved);
+            if (!tried.IsOk) return tried;
+        }
+
+        if (Sweep.RemoveThoseOf(header.Actor, mutation)) PublishEvents();
+        return null;
     }
 
     // Removes expired invites (section 2.5), the oldest first. All these removals have the same revision.
@@ -101,7 +131,7 @@ internal sealed class EntryRun(Draft state)
     }
 
     // Applies one mutation: assigns its revision, performs the session checks of section 5, and then calls the mutation.
-    private Outcome Run(in DecodedProposal proposal)
+    private Outcome Run(in DecodedProposal proposal, Outcome? rejection)
     {
         state.Header.Revision++;
         var header = proposal.Header;
@@ -110,7 +140,9 @@ internal sealed class EntryRun(Draft state)
         _context.Begin(WithKeyVersion(header.Actor));
         var mutation = proposal.Mutation;
         if (ExactlyOnce.Admit(_context, header, mutation, out var session) is { } outcome) return outcome;
-        outcome = mutation is null ? new(proposal.Fault, _context.Revision) : Proposal.CheckShape(mutation)?.ToOutcome(_context.Revision) ?? Apply(mutation);
+        if (StateRoom.Check(_context, header, mutation, session) is var room and not Code.Ok) return new(room, _context.Revision);
+        outcome = rejection is { } known ? known with { Revision = _context.Revision } : Decide(proposal);
+        Leases.EndGraceIfRenewed(state);
         ExactlyOnce.Store(_context, header, session, outcome);
         if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, header.RequestId, mutation!), mutation!.AuditReason);
         return outcome;
@@ -124,8 +156,10 @@ internal sealed class EntryRun(Draft state)
         LaterAdmissions.Mark(_events, start, _events.Count);
     }
 
-    private Outcome Apply(Mutation mutation)
+    private Outcome Decide(in DecodedProposal proposal)
     {
+        if (proposal.Mutation is not { } mutation) return new(proposal.Fault, _context.Revision);
+        if (Proposal.CheckShape(mutation) is { } fault) return fault.ToOutcome(_context.Revision);
         var code = mutation.Apply(_context);
         return new(code, _context.Revision, code == Code.Ok ? _context.Results : default) { Transaction = _context.Transaction };
     }

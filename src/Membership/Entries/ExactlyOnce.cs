@@ -106,8 +106,8 @@ internal static class ExactlyOnce
         return sequence < session.MinSequence ? new Outcome(Code.RequestSettled, c.Revision) : null;
     }
 
-    // Step (2): checks the age of a signed request.
-    private static Code CheckFreshness(MutationContext c, in ProposalHeader header)
+    /// <summary>Step (2): checks the age of a signed request.</summary>
+    public static Code CheckFreshness(MutationContext c, in ProposalHeader header)
     {
         if (header.IssuedAtMs is not { } issuedAt) return Code.Ok;
         if (issuedAt < c.Now - c.Limits.FreshnessBehindMs) return Code.RequestExpired;

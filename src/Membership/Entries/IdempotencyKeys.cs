@@ -43,7 +43,7 @@ internal static class IdempotencyKeys
         while (max-- > 0 && state.Tables.KeyedByUse.TryGetFirst(out var oldest))
         {
             state.Tables.KeyedOutcomes.TryGetValue(oldest.Value, out var keyed);
-            var isCrowded = state.Tables.KeyedWeight > limits.IdempotencyKeysKept;
+            var isCrowded = state.Tables.KeyedWeight > limits.IdempotencyKeysKept || StateRoom.IsShortForKeys(state);
 
             // Even in a crowded state, a key stays until no copy of its request is fresh.
             var lifetime = isCrowded ? limits.SessionTtlMs + limits.FreshnessAheadMs : limits.IdempotencyKeyTtlMs;

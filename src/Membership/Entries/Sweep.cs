@@ -18,6 +18,7 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     private readonly List<NetworkId> _networks = [];
     private readonly List<NodeId> _nodes = [];
     private bool _hasBegun;
+    private bool _onlyLooks;
 
     /// <summary>True while expired nodes or memberships wait for their removal.</summary>
     public bool IsBehind => Ends.First <= Ends.Now;
@@ -39,6 +40,7 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     /// </summary>
     public bool RemoveOldest()
     {
+        if (c.State.Header.Hold.IsActive) return RemoveThoseNotHeld();
         for (var left = c.Limits.ExpiredMax; left > 0 && IsBehind; left--)
         {
             if (Ends.MembersByEnd.TryGetFirst(out var first) && first.Key.Time <= Ends.Now) RemoveMember(first.Key.Network, OwnerOr(first.Key));
@@ -46,6 +48,15 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
         }
 
         return End();
+    }
+
+    /// <summary>Returns true when <see cref="RemoveThoseOf"/> would remove a record.</summary>
+    public bool NamesExpired(Actor actor, Mutation mutation)
+    {
+        _onlyLooks = true;
+        var isFound = RemoveThoseOf(actor, mutation);
+        _onlyLooks = false;
+        return isFound;
     }
 
     /// <summary>Removes the expired records that a mutation would read.</summary>
@@ -75,6 +86,34 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     {
         _nodes.Add(node);
         return node;
+    }
+
+    // Held records stay at the start of the indexes. So the sweep looks only at the expiries since its last complete run.
+    private bool RemoveThoseNotHeld()
+    {
+        var (hold, max) = (c.State.Header.Hold, c.Limits.ExpiredMax);
+        var (from, to) = (new TimeKey(hold.SweptUntil + 1, default, 0), new TimeKey(Ends.Now + 1, default, 0));
+        List<TimeKey> due = [];
+        foreach (var (key, _) in Ends.MembersByEnd.Between(from, to))
+        {
+            if (due.Count == max) break;
+            if (!hold.Keeps(c.State.Tables, key.Network, new(key.Id))) due.Add(key);
+        }
+
+        foreach (var (key, _) in Ends.NodesByEnd.Between(from, to))
+        {
+            if (due.Count == max) break;
+            if (!hold.Keeps(c.State.Tables, new(key.Id))) due.Add(key);
+        }
+
+        foreach (var key in due)
+        {
+            if (key.Network.IsBackbone) RemoveNode(new(key.Id));
+            else RemoveMember(key.Network, new(key.Id));
+        }
+
+        if (due.Count < max) c.State.Header.Hold = hold with { SweptUntil = Ends.Now };
+        return End();
     }
 
     private void RemoveNamed(Mutation mutation, NodeId actor, RunTransaction? transaction)
@@ -136,8 +175,7 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
 
     private void RemoveMember(NetworkId network, NodeId node)
     {
-        if (!Ends.IsExpired(network, node) || !c.State.IsMember(network, node)) return;
-        Begin();
+        if (!Ends.IsExpired(network, node) || !c.State.IsMember(network, node) || !Begin()) return;
         Departure.End(c, network, node, InviteRevokeCause.InviterLeft, DepartureCause.Expired);
         c.EndStep();
     }
@@ -146,18 +184,22 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     {
         if (!Ends.IsExpired(id) || !c.State.TryGetNode(id, out var node)) return;
         foreach (var network in Departure.NetworksOf(c, id)) RemoveMember(network, id);
-        Begin();
+        if (!Begin()) return;
         Departure.Deregister(c, id, node, DepartureCause.Expired);
         c.EndStep();
     }
 
-    // All removals of one call share a revision.
-    private void Begin()
+    // All removals of one call share a revision. Returns false when the call must not remove anything.
+    private bool Begin()
     {
-        if (_hasBegun) return;
+        if (!_hasBegun && !_onlyLooks)
+        {
+            c.State.Header.Revision++;
+            c.Begin(Actor.System);
+        }
+
         _hasBegun = true;
-        c.State.Header.Revision++;
-        c.Begin(Actor.System);
+        return !_onlyLooks;
     }
 
     private bool End()

@@ -45,12 +45,13 @@ public sealed record ValueDeclared(ValueDeclaration Declaration) : Event
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(6);
+        attributes.Begin(Declaration.Scopes == ScopeKinds.Any ? 6 : 7);
         attributes.Add("name"u8, Declaration.Name);
         attributes.Add("unique"u8, Declaration.Unique);
         attributes.Add("readers"u8, Declaration.Readers.ToText());
         attributes.Add("writers"u8, Declaration.Writers.ToText());
         attributes.Add("max_bytes"u8, Declaration.MaxBytes);
         attributes.Add("quiet"u8, Declaration.Quiet);
+        if (Declaration.Scopes != ScopeKinds.Any) attributes.Add("scopes"u8, Declaration.Scopes.ToTexts());
     }
 }

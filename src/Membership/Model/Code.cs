@@ -107,6 +107,9 @@ public enum Code : ushort
     RateLimited = 93,
     OutcomeUnknown = 94,
 
+    // The state has no room. The refusal is not stored.
+    StateFull = 99,
+
     // Conditions and values.
     ConditionFailed = 100,
     ValueNotFound = 101,
@@ -232,6 +235,7 @@ public static class CodeText
         Code.NotCaughtUp => ("not_caught_up", "cannot: too few replicas are ready"),
         Code.NotLeader => ("not_leader", "not the leader"),
         Code.Unavailable => ("unavailable", "unavailable, try again"),
+        Code.StateFull => ("state_full", "cannot store more: the state has reached its size limit"),
         Code.Overloaded => ("overloaded", "overloaded, try again"),
         Code.RateLimited => ("rate_limited", "rate limited, try again"),
         Code.OutcomeUnknown => ("outcome_unknown", "outcome unknown, repeat with the same request id"),
@@ -242,7 +246,7 @@ public static class CodeText
         Code.ValueTooLarge => ("value_too_large", "value too long: allowed are 64 KiB, 256 bytes for a unique name, or the declared max_bytes"),
         Code.ValueTaken => ("value_taken", "value already in use: its name is unique"),
         Code.TooManyValues => ("too_many_values", "too many values: allowed are 64 for a node, network or member, and 10000 declarations"),
-        Code.ValuesFull => ("values_full", "cannot store more values: together they have reached 256 MiB"),
+        Code.ValuesFull => ("values_full", "cannot store more values: together they have reached 256 MiB, or this caller's values their share"),
         Code.ValueNameInUse => ("value_name_in_use", "cannot change whether a name is unique while values have it"),
         Code.ValueNotUnique => ("value_not_unique", "cannot search by content: the name is not declared as unique"),
         Code.ExpiryInvalid => ("expiry_invalid", "expiry invalid: an end must be within the next ten years, and an ephemeral node needs 30 s or more"),

@@ -85,11 +85,14 @@ public sealed record Limits
     /// <summary>The shortest lifetime of an ephemeral node, in seconds. An outage uses up at most a third of it.</summary>
     public uint EphemeralLifetimeMinS { get; init; } = 30;
 
-    /// <summary>The maximum time by which one entry shortens the lifetimes of nodes and memberships, in ms. A longer gap postpones all ends.</summary>
+    /// <summary>The maximum time by which one entry shortens the leases of ephemeral nodes, in ms. A longer gap postpones them.</summary>
     public long RunningStepMaxMs { get; init; } = 10_000;
 
-    /// <summary>The longest time for which running time waits for the first renewal after an outage or a leap of the clock, in ms: one day.</summary>
+    /// <summary>The longest grace period of leases after an outage or a leap of the clock, and the longest hold of expired records, in ms: one day.</summary>
     public long RenewalWaitMaxMs { get; init; } = 24 * 3600 * 1000;
+
+    /// <summary>The gap between two entries above which expired records are held, in ms: 15 minutes. Applies since state version 9.</summary>
+    public long HoldGapMinMs { get; init; } = 15 * 60 * 1000;
 
     /// <summary>The maximum number of memberships of an ephemeral node. Each renewal takes a step for each of them.</summary>
     public int EphemeralMembershipsMax { get; init; } = 100;
@@ -149,6 +152,9 @@ public sealed record Limits
 
     /// <summary>The maximum number of audit records in the state.</summary>
     public int AuditRecordsMax { get; init; } = 65_536;
+
+    /// <summary>The size that the audit trail may always have, in bytes. It may also have a quarter of the state's limit. Applies since state version 9.</summary>
+    public long AuditBytesKept { get; init; } = 12 * 1024 * 1024;
 
     /// <summary>The maximum number of events of values in the state.</summary>
     public int ValueEventsMax { get; init; } = 65_536;

@@ -20,4 +20,10 @@ internal static class StateVersions
 
     /// <summary>Changes what a repeated request renews and reveals, and gives each caller a share of the stored outcomes.</summary>
     public const uint Repetitions = 9;
+
+    /// <summary>Keeps expiries as dates, and records who may lift them.</summary>
+    public const uint Dates = 9;
+
+    /// <summary>Adds the limit of the state's size, the writers of values, and the scopes of declarations.</summary>
+    public const uint Room = 9;
 }

@@ -19,8 +19,17 @@ public sealed record ValueDeclaration(string Name)
     /// <summary>True when changes yield no events. Use it for values that change all the time, such as the last contact with a node.</summary>
     public bool Quiet { get; init; }
 
+    /// <summary>The kinds of scope in which a value with this name can be set. Default: any.</summary>
+    public ScopeKinds Scopes { get; init; }
+
     /// <summary>True when the declaration has only the default rules. The state does not store such a declaration.</summary>
-    internal bool IsDefault => this is { Unique: false, Readers: ValueAccess.Admins, Writers: ValueAccess.Admins, MaxBytes: 0, Quiet: false };
+    internal bool IsDefault => this is { Unique: false, Readers: ValueAccess.Admins, Writers: ValueAccess.Admins, MaxBytes: 0, Quiet: false, Scopes: ScopeKinds.Any };
+
+    internal bool Allows(Scope scope) => Scopes == ScopeKinds.Any || Scopes.HasFlag(scope switch
+    {
+        { Network: null } => scope.Node is null ? ScopeKinds.Cluster : ScopeKinds.Node,
+        _ => scope.Node is null ? ScopeKinds.Network : ScopeKinds.Member,
+    });
 }
 
 /// <summary>The callers that may read or write a value. Each level includes the earlier ones. Entries and snapshots store the numbers.</summary>

@@ -1,4 +1,3 @@
-using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -12,31 +11,43 @@ namespace Membership;
 /// </summary>
 public sealed record CorrectClusterTime : Mutation
 {
+    /// <summary>True to confirm that cluster time is right after a long gap. The sweep then removes the expired records that it holds.</summary>
+    public bool Confirms { get; init; }
+
     /// <inheritdoc/>
     public override MutationKind Kind => MutationKind.CorrectClusterTime;
 
     internal override MutationSubject Subject => default;
 
-    internal override void WriteFields(ref FieldWriter w) => w.WriteArrayHeader(0);
+    internal override uint FieldsSinceVersion => Confirms ? StateVersions.Dates : 0;
 
-    internal static CorrectClusterTime Read(ref FieldReader r)
+    internal override void WriteFields(ref FieldWriter w)
     {
-        r.ReadArrayHeaderOf(0);
-        return new();
+        w.WriteArrayHeader(Confirms ? 1 : 0);
+        if (Confirms) w.Write(true);
     }
+
+    internal static CorrectClusterTime Read(ref FieldReader r) => new() { Confirms = r.ReadArrayHeaderOfOneMore(0, since: StateVersions.Dates) && r.ReadBoolean() };
 
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.Admin(c) is var code and not Code.Ok) return code;
 
-        var (before, now) = (c.Now, c.State.LeaderTime);
-        if (!ClusterClock.IsAhead(c.State.Header, now, c.Limits)) return Code.Ok;
-        InviteRemoval.Expired(c);
-        JoinKeyRemoval.Expired(c, int.MaxValue);
-        JoinRequestRemoval.Expired(c, int.MaxValue);
-        ClusterClock.SetBack(ref c.State.Header, now);
-        c.Results = new(Number: (uint)Math.Min((before - now) / 1000, uint.MaxValue));
-        c.Emit(new ClusterTimeCorrected(before, now));
+        if (!ClusterClock.IsAhead(c.State.Header, c.State.LeaderTime, c.Limits))
+        {
+            if (Confirms) c.State.Header.Hold = default;
+            return Code.Ok;
+        }
+
+        if (!c.State.Header.Hold.IsActive)
+        {
+            InviteRemoval.Expired(c);
+            JoinKeyRemoval.Expired(c, int.MaxValue);
+            JoinRequestRemoval.Expired(c, int.MaxValue);
+        }
+
+        c.Results = new(Number: (uint)Math.Min((c.Now - c.State.LeaderTime) / 1000, uint.MaxValue));
+        TimeCorrection.SetBack(c);
         return Code.Ok;
     }
 }

@@ -18,8 +18,11 @@ public sealed record DeclareValue(ValueDeclaration Declaration) : Mutation
         null or { Name: null } => new(Code.InvalidArgument, "name"),
         { Readers: > ValueAccess.Viewers } => new(Code.InvalidArgument, "readers"),
         { Writers: > ValueAccess.Holder } => new(Code.InvalidArgument, "writers"),
+        { Scopes: > ScopeKinds.All } => new(Code.InvalidArgument, "scopes"),
         _ => null,
     };
+
+    internal override uint FieldsSinceVersion => Declaration?.Scopes > ScopeKinds.Any ? StateVersions.Room : 0;
 
     internal override void WriteFields(ref FieldWriter w) => FieldFormats.Write(ref w, Declaration);
 

@@ -71,7 +71,7 @@ public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, Tok
 
         if (key.MemberLifetimeS == 0) return;
         var end = c.State.EndIn(key.MemberLifetimeS * 1000L);
-        c.State.PutMemberEnd(Network, Node, end);
+        c.State.PutMemberEnd(Network, Node, new(end));
         c.Results = c.Results with { Number = c.State.DateOf(end) };
         c.Emit(new MemberExpirySet(Network, Node, c.Results.Number));
     }

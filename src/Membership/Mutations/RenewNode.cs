@@ -40,8 +40,14 @@ public sealed record RenewNode(NodeId Node) : Mutation
     internal static void Renew(MutationContext c, NodeId node, NodeEnd end)
     {
         end = end with { Renewed = c.State.EndIn(end.LifetimeS * 1000L) };
-        c.State.PutNodeEnd(node, end);
-        if (end.LifetimeS > 0) c.State.Header.RenewalWait = 0;
         c.Results = new(Node: node, Number: c.State.DateOf(end.Earlier));
+        if (end.LifetimeS > 0 && c.State.Header.RenewalWait is > 0 and var grace)
+        {
+            // After this mutation, all leases lose the rest of the grace period.
+            if (c.State.Tables.Ends.AreDates) (end, c.State.Tables.Ends.IsRenewedInGrace) = (end with { Renewed = EndTables.Move(end.Renewed, grace) }, true);
+            else c.State.Header.RenewalWait = 0;
+        }
+
+        c.State.PutNodeEnd(node, end);
     }
 }

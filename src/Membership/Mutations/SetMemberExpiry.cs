@@ -1,10 +1,12 @@
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
 /// <summary><c>set_member_expiry</c>: sets, moves or removes the end of a membership. An admin of the network can do so only for plain members.</summary>
+/// <remarks>A member with an expiry that another caller has set cannot extend any expiry beyond it, including its own.</remarks>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
 /// <param name="Expiry">The end, within the next ten years.</param>
@@ -40,11 +42,14 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
         if (!c.State.TryGetMember(Network, Target, out var member)) return Code.NotAMember;
         if (member.Role >= Role.Admin && RoleGate.ActsAsAdmin(c, Network)) return Code.RoleRequired;
 
-        var end = c.State.EndIn(left);
+        var (end, ends) = (c.State.EndIn(left), c.State.Tables.Ends);
+        var old = ends.OwnEndOf(Network, Target);
+        if (end > old && end > RoleGate.ImposedEndOfActor(c, Network)) return Code.RoleRequired;
+
         c.Results = new(Number: c.State.DateOf(end));
-        if (end == c.State.Tables.Ends.OwnEndOf(Network, Target)) return Code.Ok;
+        c.State.PutMemberEnd(Network, Target, new(end, IsByMember: ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == EndTables.Never));
+        if (end == old) return Code.Ok;
         c.State.ChangeMember(Network, Target, member);
-        c.State.PutMemberEnd(Network, Target, end);
         c.Emit(new MemberExpirySet(Network, Target, c.Results.Number));
         return Code.Ok;
     }

@@ -1,6 +1,7 @@
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -38,6 +39,7 @@ public sealed record SetNetworkAdminToken(NetworkId Network, TokenVerifier? Toke
     {
         if (RoleGate.Owner(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
 
+        if (Token is not null && RoleGate.ImposedEndOfActor(c, Network) != EndTables.Never) return Code.RoleRequired;
         if (Token is null && network.AdminToken is null) return Code.Ok;
         c.State.ChangeNetwork(network with { AdminToken = Token is { } token ? new(c.Revision, token) : null });
         c.Emit(new NetworkAdminTokenChanged(Network));

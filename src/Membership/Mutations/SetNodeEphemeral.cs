@@ -5,6 +5,7 @@ using Membership.Serialization;
 namespace Membership;
 
 /// <summary><c>set_node_ephemeral</c>: lets a node end unless it renews itself in time. The command also counts as a renewal.</summary>
+/// <remarks>A node cannot exceed or remove a lifetime that an admin has set.</remarks>
 /// <param name="Node">The node.</param>
 /// <param name="LifetimeS">The seconds for which a renewal keeps the node: 30 to ten years, or 0 for a permanent node.</param>
 public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
@@ -34,10 +35,12 @@ public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;
         if (LifetimeS != 0 && (LifetimeS < c.Limits.EphemeralLifetimeMinS || LifetimeS > c.Limits.LifetimeMaxS)) return Code.ExpiryInvalid;
         if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
+        var old = c.State.EndOfNode(Node);
+        if (!c.Actor.IsAdmin && old.LifetimeMaxS > 0 && (LifetimeS == 0 || LifetimeS > old.LifetimeMaxS)) return Code.NotAuthorized;
         if (LifetimeS > 0 && Admission.HasMemberships(c, Node, c.Limits.EphemeralMembershipsMax + 1)) return Code.TooManyMemberships;
 
-        var old = c.State.EndOfNode(Node);
-        RenewNode.Renew(c, Node, old with { LifetimeS = LifetimeS });
+        var max = c.Actor.IsAdmin && c.State.Tables.Ends.AreDates ? LifetimeS : old.LifetimeMaxS;
+        RenewNode.Renew(c, Node, old with { LifetimeS = LifetimeS, LifetimeMaxS = max });
         if (LifetimeS == old.LifetimeS) return Code.Ok;
         c.State.ChangeNode(Node, node);
         c.Emit(new NodeEphemeralSet(Node, LifetimeS));

@@ -44,6 +44,7 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
     internal override Code Apply(MutationContext c)
     {
         if (ValueGate.Check(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;
+        if (declaration?.Allows(Scope) is false) return Code.NotAuthorized;
         if (CheckContent(c.Limits, declaration) is var content and not Code.Ok) return content;
 
         var (values, key) = (c.State.Tables.Values, new ValueKey(Scope, Name));
@@ -54,12 +55,31 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         var bytes = Content.Bytes.ToArray();
         if (declaration is { Unique: true } && values.Unique.TryGetValue(UniqueKey.Of(key, bytes), out var place) && place != key.Place) return Code.ValueTaken;
         if (!exists && IsScopeFull(c)) return Code.TooManyValues;
-        var growth = exists ? bytes.Length - old.Bytes.Length : ValueRow.SizeOf(Name, bytes.Length);
-        if (values.Bytes + growth > c.Limits.ValuesBytesMax) return Code.ValuesFull;
+        var row = new ValueRow(Content.Kind, bytes, c.Revision) { Writer = WriterOf(c) };
+        if (!HasRoom(c, row, exists ? old : null)) return Code.ValuesFull;
 
-        c.State.PutValue(key, new(Content.Kind, bytes, c.Revision));
+        c.State.PutValue(key, row);
         if (declaration is not { Quiet: true }) c.Emit(new ValueSet(Scope, Name));
         return Code.Ok;
+    }
+
+    private static ulong WriterOf(MutationContext c) => c.Actor.Kind switch
+    {
+        _ when c.State.Header.StateVersion < StateVersions.Room => 0,
+        ActorKind.Node => new ValueKey(c.Actor.Node, "").Place,
+        ActorKind.NetworkAdmin => new ValueKey(c.Actor.Network, "").Place,
+        _ => 0,
+    };
+
+    // A replacement that is not larger always passes. The last eighth of the room is left to admins.
+    private bool HasRoom(MutationContext c, in ValueRow row, ValueRow? old)
+    {
+        var (size, max, share) = (ValueRow.SizeOf(Name, row.Bytes.Length), c.Limits.ValuesBytesMax, c.State.Header.Limit.CallerBytesMax);
+        var freed = old is { } former ? ValueRow.SizeOf(Name, former.Bytes.Length) : 0;
+        if (size <= freed) return true;
+        ref readonly var values = ref c.State.Tables.Values;
+        if (row.Writer == 0 || share == 0) return values.Bytes + size - freed <= max;
+        return values.Bytes + size - freed <= max - (max / 8) && values.BytesOf(row.Writer) + size - (old?.Writer == row.Writer ? freed : 0) <= share;
     }
 
     private Code CheckContent(Limits limits, ValueDeclaration? declaration)

@@ -50,20 +50,25 @@ internal static class FieldFormats
 
     public static Scope ReadScope(ref FieldReader r) => new(r.TryReadNil() ? null : r.ReadNetworkId(), r.ReadOptionalNodeId());
 
+    /// <summary>Reads the header of an array that may have one more field since a state version. Returns true when it has that field.</summary>
+    public static bool ReadArrayHeaderOfOneMore(this ref FieldReader r, int required, uint since) =>
+        r.ReadArrayHeaderOfOneMore(required) && (r.StateVersion < since ? throw new FormatViolationException("wrong number of fields") : true);
+
     public static void Write(ref FieldWriter w, ValueDeclaration declaration)
     {
-        w.WriteArrayHeader(6);
+        w.WriteArrayHeader(declaration.Scopes == ScopeKinds.Any ? 6 : 7);
         w.Write(declaration.Name);
         w.Write(declaration.Unique);
         w.Write((byte)declaration.Readers);
         w.Write((byte)declaration.Writers);
         w.Write(declaration.MaxBytes);
         w.Write(declaration.Quiet);
+        if (declaration.Scopes != ScopeKinds.Any) w.Write((byte)declaration.Scopes);
     }
 
     public static ValueDeclaration ReadDeclaration(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(6);
+        var hasScopes = r.ReadArrayHeaderOfOneMore(6, since: StateVersions.Room);
         var declaration = new ValueDeclaration(r.ReadText())
         {
             Unique = r.ReadBoolean(),
@@ -71,8 +76,11 @@ internal static class FieldFormats
             Writers = (ValueAccess)r.ReadByte(),
             MaxBytes = r.ReadUInt32(),
             Quiet = r.ReadBoolean(),
+            Scopes = hasScopes ? (ScopeKinds)r.ReadByte() : ScopeKinds.Any,
         };
-        return declaration is { Readers: <= ValueAccess.Viewers, Writers: <= ValueAccess.Holder } ? declaration : throw new FormatViolationException("access");
+        return declaration is { Readers: <= ValueAccess.Viewers, Writers: <= ValueAccess.Holder, Scopes: <= ScopeKinds.All }
+            ? declaration
+            : throw new FormatViolationException("access");
     }
 
     public static void Write(ref FieldWriter w, TokenVerifier? verifier)

@@ -121,15 +121,15 @@ internal sealed class SnapshotLoader
                 _draft.PutNodeEnd(ending, end);
                 break;
             case RecordKind.MemberEnd:
-                var ofMember = RecordFormat.ReadTimed(ref r);
-                _draft.PutMemberEnd(ofMember.Network, ofMember.Node, ofMember.Time);
+                var ofMember = RecordFormat.ReadMemberEnd(ref r);
+                _draft.PutMemberEnd(ofMember.Network, ofMember.Node, ofMember.End);
                 break;
             case RecordKind.JoinKey:
                 var (name, joinKey) = RecordFormat.ReadJoinKey(ref r, _limits);
                 _draft.PutJoinKey(name, joinKey);
                 break;
             case RecordKind.JoinRequest:
-                var request = RecordFormat.ReadTimed(ref r);
+                var request = RecordFormat.ReadJoinRequest(ref r);
                 _draft.AddJoinRequest(request.Network, request.Node, request.Time);
                 break;
             case RecordKind.Reader:

@@ -90,7 +90,13 @@ public static class SnapshotWriter
                 blocks.End(ref w);
             }
 
-            WriteTimed(RecordKind.MemberEnd, t.Ends.Members);
+            foreach (var (key, end) in t.Ends.Members)
+            {
+                var w = blocks.Begin(RecordKind.MemberEnd);
+                RecordFormat.Write(ref w, key, end);
+                blocks.End(ref w);
+            }
+
             foreach (var (name, key) in t.Joins.Keys)
             {
                 var w = blocks.Begin(RecordKind.JoinKey);
@@ -98,14 +104,9 @@ public static class SnapshotWriter
                 blocks.End(ref w);
             }
 
-            WriteTimed(RecordKind.JoinRequest, t.Joins.Requests);
-        }
-
-        private void WriteTimed(RecordKind kind, in OrderedMap<NodeNetworkKey, long> times)
-        {
-            foreach (var (key, time) in times)
+            foreach (var (key, time) in t.Joins.Requests)
             {
-                var w = blocks.Begin(kind);
+                var w = blocks.Begin(RecordKind.JoinRequest);
                 RecordFormat.Write(ref w, key, time);
                 blocks.End(ref w);
             }

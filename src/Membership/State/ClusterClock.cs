@@ -14,7 +14,7 @@ namespace Membership.State;
 /// session time, so signatures age at least as fast as sessions.
 /// </para>
 /// <para>
-/// Running time moves by the same rule. It measures the lifetimes of nodes and memberships, so neither an outage nor a wrong clock ends them all.
+/// Running time moves by the same rule. In state versions 7 and 8, it measures the expiries of nodes and memberships. Later versions keep them as dates.
 /// </para>
 /// </remarks>
 internal static class ClusterClock
@@ -22,18 +22,18 @@ internal static class ClusterClock
     private const uint SinceVersion = 2;
 
     /// <summary>Advances the time to the clock of the leader that created the entry.</summary>
-    public static void Advance(ref StateHeader c, in EndTables ends, long leaderTime, Limits limits)
+    public static void Advance(Draft state, long leaderTime)
     {
-        if (c.FoundedAt == 0)
-        {
-            c.FoundedAt = c.Time = c.SessionTime = leaderTime;
-            return;
-        }
+        ref var c = ref state.Header;
+        if (c.FoundedAt == 0) c.FoundedAt = c.Time = c.SessionTime = leaderTime;
 
         var step = Math.Max(0, leaderTime - c.Time);
+        if (c.StateVersion >= StateVersions.Dates) Leases.PassTime(state, step);
+        else if (c.StateVersion >= StateVersions.Lifetimes) AdvanceRunningTime(state, step);
         c.Time += step;
-        if (c.StateVersion >= StateVersions.Lifetimes) AdvanceRunningTime(ref c, ends, step, limits);
-        if (c.StateVersion >= SinceVersion) step = Math.Min(step, limits.SessionStepMaxMs);
+        if (c.StateVersion >= StateVersions.Dates) c.Hold = ExpiryHold.After(state, step);
+        state.Tables.Ends.Follow(c);
+        if (c.StateVersion >= SinceVersion) step = Math.Min(step, state.Limits.SessionStepMaxMs);
         c.SessionTime = Math.Min(c.SessionTime + step, FieldReader.TimeMax);
         if (c.TimeFloor > 0) c.TimeFloor = Math.Min(c.TimeFloor + step, FieldReader.TimeMax);
     }
@@ -42,16 +42,24 @@ internal static class ClusterClock
     public static bool IsAhead(in StateHeader c, long leaderTime, Limits limits) =>
         c.StateVersion >= SinceVersion && c.Time - leaderTime > limits.TimeAheadMaxMs;
 
-    /// <summary>Converts an end from running time to cluster time; null for no end. The result becomes later when cluster time leaps.</summary>
-    public static long? DateOf(in StateHeader c, long end) => end == EndTables.Never ? null : Math.Clamp(end - c.RunningTime + c.Time, 0, FieldReader.TimeMax);
+    /// <summary>Returns the present in the time in which the state keeps the expiries of nodes and memberships.</summary>
+    public static long NowOfEnds(in StateHeader c) => c.StateVersion >= StateVersions.Dates ? c.Time : c.RunningTime;
+
+    /// <summary>Converts a stored expiry to cluster time; null for none.</summary>
+    public static long? DateOf(in StateHeader c, long end) => end == EndTables.Never ? null : EndTables.Move(end, c.Time - NowOfEnds(c));
 
     /// <summary>Sets cluster time back to the leader's clock.</summary>
-    public static void SetBack(ref StateHeader c, long leaderTime)
+    public static void SetBack(Draft state, long leaderTime)
     {
+        ref var c = ref state.Header;
+        if (c.StateVersion >= StateVersions.Dates) Leases.Postpone(state, leaderTime - c.Time, after: -1);
+
         // A request that was rejected as too old must stay rejected, because its client assumes that nothing happened.
         c.SessionFloorTime = Math.Max(c.SessionFloorTime, c.SessionTime);
         c.Time = leaderTime;
         c.TimeFloor = Math.Min(c.TimeFloor, leaderTime);
+        c.Hold = default;
+        state.Tables.Ends.Follow(c);
     }
 
     /// <summary>
@@ -71,7 +79,9 @@ internal static class ClusterClock
         ref var c = ref state.Header;
         if (c.StateVersion < SinceVersion && version >= SinceVersion) c.TimeFloor = MayHaveSignedRequests(state) ? c.Time : 0;
         if (c.StateVersion < StateVersions.Transactions && version >= StateVersions.Transactions) c.ChangesKnownSince = c.Revision;
+        if (c.StateVersion < StateVersions.Dates && version >= StateVersions.Dates) ConvertToDates(state);
         c.StateVersion = version;
+        state.Tables.Ends.Follow(c);
     }
 
     // In the first minutes of a cluster no session has expired yet, so the sessions show whether any request was signed.
@@ -86,14 +96,25 @@ internal static class ClusterClock
         return false;
     }
 
-    // After a leap or a restore, the cluster may refuse all signed renewals, for their time or for their cluster id. The first renewal shows that it does not.
-    private static void AdvanceRunningTime(ref StateHeader c, in EndTables ends, long step, Limits limits)
+    // Each expiry keeps the date that it shows. Earlier versions did not store who set an expiry, so no node may lift one of them.
+    private static void ConvertToDates(Draft state)
     {
-        if (step > Math.Max(limits.RunningStepMaxMs, limits.FreshnessBehindMs) && ends.HasEphemeralNodes()) c.RenewalWait = limits.RenewalWaitMaxMs;
+        var (offset, grace) = (state.Now - state.Header.RunningTime, state.Header.RenewalWait);
+        foreach (var (node, end) in state.Tables.Ends.CopyNodes())
+        {
+            var renewed = EndTables.Move(end.Renewed, end.Renewed > state.Header.RunningTime ? offset + grace : offset);
+            state.PutNodeEnd(node, new(EndTables.Move(end.Fixed, offset), end.LifetimeS, renewed) { LifetimeMaxS = end.LifetimeS });
+        }
 
-        var passed = Math.Min(step, limits.RunningStepMaxMs);
-        var waited = Math.Min(passed, c.RenewalWait);
-        c.RenewalWait -= waited;
+        foreach (var ((node, network), end) in state.Tables.Ends.CopyMembers()) state.PutMemberEnd(network, node, new(EndTables.Move(end.Time, offset)));
+    }
+
+    private static void AdvanceRunningTime(Draft state, long step)
+    {
+        ref var c = ref state.Header;
+        var (grace, passed) = (Leases.GraceAfter(state, step), Math.Min(step, state.Limits.RunningStepMaxMs));
+        var waited = Math.Min(passed, grace);
+        c.RenewalWait = grace - waited;
         c.RunningTime = Math.Min(c.RunningTime + passed - waited, FieldReader.TimeMax);
     }
 }

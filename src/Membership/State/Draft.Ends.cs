@@ -1,11 +1,9 @@
-using Membership.Serialization;
-
 namespace Membership.State;
 
 internal sealed partial class Draft
 {
-    /// <summary>Returns the running time at which this number of ms has passed; <see cref="EndTables.Never"/> for 0.</summary>
-    public long EndIn(long ms) => ms == 0 ? EndTables.Never : Math.Min(Header.RunningTime + ms, FieldReader.TimeMax);
+    /// <summary>Returns the expiry that is this number of ms ahead; <see cref="EndTables.Never"/> for 0.</summary>
+    public long EndIn(long ms) => ms == 0 ? EndTables.Never : EndTables.Move(ClusterClock.NowOfEnds(Header), ms);
 
     /// <summary>Returns an end in Unix seconds of cluster time; 0 for no end.</summary>
     public uint DateOf(long end) => (uint)Math.Min((ClusterClock.DateOf(Header, end) ?? 0) / 1000, uint.MaxValue);
@@ -39,21 +37,23 @@ internal sealed partial class Draft
     }
 
     /// <summary>Sets the end that a membership has of its own.</summary>
-    public void PutMemberEnd(NetworkId network, NodeId node, long end)
+    public void PutMemberEnd(NetworkId network, NodeId node, MemberEnd end)
     {
         ref var ends = ref Tables.Ends;
-        var (key, old, ofNode) = (new NodeNetworkKey(node, network), ends.OwnEndOf(network, node), ends.EndOf(node));
-        if (old == end) return;
-        if (old != EndTables.Never) Subtract(_hasher.Hash(RecordKind.MemberEnd, key, old));
-        if (end != EndTables.Never) Add(_hasher.Hash(RecordKind.MemberEnd, key, end));
-        ends.Members = end == EndTables.Never ? ends.Members.Remove(key, _mark) : ends.Members.Set(key, end, _mark);
-        MoveEnd(network, node, Math.Min(old, ofNode), Math.Min(end, ofNode));
+        var (key, ofNode) = (new NodeNetworkKey(node, network), ends.EndOf(node));
+        if (ends.Members.TryGetValue(key, out var old)) Subtract(_hasher.Hash(key, old));
+        else if (end.Time == EndTables.Never) return;
+        else old = new(EndTables.Never);
+
+        if (end.Time != EndTables.Never) Add(_hasher.Hash(key, end));
+        ends.Members = end.Time == EndTables.Never ? ends.Members.Remove(key, _mark) : ends.Members.Set(key, end, _mark);
+        MoveEnd(network, node, Math.Min(old.Time, ofNode), Math.Min(end.Time, ofNode));
     }
 
     private void RemoveEndOf(NetworkId network, NodeId node)
     {
         if (Tables.Ends.MembersByEnd.IsEmpty) return;
-        PutMemberEnd(network, node, EndTables.Never);
+        PutMemberEnd(network, node, new(EndTables.Never));
         MoveEnd(network, node, Tables.Ends.EndOf(node), EndTables.Never);
     }
 

@@ -29,7 +29,7 @@ internal sealed partial class Draft
     public void AddJoinRequest(NetworkId network, NodeId node, long createdAt)
     {
         ref var joins = ref Tables.Joins;
-        Add(_hasher.Hash(RecordKind.JoinRequest, new(node, network), createdAt));
+        Add(_hasher.HashJoinRequest(new(node, network), createdAt));
         joins.Requests = joins.Requests.Set(new(node, network), createdAt, _mark);
         joins.RequestsByNetwork = joins.RequestsByNetwork.Set(new(network, node), createdAt, _mark);
         joins.RequestsByAge = joins.RequestsByAge.Set(new(createdAt, network, node.Value), default, _mark);
@@ -38,7 +38,7 @@ internal sealed partial class Draft
     public void RemoveJoinRequest(NetworkId network, NodeId node, long createdAt)
     {
         ref var joins = ref Tables.Joins;
-        Subtract(_hasher.Hash(RecordKind.JoinRequest, new(node, network), createdAt));
+        Subtract(_hasher.HashJoinRequest(new(node, network), createdAt));
         joins.Requests = joins.Requests.Remove(new(node, network), _mark);
         joins.RequestsByNetwork = joins.RequestsByNetwork.Remove(new(network, node), _mark);
         joins.RequestsByAge = joins.RequestsByAge.Remove(new(createdAt, network, node.Value), _mark);

@@ -101,7 +101,8 @@ internal sealed partial class Draft
         foreach (var (_, freed) in Tables.FreedIds) TrackMembersOf(freed);
     }
 
-    private int CountHeld(NetworkId network)
+    /// <summary>Counts the members of a network, including expired ones that wait for the sweep.</summary>
+    public int CountHeld(NetworkId network)
     {
         var (from, to) = Ranges.ByJoin(network);
         return Tables.MembersByJoin.CountBetween(from, to);

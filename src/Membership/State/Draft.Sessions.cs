@@ -38,7 +38,7 @@ internal sealed partial class Draft
     public void AddOutcome(in SessionKey key, Session session, ulong sequence, in StoredOutcome outcome)
     {
         var held = outcome with { Hash = _hasher.Hash(key, sequence, outcome) };
-        Add(held.Hash);
+        Add(new RecordMeasure(held.Hash, RecordBytes.Of(held)));
         session.Outcomes = session.Outcomes.Set(sequence, held, _mark);
     }
 
@@ -49,7 +49,7 @@ internal sealed partial class Draft
         session.MinSequence = minSequence;
         while (session.Outcomes.TryGetFirst(out var first) && first.Key < minSequence)
         {
-            Subtract(first.Value.Hash);
+            Subtract(new RecordMeasure(first.Value.Hash, RecordBytes.Of(first.Value)));
             session.Outcomes = session.Outcomes.Remove(first.Key, _mark);
         }
     }
@@ -57,7 +57,7 @@ internal sealed partial class Draft
     public void RemoveSession(in SessionKey key, Session session)
     {
         IndexUsedSessions();
-        foreach (var (_, outcome) in session.Outcomes) Subtract(outcome.Hash);
+        foreach (var (_, outcome) in session.Outcomes) Subtract(new RecordMeasure(outcome.Hash, RecordBytes.Of(outcome)));
         RemoveFromIndexes(session);
         Tables.Sessions = Tables.Sessions.Remove(key, _mark);
     }

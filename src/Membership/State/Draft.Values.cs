@@ -33,9 +33,10 @@ internal sealed partial class Draft
         if (values.Rows.TryGetValue(key, out var old)) Unindex(key, old);
         else values.Names = values.Names.Set(new(use.Name), use with { Count = use.Count + 1 }, _mark);
 
+        if (use.Count == 0) Tables.RecordBytes += RecordBytes.ValueName + RecordBytes.Of(use.Name);
         Add(_hasher.Hash(key, row));
         values.Rows = values.Rows.Set(key, row, _mark);
-        values.Bytes += ValueRow.SizeOf(key.Name, row.Bytes.Length);
+        Charge(row.Writer, ValueRow.SizeOf(key.Name, row.Bytes.Length));
         if (values.DeclarationOf(key.Name) is { Unique: true }) values.Unique = values.Unique.Set(UniqueKey.Of(key, row.Bytes), key.Place, _mark);
     }
 
@@ -45,6 +46,7 @@ internal sealed partial class Draft
         Unindex(key, row);
         values.Rows = values.Rows.Remove(key, _mark);
         values.Names.TryGetValue(new(key.Name), out var use);
+        if (use.Count == 1) Tables.RecordBytes -= RecordBytes.ValueName + RecordBytes.Of(use.Name);
         values.Names = use.Count == 1 ? values.Names.Remove(new(key.Name), _mark) : values.Names.Set(new(key.Name), use with { Count = use.Count - 1 }, _mark);
     }
 
@@ -72,11 +74,20 @@ internal sealed partial class Draft
         foreach (var (key, row) in Tables.Values.Rows.CopyRange(ValueKey.RangeOf(scope))) RemoveValue(key, row);
     }
 
+    private void Charge(ulong writer, long bytes)
+    {
+        ref var values = ref Tables.Values;
+        values.Bytes += bytes;
+        if (writer == 0) return;
+        bytes += values.BytesOf(writer);
+        values.BytesByWriter = bytes == 0 ? values.BytesByWriter.Remove(writer, _mark) : values.BytesByWriter.Set(writer, bytes, _mark);
+    }
+
     private void Unindex(in ValueKey key, in ValueRow row)
     {
         ref var values = ref Tables.Values;
         Subtract(_hasher.Hash(key, row));
-        values.Bytes -= ValueRow.SizeOf(key.Name, row.Bytes.Length);
+        Charge(row.Writer, -ValueRow.SizeOf(key.Name, row.Bytes.Length));
         if (values.DeclarationOf(key.Name) is { Unique: true }) values.Unique = values.Unique.Remove(UniqueKey.Of(key, row.Bytes), _mark);
     }
 }

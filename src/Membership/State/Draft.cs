@@ -54,7 +54,7 @@ internal sealed partial class Draft
     public MembershipState Publish(long index, long term)
     {
         IndexUsedSessions();
-        Tables.Ends.Now = Header.RunningTime;
+        Tables.Ends.Follow(Header);
         Tables.Audit = _audit.Trail;
         Tables.Values.Events = _valueEvents.Trail;
         return new(Tables, Header, _recordSum, _limits, index, term);
@@ -84,13 +84,32 @@ internal sealed partial class Draft
     /// </summary>
     public void TrimTrails()
     {
-        _audit.Trim(_limits.AuditRecordsMax);
+        _audit.Trim(_limits.AuditRecordsMax, Header.Limit.BytesMax == 0 ? long.MaxValue : Math.Max(_limits.AuditBytesKept, Header.Limit.BytesMax / 4));
         TrimValueEvents();
     }
 
     /// <summary>Restores an audit record from a snapshot.</summary>
     /// <returns>False when the record leaves a gap.</returns>
     public bool TryRestoreAudit(ulong number, ulong revision, ReadOnlySpan<byte> encoded) => _audit.TryAdd(number, revision, encoded);
+
+    /// <summary>Sets the limits of the state's size.</summary>
+    public void SetLimit(StateLimit limit)
+    {
+        if (limit.BytesMax != Header.Limit.BytesMax) Header.BytesAtLimit = Tables.Bytes;
+        Header.Limit = limit;
+    }
+
+    private void Add(RecordMeasure record)
+    {
+        Add(record.Hash);
+        Tables.RecordBytes += record.Bytes;
+    }
+
+    private void Subtract(RecordMeasure record)
+    {
+        Subtract(record.Hash);
+        Tables.RecordBytes -= record.Bytes;
+    }
 
     private void Add(UInt128 hash) => _recordSum = unchecked(_recordSum + hash);
 

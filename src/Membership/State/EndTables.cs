@@ -1,8 +1,9 @@
 using Membership.Collections;
+using Membership.Serialization;
 
 namespace Membership.State;
 
-/// <summary>The ends of nodes and memberships, in running time. A record whose end has come is expired, although the sweep may not have removed it.</summary>
+/// <summary>The expiries of nodes and memberships. A record whose time has come is expired, although the sweep may not have removed it.</summary>
 internal struct EndTables
 {
     /// <summary>The end of a record that has none.</summary>
@@ -11,7 +12,7 @@ internal struct EndTables
     public OrderedMap<NodeId, NodeEnd> Nodes;
 
     /// <summary>The ends that memberships have of their own.</summary>
-    public OrderedMap<NodeNetworkKey, long> Members;
+    public OrderedMap<NodeNetworkKey, MemberEnd> Members;
 
     // The fields below are derived. The two indexes of memberships also contain those that end only with their node.
 
@@ -21,8 +22,17 @@ internal struct EndTables
 
     public OrderedMap<NetworkTimeKey, Present> MembersByNetwork;
 
-    /// <summary>A copy of <see cref="StateHeader.RunningTime"/>.</summary>
+    /// <summary>A copy of <see cref="ClusterClock.NowOfEnds"/>.</summary>
     public long Now;
+
+    /// <summary>The time by which fixed expiries have passed. It is later than <see cref="Now"/> only for a query on a state that is behind the clock.</summary>
+    public long FixedNow;
+
+    /// <summary>True since state version 9.</summary>
+    public bool AreDates;
+
+    /// <summary>True when the current mutation has renewed a lease during the grace period.</summary>
+    public bool IsRenewedInGrace;
 
     /// <summary>The earliest end of a node or a membership.</summary>
     public readonly long First => Math.Min(FirstOf(NodesByEnd), FirstOf(MembersByEnd));
@@ -31,19 +41,52 @@ internal struct EndTables
 
     public readonly int ExpiredMembers => MembersByEnd.CountLess(new(Now + 1, default, 0));
 
+    /// <summary>Moves an expiry by a number of ms.</summary>
+    public static long Move(long end, long ms) => end == Never ? Never : Math.Clamp(end + ms, 0, FieldReader.TimeMax);
+
+    /// <summary>Takes the time and the version from the header.</summary>
+    public void Follow(in StateHeader header)
+    {
+        Now = FixedNow = ClusterClock.NowOfEnds(header);
+        AreDates = header.StateVersion >= StateVersions.Dates;
+    }
+
+    /// <summary>Returns the earliest expiry after a time.</summary>
+    public readonly long FirstAfter(long time) => Math.Min(FirstOf(NodesByEnd, time), FirstOf(MembersByEnd, time));
+
+    public readonly KeyValuePair<NodeId, NodeEnd>[] CopyNodes() => Nodes.CopyRange((default, new(uint.MaxValue)));
+
+    public readonly KeyValuePair<NodeNetworkKey, MemberEnd>[] CopyMembers() => Members.CopyRange((default, new(new(uint.MaxValue), default)));
+
     public readonly long EndOf(NodeId node) => Nodes.TryGetValue(node, out var end) ? end.Earlier : Never;
 
     /// <summary>Returns the earlier of the ends of a membership and of its node.</summary>
     public readonly long EndOf(NetworkId network, NodeId node) => Math.Min(OwnEndOf(network, node), EndOf(node));
 
-    public readonly long OwnEndOf(NetworkId network, NodeId node) => Members.TryGetValue(new(node, network), out var end) ? end : Never;
+    public readonly long OwnEndOf(NetworkId network, NodeId node) => Members.TryGetValue(new(node, network), out var end) ? end.Time : Never;
 
-    public readonly bool IsExpired(NodeId node) => EndOf(node) <= Now;
+    /// <summary>Returns the expiry that another caller has set for a membership.</summary>
+    public readonly long ImposedEndOf(NetworkId network, NodeId node) => Members.TryGetValue(new(node, network), out var end) && !end.IsByMember ? end.Time : Never;
+
+    public readonly bool IsExpired(NodeId node) => Nodes.TryGetValue(node, out var end) && (end.Fixed <= FixedNow || end.Renewed <= Now);
 
     /// <summary>Returns true when the node has expired, or its membership of this network.</summary>
-    public readonly bool IsExpired(NetworkId network, NodeId node) => EndOf(network, node) <= Now;
+    public readonly bool IsExpired(NetworkId network, NodeId node) => OwnEndOf(network, node) <= FixedNow || IsExpired(node);
 
-    public readonly int CountExpired(NetworkId network) => MembersByNetwork.CountBetween(new(network, 0, default), new(network, Now + 1, default));
+    public readonly int CountExpired(NetworkId network)
+    {
+        var count = CountUntil(network, Now);
+        if (FixedNow == Now) return count;
+        foreach (var ((_, _, node), _) in MembersByNetwork.Between(new(network, Now + 1, default), new(network, FixedNow + 1, default)))
+        {
+            if (IsExpired(network, node)) count++;
+        }
+
+        return count;
+    }
+
+    /// <summary>Counts the members of a network that expire at this time or earlier.</summary>
+    public readonly int CountUntil(NetworkId network, long time) => MembersByNetwork.CountBetween(new(network, 0, default), new(network, time + 1, default));
 
     public readonly bool HasEphemeralNodes()
     {
@@ -56,7 +99,18 @@ internal struct EndTables
     }
 
     private static long FirstOf(in OrderedMap<TimeKey, Present> index) => index.TryGetFirst(out var first) ? first.Key.Time : Never;
+
+    private static long FirstOf(in OrderedMap<TimeKey, Present> index, long after)
+    {
+        foreach (var (key, _) in index.Between(new(after + 1, default, 0), new(Never, default, 0))) return key.Time;
+        return Never;
+    }
 }
+
+/// <summary>The expiry that a membership has of its own.</summary>
+/// <param name="Time">The time; <see cref="EndTables.Never"/> for none.</param>
+/// <param name="IsByMember">True when the member has chosen the expiry, and so may lift it. Used since state version 9.</param>
+internal readonly record struct MemberEnd(long Time, bool IsByMember = false);
 
 /// <summary>The two ends of a node. Each is <see cref="EndTables.Never"/> when the node does not have it.</summary>
 /// <param name="Fixed">The end that an admin has set.</param>
@@ -65,6 +119,9 @@ internal struct EndTables
 internal readonly record struct NodeEnd(long Fixed, uint LifetimeS, long Renewed)
 {
     public static NodeEnd None => new(EndTables.Never, 0, EndTables.Never);
+
+    /// <summary>The lifetime that an admin has set; 0 for none. The node cannot choose a longer one. Used since state version 9.</summary>
+    public uint LifetimeMaxS { get; init; }
 
     public long Earlier => Math.Min(Fixed, Renewed);
 }

@@ -43,6 +43,7 @@ public static partial class Invariants
         {
             RequireSame(_t.Values.Names, rebuilt.Names, "names of values");
             RequireSame(_t.Values.Unique, rebuilt.Unique, "unique values");
+            RequireSame(_t.Values.BytesByWriter, rebuilt.BytesByWriter, "the values' sizes by writer");
             Require(_t.Values.Bytes == rebuilt.Bytes, "I9: the size of all values does not match the records");
         }
 

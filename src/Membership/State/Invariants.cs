@@ -233,6 +233,7 @@ public static partial class Invariants
             RequireSame(_t.SessionsByExpiry, r.SessionsByExpiry, "sessions by expiry");
             RequireSame(_t.KeyedByUse, r.KeyedByUse, "idempotency keys by use");
             Require(_t.KeyedWeight == r.KeyedWeight, "I9: the weight of the idempotency keys does not match their outcomes");
+            Require(_t.Bytes == r.Bytes, "I9: the size of the state does not match the records");
             CheckDerivedValues(r.Values);
             CheckDerivedLifetimes(r);
             Require(rebuilt.Digest == state.Digest, "I11: the digest does not match the records");

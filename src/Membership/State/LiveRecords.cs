@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Membership.Collections;
 
 namespace Membership.State;
 
@@ -37,18 +38,18 @@ internal static class LiveRecords
         !t.Ends.MembersByEnd.IsEmpty && t.Owners.TryGetValue(network, out var owner) && t.Ends.IsExpired(network, owner) ? t.FindSuccessor(network) : default;
 
     /// <summary>Returns the admin that joined first, or else the member that joined first. Returns node 0 for a network without members.</summary>
+    /// <remarks>Since state version 9, members that never expire come before all others.</remarks>
     public static NodeId FindSuccessor(this in Tables t, NetworkId network)
     {
         if (t.CountMembers(network) == 0) return default;
         var (from, to) = Ranges.ByJoin(network);
-        foreach (var (_, admin) in t.AdminsByJoin.Between(from, to))
+        var hasLasting = t.Ends.AreDates && t.Ends.CountUntil(network, EndTables.Never - 1) < t.MembersByJoin.CountBetween(from, to);
+        foreach (var candidates in (ReadOnlySpan<OrderedMap<JoinKey, NodeId>>)[t.AdminsByJoin, t.MembersByJoin])
         {
-            if (!t.Ends.IsExpired(network, admin)) return admin;
-        }
-
-        foreach (var (_, member) in t.MembersByJoin.Between(from, to))
-        {
-            if (!t.Ends.IsExpired(network, member)) return member;
+            foreach (var (_, node) in candidates.Between(from, to))
+            {
+                if (hasLasting ? t.Ends.EndOf(network, node) == EndTables.Never : !t.Ends.IsExpired(network, node)) return node;
+            }
         }
 
         return default;
@@ -68,8 +69,10 @@ internal static class LiveRecords
     /// <inheritdoc cref="StateSummary.TimeToNextEnd"/>
     public static long? TimeToNextEnd(this in Tables t, in StateHeader header)
     {
-        var first = t.Ends.First;
-        var left = first == EndTables.Never ? first : first <= header.RunningTime ? 0 : first - header.RunningTime + header.RenewalWait;
+        var (first, now) = (t.Ends.First, ClusterClock.NowOfEnds(header));
+        if (header.Hold.IsActive) return Math.Clamp(t.Ends.FirstAfter(header.Hold.SweptUntil) - now, 0, header.Hold.LeftMs);
+
+        var left = first == EndTables.Never ? first : first <= now ? 0 : first - now + (t.Ends.AreDates ? 0 : header.RenewalWait);
         if (t.Joins.KeysByEnd.TryGetFirst(out var key)) left = Math.Clamp(key.Key.Time - header.Time, 0, left);
         return left == EndTables.Never ? null : left;
     }

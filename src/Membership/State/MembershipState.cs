@@ -42,6 +42,7 @@ public sealed class MembershipState
     private readonly int _expiredNodes;
     private readonly int _expiredMembers;
     internal readonly long? TimeToNextEnd;
+    internal readonly long Bytes;
 
     private int _use;
 
@@ -53,8 +54,9 @@ public sealed class MembershipState
         Limits = limits;
         AppliedIndex = index;
         AppliedTerm = term;
+        Bytes = tables.Bytes;
         TimeToNextEnd = tables.TimeToNextEnd(header);
-        if (TimeToNextEnd == 0) (_expiredNodes, _expiredMembers) = (tables.Ends.ExpiredNodes, tables.CountExpiredMembers());
+        if (TimeToNextEnd == 0 || header.Hold.IsActive) (_expiredNodes, _expiredMembers) = (tables.Ends.ExpiredNodes, tables.CountExpiredMembers());
     }
 
     /// <summary>The limits in force.</summary>
@@ -165,6 +167,16 @@ public sealed class MembershipState
             throw new ArgumentException(ClusterIdShape, nameof(clusterId));
         var header = new StateHeader { StateVersion = FoundingVersion, ClusterId = clusterId };
         return new(default, header, default, limits ?? Limits.Production, index: 0, term: 0);
+    }
+
+    /// <summary>Returns a view for queries in which fixed expiries have passed by a later clock. It is valid only as long as this state.</summary>
+    /// <remarks>Leases do not follow the clock, because this state may lack their renewals.</remarks>
+    internal MembershipState AsOf(long clock)
+    {
+        if (!Tables.Ends.AreDates || clock <= Header.Time || (!Header.Hold.IsActive && !(clock - Header.Time >= TimeToNextEnd))) return this;
+        var tables = Tables;
+        tables.Ends.FixedNow = clock;
+        return new(tables, Header with { Time = clock }, RecordSum, Limits, AppliedIndex, AppliedTerm);
     }
 
     /// <summary>

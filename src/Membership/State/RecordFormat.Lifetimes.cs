@@ -6,20 +6,36 @@ internal static partial class RecordFormat
 {
     public static void Write(ref FieldWriter w, NodeId node, in NodeEnd end)
     {
-        w.WriteArrayHeader(4);
+        w.WriteArrayHeader(end.LifetimeMaxS == 0 ? 4 : 5);
         w.Write(node);
         WriteEnd(ref w, end.Fixed);
         w.Write(end.LifetimeS);
         WriteEnd(ref w, end.Renewed);
+        if (end.LifetimeMaxS != 0) w.Write(end.LifetimeMaxS);
     }
 
     public static (NodeId Node, NodeEnd End) ReadNodeEnd(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(4);
-        return (r.ReadNodeId(), new(ReadEnd(ref r), r.ReadUInt32(), ReadEnd(ref r)));
+        var isImposed = r.ReadArrayHeaderOfOneMore(4);
+        return (r.ReadNodeId(), new(ReadEnd(ref r), r.ReadUInt32(), ReadEnd(ref r)) { LifetimeMaxS = isImposed ? r.ReadUInt32() : 0 });
     }
 
-    /// <summary>Writes the end of a membership, or a join request with its time.</summary>
+    public static void Write(ref FieldWriter w, NodeNetworkKey key, in MemberEnd end)
+    {
+        w.WriteArrayHeader(end.IsByMember ? 4 : 3);
+        w.Write(key.Node);
+        w.Write(key.Network);
+        w.Write(end.Time);
+        if (end.IsByMember) w.Write(true);
+    }
+
+    public static (NodeId Node, NetworkId Network, MemberEnd End) ReadMemberEnd(ref FieldReader r)
+    {
+        var hasFlag = r.ReadArrayHeaderOfOneMore(3);
+        return (r.ReadNodeId(), r.ReadNetworkId(), new(r.ReadTime(), hasFlag && r.ReadBoolean()));
+    }
+
+    /// <summary>Writes a join request with its time.</summary>
     public static void Write(ref FieldWriter w, NodeNetworkKey key, long time)
     {
         w.WriteArrayHeader(3);
@@ -28,7 +44,7 @@ internal static partial class RecordFormat
         w.Write(time);
     }
 
-    public static (NodeId Node, NetworkId Network, long Time) ReadTimed(ref FieldReader r)
+    public static (NodeId Node, NetworkId Network, long Time) ReadJoinRequest(ref FieldReader r)
     {
         r.ReadArrayHeaderOf(3);
         return (r.ReadNodeId(), r.ReadNetworkId(), r.ReadTime());

@@ -13,7 +13,7 @@ internal static partial class RecordFormat
 {
     public static void Write(ref FieldWriter w, in StateHeader c)
     {
-        w.WriteArrayHeader(HeaderFieldsOf(c.StateVersion) + (c.FoundingId == 0 ? 0 : 1));
+        w.WriteArrayHeader(HeaderFieldsOf(c.StateVersion));
         w.Write(c.StateVersion);
         w.Write(c.ClusterId);
         w.Write(c.Revision);
@@ -33,15 +33,20 @@ internal static partial class RecordFormat
         w.Write(c.RenewalWait);
         w.Write(c.SigningKey);
         w.Write(c.FormerSigningKeyUntil);
-        if (c.FoundingId != 0) w.Write(c.FoundingId);
+        if (c.StateVersion < StateVersions.Founding) return;
+        w.Write(c.FoundingId);
+        w.Write(c.Hold.LeftMs);
+        w.Write(c.Hold.Revision);
+        w.Write(c.Hold.SweptUntil);
+        Write(ref w, c.Limit);
+        w.Write(c.BytesAtLimit);
     }
 
     public static StateHeader ReadHeader(ref FieldReader r)
     {
         var fields = r.ReadArrayHeader(int.MaxValue);
         var version = r.ReadUInt32();
-        var hasFoundingId = version >= StateVersions.Founding && fields == HeaderFieldsOf(version) + 1;
-        if (fields != HeaderFieldsOf(version) && !hasFoundingId) throw new FormatViolationException("wrong number of fields");
+        if (fields != HeaderFieldsOf(version)) throw new FormatViolationException("wrong number of fields");
         var header = new StateHeader
         {
             StateVersion = version,
@@ -63,14 +68,27 @@ internal static partial class RecordFormat
             (header.SigningKey, header.FormerSigningKeyUntil) = (r.ReadUInt32(), r.ReadTime());
         }
 
-        if (hasFoundingId) header.FoundingId = ReadFoundingId(ref r);
+        if (version >= StateVersions.Founding)
+        {
+            (header.FoundingId, header.Hold) = (r.ReadUInt64(), new(r.ReadTime(), r.ReadUInt64(), r.ReadTime()));
+            (header.Limit, header.BytesAtLimit) = (ReadLimit(ref r), ReadSize(ref r));
+        }
+
         return MembershipState.IsClusterId(header.ClusterId) ? header : throw new FormatViolationException("cluster id");
     }
 
-    public static ulong ReadFoundingId(ref FieldReader r) => r.ReadUInt64() is not 0 and var id ? id : throw new FormatViolationException("founding id");
+    public static void Write(ref FieldWriter w, StateLimit limit)
+    {
+        w.Write(limit.BytesMax);
+        w.Write(limit.CallerBytesMax);
+    }
+
+    public static StateLimit ReadLimit(ref FieldReader r) => new(ReadSize(ref r), ReadSize(ref r));
+
+    private static long ReadSize(ref FieldReader r) => r.ReadInt64() is >= 0 and <= StateLimit.Highest and var size ? size : throw new FormatViolationException("size");
 
     private static int HeaderFieldsOf(uint stateVersion) =>
-        stateVersion switch { < 2 => 10, < StateVersions.Transactions => 12, < StateVersions.Lifetimes => 13, _ => 17 };
+        stateVersion switch { < 2 => 10, < StateVersions.Transactions => 12, < StateVersions.Lifetimes => 13, < StateVersions.Founding => 17, _ => 24 };
 
     public static void Write(ref FieldWriter w, Network n)
     {

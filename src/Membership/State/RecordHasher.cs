@@ -12,60 +12,60 @@ internal sealed class RecordHasher
 {
     private readonly ArrayBufferWriter<byte> _bytes = new(256);
 
-    public UInt128 Hash(Network network)
+    public RecordMeasure Hash(Network network)
     {
         var writer = Begin(RecordKind.Network);
         RecordFormat.Write(ref writer, network);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.Of(network));
     }
 
-    public UInt128 Hash(NetworkId network, ReadOnlyMemory<byte> exprPolicy)
+    public RecordMeasure Hash(NetworkId network, ReadOnlyMemory<byte> exprPolicy)
     {
         var writer = Begin(RecordKind.ExprPolicy);
         RecordFormat.Write(ref writer, network, exprPolicy);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.OfPolicy(exprPolicy));
     }
 
-    public UInt128 Hash(NetworkId network, PreAssignment assignment)
+    public RecordMeasure Hash(NetworkId network, PreAssignment assignment)
     {
         var writer = Begin(RecordKind.PreAssignment);
         RecordFormat.Write(ref writer, network, assignment);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.Of(assignment));
     }
 
-    public UInt128 Hash(ulong deletedAt, NetworkId freed)
+    public RecordMeasure Hash(ulong deletedAt, NetworkId freed)
     {
         var writer = Begin(RecordKind.FreedId);
         RecordFormat.Write(ref writer, deletedAt, freed);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.FreedId);
     }
 
-    public UInt128 Hash(MemberKey key, in Member member)
+    public RecordMeasure Hash(MemberKey key, in Member member)
     {
         var writer = Begin(RecordKind.Member);
         RecordFormat.Write(ref writer, key, member);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.Of(member));
     }
 
-    public UInt128 Hash(NodeNetworkKey key, in Invite invite)
+    public RecordMeasure Hash(NodeNetworkKey key, in Invite invite)
     {
         var writer = Begin(RecordKind.Invite);
         RecordFormat.Write(ref writer, key, invite);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.Invite);
     }
 
-    public UInt128 Hash(NodeId id, Node node)
+    public RecordMeasure Hash(NodeId id, Node node)
     {
         var writer = Begin(RecordKind.Node);
         RecordFormat.Write(ref writer, id, node);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.Of(node));
     }
 
-    public UInt128 Hash(KeyVersionKey key, PublicKey former)
+    public RecordMeasure Hash(KeyVersionKey key, PublicKey former)
     {
         var writer = Begin(RecordKind.FormerKey);
         RecordFormat.Write(ref writer, key, former);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.FormerKey);
     }
 
     public UInt128 Hash(in SessionKey key, Session session)
@@ -89,46 +89,53 @@ internal sealed class RecordHasher
         return End(ref writer);
     }
 
-    public UInt128 Hash(ValueDeclaration declaration)
+    public RecordMeasure Hash(ValueDeclaration declaration)
     {
         var writer = Begin(RecordKind.ValueDeclaration);
         FieldFormats.Write(ref writer, declaration);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.Of(declaration));
     }
 
-    public UInt128 Hash(in ValueKey key, in ValueRow row)
+    public RecordMeasure Hash(in ValueKey key, in ValueRow row)
     {
         var writer = Begin(RecordKind.Value);
         RecordFormat.Write(ref writer, key, row);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.Of(row));
     }
 
-    public UInt128 Hash(NodeId node, in NodeEnd end)
+    public RecordMeasure Hash(NodeId node, in NodeEnd end)
     {
         var writer = Begin(RecordKind.NodeEnd);
         RecordFormat.Write(ref writer, node, end);
-        return End(ref writer);
+        return new(End(ref writer), 2 * RecordBytes.Expiry);
     }
 
-    public UInt128 Hash(RecordKind kind, NodeNetworkKey key, long time)
+    public RecordMeasure Hash(NodeNetworkKey key, in MemberEnd end)
     {
-        var writer = Begin(kind);
-        RecordFormat.Write(ref writer, key, time);
-        return End(ref writer);
+        var writer = Begin(RecordKind.MemberEnd);
+        RecordFormat.Write(ref writer, key, end);
+        return new(End(ref writer), RecordBytes.Expiry);
     }
 
-    public UInt128 Hash(JoinKeyName name, JoinKeyRow key)
+    public RecordMeasure HashJoinRequest(NodeNetworkKey key, long time)
+    {
+        var writer = Begin(RecordKind.JoinRequest);
+        RecordFormat.Write(ref writer, key, time);
+        return new(End(ref writer), RecordBytes.JoinRequest);
+    }
+
+    public RecordMeasure Hash(JoinKeyName name, JoinKeyRow key)
     {
         var writer = Begin(RecordKind.JoinKey);
         RecordFormat.Write(ref writer, name, key);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.Of(key));
     }
 
-    public UInt128 Hash(ListedReader reader)
+    public RecordMeasure Hash(ListedReader reader)
     {
         var writer = Begin(RecordKind.Reader);
         RecordFormat.Write(ref writer, reader);
-        return End(ref writer);
+        return new(End(ref writer), RecordBytes.Reader);
     }
 
     public UInt128 HashValueEvent(ReadOnlySpan<byte> encoded)
@@ -159,3 +166,6 @@ internal sealed class RecordHasher
         return XxHash128.HashToUInt128(_bytes.WrittenSpan);
     }
 }
+
+/// <summary>The part that a record has in the digest and in the size of the state.</summary>
+internal readonly record struct RecordMeasure(UInt128 Hash, int Bytes);

@@ -55,12 +55,28 @@ public readonly record struct StateSummary(
     /// <inheritdoc cref="MembershipState.FoundingId"/>
     public ulong FoundingId { get; init; }
 
+    /// <summary>The size of the state: an estimate of its memory in bytes, without the audit trail and the value trail.</summary>
+    public long Bytes { get; init; }
+
+    /// <summary>The limits of <see cref="Bytes"/>.</summary>
+    public StateLimit Limit { get; init; }
+
+    /// <summary>The remaining grace period of leases after an outage, in ms; 0 when there is none. The first renewal ends it.</summary>
+    public long LeaseGraceMs { get; init; }
+
+    /// <summary>The remaining time for which expired records are held after a long gap in cluster time, in ms; 0 when there is no hold.</summary>
+    public long ExpiryHoldMs { get; init; }
+
     internal static StateSummary Of(MembershipState state) =>
         new(state.AppliedIndex, state.AppliedTerm, state.Revision, state.ClusterTime, state.Version, state.Digest)
         {
             MembersOfDeleted = state.Tables.MembersOfDeleted,
             TimeToNextEnd = state.TimeToNextEnd,
             FoundingId = state.FoundingId,
+            Bytes = state.Bytes,
+            Limit = state.Header.Limit,
+            LeaseGraceMs = state.Header.RenewalWait,
+            ExpiryHoldMs = state.Header.Hold.LeftMs,
         };
 }
 

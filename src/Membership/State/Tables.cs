@@ -70,6 +70,16 @@ internal struct Tables
 
     /// <summary>The sum of <see cref="KeyedOutcome.Weight"/> over all idempotency keys.</summary>
     public long KeyedWeight;
+
+    /// <summary>The size of the records that <see cref="Bytes"/> does not count by their number.</summary>
+    public long RecordBytes;
+
+    /// <summary>The size of the idempotency keys with their outcomes.</summary>
+    public readonly long KeyedBytes => KeyedWeight * State.RecordBytes.IdempotencyKey;
+
+    /// <summary>The size of the state without the two trails, which have limits of their own.</summary>
+    public readonly long Bytes =>
+        RecordBytes + KeyedBytes + ((long)Sessions.Count * State.RecordBytes.Session) + ((long)Ends.MembersByEnd.Count * State.RecordBytes.ExpiringMember);
 }
 
 /// <summary>The values of the state that are not in a map. Revision, session time and id counters never decrease (invariant I10).</summary>
@@ -102,13 +112,20 @@ internal struct StateHeader
     /// <summary>The revision at which state version 5 began. Records do not show which of the earlier revisions changed them.</summary>
     public ulong ChangesKnownSince;
 
-    /// <summary>
-    /// The time by which the lifetimes of nodes and memberships pass, in ms. It is 0 when state version 7 begins. See <see cref="ClusterClock"/>.
-    /// </summary>
+    /// <summary>The time by which nodes and memberships expire in state versions 7 and 8, in ms. It begins at 0. See <see cref="ClusterClock"/>.</summary>
     public long RunningTime;
 
-    /// <summary>The remaining ms for which running time stands still, unless a node renews itself.</summary>
+    /// <summary>The remaining grace period of leases, in ms. The first renewal ends it.</summary>
     public long RenewalWait;
+
+    /// <summary>The hold of expired records. Used since state version 9.</summary>
+    public ExpiryHold Hold;
+
+    /// <summary>The limits of the state's size. Used since state version 9.</summary>
+    public StateLimit Limit;
+
+    /// <summary>The size of the state when it got its present limit.</summary>
+    public long BytesAtLimit;
 
     /// <summary>The number of the key that signs certificates of membership. Used since state version 7.</summary>
     public uint SigningKey;

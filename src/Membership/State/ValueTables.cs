@@ -24,6 +24,11 @@ internal struct ValueTables
     /// <summary>The sum of <see cref="ValueRow.SizeOf"/> over all values.</summary>
     public long Bytes;
 
+    /// <summary>The same sum for each <see cref="ValueRow.Writer"/> other than 0.</summary>
+    public OrderedMap<ulong, long> BytesByWriter;
+
+    public readonly long BytesOf(ulong writer) => BytesByWriter.TryGetValue(writer, out var bytes) ? bytes : 0;
+
     /// <summary>Returns the declaration of a name; null when it has the default rules.</summary>
     public readonly ValueDeclaration? DeclarationOf(string name) => Declarations.TryGetValue(new(name), out var declaration) ? declaration : null;
 }
@@ -69,6 +74,9 @@ internal readonly struct ValueRow(ValueKind kind, byte[] bytes, ulong revision)
     public ulong Revision => _packed >> 2;
 
     public ValueContent Content => new(Kind, Bytes);
+
+    /// <summary>The node or the network's admin token that has set the value, as a <see cref="ValueKey.Place"/>; 0 for an admin and before state version 9.</summary>
+    public ulong Writer { get; init; }
 
     /// <summary>Returns the number of bytes with which a value counts towards <see cref="Limits.ValuesBytesMax"/>.</summary>
     public static long SizeOf(string name, int contentBytes) => Limits.ValueOverheadBytes + name.Length + contentBytes;

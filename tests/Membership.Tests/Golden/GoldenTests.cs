@@ -18,7 +18,7 @@ public sealed class GoldenTests
 
     private static readonly StateCheckpoint Checkpoint = new(123_456_789, new(new(0x0123456789abcdef, 0xfedcba9876543210)));
 
-    private static readonly byte[] Founding = Written(output => EntryFormat.WriteFounding(output, 9, 0x8123456789abcdef));
+    private static readonly byte[] Founding = Written(output => EntryFormat.WriteSettings(output, 9, 0x8123456789abcdef, new(38 << 20, 2 << 20)));
 
     private static readonly Dictionary<string, byte[][]> Stories = new()
     {
@@ -83,7 +83,7 @@ public sealed class GoldenTests
         GoldenFile.Demand("entry.three_mutations", Entry("register_node.by_key", "create_network.most", "respond_invite.accept"));
         GoldenFile.Demand("entry.checkpoint", Written(output => EntryFormat.WriteCheckpoint(output, Checkpoint)));
         GoldenFile.Demand("entry.state_version", Written(output => EntryFormat.WriteStateVersion(output, 2)));
-        GoldenFile.Demand("entry.founding", Founding);
+        GoldenFile.Demand("entry.settings", Founding);
     }
 
     // Tests a buffer that is too small, and one that still has items of an earlier entry.
@@ -257,10 +257,10 @@ public sealed class GoldenTests
     [Fact]
     public void The_first_founding_id_stays_until_the_state_goes_to_another_cluster()
     {
-        var state = Play([Founding, Written(output => EntryFormat.WriteFounding(output, 9, 7))]);
+        var state = Play([Founding, Written(output => EntryFormat.WriteSettings(output, 9, 7, new(38 << 20, 2 << 20)))]);
         Assert.Equal((9u, 0x8123456789abcdef), (state.Version, state.FoundingId));
         Assert.Equal(state.FoundingId, SnapshotReader.Read(new MemoryStream(Snapshot(state))).FoundingId);
-        Assert.NotEqual(state.Digest, Play([Written(output => EntryFormat.WriteFounding(output, 9, 7))]).Digest);
+        Assert.NotEqual(state.Digest, Play([Written(output => EntryFormat.WriteSettings(output, 9, 7, new(38 << 20, 2 << 20)))]).Digest);
         Assert.Equal(0ul, state.WithClusterId(state.ClusterId).FoundingId);
     }
 

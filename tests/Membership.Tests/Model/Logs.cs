@@ -48,6 +48,7 @@ internal static class Logs
             IdempotencyKeyTtlMs = 245_000,
             IdempotencyKeysKept = keysKept,
             RenewalWaitMaxMs = 25_000,
+            HoldGapMinMs = long.MaxValue,
             EphemeralMembershipsMax = inbox,
             JoinKeysMax = 2,
             NodeJoinRequestsMax = inbox,
@@ -57,8 +58,10 @@ internal static class Logs
         select isTight ? limits with { SessionsMax = 10, AdminSessionsMax = 3, ActorSessionsMax = 2, KeySessionsMax = 2, OutcomesMax = 4 } : limits;
 
     // Expired records still count for some limits until the sweep removes them, so these logs have the limits of production for all others.
-    private static readonly Limits SlowSweep =
-        new() { ExpiredMax = 1, RenewalWaitMaxMs = 25_000, InviteTtlMs = 600_000, NodeJoinRequestsMax = 1, NetworkJoinRequestsMax = 2 };
+    private static readonly Limits SlowSweep = new()
+    {
+        ExpiredMax = 1, RenewalWaitMaxMs = 25_000, HoldGapMinMs = long.MaxValue, InviteTtlMs = 600_000, NodeJoinRequestsMax = 1, NetworkJoinRequestsMax = 2,
+    };
 
     public static Arbitrary<Log> Of(int mutations) =>
         Shrinking(Gen.Zip(SmallLimits, Choices, (limits, choices) => LogGenerator.Generate(limits, choices, mutations)));

@@ -1,6 +1,7 @@
 namespace Membership.Tests.Model;
 
 // The ends of memberships and nodes. The model removes all expired records at once, and the logs stay below the limit of one sweep.
+// Their limits turn the hold of expired records off.
 internal sealed partial class MembershipModel
 {
     public long RunningTime { get; private set; }
@@ -9,18 +10,46 @@ internal sealed partial class MembershipModel
 
     private void MoveRunningTime(long gap)
     {
+        var before = RenewalWait;
         if (gap > 120_000 && Nodes.Any(node => node.LifetimeS > 0)) RenewalWait = Limits.RenewalWaitMaxMs;
-        RunningTime += Math.Max(0, Math.Min(gap, Limits.RunningStepMaxMs) - RenewalWait);
-        RenewalWait = Math.Max(0, RenewalWait - Math.Min(gap, Limits.RunningStepMaxMs));
+        var passed = Math.Min(gap, Limits.RunningStepMaxMs);
+        if (HasDates) MoveLeases(gap - passed + RenewalWait - before, after: Time - gap);
+        else RunningTime += Math.Max(0, passed - RenewalWait);
+        RenewalWait = Math.Max(0, RenewalWait - passed);
     }
+
+    private bool HasDates => Version >= 9;
+
+    private long NowOfEnds => HasDates ? Time : RunningTime;
+
+    private void MoveLeases(long ms, long after)
+    {
+        foreach (var node in Nodes.Where(node => node.RenewedEnd > after)) node.RenewedEnd = Math.Max(0, node.RenewedEnd!.Value + ms);
+    }
+
+    private void ConvertEndsToDates()
+    {
+        var offset = Time - RunningTime;
+        MoveLeases(RenewalWait, after: RunningTime);
+        foreach (var node in Nodes) (node.FixedEnd, node.RenewedEnd, node.LifetimeMaxS) = (node.FixedEnd + offset, node.RenewedEnd + offset, node.LifetimeS);
+        foreach (var member in Networks.SelectMany(network => network.Members)) member.End += offset;
+        Leftovers = Leftovers.ConvertAll(left => left with { End = left.End + offset });
+
+        // The dates stay the same, so no record counts as changed.
+        _changes = Subjects().Where(subject => _changes.ContainsKey(subject.Scope))
+            .ToDictionary(subject => subject.Scope, subject => (subject.Fields, _changes[subject.Scope].Item2));
+    }
+
+    private long? ImposedEndOfActor(ModelNetwork network) =>
+        HasDates && _actor.Kind == ActorKind.Node && network.Member(_actor.Node.Value) is { HasChosenEnd: false } member ? member.End : null;
 
     private int MembershipsOf(uint node) => Networks.Count(network => network.Member(node) is not null) + Leftovers.Count(left => left.Node == node);
 
     private bool IsAtItsLimit(NodeId node) => Node(node)!.LifetimeS > 0 && MembershipsOf(node.Value) >= Limits.EphemeralMembershipsMax;
 
-    private long? EndIn(long ms) => ms == 0 ? null : RunningTime + ms;
+    private long? EndIn(long ms) => ms == 0 ? null : NowOfEnds + ms;
 
-    private uint DateOf(long? end) => (uint)((end - RunningTime + Time) / 1000 ?? 0);
+    private uint DateOf(long? end) => (uint)((end - NowOfEnds + Time) / 1000 ?? 0);
 
     /// <summary>Returns the ms until an end, 0 for no end, and null for an invalid end.</summary>
     private long? TimeLeft(Expiry expiry)
@@ -31,7 +60,7 @@ internal sealed partial class MembershipModel
 
     private long? EndOf(uint node, long? own) => new[] { own, Node(new(node))!.End }.Min();
 
-    private bool IsExpired(ModelMember member) => EndOf(member.Node, member.End) <= RunningTime;
+    private bool IsExpired(ModelMember member) => EndOf(member.Node, member.End) <= NowOfEnds;
 
     private Code SetMemberEnd(SetMemberExpiry m)
     {
@@ -41,8 +70,11 @@ internal sealed partial class MembershipModel
         var network = Network(m.Network)!;
         if (network.Member(m.Target.Value) is not { } member) return Code.NotAMember;
         if (member.Role != Role.Member && ActsAsAdminOf(network)) return Code.RoleRequired;
+        var (end, imposed) = (EndIn(left) ?? long.MaxValue, ImposedEndOfActor(network));
+        if (end > member.End && end > imposed) return Code.RoleRequired;
 
         _results = new(Number: DateOf(EndIn(left)));
+        member.HasChosenEnd = HasDates && _actor.Is(m.Target) && imposed is null;
         if (member.End != EndIn(left)) GiveEnd(network, member, left);
         return Code.Ok;
     }
@@ -73,6 +105,7 @@ internal sealed partial class MembershipModel
         if (!IsNodeOrAdmin(id)) return Code.NotAuthorized;
         if (lifetime > 0 && (lifetime < Limits.EphemeralLifetimeMinS || lifetime > Limits.LifetimeMaxS)) return Code.ExpiryInvalid;
         if (Node(id) is not { } node) return Code.NodeNotFound;
+        if (!IsAdmin && node.LifetimeMaxS > 0 && (lifetime == 0 || lifetime > node.LifetimeMaxS)) return Code.NotAuthorized;
         if (lifetime > 0 && MembershipsOf(node.Id) > Limits.EphemeralMembershipsMax) return Code.TooManyMemberships;
 
         if (lifetime is { } seconds && seconds != node.LifetimeS)
@@ -81,6 +114,8 @@ internal sealed partial class MembershipModel
             Own("node.ephemeral_set", ("node_id", node.Id), ("lifetime_s", seconds));
         }
 
+        if (IsAdmin && HasDates) node.LifetimeMaxS = lifetime ?? node.LifetimeMaxS;
+        if (node.LifetimeS > 0 && HasDates) MoveLeases(-RenewalWait, after: Time);
         if (node.LifetimeS > 0) RenewalWait = 0;
         node.RenewedEnd = EndIn(node.LifetimeS * 1000L);
         _results = new(Node: id, Number: DateOf(node.End));
@@ -90,9 +125,9 @@ internal sealed partial class MembershipModel
     private void SweepEnds()
     {
         var members = Networks.SelectMany(network => network.Members, (network, member) => new ModelLeftover(network.Id, member.Node, member.End))
-            .Concat(Leftovers).Where(member => EndOf(member.Node, member.End) <= RunningTime)
+            .Concat(Leftovers).Where(member => EndOf(member.Node, member.End) <= NowOfEnds)
             .OrderBy(member => (EndOf(member.Node, member.End), member.Network, member.Node)).ToList();
-        var nodes = Nodes.Where(node => node.End <= RunningTime).OrderBy(node => (node.End, node.Id)).ToList();
+        var nodes = Nodes.Where(node => node.End <= NowOfEnds).OrderBy(node => (node.End, node.Id)).ToList();
         if (members.Count + nodes.Count == 0) return;
 
         Revision++;

@@ -67,7 +67,7 @@ internal sealed partial class MembershipModel
         return Code.Ok;
     }
 
-    /// <summary>Removes a member. The successor of an owner is the admin that joined first, or the member that joined first when there is no admin.</summary>
+    /// <summary>Removes a member. The successor of an owner is the first admin, or else the first member. Members without an expiry come first.</summary>
     private void TakeOut(ModelNetwork network, uint node)
     {
         var member = network.Member(node)!;
@@ -75,6 +75,8 @@ internal sealed partial class MembershipModel
         DropKeysOf(network, node, "creator_left");
         var staying = network.Members.FindAll(left => !IsExpired(left));
         if (member.Role != Role.Owner || staying.Count == 0) return;
+        var lasting = staying.FindAll(left => EndOf(left.Node, left.End) is null);
+        if (HasDates && lasting.Count > 0) staying = lasting;
         var heir = staying.Find(left => left.Role == Role.Admin) ?? staying[0];
         heir.Role = Role.Owner;
         OwnerChanged(network, node, heir.Node, "succession");

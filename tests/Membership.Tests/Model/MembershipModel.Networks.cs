@@ -138,6 +138,7 @@ internal sealed partial class MembershipModel
         if (OwnerGate(m.Network, m.Node) is not Code.Ok and var refusal) return refusal;
 
         var network = Network(m.Network)!;
+        if (m.Token is not null && ImposedEndOfActor(network) is not null) return Code.RoleRequired;
         if (m.Token is null && network.AdminToken is null) return Code.Ok;
         network.AdminToken = m.Token is { } verifier ? new(Revision, verifier) : null;
         Own("network.admin_token_changed", ("network_id", network.Id));

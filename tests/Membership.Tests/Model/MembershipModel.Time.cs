@@ -19,6 +19,7 @@ internal sealed partial class MembershipModel
     {
         if (version <= Version) return;
         if (Version == 1) _lastSigned = _hasSigned || Time - FoundedAt > Limits.SessionTtlMs ? (Time, SessionTime) : null;
+        if (Version < 9 && version >= 9) ConvertEndsToDates();
         Version = version;
         NoteChanges();
     }
@@ -42,6 +43,7 @@ internal sealed partial class MembershipModel
 
     private void GoBack()
     {
+        if (HasDates) MoveLeases(_leaderTime - Time, after: -1);
         Time = _leaderTime;
         SessionFloorTime = Math.Max(SessionFloorTime, SessionTime);
     }

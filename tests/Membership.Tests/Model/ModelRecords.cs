@@ -18,6 +18,8 @@ internal sealed class ModelNode
 
     public uint LifetimeS { get; set; }
 
+    public uint LifetimeMaxS { get; set; }
+
     public long? End => new[] { FixedEnd, RenewedEnd }.Min();
 
     public List<PublicKey> FormerKeys { get; private set; } = [];
@@ -38,6 +40,8 @@ internal sealed class ModelMember
     public List<string> Tags { get; set; } = [];
 
     public long? End { get; set; }
+
+    public bool HasChosenEnd { get; set; }
 
     public ModelMember Copy() => (ModelMember)MemberwiseClone();
 }

@@ -40,7 +40,7 @@ internal static class StateView
         foreach (var node in model.Nodes.OrderBy(node => node.Id))
         {
             view.AddNode(node.Id, node.Key, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, node.FormerKeys);
-            view.Add(new NodeEnd(node.FixedEnd ?? EndTables.Never, node.LifetimeS, node.RenewedEnd ?? EndTables.Never));
+            view.Add(new NodeEnd(node.FixedEnd ?? EndTables.Never, node.LifetimeS, node.RenewedEnd ?? EndTables.Never) { LifetimeMaxS = node.LifetimeMaxS });
             view.AddChange(model.UnchangedSince(new NodeId(node.Id)));
         }
 

@@ -35,6 +35,8 @@ public sealed class LimitsTests
             EphemeralLifetimeMinS = 30,
             RunningStepMaxMs = 10_000,
             RenewalWaitMaxMs = 86_400_000,
+            HoldGapMinMs = 900_000,
+            AuditBytesKept = 12 << 20,
             EphemeralMembershipsMax = 100,
             JoinKeysMax = 1_000,
             NodeJoinRequestsMax = 100,

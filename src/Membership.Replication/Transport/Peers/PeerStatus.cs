@@ -125,6 +125,21 @@ internal sealed record PeerStatus
     /// <summary>The founding id in the replica's state; 0 when there is none, or when not reported.</summary>
     public ulong FoundingId { get; init; }
 
+    /// <summary>The limits of the state that the replica's options ask for; 0 when not reported.</summary>
+    public StateLimit OwnLimit { get; init; }
+
+    /// <summary>The size of the state; 0 when not reported.</summary>
+    public long StateBytes { get; init; }
+
+    /// <summary>The limit that the state has; 0 when there is none, or when not reported.</summary>
+    public long StateBytesMax { get; init; }
+
+    /// <inheritdoc cref="State.StateSummary.LeaseGraceMs"/>
+    public long LeaseGraceMs { get; init; }
+
+    /// <inheritdoc cref="State.StateSummary.ExpiryHoldMs"/>
+    public long ExpiryHoldMs { get; init; }
+
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PeerStatus> Format = new PeerRecord<PeerStatus>(new() { ReplicaId = "", Incarnation = 0 })
         .With("ReplicaId", OptionalText, s => s.ReplicaId, (s, value) => s with { ReplicaId = value ?? "" })
@@ -165,6 +180,12 @@ internal sealed record PeerStatus
         .With("AgeMs", OptionalNumber(I64), s => s.AgeMs, (s, value) => s with { AgeMs = value })
         .With("HeldStateVersion", OptionalNumber(U32), s => s.HeldStateVersion, (s, value) => s with { HeldStateVersion = value })
         .With("FoundingId", U64, s => s.FoundingId, (s, value) => s with { FoundingId = value })
+        .With("OwnBytesMax", I64, s => s.OwnLimit.BytesMax, (s, value) => s with { OwnLimit = s.OwnLimit with { BytesMax = value } })
+        .With("OwnCallerBytesMax", I64, s => s.OwnLimit.CallerBytesMax, (s, value) => s with { OwnLimit = s.OwnLimit with { CallerBytesMax = value } })
+        .With("StateBytes", I64, s => s.StateBytes, (s, value) => s with { StateBytes = value })
+        .With("StateBytesMax", I64, s => s.StateBytesMax, (s, value) => s with { StateBytesMax = value })
+        .With("LeaseGraceMs", I64, s => s.LeaseGraceMs, (s, value) => s with { LeaseGraceMs = value })
+        .With("ExpiryHoldMs", I64, s => s.ExpiryHoldMs, (s, value) => s with { ExpiryHoldMs = value })
         .Build(s => s.ReplicaId.Length > 0 ? null : "a status without a replica id");
 }
 

@@ -7,19 +7,22 @@ namespace Membership.Mutations;
 /// <remarks>Source: command specification, section 3, succession.</remarks>
 internal static class Departure
 {
-    /// <summary>
-    /// Removes the member and the invites that it sent in this network. When an owner leaves, the admin that joined first becomes the owner. Without an admin,
-    /// the member that joined first becomes the owner. When no member remains, the network has no owner.
-    /// </summary>
+    /// <summary>Removes the member and the invites that it sent in this network. When an owner leaves, its successor becomes the owner.</summary>
     public static void Leave(MutationContext c, NetworkId network, NodeId node, in Member member, string inviteCause)
     {
         c.State.RemoveMember(network, node, member);
         InviteRemoval.SentBy(c, node, network, inviteCause);
         if (member.Role >= Role.Admin) JoinKeyRemoval.CreatedBy(c, node, network, JoinKeyCause.CreatorLeft);
-        if (member.Role != Role.Owner || c.State.Tables.FindSuccessor(network) is not { IsNobody: false } successorId) return;
+        if (member.Role == Role.Owner) Succeed(c, network, node);
+    }
+
+    /// <summary>Gives a network without an owner its successor, if it has one.</summary>
+    public static void Succeed(MutationContext c, NetworkId network, NodeId former)
+    {
+        if (c.State.Tables.FindSuccessor(network) is not { IsNobody: false } successorId) return;
         c.State.TryGetMember(network, successorId, out var successor);
         c.State.ChangeMember(network, successorId, successor with { Role = Role.Owner });
-        c.EmitOwnerChanged(new(network, node, successorId, OwnerChangeCause.Succession));
+        c.EmitOwnerChanged(new(network, former, successorId, OwnerChangeCause.Succession));
     }
 
     /// <summary>Returns the networks of a node in ascending order. The list is a copy, so the caller can change the memberships.</summary>

@@ -1,0 +1,81 @@
+using Membership.Mutations;
+using Membership.State;
+
+namespace Membership.Entries;
+
+/// <summary>Refuses requests for which the state has no room. As the state fills, it first refuses the growth of nodes and networks, and last the removals.</summary>
+/// <remarks>Source: command specification, section 5, room. A refusal is not stored, because its outcome would need room, too.</remarks>
+internal static class StateRoom
+{
+    /// <summary>The prefix of the values in which subscriptions keep their cursors.</summary>
+    private const string CursorPrefix = "subscription.";
+
+    // Each need includes the earlier ones.
+    private enum Need
+    {
+        // The mutation removes records.
+        Removal,
+
+        // The mutation adds no record, but its outcome is stored.
+        Outcome,
+
+        // The mutation adds some bytes to restrict access, or to keep a service running.
+        Reserve,
+
+        Growth,
+    }
+
+    /// <summary>Checks a request that has passed <see cref="ExactlyOnce.Admit"/>. One request can exceed the limit by its own size.</summary>
+    public static Code Check(MutationContext c, in ProposalHeader header, Mutation? mutation, Session? session)
+    {
+        var (max, bytes) = (c.State.Header.Limit.BytesMax, c.State.Tables.Bytes);
+        if (max == 0 || bytes < max / 2) return Code.Ok;
+
+        var (need, part) = (NeedOf(c.State, mutation), max / 16);
+        if (need == Need.Growth && bytes >= (c.Actor.IsAdmin ? max : max - 2 * part)) return Code.StateFull;
+
+        // Keys stay for minutes, so they must not take the room of records.
+        if (need > Need.Removal && header.RequestId.IsOfKey && c.State.Tables.KeyedBytes >= max / 2) return Code.Overloaded;
+
+        // The reserve lies above the size that the state had when it got its limit, which can be more than the limit.
+        var parts = (need == Need.Removal ? 3 : 1) + (c.Actor.IsAdmin ? 1 : 0);
+        if (bytes < Math.Max(max, c.State.Header.BytesAtLimit) + parts * part) return Code.Ok;
+        return need > Need.Outcome ? Code.StateFull : FreesItsRoom(header, mutation, session) ? Code.Ok : Code.Overloaded;
+    }
+
+    /// <summary>Returns true when old idempotency keys must end early, because they take a quarter of the state's limit or because the state is full.</summary>
+    public static bool IsShortForKeys(Draft state) =>
+        state.Header.Limit.BytesMax is > 0 and var max && (state.Tables.KeyedBytes > max / 4 || state.Tables.Bytes >= max);
+
+    private static bool FreesItsRoom(in ProposalHeader header, Mutation? mutation, Session? session) =>
+        mutation is not RunTransaction { Steps.Length: > 1 } && !header.RequestId.IsOfKey
+        && session is not null && session.Outcomes.TryGetFirst(out var oldest) && oldest.Key <= header.Settled;
+
+    // A mutation that is not listed counts as growth.
+    private static Need NeedOf(Draft state, Mutation? mutation) => mutation switch
+    {
+        DeregisterNode or DeleteNetwork or LeaveNetwork or KickMember or RemoveMemberTags or RevokeInvite or RevokeJoinKey or WithdrawJoinRequest or RemoveValue
+            or RespondInvite { Accept: false } or DecideJoinRequest { Approve: false } or SetMemberTags { Tags.IsEmpty: true }
+            or SetExprPolicy { Document.IsEmpty: true } or SetRbacPreassignments { Roles.IsEmpty: true } or SetNetworkAdminToken { Token: null }
+            or DeclareValue { Declaration.IsDefault: true } => Need.Removal,
+        null or RenewNode or SetTaskExec or SetNetworkEnterprise or CorrectClusterTime or RotateSigningKey => Need.Outcome,
+        RegisterNode node when state.TryGetKeyHolder(node.PublicKey, out _) => Need.Outcome,
+        JoinNetwork join when state.IsMember(join.Network, join.Node) => Need.Outcome,
+        JoinWithKey join when state.IsMember(join.Network, join.Node) => Need.Outcome,
+        SetValue value when state.Tables.Values.Rows.TryGetValue(new(value.Scope, value.Name), out var old) && value.Content.Bytes.Length <= old.Bytes.Length
+            => Need.Outcome,
+        DeclareValue declare when state.Tables.Values.DeclarationOf(declare.Declaration.Name) is not null => Need.Outcome,
+        SetValue { Scope.IsCluster: true, Content.Bytes.Length: <= 32 } value when IsCursor(value.Name) => Need.Reserve,
+        DeclareValue declare when IsCursor(declare.Declaration.Name) => Need.Reserve,
+        SetMember set when state.IsMember(set.Network, set.Target) => Need.Reserve,
+        RotateNodeKey or SetJoinRule or SetNetworkAdminToken or PromoteMember or DemoteMember or TransferOwnership or SetMemberExpiry or SetNodeExpiry
+            or SetNodeEphemeral => Need.Reserve,
+        RunTransaction transaction => NeedOfSteps(state, transaction),
+        _ => Need.Growth,
+    };
+
+    private static Need NeedOfSteps(Draft state, RunTransaction transaction) =>
+        transaction.Steps.IsEmpty ? Need.Outcome : transaction.Steps.Max(step => NeedOf(state, step.Mutation));
+
+    private static bool IsCursor(string name) => name.StartsWith(CursorPrefix, StringComparison.Ordinal);
+}

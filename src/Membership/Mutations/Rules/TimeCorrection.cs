@@ -1,0 +1,40 @@
+using Membership.Events;
+using Membership.State;
+
+namespace Membership.Mutations;
+
+/// <summary>Sets cluster time back to the leader's clock. Records that have expired only by the wrong time become live again, as far as their limits allow.</summary>
+/// <remarks>Source: command specification, 2.3.</remarks>
+internal static class TimeCorrection
+{
+    public static void SetBack(MutationContext c)
+    {
+        var (before, now) = (c.Now, c.State.LeaderTime);
+        var networks = c.State.Tables.Ends.AreDates ? MakeRoom(c) : [];
+        ClusterClock.SetBack(c.State, now);
+        c.Emit(new ClusterTimeCorrected(before, now));
+        foreach (var network in networks.Where(network => !c.State.Tables.Owners.ContainsKey(network))) Departure.Succeed(c, network, NodeId.Nobody);
+    }
+
+    // Newer records may have taken the places of expired ones. Returns the live networks with expired members.
+    private static List<NetworkId> MakeRoom(MutationContext c)
+    {
+        ref var t = ref c.State.Tables;
+        foreach (var (invite, _) in t.InvitesByAge.CopyRange((default, new(c.State.LiveSince, default, default))))
+        {
+            var (from, to) = Ranges.OfNode(invite.Target);
+            if (t.Invites.CountBetween(from, to) > c.Limits.InboxMax) InviteRemoval.Remove(c, invite.Target, invite.Network, cause: "");
+        }
+
+        List<NetworkId> networks = [];
+        foreach (var (member, _) in t.Ends.MembersByEnd.CopyRange((default, new(c.Now + 1, default, 0))))
+        {
+            if (!c.State.TryGetNetwork(member.Network, out var network)) continue;
+            networks.Add(network.Id);
+            if (network.Policy.MaxMembers is > 0 and var max && c.State.CountHeld(network.Id) > max)
+                Departure.End(c, network.Id, new(member.Id), InviteRevokeCause.InviterLeft, DepartureCause.Expired);
+        }
+
+        return networks;
+    }
+}

@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using Membership.State;
+
+namespace Membership.Cluster.Tests.Processes;
+
+/// <summary>Requests that fill a state with one kind of record. A sequence ends when its kind has reached a limit of its own.</summary>
+internal static class StateFillers
+{
+    private const int Nodes = 3_000;
+
+    private static readonly NodeId First = new(1);
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+    private static readonly TokenVerifier Verifier = new(default, new(new byte[TokenMac.Length]));
+
+    /// <summary>The requests for each kind. The nodes of <see cref="Preparation"/> must exist.</summary>
+    public static IReadOnlyDictionary<RecordKind, IEnumerable<Proposal>> All { get; } = new Dictionary<RecordKind, IEnumerable<Proposal>>
+    {
+        // A state has one header and at most 100 readers.
+        [RecordKind.Header] = [],
+        [RecordKind.Reader] = [],
+        [RecordKind.Node] = InSteps(NewNodes(_ => [])),
+        [RecordKind.FormerKey] = InSteps(NewNodes(node => Count(32).Select(i => new RotateNodeKey(node, KeyOf(node.Value, i))))),
+        [RecordKind.NodeEnd] = InSteps(NewNodes(node => [new SetNodeEphemeral(node, 86_400)])),
+        [RecordKind.Network] = InSteps(Networks(ushort.MaxValue, id => [new SetNetworkPolicy { Network = id, Description = "a description" }])),
+        [RecordKind.ExprPolicy] = InSteps(Networks(ushort.MaxValue, id => [new SetExprPolicy(id, new byte[60_000])]), steps: 30),
+        [RecordKind.PreAssignment] = InSteps(
+            Networks(1_000, id => [new SetRbacPreassignments(id, [.. Count(10_000).Select(i => new PreAssignment($"User{i}", Role.Member))])]), steps: 2),
+        [RecordKind.FreedId] = InSteps(Networks(ushort.MaxValue, id => [new DeleteNetwork(id)])),
+        [RecordKind.Member] = InSteps(Networks(1_000, id => Others(id).Select(node => new SetMember(id, node, Role.Member)))),
+        [RecordKind.MemberEnd] = InSteps(
+            Networks(1_000, id => Others(id).SelectMany(node => new Mutation[] { new SetMember(id, node, Role.Admin), new SetMemberExpiry(id, node, Day) }))),
+        [RecordKind.Invite] = InSteps(Networks(100, id => Others(id).Select(node => new InviteToNetwork(id, new(id.Value), node)))),
+        [RecordKind.JoinRequest] = InSteps(Networks(290, id => Others(id).Where(node => node.Value % 3 == id.Value % 3).Select(node => new RequestJoin(node, id)))),
+        [RecordKind.JoinKey] = InSteps(Networks(1_000, id => Count(1_000).Select(i => new CreateJoinKey(id, i, Verifier) { Expiry = Day, Tags = ["guest"] }))),
+        [RecordKind.ValueDeclaration] = InSteps(Count(10_000).Select(i => new DeclareValue(new(LongName(i)) { Quiet = true }))),
+        [RecordKind.Value] = InSteps(Count(int.MaxValue).Select(i => new SetValue(Scope.Cluster, $"value-{i}", "content"))),
+        [RecordKind.ValueEvent] = InSteps(Count(70_000).Select(i => new SetValue(Scope.Cluster, LongName(0), $"{i}"))),
+        [RecordKind.Audit] = InSteps(Networks(1, id => Count(70_000).Select(i => new SetMemberTags(id, First, LongTags(i))))),
+        [RecordKind.Session] = Count(int.MaxValue).Select(i => Renewal(new(1_000 + i, 1))),
+        [RecordKind.Outcome] = Count(int.MaxValue).Select(i => Renewal(new(1_000 + (i / 1_000), 1 + (i % 1_000)))),
+        [RecordKind.KeyedOutcome] = Count(int.MaxValue).Select(i => Renewal(RequestId.ForKey($"{i}"))),
+    };
+
+    public static IEnumerable<Proposal> Preparation => InSteps(Count(Nodes).Select(i => new RegisterNode(KeyOf(i, 0))), client: 1);
+
+    /// <summary>Large values, which fill the room that a kind has left.</summary>
+    public static IEnumerable<Proposal> Rest =>
+        InSteps(Count(int.MaxValue).Select(i => new SetValue(Scope.Cluster, $"large-{i}", ValueContent.FromBytes(Noise(16_000)))), steps: 60, client: 3);
+
+    private static IEnumerable<uint> Count(int count) => Enumerable.Range(1, count).Select(i => (uint)i);
+
+    private static PublicKey KeyOf(uint node, uint version) => new([.. BitConverter.GetBytes(node), .. BitConverter.GetBytes(version), .. new byte[24]]);
+
+    private static byte[] Noise(int length) => System.Security.Cryptography.RandomNumberGenerator.GetBytes(length);
+
+    private static string LongName(uint i) => $"{i}".PadLeft(128, 'n');
+
+    private static ImmutableArray<string> LongTags(uint i) => [.. Count(10).Select(tag => $"{i}-{tag}".PadLeft(32, 't'))];
+
+    private static IEnumerable<NodeId> Others(NetworkId network) => Count(Nodes).Where(i => i != network.Value).Select(i => new NodeId(i));
+
+    private static IEnumerable<Mutation> NewNodes(Func<NodeId, IEnumerable<Mutation>> more) =>
+        Count(1_000_000).SelectMany(i => more(new(Nodes + i)).Prepend(new RegisterNode(KeyOf(Nodes + i, 0))));
+
+    private static IEnumerable<Mutation> Networks(int count, Func<NetworkId, IEnumerable<Mutation>> more) => Count(count).SelectMany(i => more(new((ushort)i))
+        .Prepend(new CreateNetwork { Creator = new(uint.Min(i, Nodes)), Name = $"network-{i}", Enterprise = true, JoinRule = JoinRule.Approval }));
+
+    private static Proposal Renewal(RequestId id) => new(id, default, Actor.Admin(), new RenewNode(First));
+
+    private static IEnumerable<Proposal> InSteps(IEnumerable<Mutation> mutations, int steps = 1_000, ulong client = 2) => mutations.Chunk(steps).Select(
+        (chunk, i) => new Proposal(new(client, (ulong)i + 1), default, Actor.Admin(), new RunTransaction([.. chunk.Select(step => new TransactionStep(step))]))
+        {
+            Settled = (ulong)i,
+        });
+}

@@ -1,0 +1,137 @@
+using Membership.State;
+using Membership.Testing.Rules;
+using Xunit;
+
+namespace Membership.Tests.State;
+
+/// <summary>A full state refuses to grow, and keeps serving everything else.</summary>
+public sealed class StateRoomTests
+{
+    private const long Limit = 64 * 1024;
+
+    private static readonly NetworkId Ops = new(1);
+    private static readonly NodeId Owner = new(1);
+    private static readonly NodeId Guest = new(2);
+    private static readonly NodeId Outsider = new(3);
+    private static readonly string Kilobyte = new('x', 1024);
+
+    private readonly LocalState _local = new(new() { AuditBytesKept = 4096 });
+
+    public StateRoomTests()
+    {
+        _local.Register(3);
+        _local.Change(
+            new CreateNetwork { Creator = Owner, Name = "ops", Enterprise = true }, new JoinNetwork(Guest, Ops), new SetNodeEphemeral(Guest, 60),
+            new DeclareValue(new("note") { Writers = ValueAccess.Holder }), new DeclareValue(new("more") { Writers = ValueAccess.Holder }));
+    }
+
+    private long Bytes => StateSummary.Of(_local.State).Bytes;
+
+    [Theory]
+    [InlineData(Limit)]
+    [InlineData(Limit / 4)]
+    public void Only_growth_is_refused_also_far_above_a_lowered_limit(long limit)
+    {
+        _local.SetLimit(Limit);
+        Assert.Equal(Code.StateFull, FillUntil(long.MaxValue));
+        Assert.InRange(Bytes, Limit, Limit + 2048);
+        _local.SetLimit(limit);
+        _local.Restart();
+
+        Assert.Equal(Code.StateFull, _local.Send(new JoinNetwork(Outsider, Ops)).Code);
+        Assert.Equal(Code.StateFull, _local.Send(new RunTransaction([new KickMember(Ops, Guest), new JoinNetwork(Outsider, Ops)])).Code);
+        Assert.Equal(Code.Ok, _local.Send(new RenewNode(Guest), Actor.ForNode(Guest)).Code);
+        _local.Register(1);
+        _local.Change(
+            new SetValue(Scope.Cluster, "v0", Kilobyte.Replace('x', 'y')), new SetMemberExpiry(Ops, Guest, TimeSpan.FromHours(1)),
+            new DeclareValue(new("subscription.new") { Quiet = true }), new SetValue(Scope.Cluster, "subscription.new", "00000000000000000001"),
+            new KickMember(Ops, Guest), new RemoveValue(Scope.Cluster, "v0"), new DeleteNetwork(Ops), new DeregisterNode(Guest));
+    }
+
+    [Fact]
+    public void A_refused_request_succeeds_when_there_is_room_again()
+    {
+        _local.SetLimit(Limit);
+        FillUntil(long.MaxValue);
+        var join = new Proposal(RequestId.ForKey("join"), default, Actor.Admin(), new JoinNetwork(Outsider, Ops));
+        Assert.Equal(Code.StateFull, _local.Send(join).Code);
+
+        _local.Change(new RemoveValue(Scope.Cluster, "v0"), new RemoveValue(Scope.Cluster, "v1"));
+
+        Assert.Equal(Code.Ok, _local.Send(join).Code);
+    }
+
+    [Fact]
+    public void Nodes_leave_the_last_eighth_to_admins()
+    {
+        _local.SetLimit(Limit);
+        FillUntil(Limit - (Limit / 8));
+
+        Assert.Equal(Code.StateFull, _local.Send(new JoinNetwork(Outsider, Ops), Actor.ForNode(Outsider)).Code);
+        _local.Change(new JoinNetwork(Outsider, Ops));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_flood_of_outcomes_is_bounded_and_leaves_room_for_removals(bool hasKeys)
+    {
+        _local.SetLimit(Limit);
+        var codes = Enumerable.Range(2, 500).Select(i => hasKeys ? RequestId.ForKey($"{i}") : new((ulong)i, 1))
+            .Select(id => _local.Send(new Proposal(id, default, Actor.Admin(), new RenewNode(Guest))).Code).ToList();
+
+        Assert.Equal([Code.Ok, Code.Overloaded], codes.Distinct());
+        Assert.InRange(Bytes, Limit / 2, Limit + (Limit / 4));
+        _local.Change(new RenewNode(Guest));
+        Assert.Equal(Code.Ok, _local.Send(new Proposal(RequestId.ForKey("kick"), default, Actor.Admin(), new KickMember(Ops, Guest))).Code);
+        _local.Pass(5 * 60_000);
+        Assert.InRange(Bytes, 0, Limit / 3);
+    }
+
+    [Fact]
+    public void Each_caller_has_a_share_of_the_values()
+    {
+        _local.SetLimit(Limit, callerBytesMax: 2500);
+        Code Set(NodeId node, Scope scope, string name) => _local.Send(new SetValue(scope, name, Kilobyte), Actor.ForNode(node)).Code;
+        Assert.Equal((Code.Ok, Code.Ok), (Set(Guest, Guest, "note"), Set(Guest, Scope.Of(Ops, Guest), "note")));
+        _local.Restart();
+
+        Assert.Equal(Code.ValuesFull, Set(Guest, Guest, "more"));
+        Assert.Equal(Code.Ok, Set(Owner, Scope.Of(Ops, Guest), "more"));
+        _local.Change(new SetValue(Guest, "large", Kilobyte + Kilobyte + Kilobyte), new LeaveNetwork(Guest, Ops));
+        Assert.Equal(Code.Ok, Set(Guest, Guest, "more"));
+    }
+
+    [Fact]
+    public void A_declaration_restricts_the_kinds_of_scope()
+    {
+        var declaration = new ValueDeclaration("note") { Writers = ValueAccess.Holder, Scopes = ScopeKinds.Node | ScopeKinds.Cluster };
+        _local.Change(new DeclareValue(declaration));
+        _local.Restart();
+
+        Scope[] scopes = [Scope.Cluster, Guest, Ops, Scope.Of(Ops, Guest)];
+        Assert.Equal([Code.Ok, Code.Ok, Code.NotAuthorized, Code.NotAuthorized], scopes.Select(scope => _local.Send(new SetValue(scope, "note", "text")).Code));
+        Assert.Equal(Code.InvalidArgument, new LocalState(version: 8).Send(new DeclareValue(declaration)).Code);
+    }
+
+    [Fact]
+    public void The_audit_trail_has_at_most_a_quarter_of_the_limit()
+    {
+        _local.SetLimit(Limit);
+        _local.Change(Enumerable.Range(0, 200).Select(i => new SetTaskExec(Guest, i % 2 == 0) { AuditReason = new('r', 256) }));
+        _local.Restart();
+
+        Assert.InRange(_local.State.Tables.Audit.Bytes, (Limit / 4) - 512, Limit / 4);
+        Assert.NotEmpty(_local.State.Members(Ops));
+    }
+
+    private Code FillUntil(long bytes)
+    {
+        for (var i = 0; Bytes < bytes; i++)
+        {
+            if (_local.Send(new SetValue(Scope.Cluster, $"v{i}", Kilobyte)) is { IsOk: false } refused) return refused.Code;
+        }
+
+        return Code.Ok;
+    }
+}
