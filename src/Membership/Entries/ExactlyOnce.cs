@@ -33,6 +33,7 @@ internal static class ExactlyOnce
         var code = CheckFreshness(c, header);
         if (code == Code.Ok && (!ActorGate.IsCurrent(c) || mutation?.HasStaleProof(c) is true)) code = Code.StaleCredential;
         if (code == Code.Ok && hasKey) return IdempotencyKeys.MakeRoom(c, key) is var room and not Code.Ok ? new Outcome(room, c.Revision) : null;
+        if (code == Code.Ok && !HasRoomInShare(c, key, session, header.Settled)) code = Code.TooManyUnsettled;
         if (code == Code.Ok) code = session is null ? MakeRoom(c, key, mutation) : CheckUnsettled(c, session, header.Settled);
         if (code != Code.Ok) return new Outcome(code, c.Revision);
 
@@ -57,6 +58,7 @@ internal static class ExactlyOnce
         var session = c.State.UseSession(key, admitted);
         c.State.AddOutcome(key, session, header.RequestId.Sequence, stored);
         c.State.RaiseFloor(session, header.Settled + 1 ?? 0);
+        c.State.CountOutcomes(key, session);
         session.LastUse = c.State.SessionNow;
         session.LastUseRevision = c.Revision;
         if (header.IssuedAtMs is not { } issuedAt) return;
@@ -113,6 +115,19 @@ internal static class ExactlyOnce
         if (issuedAt < c.Now - c.Limits.FreshnessBehindMs) return Code.RequestExpired;
         if (issuedAt > c.Now + c.Limits.FreshnessAheadMs) return Code.RequestFromFuture;
         return ToSessionTime(c, issuedAt) > c.State.Header.SessionFloorTime ? Code.Ok : Code.RequestExpired;
+    }
+
+    // Step (4): checks the outcomes in all sessions of the actor. The outcomes that this request settles do not count.
+    private static bool HasRoomInShare(MutationContext c, in SessionKey key, Session? session, ulong? settled)
+    {
+        if (!key.HasShare || c.State.Header.StateVersion < StateVersions.Repetitions) return true;
+        var held = OutcomeShares.AmountOf(c.State.Tables.Shares.InSessions, key.Caller);
+        if (held >= c.Limits.ActorOutcomesMax && session is not null && settled is { } last)
+        {
+            foreach (var (_, outcome) in session.Outcomes.Between(0, last + 1)) held -= outcome.Weight;
+        }
+
+        return held < c.Limits.ActorOutcomesMax;
     }
 
     // Step (4) for an existing session: checks the number of unsettled outcomes.

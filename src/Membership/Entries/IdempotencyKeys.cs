@@ -7,6 +7,12 @@ namespace Membership.Entries;
 /// <remarks>Source: command specification, section 5.</remarks>
 internal static class IdempotencyKeys
 {
+    // These numbers bound the work of one request. The first is above the weight of the largest transaction.
+    private const int RemovedForOneMax = 128;
+    private const int HoldersExaminedMax = 16;
+
+    private static SessionKey Admins => SessionKey.First(ActorKind.Admin);
+
     /// <summary>Returns true when the request has a key. Before state version 5, such a request uses an ordinary session.</summary>
     public static bool AreUsedBy(Draft state, in ProposalHeader header) => header.RequestId.IsOfKey && state.Header.StateVersion >= StateVersions.Transactions;
 
@@ -25,6 +31,7 @@ internal static class IdempotencyKeys
     public static Code MakeRoom(MutationContext c, in SessionKey key)
     {
         RemoveOld(c.State, max: 2);
+        if (c.State.Header.StateVersion >= StateVersions.Repetitions) return MakeRoomInShare(c.State, key);
         var keyed = c.State.Tables.KeyedOutcomes;
         if (key.Kind != ActorKind.Admin && ExactlyOnce.CountOfActor(keyed, key) >= ExactlyOnce.LimitOf(c.Limits, key.Kind)) return Code.TooManySessions;
         return keyed.Count < c.Limits.SessionsMax ? Code.Ok : Code.Overloaded;
@@ -39,16 +46,66 @@ internal static class IdempotencyKeys
     /// <summary>Removes up to <paramref name="max"/> keys that have reached their lifetime, or that exceed the number of kept keys.</summary>
     public static void RemoveOld(Draft state, int max)
     {
-        var limits = state.Limits;
-        while (max-- > 0 && state.Tables.KeyedByUse.TryGetFirst(out var oldest))
-        {
-            state.Tables.KeyedOutcomes.TryGetValue(oldest.Value, out var keyed);
-            var isCrowded = state.Tables.KeyedWeight > limits.IdempotencyKeysKept || StateRoom.IsShortForKeys(state);
+        while (max-- > 0 && FindEnded(state) is { } key) Remove(state, key);
+    }
 
-            // Even in a crowded state, a key stays until no copy of its request is fresh.
-            var lifetime = isCrowded ? limits.SessionTtlMs + limits.FreshnessAheadMs : limits.IdempotencyKeyTtlMs;
-            if (state.SessionNow - keyed.LastUse <= lifetime) return;
-            state.RemoveKeyedOutcome(oldest.Value, keyed);
+    // A caller at its limit gives up its own oldest keys. No caller needs the room of admins, and admins do not need the room of others.
+    private static Code MakeRoomInShare(Draft state, in SessionKey key)
+    {
+        var (limits, ofAdmins) = (state.Limits, ExactlyOnce.CountOfActor(state.Tables.KeyedOutcomes, Admins));
+        if (key.Kind == ActorKind.Admin) return ofAdmins < limits.SessionsMax ? Code.Ok : Code.Overloaded;
+        for (var removed = 0; AmountOf(state, key) >= ExactlyOnce.LimitOf(limits, key.Kind); removed++)
+        {
+            if (removed == RemovedForOneMax || FindSpare(state, key.Caller) is not { } oldest) return Code.TooManySessions;
+            Remove(state, oldest);
         }
+
+        return state.Tables.KeyedOutcomes.Count - ofAdmins < limits.SessionsMax ? Code.Ok : Code.Overloaded;
+    }
+
+    private static SessionKey? FindEnded(Draft state)
+    {
+        if (!state.Tables.KeyedByUse.TryGetFirst(out var oldest)) return null;
+        var (limits, age) = (state.Limits, AgeOf(state, oldest.Value));
+        var isCrowded = state.Tables.KeyedWeight > StateRoom.KeysKept(state);
+        if (state.Header.StateVersion < StateVersions.Repetitions) return age > (isCrowded ? AgeMin(limits) : limits.IdempotencyKeyTtlMs) ? oldest.Value : null;
+        return age > limits.IdempotencyKeyTtlMs ? oldest.Value : isCrowded && age > AgeMin(limits) ? FindSurplus(state) : null;
+    }
+
+    // Among nodes and tokens, the callers with the most keys lose theirs first. A caller with no more than an equal part loses none.
+    private static SessionKey? FindSurplus(Draft state)
+    {
+        var (kept, ofAdmins) = (StateRoom.KeysKept(state), AmountOf(state, Admins));
+        if (ofAdmins > kept && FindSpare(state, Admins.Caller) is { } own) return own;
+        if (state.Tables.KeyedWeight - ofAdmins <= kept) return null;
+
+        var (holders, examined) = (state.Tables.Shares.KeyHolders, 0);
+        foreach (var ((negated, caller), _) in holders)
+        {
+            if (examined++ == HoldersExaminedMax || -negated * holders.Count <= kept) break;
+            if (FindSpare(state, caller) is { } spare) return spare;
+        }
+
+        return null;
+    }
+
+    // Returns the oldest key of a caller, if this key may end early.
+    private static SessionKey? FindSpare(Draft state, ulong caller)
+    {
+        var keys = state.Tables.Shares.KeysByUse.Between((caller, 0), (caller + 1, 0)).GetEnumerator();
+        return keys.MoveNext() && state.Tables.KeyedByUse.TryGetValue(keys.Current.Key.Revision, out var key) && AgeOf(state, key) > AgeMin(state.Limits) ? key : null;
+    }
+
+    // A key stays at least until no copy of its request is fresh.
+    private static long AgeMin(Limits limits) => limits.SessionTtlMs + limits.FreshnessAheadMs;
+
+    private static long AgeOf(Draft state, in SessionKey key) => state.Tables.KeyedOutcomes.TryGetValue(key, out var keyed) ? state.SessionNow - keyed.LastUse : 0;
+
+    private static long AmountOf(Draft state, in SessionKey key) => OutcomeShares.AmountOf(state.Tables.Shares.InKeys, key.Caller);
+
+    private static void Remove(Draft state, in SessionKey key)
+    {
+        state.Tables.KeyedOutcomes.TryGetValue(key, out var keyed);
+        state.RemoveKeyedOutcome(key, keyed);
     }
 }

@@ -35,7 +35,7 @@ internal static class StateRoom
         if (need == Need.Growth && bytes >= (c.Actor.IsAdmin ? max : max - 2 * part)) return Code.StateFull;
 
         // Keys stay for minutes, so they must not take the room of records.
-        if (need > Need.Removal && header.RequestId.IsOfKey && c.State.Tables.KeyedBytes >= max / 2) return Code.Overloaded;
+        if (need > Need.Removal && header.RequestId.IsOfKey && c.State.Tables.KeyedBytes >= (c.Actor.IsAdmin ? 8 : 6) * part) return Code.Overloaded;
 
         // The reserve lies above the size that the state had when it got its limit, which can be more than the limit.
         var parts = (need == Need.Removal ? 3 : 1) + (c.Actor.IsAdmin ? 1 : 0);
@@ -43,9 +43,11 @@ internal static class StateRoom
         return need > Need.Outcome ? Code.StateFull : FreesItsRoom(header, mutation, session) ? Code.Ok : Code.Overloaded;
     }
 
-    /// <summary>Returns true when old idempotency keys must end early, because they take a quarter of the state's limit or because the state is full.</summary>
-    public static bool IsShortForKeys(Draft state) =>
-        state.Header.Limit.BytesMax is > 0 and var max && (state.Tables.KeyedBytes > max / 4 || state.Tables.Bytes >= max);
+    /// <summary>Returns the number of idempotency keys of admins, and of all other callers, above which the oldest ones end early.</summary>
+    /// <remarks>In a full state, keys must not occupy the reserve for a day.</remarks>
+    public static long KeysKept(Draft state) => state.Header.Limit.BytesMax is > 0 and var max
+        ? Math.Min(state.Limits.IdempotencyKeysKept, max / (state.Tables.Bytes < max ? 8 : 64) / RecordBytes.IdempotencyKey)
+        : state.Limits.IdempotencyKeysKept;
 
     private static bool FreesItsRoom(in ProposalHeader header, Mutation? mutation, Session? session) =>
         mutation is not RunTransaction { Steps.Length: > 1 } && !header.RequestId.IsOfKey

@@ -127,6 +127,12 @@ public sealed record Limits
     /// <summary>The maximum number of unsettled outcomes in one session.</summary>
     public int OutcomesMax { get; init; } = 1_024;
 
+    /// <summary>
+    /// The maximum number of unsettled outcomes in all sessions of one node, and of one network's admin token. Each ten steps of a transaction count as a further
+    /// outcome. Applies since state version 9.
+    /// </summary>
+    public int ActorOutcomesMax { get; init; } = 65_536;
+
     /// <summary>The lifetime of a session, in ms. It starts at the last use of the session, or at its newest signature if that is later.</summary>
     public long SessionTtlMs { get; init; } = 180_000;
 
@@ -180,7 +186,10 @@ public sealed record Limits
     /// <summary>The time for which the outcome of a request with an idempotency key is kept after its last use, in ms of session time: 24 hours.</summary>
     public long IdempotencyKeyTtlMs { get; init; } = 24L * 3600 * 1000;
 
-    /// <summary>The number of idempotency keys above which the oldest ones end early, but not before the age of four minutes.</summary>
+    /// <summary>
+    /// The number of idempotency keys above which old ones end early, but not before the age of four minutes. Since state version 9, the keys of admins and those
+    /// of all other callers are counted separately.
+    /// </summary>
     public int IdempotencyKeysKept { get; init; } = 262_144;
 
     /// <summary>The maximum number of readers of a cluster.</summary>

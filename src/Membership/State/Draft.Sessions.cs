@@ -31,7 +31,7 @@ internal sealed partial class Draft
     public Session PutSession(in SessionKey key, Session session)
     {
         if (TryGetSession(key, out var old)) RemoveSession(key, old);
-        return UseSession(key, new(owner: null, session) { Outcomes = default });
+        return UseSession(key, new(owner: null, session) { Outcomes = default, Weight = 0, CountedWeight = 0 });
     }
 
     /// <summary>Adds an outcome to a session that <see cref="UseSession"/> returned.</summary>
@@ -40,6 +40,14 @@ internal sealed partial class Draft
         var held = outcome with { Hash = _hasher.Hash(key, sequence, outcome) };
         Add(new RecordMeasure(held.Hash, RecordBytes.Of(held)));
         session.Outcomes = session.Outcomes.Set(sequence, held, _mark);
+        session.Weight += held.Weight;
+    }
+
+    /// <summary>Updates the share of the session's actor. Most requests add one outcome and settle another one, which changes nothing here.</summary>
+    public void CountOutcomes(in SessionKey key, Session session)
+    {
+        Tables.Shares.CountInSessions(key, session.Weight - session.CountedWeight, _mark);
+        session.CountedWeight = session.Weight;
     }
 
     /// <summary>Raises the lowest unsettled sequence of a session that <see cref="UseSession"/> returned. Drops the outcomes with lower sequences.</summary>
@@ -51,6 +59,7 @@ internal sealed partial class Draft
         {
             Subtract(new RecordMeasure(first.Value.Hash, RecordBytes.Of(first.Value)));
             session.Outcomes = session.Outcomes.Remove(first.Key, _mark);
+            session.Weight -= first.Value.Weight;
         }
     }
 
@@ -60,6 +69,7 @@ internal sealed partial class Draft
         foreach (var (_, outcome) in session.Outcomes) Subtract(new RecordMeasure(outcome.Hash, RecordBytes.Of(outcome)));
         RemoveFromIndexes(session);
         Tables.Sessions = Tables.Sessions.Remove(key, _mark);
+        Tables.Shares.CountInSessions(key, -session.CountedWeight, _mark);
     }
 
     /// <summary>Adds or replaces the outcome of an idempotency key.</summary>
@@ -70,6 +80,7 @@ internal sealed partial class Draft
         Tables.KeyedOutcomes = Tables.KeyedOutcomes.Set(key, keyed, _mark);
         Tables.KeyedByUse = Tables.KeyedByUse.Set(keyed.LastUseRevision, key, _mark);
         Tables.KeyedWeight += keyed.Weight;
+        Tables.Shares.AddKey(key, keyed, _mark);
     }
 
     public void RemoveKeyedOutcome(in SessionKey key, in KeyedOutcome keyed)
@@ -78,6 +89,7 @@ internal sealed partial class Draft
         Tables.KeyedOutcomes = Tables.KeyedOutcomes.Remove(key, _mark);
         Tables.KeyedByUse = Tables.KeyedByUse.Remove(keyed.LastUseRevision, _mark);
         Tables.KeyedWeight -= keyed.Weight;
+        Tables.Shares.RemoveKey(key, keyed, _mark);
     }
 
     /// <summary>Updates the indexes and the digest for all used sessions. Must be called before anything reads the session indexes.</summary>
@@ -86,6 +98,7 @@ internal sealed partial class Draft
         foreach (var (key, session) in _usedSessions)
         {
             RemoveFromIndexes(session);
+            CountOutcomes(key, session);
             var entry = new SessionIndexEntry(
                 new(session.ExpiresAfter(_limits), session.LastUseRevision), _hasher.Hash(key, session));
             Add(entry.Hash);

@@ -232,6 +232,10 @@ public static partial class Invariants
             RequireSame(_t.SessionsByUse, r.SessionsByUse, "sessions by use");
             RequireSame(_t.SessionsByExpiry, r.SessionsByExpiry, "sessions by expiry");
             RequireSame(_t.KeyedByUse, r.KeyedByUse, "idempotency keys by use");
+            RequireSame(_t.Shares.InSessions, r.Shares.InSessions, "outcomes in the sessions of each caller");
+            RequireSame(_t.Shares.InKeys, r.Shares.InKeys, "outcomes in the idempotency keys of each caller");
+            RequireSame(_t.Shares.KeyHolders, r.Shares.KeyHolders, "callers with idempotency keys");
+            RequireSame(_t.Shares.KeysByUse, r.Shares.KeysByUse, "idempotency keys by caller");
             Require(_t.KeyedWeight == r.KeyedWeight, "I9: the weight of the idempotency keys does not match their outcomes");
             Require(_t.Bytes == r.Bytes, "I9: the size of the state does not match the records");
             CheckDerivedValues(r.Values);

@@ -24,6 +24,7 @@ internal sealed class Session
         LastUseRevision = other.LastUseRevision;
         GreatestIssuedAt = other.GreatestIssuedAt;
         Outcomes = other.Outcomes;
+        (Weight, CountedWeight) = (other.Weight, other.CountedWeight);
     }
 
     /// <summary>The lowest sequence that the client has not settled; 0 when it has settled none.</summary>
@@ -40,6 +41,12 @@ internal sealed class Session
 
     /// <summary>The outcomes by sequence, all of them unsettled.</summary>
     public OrderedMap<ulong, StoredOutcome> Outcomes { get; set; }
+
+    /// <summary>The sum of <see cref="StoredOutcome.Weight"/> over all outcomes.</summary>
+    public int Weight { get; set; }
+
+    /// <summary>The weight that <see cref="OutcomeShares"/> has for this session.</summary>
+    public int CountedWeight { get; set; }
 
     /// <summary>The current entry in the indexes and the digest; null when the session is not in them.</summary>
     public SessionIndexEntry? IndexEntry { get; set; }
@@ -68,6 +75,9 @@ internal readonly record struct StoredOutcome(Fingerprint Content, ulong Revisio
     /// <inheritdoc cref="Outcome.Transaction"/>
     public TransactionOutcome? Transaction { get; init; }
 
+    /// <summary>The number of outcomes for which this one counts. The results of ten steps need about as much memory as a key.</summary>
+    public int Weight => 1 + ((Transaction?.Steps.Length ?? 0) / 10);
+
     /// <summary>Returns the answer to a repetition of the request.</summary>
     public Outcome ToRepeated() => new(Code, Revision, Results, Repeated: true) { Transaction = Transaction };
 }
@@ -78,8 +88,8 @@ internal readonly record struct StoredOutcome(Fingerprint Content, ulong Revisio
 /// <param name="LastUseRevision">The revision of that request. Unique among keys.</param>
 internal readonly record struct KeyedOutcome(StoredOutcome Outcome, long LastUse, ulong LastUseRevision)
 {
-    /// <summary>The number of keys for which this one counts. The results of ten steps need about as much memory as a key.</summary>
-    public int Weight => 1 + ((Outcome.Transaction?.Steps.Length ?? 0) / 10);
+    /// <inheritdoc cref="StoredOutcome.Weight"/>
+    public int Weight => Outcome.Weight;
 }
 
 /// <summary>
@@ -88,6 +98,12 @@ internal readonly record struct KeyedOutcome(StoredOutcome Outcome, long LastUse
 /// </summary>
 internal readonly record struct SessionKey(ActorKind Kind, uint Id, PublicKey PublicKey, ulong Client) : IComparable<SessionKey>
 {
+    /// <summary>A number for the actor. All admin tokens have one number, and all registering keys another one.</summary>
+    public ulong Caller => (ulong)Kind << 32 | Id;
+
+    /// <summary>True when the outcomes in all sessions of the actor have a common limit.</summary>
+    public bool HasShare => Kind is ActorKind.Node or ActorKind.NetworkAdmin;
+
     public static SessionKey Of(Actor actor, ulong client) => new(
         actor.Kind,
         actor.Kind is ActorKind.Node or ActorKind.NetworkAdmin ? actor.Id : 0,

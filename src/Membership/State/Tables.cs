@@ -80,6 +80,8 @@ internal struct Tables
     /// <summary>The size of the state without the two trails, which have limits of their own.</summary>
     public readonly long Bytes =>
         RecordBytes + KeyedBytes + ((long)Sessions.Count * State.RecordBytes.Session) + ((long)Ends.MembersByEnd.Count * State.RecordBytes.ExpiringMember);
+
+    public OutcomeShares Shares;
 }
 
 /// <summary>The values of the state that are not in a map. Revision, session time and id counters never decrease (invariant I10).</summary>

@@ -55,7 +55,7 @@ internal static class Logs
             NetworkJoinRequestsMax = 2,
             CertificateLifetimeMaxS = 300,
         }
-        select isTight ? limits with { SessionsMax = 10, AdminSessionsMax = 3, ActorSessionsMax = 2, KeySessionsMax = 2, OutcomesMax = 4 } : limits;
+        select isTight ? limits with { SessionsMax = 10, AdminSessionsMax = 3, ActorSessionsMax = 2, KeySessionsMax = 2, OutcomesMax = 4, ActorOutcomesMax = 5 } : limits;
 
     // Expired records still count for some limits until the sweep removes them, so these logs have the limits of production for all others.
     private static readonly Limits SlowSweep = new()

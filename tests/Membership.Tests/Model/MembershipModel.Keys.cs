@@ -35,7 +35,8 @@ internal sealed partial class MembershipModel
 
     private Outcome? MakeRoomForKey(ModelSessionOwner owner)
     {
-        RemoveEndedKeys();
+        RemoveEndedKeys(max: 2);
+        if (Version >= 9) return MakeRoomInShare(owner);
         if (owner.Kind != ActorKind.Admin && Keys.Count(key => key.Owner.SharesBoundWith(owner)) >= BoundOf(owner))
             return Refused(Code.TooManySessions, "keys");
         return Keys.Count >= Limits.SessionsMax ? Refused(Code.Overloaded, "keys") : null;
@@ -47,17 +48,43 @@ internal sealed partial class MembershipModel
         if (proposal.IssuedAt is not null) (_lastSigned, _hasSigned) = ((Time, SessionTime), true);
     }
 
-    private static int WeightOf(ModelKey key) => 1 + ((key.Stored.Outcome.Transaction?.Steps.Length ?? 0) / 10);
-
-    private void RemoveEndedKeys()
+    private Outcome? MakeRoomInShare(ModelSessionOwner owner)
     {
-        while (Keys is [var oldest, ..])
+        var isAdmin = owner.Kind == ActorKind.Admin;
+        while (!isAdmin && Keys.FindAll(key => key.Owner.SharesBoundWith(owner)) is var own && own.Sum(WeightOf) >= BoundOf(owner))
         {
-            var age = SessionTime - oldest.LastUse;
-            if (age > Limits.IdempotencyKeyTtlMs) Hits.Add("session", "key gone by age");
-            else if (age > CrowdedKeyLifeMs && Keys.Sum(WeightOf) > Limits.IdempotencyKeysKept) Hits.Add("session", "key crowded out");
-            else return;
-            Keys.RemoveAt(0);
+            if (!MayEndEarly(own[0])) return Refused(Code.TooManySessions, "keys");
+            Keys.Remove(own[0]);
         }
+
+        return Keys.Count(key => key.Owner.Kind == ActorKind.Admin == isAdmin) >= Limits.SessionsMax ? Refused(Code.Overloaded, "keys") : null;
+    }
+
+    private static int WeightOf(ModelKey key) => WeightOf(key.Stored);
+
+    private static int WeightOf(ModelOutcome stored) => 1 + ((stored.Outcome.Transaction?.Steps.Length ?? 0) / 10);
+
+    private bool MayEndEarly(ModelKey key) => SessionTime - key.LastUse > CrowdedKeyLifeMs;
+
+    private void RemoveEndedKeys(int max = int.MaxValue)
+    {
+        while (max-- > 0 && Keys is [var oldest, ..])
+        {
+            var isAged = SessionTime - oldest.LastUse > Limits.IdempotencyKeyTtlMs;
+            if ((isAged ? oldest : Surplus().FirstOrDefault(MayEndEarly)) is not { } ended) return;
+            Hits.Add("session", isAged ? "key gone by age" : "key crowded out");
+            Keys.Remove(ended);
+        }
+    }
+
+    /// <summary>The keys that end early once they are old enough, in this order.</summary>
+    private IEnumerable<ModelKey> Surplus()
+    {
+        var kept = Limits.IdempotencyKeysKept;
+        if (Version < 9) return Keys.Sum(WeightOf) > kept ? Keys.Take(1) : [];
+        var (ofAdmins, ofOthers) = (Keys.FindAll(key => key.Owner.Kind == ActorKind.Admin), Keys.FindAll(key => key.Owner.Kind != ActorKind.Admin));
+        var callers = ofOthers.GroupBy(key => (key.Owner.Kind, key.Owner.Id)).OrderByDescending(own => own.Sum(WeightOf)).ThenBy(own => own.Key).ToList();
+        var heaviest = callers.Take(16).Where(own => own.Sum(WeightOf) * callers.Count > kept).Select(own => own.First());
+        return [.. ofAdmins.Sum(WeightOf) > kept ? ofAdmins.Take(1) : [], .. ofOthers.Sum(WeightOf) > kept ? heaviest : []];
     }
 }

@@ -34,6 +34,10 @@ internal sealed partial class MembershipModel
         {
             if (MakeRoomForKey(owner) is { } refusal) return refusal;
         }
+        else if (HoldsItsShare(owner, proposal.Settled))
+        {
+            return Refused(Code.TooManyUnsettled);
+        }
         else if (session is null)
         {
             if (!EndsStandstill(proposal) && MakeRoom(owner) is { } refusal) return refusal;
@@ -108,6 +112,11 @@ internal sealed partial class MembershipModel
         Hits.Add("session", longestUnused.GreatestIssuedAt is null ? "pushed out, unsigned" : "pushed out, signed");
         return null;
     }
+
+    private bool HoldsItsShare(ModelSessionOwner owner, ulong? settled) => Version >= 9 && owner.Kind is ActorKind.Node or ActorKind.NetworkAdmin
+        && Sessions.Where(held => held.Owner.SharesBoundWith(owner))
+            .SelectMany(held => held.Outcomes.Where(pair => held.Owner != owner || !(pair.Key <= settled)))
+            .Sum(pair => WeightOf(pair.Value)) >= Limits.ActorOutcomesMax;
 
     private int BoundOf(ModelSessionOwner owner) => owner.Kind switch
     {

@@ -60,6 +60,7 @@ public sealed class LimitsTests
             DeclarationsMax = 10_000,
             IdempotencyKeyTtlMs = 86_400_000,
             IdempotencyKeysKept = 262_144,
+            ActorOutcomesMax = 65_536,
             ReadersMax = 100,
         },
         Limits.Production);
