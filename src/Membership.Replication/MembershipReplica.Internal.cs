@@ -31,6 +31,9 @@ public sealed partial class MembershipReplica
     /// <summary>The revision of <see cref="State"/>.</summary>
     internal ulong Revision => Serving.Store.Revision;
 
+    /// <summary>The replica's clock, in Unix ms.</summary>
+    internal long ClockMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
     /// <summary>True while this replica knows a leader.</summary>
     internal bool HasLeader => Engine.HasLeader;
 
@@ -104,11 +107,18 @@ public sealed partial class MembershipReplica
     /// <exception cref="ReplicaUnavailableException">This replica did not apply that revision in time.</exception>
     internal async ValueTask<NetworkVersion?> ReadNetworkAsync(NetworkId id, ulong revision, bool canGoElsewhere, CancellationToken token)
     {
+        await ReachAsync(revision, canGoElsewhere, token);
+        return Serving.Networks.Find(id, revision);
+    }
+
+    /// <summary>Returns when this replica has applied the revision of an outcome.</summary>
+    /// <exception cref="ReplicaUnavailableException">This replica did not apply that revision in time.</exception>
+    internal async ValueTask ReachAsync(ulong revision, bool canGoElsewhere, CancellationToken token)
+    {
         if (Serving.Networks.Revision < revision) await Engine.Reads.ApplyReportedAsync(canGoElsewhere, token);
 
         // A leader of an earlier release does not report the commit with the outcome.
         if (Serving.Networks.Revision < revision) await Engine.Reads.ConfirmAsync(canGoElsewhere, token);
-        return Serving.Networks.Find(id, revision);
     }
 
     /// <summary>Returns the next page of events for one of many watchers, see <see cref="EventDelivery.ReadAsync"/>.</summary>

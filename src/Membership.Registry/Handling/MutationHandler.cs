@@ -4,6 +4,7 @@ using Membership.Protocol.Tokens;
 using Membership.Queries;
 using Membership.Registry.Authentication;
 using Membership.Registry.Requests;
+using Membership.Registry.Throttling;
 using Membership.Replication;
 
 namespace Membership.Registry.Handling;
@@ -14,6 +15,7 @@ internal sealed class MutationHandler(
     MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, MutationLimits limits, TimeProvider time)
 {
     private readonly OutcomeAnswers _answers = new(replica, options, time);
+    private readonly WorkAdmission _work = new(replica, time);
     private readonly Func<CredentialRecords> _credentials = () => replica.Credentials;
 
     /// <summary>Watches the process for pauses.</summary>
@@ -42,6 +44,7 @@ internal sealed class MutationHandler(
         // A client that numbers its requests sends again at any time. So a refusal of such a request does not extend to later requests.
         var hasOrder = request.Call is null;
         (NodeId, RequestId)? running = null;
+        WorkTurn turn = default;
         try
         {
             if (identity.IsProven && MutationLimits.FindExcess(command, identity, source) is { } excess)
@@ -53,6 +56,8 @@ internal sealed class MutationHandler(
             var code = identity.Code;
             if (identity.IsProven)
                 code = hasOrder && source.History is { IsRejecting: true } ? Code.Overloaded : limits.TryBegin(request, identity, source, out running);
+            if (code == Code.RateLimited) await _work.DelayRefusalAsync(command, token);
+            else if (code == Code.Ok) (code, turn) = await _work.EnterAsync(request, identity.Actor!.Value, source.Work, token);
             var checksToken = identity.Actor is { Kind: ActorKind.Node } && command.ShowsJoinToken;
             if (code == Code.Ok && checksToken && !limits.JoinTokenAttempts.TryTake(identity.Actor!.Value.Node)) code = Code.RateLimited;
             if (code != Code.Ok)
@@ -65,15 +70,18 @@ internal sealed class MutationHandler(
             var change = new RequestedChange(request, command, actor, replica, secret);
             if (command.IsDryRun)
             {
-                await DryRunAsync(change, actor, writer, token);
+                await DryRunAsync(change, actor, turn.IsHeld ? source.Work : null, writer, token);
                 if (checksToken && writer.Code != Code.JoinTokenInvalid) limits.JoinTokenAttempts.GiveBack(actor.Node);
                 return identity;
             }
 
             var lane = position is null ? null : source.History?.OrderedLane(replica);
-            var proposing = ProposeAsync(change, actor, lane, token);
+
+            // A caller must not end its turn early by closing the connection.
+            var proposing = ProposeAsync(change, actor, lane, turn.IsHeld ? CancellationToken.None : token);
             position?.MarkProposed();
             var outcome = await proposing;
+            turn.End(outcome.Revision);
             if (outcome.Code == Code.StaleCredential)
             {
                 (identity, outcome) = await RetryAsync(change, position, token);
@@ -91,6 +99,7 @@ internal sealed class MutationHandler(
         }
         finally
         {
+            turn.End();
             limits.End(running);
         }
     }
@@ -105,15 +114,19 @@ internal sealed class MutationHandler(
     // must be proposed a second time. The second proposal would come after later mutations.
     private static bool MayBePipelined(Identity identity) => identity.Actor is { Kind: ActorKind.Admin or ActorKind.Node };
 
-    private async Task DryRunAsync(RequestedChange change, Actor actor, AnswerWriter writer, CancellationToken token)
+    private async Task DryRunAsync(RequestedChange change, Actor actor, WorkAccounts? accounts, AnswerWriter writer, CancellationToken token)
     {
         // The proof of a join token depends on the state, so the state must be current.
         if (change.Command.ShowsJoinToken) await replica.ConfirmForClientAsync(token);
-        var (outcome, events) = await replica.DryRunAsync(Complete(change), actor, change.Request.IssuedAt, canGoElsewhere: true, Visible, token);
+        var (outcome, events) = await replica.DryRunAsync(Complete(change), actor, change.Request.IssuedAt, canGoElsewhere: true, Finish, token);
         if (outcome.IsOk) writer.WriteDryRun(change.Request, outcome, events);
         else await _answers.WriteAsync(change, outcome, actor, writer, token);
 
-        Events.AppliedEvent[] Visible(DryRun run) => [.. run.Events.Where(new Viewer(run.After, actor, options.DirectoryAccess).MaySee)];
+        Events.AppliedEvent[] Finish(DryRun run)
+        {
+            accounts?.Charge(run.Work);
+            return [.. run.Events.Where(new Viewer(run.After, actor, options.DirectoryAccess).MaySee)];
+        }
     }
 
     // Called when the credential was replaced after its check. Checks the credential against a confirmed state, and proposes the mutation again with the same

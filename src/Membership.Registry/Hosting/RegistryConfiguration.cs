@@ -53,6 +53,8 @@ internal static class RegistryConfiguration
             ["AnonymousFrameBytesMax"] = Set((o, s) => o with { AnonymousFrameBytesMax = Number<int>(s) }),
             ["NodeMutationsPerSecond"] = Set((o, s) => o with { NodeMutationsPerSecond = Number<int>(s) }),
             ["NodeMutationsBurst"] = Set((o, s) => o with { NodeMutationsBurst = Number<int>(s) }),
+            ["CallerWorkPerSecond"] = Set((o, s) => o with { CallerWorkPerSecond = Number<int>(s) }),
+            ["CallerWorkBurst"] = Set((o, s) => o with { CallerWorkBurst = Number<int>(s) }),
             ["IdleTimeout"] = Set((o, s) => o with { IdleTimeout = Time(s) }),
             ["StallTimeout"] = Set((o, s) => o with { StallTimeout = Time(s) }),
         };

@@ -44,6 +44,8 @@ internal static class OptionRules
             $"1 to {nameof(o.FrameBytesMax)}, {o.FrameBytesMax}"),
         Unless(o.NodeMutationsPerSecond is >= 1 and <= 10_000_000, nameof(o.NodeMutationsPerSecond), o.NodeMutationsPerSecond, "1 to 10000000"),
         Unless(o.NodeMutationsBurst >= 1, nameof(o.NodeMutationsBurst), o.NodeMutationsBurst, "1 or more"),
+        Unless(o.CallerWorkPerSecond >= 1, nameof(o.CallerWorkPerSecond), o.CallerWorkPerSecond, "1 or more"),
+        Unless(o.CallerWorkBurst >= 1, nameof(o.CallerWorkBurst), o.CallerWorkBurst, "1 or more"),
         Unless(o.IdleTimeout > TimeSpan.Zero, nameof(o.IdleTimeout), o.IdleTimeout, "more than 0, such as 00:05:00"),
         Unless(o.StallTimeout > TimeSpan.Zero, nameof(o.StallTimeout), o.StallTimeout, "more than 0, such as 00:00:10"),
     }.OfType<string>();

@@ -10,6 +10,9 @@ namespace Membership.Registry.Wire;
 /// <remarks>Source of the defaults: command specification, section 7. Immutable.</remarks>
 public sealed record WireOptions
 {
+    private const int UsualMutationsPerSecond = 60;
+    private const int UsualMutationsBurst = 600;
+
     /// <summary>Creates options whose default limits follow the memory and the open files that this process may use.</summary>
     public WireOptions()
         : this(ProcessResources.Own)
@@ -90,10 +93,22 @@ public sealed record WireOptions
     public int AnonymousFrameBytesMax { get; init; } = Frame.AnonymousBytesMax;
 
     /// <summary>The average number of mutations that a node may send in a second, over all its connections to this replica. 1 to 10 million.</summary>
-    public int NodeMutationsPerSecond { get; init; } = 60;
+    public int NodeMutationsPerSecond { get; init; } = UsualMutationsPerSecond;
 
     /// <summary>The number of mutations that a node may send at once after a pause, 1 or more.</summary>
-    public int NodeMutationsBurst { get; init; } = 600;
+    public int NodeMutationsBurst { get; init; } = UsualMutationsBurst;
+
+    /// <summary>
+    /// The average work that a node or a network's admin token may cause in a second, over all replicas, 1 or more. A unit is one step, one changed record or
+    /// 8 KiB. Rejected transactions and dry runs count, too. Each of the <see cref="NodeMutationsPerSecond"/> above 60 adds four units.
+    /// </summary>
+    public int CallerWorkPerSecond { get; init; } = 250;
+
+    /// <summary>
+    /// The work that a node or a network's admin token may cause at once after a pause, 1 or more. Each mutation of <see cref="NodeMutationsBurst"/> above 600
+    /// adds four units.
+    /// </summary>
+    public int CallerWorkBurst { get; init; } = 20_000;
 
     /// <summary>
     /// The time after which an idle connection is closed. A connection is idle while it receives no complete frame and has no pending answer.
@@ -109,5 +124,13 @@ public sealed record WireOptions
     {
         var problems = OptionRules.FindProblems(this).ToArray();
         if (problems.Length > 0) throw new ArgumentException(string.Join(' ', problems));
+    }
+
+    /// <summary>Returns the limits of work in force. A host that has raised the limits of nodes keeps what it has allowed.</summary>
+    internal (int PerSecond, int Burst) GetWorkLimits()
+    {
+        return (Add(CallerWorkPerSecond, NodeMutationsPerSecond - UsualMutationsPerSecond), Add(CallerWorkBurst, NodeMutationsBurst - UsualMutationsBurst));
+
+        static int Add(int units, int mutations) => (int)Math.Min(units + (4L * Math.Max(0, mutations)), int.MaxValue);
     }
 }

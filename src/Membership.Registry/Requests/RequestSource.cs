@@ -15,6 +15,9 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
     /// <summary>Limits the mutations of each node; null for a caller within the process, which has no limit.</summary>
     internal NodeMutationRate? MutationRate { get; init; }
 
+    /// <summary>Limits the work of each node and of each network's admin token; null for a caller within the process, which has no limit.</summary>
+    internal WorkAccounts? Work { get; init; }
+
     /// <summary>Limits the connections and requests of each address; null for a caller within the process.</summary>
     internal SourceLimits? Limits { get; init; }
 

@@ -23,6 +23,9 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
     /// <summary>Limits the mutations of each node.</summary>
     public NodeMutationRate Rate { get; } = new(options.NodeMutationsPerSecond, options.NodeMutationsBurst);
 
+    /// <summary>Limits the work of each node and of each network's admin token.</summary>
+    public WorkAccounts Work { get; } = new(options.GetWorkLimits().PerSecond, options.GetWorkLimits().Burst, time);
+
     /// <summary>Limits the connections, and each source address.</summary>
     public SourceLimits Sources { get; } = new(options);
 
@@ -84,6 +87,7 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
     public void Dispose()
     {
         Rate.Dispose();
+        Work.Dispose();
         Sources.Dispose();
     }
 }

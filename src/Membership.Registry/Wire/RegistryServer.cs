@@ -48,6 +48,7 @@ public sealed class RegistryServer : IAsyncDisposable
         : this((handlers ?? throw new ArgumentNullException(nameof(handlers))).HandleAsync, handlers.Parser, options, loggers, time)
     {
         _announce = endPoint => handlers.Replica.ServeClientsAt(endPoint, options.ClientAddress);
+        Services.Limits.Work.Follow(handlers.Replica);
         var meter = handlers.Meter.Meter;
         meter.CreateObservableGauge(
             "membership.wire.connections", () => ConnectionCount, "{connection}", "Connections over TCP and HTTP, including those in a TLS handshake.");

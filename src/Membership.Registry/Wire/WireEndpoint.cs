@@ -53,6 +53,7 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         var source = new RequestSource(AddressOf(connection), isEncrypted)
         {
             MutationRate = _services.Limits.Rate,
+            Work = _services.Limits.Work,
             Limits = _services.Limits.Sources,
             History = new(),
             Signer = isEncrypted ? new() : null,

@@ -50,6 +50,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps)
         {
             MutationRate = Limits.Rate,
+            Work = Limits.Work,
             Limits = Limits.Sources,
             History = history,
         };

@@ -11,6 +11,9 @@ namespace Membership;
 /// <param name="After">The state that would follow. It shares its memory with the given state, and is valid as long as that state is.</param>
 public sealed record DryRun(Outcome Outcome, ImmutableArray<AppliedEvent> Events, MembershipState After)
 {
+    /// <inheritdoc cref="AppliedEntry.Work"/>
+    public ImmutableArray<CallerWork> Work { get; init; } = [];
+
     /// <summary>Applies a proposal without changing the state.</summary>
     /// <param name="state">The state. The method works inside <see cref="MembershipStore.Read"/>, too.</param>
     /// <param name="proposal">The proposal. With the id of an earlier request, the result is the stored outcome of that request.</param>
@@ -22,6 +25,9 @@ public sealed record DryRun(Outcome Outcome, ImmutableArray<AppliedEvent> Events
         ArgumentNullException.ThrowIfNull(proposal);
         var draft = new Draft(state);
         var applied = new EntryRun(draft).Run(new() { Batch = new(timeMs, new([proposal.Encode()])) }, term);
-        return new(applied.Outcomes[0], applied.Events.RemoveAll(static happened => happened.RequestId is null), draft.Publish(state.AppliedIndex, term));
+        return new(applied.Outcomes[0], applied.Events.RemoveAll(static happened => happened.RequestId is null), draft.Publish(state.AppliedIndex, term))
+        {
+            Work = applied.Work,
+        };
     }
 }

@@ -21,6 +21,7 @@ internal sealed class EntryRun(Draft state)
     private readonly Lookahead _lookahead = new(state);
     private readonly DecodedProposal[] _decoded = new DecodedProposal[Prefetch.KeysMax];
     private readonly ImmutableArray<AppliedEvent>.Builder _events = ImmutableArray.CreateBuilder<AppliedEvent>();
+    private readonly ImmutableArray<CallerWork>.Builder _work = ImmutableArray.CreateBuilder<CallerWork>();
 
     private Sweep Sweep => field ??= new(_context);
 
@@ -55,7 +56,7 @@ internal sealed class EntryRun(Draft state)
             for (var i = 0; i < count; i++)
             {
                 var rejection = isBehind ? RemoveExpiredBefore(_decoded[i]) : null;
-                outcomes[start + i] = Run(_decoded[i], rejection);
+                outcomes[start + i] = Run(_decoded[i], mutations[start + i].Length, rejection);
             }
         }
 
@@ -64,6 +65,7 @@ internal sealed class EntryRun(Draft state)
         return new(ImmutableCollectionsMarshal.AsImmutableArray(outcomes), _events.DrainToImmutable(), IsReadable: true)
         {
             Networks = state.TakeNetworkVersions(),
+            Work = _work.DrainToImmutable(),
         };
     }
 
@@ -131,7 +133,7 @@ internal sealed class EntryRun(Draft state)
     }
 
     // Applies one mutation: assigns its revision, performs the session checks of section 5, and then calls the mutation.
-    private Outcome Run(in DecodedProposal proposal, Outcome? rejection)
+    private Outcome Run(in DecodedProposal proposal, int bytes, Outcome? rejection)
     {
         state.Header.Revision++;
         var header = proposal.Header;
@@ -139,13 +141,27 @@ internal sealed class EntryRun(Draft state)
 
         _context.Begin(WithKeyVersion(header.Actor));
         var mutation = proposal.Mutation;
-        if (ExactlyOnce.Admit(_context, header, mutation, out var session) is { } outcome) return outcome;
+        if (ExactlyOnce.Admit(_context, header, mutation, out var session) is { } outcome)
+        {
+            // Anyone who has recorded a node's request can repeat it, but only the holder of a token can send the token.
+            if (header.Actor.Kind == ActorKind.NetworkAdmin) ReportWork(mutation, bytes, edits: default);
+            return outcome;
+        }
+
         if (StateRoom.Check(_context, header, mutation, session) is var room and not Code.Ok) return new(room, _context.Revision);
         outcome = rejection is { } known ? known with { Revision = _context.Revision } : Decide(proposal);
+        if (header.Actor.Kind is ActorKind.Node or ActorKind.NetworkAdmin) ReportWork(mutation, bytes, state.Edits);
         Leases.EndGraceIfRenewed(state);
         ExactlyOnce.Store(_context, header, session, outcome);
         if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, header.RequestId, mutation!), mutation!.AuditReason);
         return outcome;
+    }
+
+    // Most mutations of nodes are small. Their number has a limit of its own.
+    private void ReportWork(Mutation? mutation, int bytes, in EditCount edits)
+    {
+        var units = CallerWork.UnitsOf(mutation, bytes, edits);
+        if (units > 1 || _context.Actor.Kind != ActorKind.Node) _work.Add(new(_context.Actor, units, state.LeaderTime));
     }
 
     // All events of a transaction have its last revision, so no page of a watch ends between them.
@@ -158,6 +174,7 @@ internal sealed class EntryRun(Draft state)
 
     private Outcome Decide(in DecodedProposal proposal)
     {
+        state.Edits = default;
         if (proposal.Mutation is not { } mutation) return new(proposal.Fault, _context.Revision);
         if (Proposal.CheckShape(mutation) is { } fault) return fault.ToOutcome(_context.Revision);
         var code = mutation.Apply(_context);

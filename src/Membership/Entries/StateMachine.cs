@@ -40,6 +40,9 @@ public record AppliedEntry(ImmutableArray<Outcome> Outcomes, ImmutableArray<Appl
     /// The versions of the networks that the entry changed, in order. Each mutation that changes a network's record or expression policy adds one version.
     /// </summary>
     public ImmutableArray<NetworkVersion> Networks { get; init; } = [];
+
+    /// <summary>The work of the mutations of nodes and of the admin tokens of networks, in order. A node's mutation of one unit is left out.</summary>
+    public ImmutableArray<CallerWork> Work { get; init; } = [];
 }
 
 /// <summary>The new state after one log entry, and the results of the entry.</summary>

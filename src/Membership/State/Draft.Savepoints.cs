@@ -8,7 +8,10 @@ internal sealed partial class Draft
     /// <remarks>A savepoint covers neither sessions nor the two trails. They change only after a mutation has its outcome.</remarks>
     public Savepoint Save()
     {
+        // The sessions belong to earlier mutations.
+        var edits = Edits;
         IndexUsedSessions();
+        Edits = edits;
         var saved = new Savepoint(Tables, Header, _recordSum, _networkVersions.Count, _mark);
         _mark = new();
         return saved;

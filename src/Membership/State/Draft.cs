@@ -19,6 +19,8 @@ internal sealed partial class Draft
     private readonly Limits _limits;
     private readonly List<NetworkVersion> _networkVersions = [];
     private UInt128 _recordSum;
+    private int _added;
+    private int _removed;
 
     public Draft(MembershipState state)
     {
@@ -92,6 +94,13 @@ internal sealed partial class Draft
     /// <returns>False when the record leaves a gap.</returns>
     public bool TryRestoreAudit(ulong number, ulong revision, ReadOnlySpan<byte> encoded) => _audit.TryAdd(number, revision, encoded);
 
+    /// <summary>The edits since the last assignment, including those that were undone.</summary>
+    public EditCount Edits
+    {
+        get => new(_added, _removed, _hasher.HashedBytes);
+        set => (_added, _removed, _hasher.HashedBytes) = value;
+    }
+
     /// <summary>Sets the limits of the state's size.</summary>
     public void SetLimit(StateLimit limit)
     {
@@ -111,9 +120,9 @@ internal sealed partial class Draft
         Tables.RecordBytes -= record.Bytes;
     }
 
-    private void Add(UInt128 hash) => _recordSum = unchecked(_recordSum + hash);
+    private void Add(UInt128 hash) => (_recordSum, _added) = unchecked((_recordSum + hash, _added + 1));
 
-    private void Subtract(UInt128 hash) => _recordSum = unchecked(_recordSum - hash);
+    private void Subtract(UInt128 hash) => (_recordSum, _removed) = unchecked((_recordSum - hash, _removed + 1));
 
     /// <summary>Returns the network versions since the last call: one for each mutation that changed a network.</summary>
     public ImmutableArray<NetworkVersion> TakeNetworkVersions()
@@ -258,3 +267,6 @@ internal sealed partial class Draft
         Tables.KeyHolders = Tables.KeyHolders.Remove(node.PublicKey, _mark);
     }
 }
+
+/// <summary>The numbers of added and removed records, and their size. A replaced record counts as both.</summary>
+internal readonly record struct EditCount(int Added, int Removed, long Bytes);

@@ -12,6 +12,9 @@ internal sealed class RecordHasher
 {
     private readonly ArrayBufferWriter<byte> _bytes = new(256);
 
+    /// <summary>The size of the records that were hashed. The owner may reset it.</summary>
+    public long HashedBytes { get; set; }
+
     public RecordMeasure Hash(Network network)
     {
         var writer = Begin(RecordKind.Network);
@@ -163,6 +166,7 @@ internal sealed class RecordHasher
     private UInt128 End(ref FieldWriter writer)
     {
         writer.Flush();
+        HashedBytes += _bytes.WrittenCount;
         return XxHash128.HashToUInt128(_bytes.WrittenSpan);
     }
 }

@@ -21,7 +21,7 @@ public sealed class LimitTableTests(SharedReplica shared)
     private static readonly string[] NotOfPage =
     [
         nameof(Usual.UnansweredBytesMax), nameof(Usual.FrameBytesMax), nameof(Usual.AnonymousFrameBytesMax), nameof(Usual.NodeMutationsPerSecond),
-        nameof(Usual.NodeMutationsBurst), nameof(Usual.IdleTimeout),
+        nameof(Usual.NodeMutationsBurst), nameof(Usual.CallerWorkPerSecond), nameof(Usual.CallerWorkBurst), nameof(Usual.IdleTimeout),
     ];
 
     private readonly RegistryClient _client = shared.Host.Client();
@@ -67,6 +67,8 @@ public sealed class LimitTableTests(SharedReplica shared)
             nameof(Usual.AnonymousFrameBytesMax) => TryAsync(entrance, Usual with { AnonymousFrameBytesMax = 1_000 }, at => SizeIsLimitedAsync(at, 1_000, null)),
             nameof(Usual.NodeMutationsPerSecond) or nameof(Usual.NodeMutationsBurst) =>
                 TryAsync(entrance, Usual with { NodeMutationsPerSecond = 1, NodeMutationsBurst = 3 }, NodeIsSlowedAsync),
+            nameof(Usual.CallerWorkPerSecond) or nameof(Usual.CallerWorkBurst) =>
+                TryAsync(entrance, Usual with { CallerWorkPerSecond = 1, CallerWorkBurst = 100 }, TokenIsSlowedAsync),
             nameof(Usual.IdleTimeout) => TryAsync(entrance, Usual with { IdleTimeout = Short }, HalfRequestEndsAsync),
             nameof(Usual.StallTimeout) => TryAsync(entrance, Usual with { StallTimeout = Short }, DeafClientIsDisconnectedAsync),
             _ => throw new InvalidOperationException($"The limit {limit} has no row."),
@@ -200,6 +202,16 @@ public sealed class LimitTableTests(SharedReplica shared)
 
         Task<Code?> ChangeAsync() =>
             client.AskAsync(at.Command("set_task_exec", Sign(node, _client.Payload(node, "set_task_exec", ("node_id", node.Id), ("enabled", true))), null));
+    }
+
+    private async Task TokenIsSlowedAsync(Entrance at)
+    {
+        var network = await _client.CreateAsync(await _client.RegisterAsync(), ("network_admin_token", "token-of-the-network"));
+        var steps = Enumerable.Repeat(Fields("revoke_join_key", ("network_id", network), ("key_id", 1)), 200);
+        var request = at.Command("run_transaction", Fields("run_transaction", ("steps", steps)).ToJsonString(), "token-of-the-network");
+        using var client = await at.ConnectAsync();
+        Assert.Equal(Code.JoinKeyNotFound, await client.AskAsync(request));
+        Assert.Equal(Code.RateLimited, await client.AskAsync(request));
     }
 
     private async Task DeafClientIsDisconnectedAsync(Entrance at)

@@ -1,0 +1,93 @@
+using Membership.Protocol.Requests;
+using Membership.Registry.Throttling;
+using Membership.Replication;
+
+namespace Membership.Registry.Handling;
+
+/// <summary>Lets a mutation or a dry run wait for its caller's share of the work, or refuses it.</summary>
+/// <remarks>Source: command specification, section 7. Thread-safe.</remarks>
+internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time)
+{
+    // A short wait slows a busy program down, so that it needs no code for `rate_limited`.
+    private static readonly TimeSpan DebtWaitMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TurnWaitMax = TimeSpan.FromSeconds(5);
+
+    // About a hundred times the time in which a step is parsed.
+    private static readonly TimeSpan RefusalDelayOfStep = TimeSpan.FromMicroseconds(250);
+
+    /// <summary>Returns whether the mutation may run. Always end the turn of the result.</summary>
+    /// <exception cref="ReplicaUnavailableException">This replica has not applied the caller's last transaction in time.</exception>
+    public ValueTask<(Code Code, WorkTurn Turn)> EnterAsync(Request request, Actor actor, WorkAccounts? accounts, CancellationToken token)
+    {
+        // A node in debt must not expire. Anyone can repeat a legacy signature, so it has only its own limit for each address.
+        var command = (MutationCommand)request.Command;
+        var isFree = actor.Kind is not (ActorKind.Node or ActorKind.NetworkAdmin)
+            || (actor.Kind == ActorKind.Node && command.Mutation is RenewNode)
+            || MutationHandler.IsLegacy(request, actor);
+        if (accounts is null || isFree) return default;
+        accounts.Follow(replica);
+        if (command.Mutation is RunTransaction) return EnterInTurnAsync(command, actor, accounts, token);
+        return accounts.DebtOf(actor) is var debt && debt == TimeSpan.Zero ? default : EnterInDebtAsync(debt, token);
+    }
+
+    /// <summary>Delays the refusal of a long transaction. A caller that sends it again at once would otherwise keep a core busy with parsing.</summary>
+    public Task DelayRefusalAsync(MutationCommand command, CancellationToken token) =>
+        command.Mutation is RunTransaction all && (all.Steps.Length + all.Conditions.Length) * RefusalDelayOfStep is { TotalMilliseconds: >= 1 } delay
+            ? time.PauseAsync(delay, token)
+            : Task.CompletedTask;
+
+    private async ValueTask<(Code, WorkTurn)> EnterInDebtAsync(TimeSpan debt, CancellationToken token) =>
+        (await TryPayAsync(debt, token) ? Code.Ok : Code.RateLimited, default);
+
+    // A rejected transaction can repeat its work without end. So the next one waits until the last one is charged.
+    private async ValueTask<(Code, WorkTurn)> EnterInTurnAsync(MutationCommand command, Actor actor, WorkAccounts accounts, CancellationToken token)
+    {
+        WorkAccount account;
+        try
+        {
+            using var end = new TimeLimit(TurnWaitMax, time, token);
+            account = await accounts.TakeTurnAsync(actor, end.Token);
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return (Code.RateLimited, default);
+        }
+
+        var isAdmitted = false;
+        try
+        {
+            await replica.ReachAsync(account.Revision, canGoElsewhere: true, token);
+            isAdmitted = await TryPayAsync(accounts.DebtOf(actor), token);
+            if (isAdmitted) return (Code.Ok, new(accounts, account));
+            await DelayRefusalAsync(command, token);
+            return (Code.RateLimited, default);
+        }
+        finally
+        {
+            if (!isAdmitted) accounts.EndTurn(account, revision: 0);
+        }
+    }
+
+    private async ValueTask<bool> TryPayAsync(TimeSpan debt, CancellationToken token)
+    {
+        if (debt > DebtWaitMax) return false;
+        if (debt > TimeSpan.Zero) await time.PauseAsync(debt, token);
+        return true;
+    }
+}
+
+/// <summary>The right of a caller to run one transaction. The default value stands for a request that needs none.</summary>
+internal struct WorkTurn(WorkAccounts accounts, WorkAccount account)
+{
+    private WorkAccount? _account = account;
+
+    public readonly bool IsHeld => _account is not null;
+
+    /// <summary>Ends the turn. Further calls have no effect.</summary>
+    /// <param name="revision">The revision of the outcome; 0 when nothing was proposed.</param>
+    public void End(ulong revision = 0)
+    {
+        if (_account is not null) accounts.EndTurn(_account, revision);
+        _account = null;
+    }
+}

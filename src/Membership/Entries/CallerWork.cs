@@ -1,0 +1,33 @@
+using Membership.State;
+
+namespace Membership;
+
+/// <summary>The work that one mutation of a node or of a network's admin token has caused, whether it succeeded or not. It is not part of the state.</summary>
+/// <param name="Actor">The caller.</param>
+/// <param name="Units">
+/// The number of records that the mutation has added or removed, even if it was undone, and at least the number of its steps and conditions. A step with a new
+/// public key counts as 20. Each 8 KiB of the mutation and of these records add a unit.
+/// </param>
+/// <param name="Time">The leader's time in the entry, in Unix ms.</param>
+/// <remarks>Source: command specification, section 7.</remarks>
+public readonly record struct CallerWork(Actor Actor, int Units, long Time)
+{
+    private const int BytesOfUnit = 8 << 10;
+
+    // The replica that accepts the request checks each new public key.
+    private const int UnitsOfNewKey = 20;
+
+    /// <summary>Returns the units of a mutation.</summary>
+    /// <param name="mutation">The mutation; null when it is unreadable.</param>
+    /// <param name="bytes">The size of the encoded proposal.</param>
+    /// <param name="edits">The edits of the mutation.</param>
+    internal static int UnitsOf(Mutation? mutation, int bytes, in EditCount edits) =>
+        Math.Max(UnitsOf(mutation), Math.Max(edits.Added, edits.Removed)) + (int)((bytes + edits.Bytes) / BytesOfUnit);
+
+    private static int UnitsOf(Mutation? mutation) => mutation switch
+    {
+        RegisterNode or RotateNodeKey => UnitsOfNewKey,
+        RunTransaction transaction => Math.Max(1, transaction.Conditions.Length + transaction.Steps.Sum(static step => UnitsOf(step.Mutation))),
+        _ => 1,
+    };
+}

@@ -1,0 +1,120 @@
+using System.Text;
+using Membership.Protocol.Answers;
+using Membership.Registry.Tests.Handlers;
+using Membership.Registry.Throttling;
+using Membership.Registry.Wire;
+using static Membership.Registry.Tests.Handlers.RegistryClient;
+
+namespace Membership.Registry.Tests.Limiting;
+
+/// <summary>Nodes and the admin tokens of networks are charged for their work.</summary>
+[Collection(SharedReplicaCollection.Name)]
+public sealed class WorkTests(SharedReplica shared) : IDisposable
+{
+    private const int Invites = 150;
+    private const string Token = "token-of-the-network";
+
+    private readonly RegistryClient _client = shared.Host.Client();
+    private readonly WorkAccounts _accounts = new(perSecond: 1, burst: 100, shared.Host.Time);
+
+    private RequestSource Source => RequestSource.InProcess with { Work = _accounts };
+
+    public void Dispose() => _accounts.Dispose();
+
+    [Theory]
+    [InlineData("run_transaction")]
+    [InlineData("dry_run")]
+    public async Task Only_one_of_many_rejected_deletions_runs_and_other_callers_go_on(string type)
+    {
+        var (owner, other) = (await _client.RegisterAsync(), await _client.RegisterAsync());
+        var deletion = Fields("delete_network", ("network_id", await CreateWithInvitesAsync(owner)));
+        string[] requests = [.. Enumerable.Range(0, 20).Select(_ => Sign(owner, _client.Payload(owner, type, ("steps", new[] { deletion, deletion }))))];
+
+        var codes = await Task.WhenAll(requests.Select(SendAsync));
+
+        Assert.Equal(Code.NetworkNotFound, Assert.Single(codes, code => code != Code.RateLimited));
+        Assert.Equal(Code.RateLimited, await SendAsync(owner, "set_task_exec", ("enabled", true)));
+        Assert.Equal(Code.Ok, await SendAsync(owner, "renew_node"));
+        Assert.Equal(Code.Ok, await SendAsync(other, "set_task_exec", ("enabled", true)));
+    }
+
+    [Fact]
+    public async Task Copies_of_a_recorded_request_do_not_use_up_the_share_of_its_node()
+    {
+        var node = await _client.RegisterAsync();
+        var steps = Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 50);
+        var request = Sign(node, _client.Payload(node, "run_transaction", ("steps", steps)));
+        for (var i = 0; i < 5; i++) Assert.Equal(Code.Ok, await SendAsync(request));
+    }
+
+    [Fact]
+    public async Task Work_through_another_replica_counts_and_a_new_token_keeps_the_debt()
+    {
+        await using var cluster = await Testing.MembershipTestCluster.StartAsync();
+        var owner = await cluster.AddNodeAsync();
+        var net = (await cluster.Client.CreateNetworkAsync(new() { Creator = owner.Id, Name = "busy", AdminToken = "first" })).Require().Network;
+        var (first, second) = (cluster.Followers[0], cluster.Followers[1]);
+        _accounts.Follow(second.Replica);
+        var rename = Fields("rename_network", ("network_id", net.Value), ("name", "busy"));
+        var all = Fields("run_transaction", ("steps", Enumerable.Repeat(rename, 200)), ("admin_token", "first"));
+        Assert.Equal(Code.Ok, await SendAsync(first.Handlers, all.ToJsonString(), RequestSource.InProcess));
+
+        (await cluster.Client.SetNetworkAdminTokenAsync(net, Token)).Require();
+        rename["admin_token"] = Token;
+        Assert.Equal(Code.RateLimited, await SendAsync(second.Handlers, rename.ToJsonString(), Source));
+    }
+
+    [Fact]
+    public async Task A_short_debt_delays_a_change_without_refusing_it()
+    {
+        var net = await _client.CreateAsync(await _client.RegisterAsync(), ("network_admin_token", Token));
+        using var accounts = new WorkAccounts(perSecond: 100, burst: 1, shared.Host.Time);
+        var request = Fields("revoke_join_key", ("network_id", net), ("key_id", 1), ("admin_token", Token)).ToJsonString();
+        var began = shared.Host.Time.GetTimestamp();
+        for (var i = 0; i < 12; i++) Assert.Equal(Code.JoinKeyNotFound, await SendAsync(_client.Handlers, request, Source with { Work = accounts }));
+        Assert.True(shared.Host.Time.GetElapsedTime(began) >= TimeSpan.FromMilliseconds(50));
+    }
+
+    [Fact]
+    public void A_debt_is_paid_with_time_and_is_at_most_one_burst_or_one_mutation()
+    {
+        var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
+        using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
+        accounts.Charge(node, 1_000, age: TimeSpan.FromHours(1));
+        Assert.Equal(TimeSpan.Zero, accounts.DebtOf(node));
+        for (var i = 0; i < 100; i++) accounts.Charge(node, 50, TimeSpan.Zero);
+        Assert.Equal(TimeSpan.FromSeconds(10), accounts.DebtOf(node));
+
+        time.Advance(TimeSpan.FromSeconds(10));
+        accounts.Charge(node, 1_000, TimeSpan.Zero);
+        for (uint other = 2; other < 3_000; other++) accounts.Charge(Actor.ForNode(new(other)), 1, TimeSpan.FromSeconds(1));
+        Assert.Equal(TimeSpan.FromSeconds(100), accounts.DebtOf(node));
+    }
+
+    [Fact]
+    public void A_raised_limit_of_nodes_raises_the_limit_of_work()
+    {
+        var options = new WireOptions { EndPoint = new(System.Net.IPAddress.Loopback, 0), NodeMutationsPerSecond = 1_000, NodeMutationsBurst = int.MaxValue };
+        Assert.Equal((4_010, int.MaxValue), options.GetWorkLimits());
+    }
+
+    private static async Task<Code?> SendAsync(RegistryHandlers handlers, string request, RequestSource source) =>
+        Answer.TryParse((await handlers.HandleAsync(Encoding.UTF8.GetBytes(request), source)).Content, out var answer) ? answer.Code : null;
+
+    private Task<Code?> SendAsync(string request) => SendAsync(_client.Handlers, request, Source);
+
+    private Task<Code?> SendAsync(TestNode node, string type, params (string, object?)[] fields) =>
+        SendAsync(Sign(node, _client.Payload(node, type, [("node_id", node.Id), .. fields])));
+
+    private async Task<int> CreateWithInvitesAsync(TestNode owner)
+    {
+        var net = await _client.CreateAsync(owner, ("enterprise", true), ("join_rule", "invite"));
+        var steps = Enumerable.Range(0, Invites).SelectMany(i => new[]
+        {
+            Fields("register_node", ("public_key", TestNode.NewKey().PublicKey.ToString())),
+            Fields("invite_to_network", ("network_id", net), ("inviter_id", owner.Id), ("target_node_id", new { step = 2 * i })),
+        });
+        Ok(await _client.AdminAsync("run_transaction", ("steps", steps)));
+        return net;
+    }
+}
