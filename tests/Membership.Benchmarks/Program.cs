@@ -22,6 +22,7 @@ try
         "limits" => await LimitsBenchmark.RunAsync(Options.Parse(rest)),
         "peers" => await PeersBenchmark.RunAsync(Options.Parse(rest)),
         "transactions" => await TransactionsBenchmark.RunAsync(Options.Parse(rest)),
+        "neighbour" => await NeighbourBenchmark.RunAsync(Options.Parse(rest)),
         "scale" => ScaleBenchmark.Run(Options.Parse(rest).IsQuick),
         "apply" => ApplyBenchmark.Run(Options.Parse(rest)),
         "bytes" => BytesBenchmark.Run(),
@@ -59,6 +60,7 @@ static int Usage()
           cluster   throughput and latency of three or five replicas by number of clients, compared with etcd when it is installed
           peers     ratios to etcd, which must be installed
           transactions  joins in transactions compared with single joins, and the delay of other callers
+          neighbour  the latency of one network while another one sends the costliest requests
           signed    signed mutations per second, compared with the signature checks alone
           limits    the limits of the disk, the loopback interface and the Raft package
           scale     the time of a mutation by size of the state

@@ -8,7 +8,8 @@ namespace Membership.Benchmarks.Infrastructure;
 /// <param name="Tls">The certificates for all connections; null for plain text.</param>
 /// <param name="RoundTrip">The delay of the connections between the members; zero for none.</param>
 /// <param name="CanBeCut">Whether the links of the replicas can be cut, which adds a layer to them.</param>
-internal sealed record GroupSetup(CertificateFolder? Tls = null, TimeSpan RoundTrip = default, bool CanBeCut = false);
+/// <param name="LimitsCallers">Whether nodes and the tokens of networks have the default limits.</param>
+internal sealed record GroupSetup(CertificateFolder? Tls = null, TimeSpan RoundTrip = default, bool CanBeCut = false, bool LimitsCallers = false);
 
 /// <summary>The files that <see cref="DevelopmentCertificates"/> has written.</summary>
 internal sealed record CertificateFolder(string Folder)

@@ -65,10 +65,10 @@ internal static class ReplicaProcess
         {
             EndPoint = ReplicaPlan.Loopback(plan.WirePort),
             CertificateFiles = plan.Setup.Tls is { } tls ? new(tls.CertificateOf(id), tls.KeyOf(id)) : null,
-            // A benchmark has few nodes, and each represents many.
-            NodeMutationsPerSecond = 1_000_000,
-            NodeMutationsBurst = 10_000_000,
         };
+
+        // Most benchmarks have few nodes, and each represents many.
+        if (!plan.Setup.LimitsCallers) wire = wire with { NodeMutationsPerSecond = 1_000_000, NodeMutationsBurst = 10_000_000 };
         return new(new(replica, registry, secret), wire, loggers);
     }
 
