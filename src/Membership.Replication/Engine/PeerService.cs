@@ -36,6 +36,7 @@ internal sealed class PeerService : IPeerService
             .On(PeerCalls.GetStatus, (_, token) => GetStatusAsync(token))
             .OnCaller(PeerCalls.GetClock, (caller, _, _) => Called(caller, time.GetUtcNow().ToUnixTimeMilliseconds()))
             .OnCaller(PeerCalls.GetVitals, (caller, _, _) => Called(caller, Voter?.Fitness.Own))
+            .OnCaller(PeerCalls.OfferVoters, (caller, offer, _) => new(Voter?.CatchUp.OnOffered(caller.ReplicaId, offer.Voters, offer.Index, offer.FoundingId) is true))
             .On(PeerCalls.HasSnapshot, hash => HasSnapshot(new(hash)))
             .On(PeerCalls.ReadSnapshotChunk, (chunk, token) => ReadSnapshotChunkAsync(new(chunk.Hash), chunk.Offset, chunk.Length, token))
             .On(PeerCalls.ChangeCluster, ChangeClusterAsync)

@@ -31,6 +31,8 @@ internal sealed class VoterParts : IRoleParts
 
     public Elections Elections => _common.Raft.Elections;
 
+    public ConfigurationCatchUp CatchUp => _common.Raft.CatchUp;
+
     public VoterWatch Watch => _common.Raft.Watch;
 
     public Fitness Fitness => _common.Raft.Fitness;

@@ -19,6 +19,8 @@ namespace Membership.Replication.Maintenance;
 internal sealed class ConfigurationCatchUp(
     ReplicaCluster cluster, ConfigurationStorage configuration, VoteGate gate, ReplicaDirectory directory, PeerSet peers, ILogger logger)
 {
+    private PeerStatus? _offer;
+
     /// <summary>The log index at which the present voters were decided; -1 while this replica knows no voters.</summary>
     public long Version => configuration.IsEmpty ? -1 : configuration.Version;
 
@@ -46,15 +48,30 @@ internal sealed class ConfigurationCatchUp(
         return await gate.SaveConfigurationAsync(ConfigurationStorage.ToConfiguration(known), version, token);
     }
 
+    /// <summary>Keeps the configuration of a caller for the next check. Returns false unless it names both the caller and this replica.</summary>
+    /// <remarks>All voters that this replica knows may have been replaced. It can then ask no one, and only a new voter can tell it.</remarks>
+    public bool OnOffered(string caller, string[] voters, long index, ulong foundingId)
+    {
+        var ids = KnownReplica.ParseAll(voters).Select(voter => voter.Address.Id).ToList();
+        if (configuration.IsEmpty || !ids.Contains(caller) || !ids.Contains(directory.Self.Id)) return false;
+        Volatile.Write(ref _offer, new() { ReplicaId = caller, Incarnation = 0, Voters = voters, ConfigurationIndex = index, FoundingId = foundingId });
+        return true;
+    }
+
     /// <inheritdoc cref="StatusCheck"/>
     public async Task CheckAsync(Lazy<Task<IReadOnlyList<PeerStatus>>> statuses, CancellationToken stop)
     {
+        var offer = Interlocked.Exchange(ref _offer, null);
         if (cluster.LeaderEndPoint is not null) return;
 
         // While this replica was away, replicas that it knows as removed may have replaced the voters. They are asked only if the voters lack a majority.
         var answers = await statuses.Value;
+        await OfferAsync(answers, stop);
         if (2 * (answers.Count + 1) <= cluster.Members.Count)
+        {
             answers = [.. answers, .. await peers.AskAllAsync(directory.IsFormer, static (peer, token) => peer.GetStatusAsync(token), stop)];
+            if (offer is not null) answers = [.. answers, offer];
+        }
 
         // The handshake lets a replica without a founding id pass. But a replica of this cluster with a newer configuration has applied the id.
         var founding = peers.Founding?.Id ?? 0;
@@ -71,5 +88,15 @@ internal sealed class ConfigurationCatchUp(
         // replica has moved.
         if (directory.ConfiguredSelf is not null && KnownReplica.ParseAll(newest.Voters!).All(voter => voter.Address.Id != directory.Self.Id)) return;
         if (await TakeAsync(newest.Voters!, newest.ConfigurationIndex, stop)) logger.TookConfiguration(newest.ConfigurationIndex, newest.ReplicaId);
+    }
+
+    // A voter asks the replicas that it knows by itself, so only those that do not know this replica get an offer.
+    private async Task OfferAsync(IReadOnlyList<PeerStatus> answers, CancellationToken stop)
+    {
+        var unaware = answers.Where(status => status.Voters is { Length: > 0 } voters && status.ConfigurationIndex < Version
+            && KnownReplica.ParseAll(voters).All(voter => voter.Address.Id != directory.Self.Id)).Select(status => status.ReplicaId).ToHashSet();
+        if (unaware.Count == 0) return;
+        var (own, version) = await ReadAsync(stop);
+        await peers.AskAllAsync(unaware.Contains, (peer, token) => peer.OfferVotersAsync(own, version, peers.Founding?.Id ?? 0, token), stop);
     }
 }

@@ -55,6 +55,7 @@ public sealed class GoldenPeerTests
         Add(PeerCalls.GetStatus, default, Status);
         Add(PeerCalls.GetClock, default, 1_763_900_000_123);
         Add(PeerCalls.GetVitals, default, new(true, 70_003, 70_002, 4, 300, 5, 6, 70_004));
+        Add(PeerCalls.OfferVoters, (["a", "b"], 70_005, 7), true);
         Add(PeerCalls.HasSnapshot, [1, 2], true);
         Add(PeerCalls.ReadSnapshotChunk, ([1, 2], 70_000, 300), [3, 4]);
         Add(PeerCalls.ChangeCluster, new(1, "d", "addresses", "token"), new(2, "message"));

@@ -15,6 +15,7 @@ internal static class DisruptionSchedules
         new("5 voters protect a living leader", stage => ProtectAsync(stage, 5)),
         new("a voter with a higher term and an outdated log rejoins", FreeStuckAsync),
         new("a voter that has missed its removal causes no election", IgnoreRemovedAsync),
+        new("a voter that has missed the replacement of all others helps to elect a leader", RejoinStrangersAsync),
         new("replicas without a vote do not stand", StayPassiveAsync),
     ];
 
@@ -85,6 +86,26 @@ internal static class DisruptionSchedules
         // Together with the last voter, the removed one would be a majority of its own list.
         leader.Crash();
         await stage.KeepAsync(() => !followers.Any(Leads) && TermOf(followers) == term, "the removed voter neither stands nor votes");
+    }
+
+    private static async Task RejoinStrangersAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        followers[0].Crash();
+        Cluster.Machine[] added = [await stage.InstallStandbyAsync(), await stage.InstallStandbyAsync()];
+        foreach (var machine in added) await leader.Life!.Replica.AddReplicaAsync(machine.Address);
+        await leader.Life!.Replica.TransferLeadershipAsync(added[0].Id);
+        foreach (var machine in new[] { leader, followers[1] })
+        {
+            await added[0].Life!.Replica.RemoveReplicaAsync(machine.Id);
+            machine.Retire();
+        }
+
+        await stage.ServeAsync(added);
+        added[0].Crash();
+        await stage.UntilAsync(() => StatusOf(added[1]).Leader is null, "the leader is lost");
+        followers[0].Start();
+        await stage.ServeAsync(added[1], followers[0]);
     }
 
     private static async Task StayPassiveAsync(Stage stage)

@@ -69,6 +69,13 @@ internal abstract class PeerCalls(PeerAddress address)
     /// <summary>Returns what the peer measures about itself; null unless it takes part in Raft. Releases before 0.5.0 do not have this call.</summary>
     public Task<Vitals?> GetVitalsAsync(CancellationToken token = default) => CallAsync(GetVitals, default, token);
 
+    public static readonly PeerCall<(string[] Voters, long Index, ulong FoundingId), bool> OfferVoters =
+        new("OfferVotersAsync", Arguments(ArrayOf(Text), I64, U64), Flag) { IsOpen = true };
+
+    /// <summary>Tells a voter of a newer configuration. Returns false unless it takes part in Raft. Releases before 0.5.0 do not have this call.</summary>
+    public Task<bool> OfferVotersAsync(string[] voters, long index, ulong foundingId, CancellationToken token) =>
+        CallAsync(OfferVoters, (voters, index, foundingId), token);
+
     public static readonly PeerCall<byte[], bool> HasSnapshot = new("HasSnapshotAsync", Bytes, Flag) { IsForReaders = true };
 
     /// <inheritdoc cref="ISnapshotSource.HasSnapshotAsync"/>
