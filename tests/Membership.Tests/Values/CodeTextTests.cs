@@ -102,6 +102,7 @@ public sealed class CodeTextTests
         overloaded:
         rate_limited:
         outcome_unknown:
+        state_full:
         """;
 
     private static readonly (string Name, string[] Words)[] Rows =
