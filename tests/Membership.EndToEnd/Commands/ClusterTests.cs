@@ -30,6 +30,14 @@ public sealed class ClusterTests(RunningCluster cluster) : IClassFixture<Running
     }
 
     [Fact]
+    [RunsCommand("cluster confirm-time")]
+    public async Task Confirm_time()
+    {
+        (await cluster.RunAsync("cluster confirm-time")).Failed(ExitCode.NotConfirmed, "not_confirmed");
+        Assert.Equal("0", (await Tool.RunUntilOkAsync(() => cluster.RunAsync("cluster confirm-time --yes"))).Value("set_back_s"));
+    }
+
+    [Fact]
     [RunsCommand("cluster add")]
     [RunsCommand("cluster remove")]
     public async Task Remove_and_add()

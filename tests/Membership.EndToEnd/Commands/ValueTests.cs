@@ -36,8 +36,8 @@ public sealed class ValueTests(RunningCluster cluster)
     public async Task A_unique_value_is_found_by_its_content()
     {
         var (first, second) = (await cluster.RegisterAsync(), await cluster.RegisterAsync());
-        (await cluster.RunAsync("value declare hostname --unique --writers holder")).Succeeded();
-        Assert.Contains(["hostname", "yes", "admins", "holder", "0", "no"], (await cluster.RunAsync("value declarations")).Succeeded().Rows());
+        (await cluster.RunAsync("value declare hostname --unique --writers holder --scopes node")).Succeeded();
+        Assert.Contains(["hostname", "yes", "admins", "holder", "0", "no", "node"], (await cluster.RunAsync("value declarations")).Succeeded().Rows());
 
         (await cluster.RunAsync(first, $"value set hostname gate --of {first.Id}")).Succeeded();
         (await cluster.RunAsync(second, $"value set hostname gate --of {second.Id}")).Failed(ExitCode.Refused, "value_taken");

@@ -51,14 +51,20 @@ public sealed class ListenerTests : IAsyncLifetime
     [Fact]
     public async Task Https_shares_the_limits_of_clients_and_probes_do_not()
     {
-        var idle = Enumerable.Range(0, 8).Select(_ => new TcpClient()).ToList();
-        foreach (var client in idle) await client.ConnectAsync(_replicas.PortsOf("a").Wire);
+        List<TcpClient> idle = [];
         await Wait.ForAsync(IsRefusedAsync, isRefused => isRefused, "the limit of connections");
         Assert.Equal(0, await ProbeAsync());
         idle.ForEach(client => client.Dispose());
 
+        // The replica may accept the request before an idle connection, and then refuses that connection. So each try opens new ones.
         async Task<bool> IsRefusedAsync()
         {
+            for (var i = 0; i < 8; i++)
+            {
+                idle.Add(new());
+                await idle[^1].ConnectAsync(_replicas.PortsOf("a").Wire);
+            }
+
             using var http = Connect();
             return await Record.ExceptionAsync(() => http.GetStringAsync("openapi.json")) is HttpRequestException;
         }

@@ -75,8 +75,8 @@ public sealed class EmbeddedTests(SharedReplica shared)
             .Except(typeof(IMembership).GetMethods().Select(method => method.Name));
         Assert.Equal(
             [
-                "AddReaderAsync", "AddReplicaAsync", "CorrectClusterTimeAsync", "DisposeAsync", "GetClusterStatusAsync", "ReadSnapshotAsync",
-                "RemoveReplicaAsync", "TransferLeadershipAsync",
+                "AddReaderAsync", "AddReplicaAsync", "ConfirmClusterTimeAsync", "CorrectClusterTimeAsync", "DisposeAsync", "GetClusterStatusAsync",
+                "ReadSnapshotAsync", "RemoveReplicaAsync", "TransferLeadershipAsync",
             ],
             missing.Order(StringComparer.Ordinal));
     }

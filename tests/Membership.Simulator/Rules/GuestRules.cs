@@ -24,6 +24,7 @@ internal sealed class GuestRules
     private readonly Dictionary<NodeId, long> _invites = [];
     private readonly Dictionary<NodeId, long> _memberships = [];
     private readonly Dictionary<NodeId, long> _nodes = [];
+    private readonly HashSet<string> _expiring = [];
     private NetworkId? _network;
 
     public GuestRules(SimulatedCluster cluster, EventRecord record)
@@ -59,8 +60,9 @@ internal sealed class GuestRules
 
     private static string Invite(NodeId node) => $"invite {node.Value}";
 
-    private static void SetEnd(Dictionary<NodeId, long> begun, NodeId node, uint expiresAt, long time)
+    private void SetEnd(Dictionary<NodeId, long> begun, NodeId node, uint expiresAt, long time)
     {
+        _expiring.Add(Member(node));
         if (expiresAt == 0) begun.Remove(node);
         else begun[node] = time;
     }
@@ -68,6 +70,9 @@ internal sealed class GuestRules
     private void Compare(ulong revision, List<string> found)
     {
         var expected = _versions.FindLast(version => version.Revision <= revision).Records;
+
+        // After a leap of the clock, a state hides the expired records that it still holds.
+        if (_cluster.HadWrongClock) expected = expected.Except(_expiring.Except(found));
         if (found.Count != expected.Count || !expected.SetEquals(found))
             throw new ViolationException($"The state of revision {revision} has [{string.Join(", ", found)}], and the events lead to [{string.Join(", ", expected)}].");
     }
@@ -82,6 +87,7 @@ internal sealed class GuestRules
                 break;
             case InviteCreated invite:
                 _invites[invite.Target] = applied.Time;
+                _expiring.Add(Invite(invite.Target));
                 Change(applied, Invite(invite.Target), exists: true);
                 break;
             case InviteResponded response:

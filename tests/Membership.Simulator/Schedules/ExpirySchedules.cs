@@ -22,7 +22,7 @@ internal static class ExpirySchedules
         await RequireInvitesAsync(TimeSpan.FromDays(30) - TimeSpan.FromMinutes(1), count: 1);
         await RequireInvitesAsync(TimeSpan.FromDays(30), count: 0);
 
-        // A new leader takes the time from its clock at once. The former one is down meanwhile.
+        // A new leader takes the time from its clock at once. The former one is down meanwhile. An operator confirms the leap.
         async Task RequireInvitesAsync(TimeSpan later, int count)
         {
             var leader = await stage.AgreeAsync(stage.Voters);
@@ -30,6 +30,8 @@ internal static class ExpirySchedules
             foreach (var machine in stage.Voters) machine.ClockError = later;
             await stage.ServeAsync([.. stage.Voters.Except([leader])]);
             leader.Start();
+            await stage.ServeAsync(stage.Voters);
+            await client.ChangeAsync(new CorrectClusterTime { Confirms = true });
             await stage.ServeAsync(stage.Voters);
             foreach (var state in stage.Voters.Select(machine => machine.Life!.Replica.State))
             {

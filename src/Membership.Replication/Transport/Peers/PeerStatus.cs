@@ -125,8 +125,11 @@ internal sealed record PeerStatus
     /// <summary>The founding id in the replica's state; 0 when there is none, or when not reported.</summary>
     public ulong FoundingId { get; init; }
 
-    /// <summary>The limits of the state that the replica's options ask for; 0 when not reported.</summary>
-    public StateLimit OwnLimit { get; init; }
+    /// <summary>The limit of the state that the replica's options ask for; 0 when not reported.</summary>
+    public long OwnBytesMax { get; init; }
+
+    /// <summary>The limit for one caller that the replica's options ask for; 0 when not reported.</summary>
+    public long OwnCallerBytesMax { get; init; }
 
     /// <summary>The size of the state; 0 when not reported.</summary>
     public long StateBytes { get; init; }
@@ -180,8 +183,8 @@ internal sealed record PeerStatus
         .With("AgeMs", OptionalNumber(I64), s => s.AgeMs, (s, value) => s with { AgeMs = value })
         .With("HeldStateVersion", OptionalNumber(U32), s => s.HeldStateVersion, (s, value) => s with { HeldStateVersion = value })
         .With("FoundingId", U64, s => s.FoundingId, (s, value) => s with { FoundingId = value })
-        .With("OwnBytesMax", I64, s => s.OwnLimit.BytesMax, (s, value) => s with { OwnLimit = s.OwnLimit with { BytesMax = value } })
-        .With("OwnCallerBytesMax", I64, s => s.OwnLimit.CallerBytesMax, (s, value) => s with { OwnLimit = s.OwnLimit with { CallerBytesMax = value } })
+        .With("OwnBytesMax", I64, s => s.OwnBytesMax, (s, value) => s with { OwnBytesMax = value })
+        .With("OwnCallerBytesMax", I64, s => s.OwnCallerBytesMax, (s, value) => s with { OwnCallerBytesMax = value })
         .With("StateBytes", I64, s => s.StateBytes, (s, value) => s with { StateBytes = value })
         .With("StateBytesMax", I64, s => s.StateBytesMax, (s, value) => s with { StateBytesMax = value })
         .With("LeaseGraceMs", I64, s => s.LeaseGraceMs, (s, value) => s with { LeaseGraceMs = value })
