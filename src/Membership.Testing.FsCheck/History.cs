@@ -65,7 +65,9 @@ public sealed record History
     }
 
     /// <summary>Returns the commands as readable text. It is a scenario file without expected output.</summary>
-    public override string ToString() => $"# {Steps.Count} commands\n{string.Join('\n', Commands.Select(command => $"{command}\n----\n"))}";
+    public override string ToString() =>
+        $"# {Steps.Count} commands\nreset {nameof(Limits.HoldGapMinMs)}={State.Limits.HoldGapMinMs}\n----\n\n"
+        + string.Join('\n', Commands.Select(command => $"{command}\n----\n"));
 
     private static byte[] Encode(Upgrade upgrade)
     {
