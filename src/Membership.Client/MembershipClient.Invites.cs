@@ -42,7 +42,7 @@ public sealed partial class MembershipClient
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public IAsyncEnumerable<ReceivedInvite> EnumerateReceivedInvitesAsync(
         NodeId node, QueryOptions? options = null, CancellationToken cancel = default) =>
-        EnumerateAsync(async (page, stop) => (await PollInvitesAsync(node, page, stop)).Require(), options, cancel);
+        EnumerateAsync(async (page, stop) => (await PollInvitesAsync(node, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
     /// <summary>Lists the pending invites of a network. Allowed for its owner and admins, its admin token, and registry admins.</summary>
     /// <returns>
@@ -63,5 +63,5 @@ public sealed partial class MembershipClient
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public IAsyncEnumerable<NetworkInvite> EnumerateInvitesAsync(
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
-        EnumerateAsync(async (page, stop) => (await ListInvitesAsync(network, page, stop)).Require(), options, cancel);
+        EnumerateAsync(async (page, stop) => (await ListInvitesAsync(network, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 }

@@ -106,7 +106,7 @@ public sealed partial class MembershipClient
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public IAsyncEnumerable<MemberInfo> EnumerateNodesAsync(
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
-        EnumerateAsync(async (page, stop) => (await ListNodesAsync(network, page, stop)).Require(), options, cancel);
+        EnumerateAsync(async (page, stop) => (await ListNodesAsync(network, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
     /// <summary>Enumerates nodes of the registry with their keys and external ids. Registry admins only.</summary>
     /// <param name="selection">Selects the nodes.</param>
@@ -117,7 +117,7 @@ public sealed partial class MembershipClient
     public IAsyncEnumerable<MemberInfo> EnumerateNodesAsync(NodeSelection selection, QueryOptions? options = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(selection);
-        return EnumerateAsync(async (page, stop) => (await ListNodesAsync(selection, page, stop)).Require(), options, cancel);
+        return EnumerateAsync(async (page, stop) => (await ListNodesAsync(selection, page, stop).ConfigureAwait(false)).Require(), options, cancel);
     }
 
     private Task<ClientOutcome<ListPage<MemberInfo>>> ListNodesAsync(NodeSelection selection, ListOptions options, CancellationToken cancel) => AskAsync(
@@ -162,7 +162,7 @@ public sealed partial class MembershipClient
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public IAsyncEnumerable<MemberTags> EnumerateMemberTagsAsync(
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
-        EnumerateAsync(async (page, stop) => (await ListMemberTagsAsync(network, page, stop)).Require(), options, cancel);
+        EnumerateAsync(async (page, stop) => (await ListMemberTagsAsync(network, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
     private static MemberTags ReadTagsOf(NetworkId network, JsonProperty member)
     {

@@ -90,7 +90,7 @@ public sealed partial class MembershipClient
     /// <summary>Enumerates the networks that the caller can see.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public IAsyncEnumerable<NetworkInfo> EnumerateNetworksAsync(QueryOptions? options = null, CancellationToken cancel = default) =>
-        EnumerateAsync(async (page, stop) => (await ListNetworksAsync(page, stop)).Require(), options, cancel);
+        EnumerateAsync(async (page, stop) => (await ListNetworksAsync(page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
     /// <summary>
     /// Finds a network by its name. Returns null when no network with this name exists or the caller cannot see it. A client with a network's admin token can
@@ -100,10 +100,10 @@ public sealed partial class MembershipClient
     public async Task<NetworkInfo?> FindNetworkAsync(string name, QueryOptions? options = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        var found = EnumerateAsync(async (page, stop) => (await ListNetworksAsync(name, page, stop)).Require(), options, cancel);
+        var found = EnumerateAsync(async (page, stop) => (await ListNetworksAsync(name, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
         // A replica of an older release ignores the name and returns all networks.
-        return await found.FirstOrDefaultAsync(network => network.Name == name, cancel);
+        return await found.FirstOrDefaultAsync(network => network.Name == name, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Reads a network that the caller can see.</summary>
@@ -149,7 +149,7 @@ public sealed partial class MembershipClient
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public IAsyncEnumerable<PreAssignment> EnumerateRbacPreassignmentsAsync(
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
-        EnumerateAsync(async (page, stop) => (await GetRbacPreassignmentsAsync(network, page, stop)).Require(), options, cancel);
+        EnumerateAsync(async (page, stop) => (await GetRbacPreassignmentsAsync(network, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
     private Task<ClientOutcome<ListPage<NetworkInfo>>> ListNetworksAsync(string? name, ListOptions? options, CancellationToken cancel) =>
         AskAsync("list_networks", f => f.Write("name", name), options, a => new ListPage<NetworkInfo>(a.List("networks", ReadNetwork), a.Next), cancel);

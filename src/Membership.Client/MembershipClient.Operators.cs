@@ -130,7 +130,7 @@ public sealed partial class MembershipClient
         AuditFilter? filter = null, QueryOptions? options = null, CancellationToken cancel = default) => EnumerateAsync(
         async (page, stop) =>
         {
-            var audit = (await GetAuditAsync(filter, page, stop)).Require();
+            var audit = (await GetAuditAsync(filter, page, stop).ConfigureAwait(false)).Require();
             return new ListPage<AuditEntry>(audit.Records, audit.Next);
         },
         options,
@@ -141,7 +141,7 @@ public sealed partial class MembershipClient
     {
         using var replicas = new ReplicaSelector(_options, _learned, ClusterChangeLimit);
         var sender = new RequestSender(replicas, _options);
-        return await AskAsync(sender, new(type, write), a => a.Number("revision"), ClusterChangeLimit, cancel);
+        return await AskAsync(sender, new(type, write), a => a.Number("revision"), ClusterChangeLimit, cancel).ConfigureAwait(false);
     }
 
     private static StatusAnswer ReadStatus(AnswerReader a) => new()

@@ -71,7 +71,7 @@ public sealed partial class MembershipClient
     /// <summary>Enumerates the values that the caller may read.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public IAsyncEnumerable<StoredValue> EnumerateValuesAsync(ValueSelection selection, QueryOptions? options = null, CancellationToken cancel = default) =>
-        EnumerateAsync(async (page, stop) => (await ListValuesAsync(selection, page, stop)).Require(), options, cancel);
+        EnumerateAsync(async (page, stop) => (await ListValuesAsync(selection, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
     /// <summary>Lists the declarations of values, ordered by name. Registry admins only.</summary>
     /// <returns>Rejected: <c>admin_required</c>.</returns>

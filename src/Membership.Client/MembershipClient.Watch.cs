@@ -37,7 +37,7 @@ public sealed partial class MembershipClient
         while (true)
         {
             WatchPage page;
-            if (following is not null && await following.NextAsync(limit, _options.TimeProvider, cancel) is { IsError: false } next)
+            if (following is not null && await following.NextAsync(limit, _options.TimeProvider, cancel).ConfigureAwait(false) is { IsError: false } next)
             {
                 page = ReadWatch(new(next.Json));
             }
@@ -46,7 +46,7 @@ public sealed partial class MembershipClient
                 // If the replica stopped answering, the next request goes to another replica. If the replica sent an error, it receives the next request,
                 // too, and its answer contains the reason.
                 if (following is { TimedOut: true }) replicas.MoveOnFrom(replicas.Current);
-                (page, following) = await client.BeginAsync(sender, filter, fromRevision, cancel);
+                (page, following) = await client.BeginAsync(sender, filter, fromRevision, cancel).ConfigureAwait(false);
             }
 
             // Once it has reached the right cluster, a watch continues through a restore, which changes the id. The present state then names the new id.
@@ -54,7 +54,7 @@ public sealed partial class MembershipClient
             if (page.Cluster is { } cluster && cluster != filter.HistoryOf) filter = filter with { HistoryOf = cluster };
             if (page.OldestRevision is { } oldest)
             {
-                var present = await client.ReadPresentAsync(sender, filter, oldest, cancel);
+                var present = await client.ReadPresentAsync(sender, filter, oldest, cancel).ConfigureAwait(false);
                 fromRevision = present.NextRevision;
                 yield return present with { Cluster = page.Cluster };
             }
@@ -70,12 +70,12 @@ public sealed partial class MembershipClient
     private async Task<(WatchPage Page, FollowingAnswers? Following)> BeginAsync(RequestSender sender, WatchFilter filter, ulong from, CancellationToken cancel)
     {
         var command = filter.ToCommand(from, isFollowed: true);
-        var result = await sender.AskAsync(_ => Seal(command, stamp: null), Limit + filter.Wait, cancel);
+        var result = await sender.AskAsync(_ => Seal(command, stamp: null), Limit + filter.Wait, cancel).ConfigureAwait(false);
         return (ToOutcome(result, ReadWatch, sent: null).Require(), result.Following);
     }
 
     private async Task<WatchPage> PollAsync(RequestSender sender, WatchFilter filter, ulong from, CancellationToken cancel) =>
-        (await AskAsync(sender, filter.ToCommand(from), ReadWatch, Limit + filter.Wait, cancel)).Require();
+        (await AskAsync(sender, filter.ToCommand(from), ReadWatch, Limit + filter.Wait, cancel).ConfigureAwait(false)).Require();
 
     private async Task<PresentState> ReadPresentAsync(RequestSender sender, WatchFilter filter, ulong oldest, CancellationToken cancel)
     {
@@ -85,7 +85,7 @@ public sealed partial class MembershipClient
         try
         {
             var reader = new PresentStateReader(this, filter, (from, stop) => PollAsync(sender, changes, from, stop));
-            return await reader.ReadAsync(oldest, either.Token);
+            return await reader.ReadAsync(oldest, either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

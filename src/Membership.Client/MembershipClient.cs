@@ -164,7 +164,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         if (!id.IsOfKey) _session.Reopen(id);
         try
         {
-            var result = await _sender.SendAsync(sent.Request, mayHaveHappened: outcome is not Rejected<T>, LimitOf(sent.Request), cancel);
+            var result = await _sender.SendAsync(sent.Request, mayHaveHappened: outcome is not Rejected<T>, LimitOf(sent.Request), cancel).ConfigureAwait(false);
             return ToOutcome(result, sent.Read, sent);
         }
         finally
@@ -208,12 +208,12 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         var omitsTime = _clockDoubt.IsActive;
         while (true)
         {
-            var stamp = await _session.BeginAsync(cancel) with { OmitsTime = omitsTime };
+            var stamp = await _session.BeginAsync(cancel).ConfigureAwait(false) with { OmitsTime = omitsTime };
             try
             {
                 var key = KeyedId ?? (change.Command.CreatesKey ? RequestId.ForKey(RandomNumberGenerator.GetHexString(32)) : null);
                 var request = Seal(Explain(change.Command), key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
-                var result = await _sender.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel);
+                var result = await _sender.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
                 if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
                     return ToOutcome(result, change.Read, new(request, change.Read));
 
@@ -240,7 +240,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     {
         // Each attempt of a query is sealed again, because a signature is valid for only two minutes. Attempts may differ, because a query has no request
         // id.
-        var result = await sender.AskAsync(link => SealQuery(command, link), limit, cancel, isAboutReplica);
+        var result = await sender.AskAsync(link => SealQuery(command, link), limit, cancel, isAboutReplica).ConfigureAwait(false);
         return ToOutcome(result, read, sent: null);
     }
 
@@ -306,7 +306,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
                 MinRevision = options?.MinRevision,
                 AtRevision = options?.AtRevision,
             };
-            var page = await list(part, cancel);
+            var page = await list(part, cancel).ConfigureAwait(false);
             foreach (var item in page.Items) yield return item;
             after = page.Next;
         }

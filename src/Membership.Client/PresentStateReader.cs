@@ -40,8 +40,8 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
         {
             try
             {
-                missing ??= await BeginAsync(oldest, cancel);
-                if (!await TryReadAsync(missing, cancel)) missing = null;
+                missing ??= await BeginAsync(oldest, cancel).ConfigureAwait(false);
+                if (!await TryReadAsync(missing, cancel).ConfigureAwait(false)) missing = null;
             }
             catch (MembershipRequestException e) when (e.Field == QueryOptions.AtRevisionField)
             {
@@ -77,11 +77,11 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
         _parts.Clear();
         _inbox = null;
         _newest = 0;
-        var listed = (await ReadAllAsync(page => client.ListNetworksAsync(page, cancel)))!;
+        var listed = (await ReadAllAsync(page => client.ListNetworksAsync(page, cancel)).ConfigureAwait(false))!;
         _times = new(listed.Oldest);
         if (filter.Network is { } network) return [network];
         if (filter.Node is not { } node) return [.. listed.Items.Select(info => info.Network).Where(id => !id.IsBackbone)];
-        var known = await client.GetNodeAsync(node, _fresh, cancel);
+        var known = await client.GetNodeAsync(node, _fresh, cancel).ConfigureAwait(false);
         return known.Code == Code.NodeNotFound ? [] : [.. known.Require().Networks];
     }
 
@@ -90,16 +90,16 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
     {
         foreach (var some in networks.Chunk(ParallelReads))
         {
-            foreach (var (id, part) in await Task.WhenAll(some.Select(async id => (id, await ReadNetworkAsync(id, cancel))))) _parts[id] = part;
-            if (!await TryCatchUpAsync(cancel)) return false;
+            foreach (var (id, part) in await Task.WhenAll(some.Select(async id => (id, await ReadNetworkAsync(id, cancel).ConfigureAwait(false)))).ConfigureAwait(false)) _parts[id] = part;
+            if (!await TryCatchUpAsync(cancel).ConfigureAwait(false)) return false;
         }
 
-        _inbox ??= await ReadInboxAsync(cancel);
-        if (filter.WithValues) _values = await ReadValuesAsync(cancel);
+        _inbox ??= await ReadInboxAsync(cancel).ConfigureAwait(false);
+        if (filter.WithValues) _values = await ReadValuesAsync(cancel).ConfigureAwait(false);
 
         // The refusal of a query contains no revision. So this additional query reads a revision, which is not older than the refusal.
-        RevisionOf(await client.ListNetworksAsync(new() { Limit = 1, AtRevision = _fresh.AtRevision }, cancel));
-        return await TryCatchUpAsync(cancel);
+        RevisionOf(await client.ListNetworksAsync(new() { Limit = 1, AtRevision = _fresh.AtRevision }, cancel).ConfigureAwait(false));
+        return await TryCatchUpAsync(cancel).ConfigureAwait(false);
     }
 
     /// <summary>Reads the events up to the newest revision in an answer so far. Returns false when the replica no longer has these events.</summary>
@@ -107,7 +107,7 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
     {
         while (_times.Known < _newest)
         {
-            var page = await poll(_times.Known + 1, cancel);
+            var page = await poll(_times.Known + 1, cancel).ConfigureAwait(false);
             if (page.OldestRevision is not null) return false;
             foreach (var happened in page.Events) _times.Add(happened, filter.Node);
             _times.Known = page.NextRevision - 1;
@@ -122,10 +122,10 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
         // The replica can refuse the query for invites, and a refusal contains no revision. So this query is the first one. The members are read after it,
         // and their revision is also valid for the refusal.
         var invites = await ReadAllAsync(
-            page => client.ListInvitesAsync(id, page, cancel), Code.NetworkNotFound, Code.NotAuthorized, Code.NotAMember, Code.RoleRequired);
+            page => client.ListInvitesAsync(id, page, cancel), Code.NetworkNotFound, Code.NotAuthorized, Code.NotAMember, Code.RoleRequired).ConfigureAwait(false);
         var networkTask = client.GetNetworkAsync(id, _fresh, cancel);
-        var members = await ReadAllAsync(page => client.ListNodesAsync(id, page, cancel), Code.NetworkNotFound);
-        var network = await networkTask;
+        var members = await ReadAllAsync(page => client.ListNodesAsync(id, page, cancel), Code.NetworkNotFound).ConfigureAwait(false);
+        var network = await networkTask.ConfigureAwait(false);
         if (network.Code == Code.NetworkNotFound || members is null) return PresentPart.Absent(id, _times.Known);
         var revisions = new[] { RevisionOf(network), members.Oldest, members.Newest, invites?.Oldest ?? members.Oldest, invites?.Newest ?? members.Newest };
         return new(id, revisions.Min(), revisions.Max())
@@ -140,7 +140,7 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
     private async Task<PresentPart> ReadInboxAsync(CancellationToken cancel)
     {
         if (filter.Node is not { } node) return PresentPart.Absent(null, _times.Known);
-        var inbox = await ReadAllAsync(page => client.PollInvitesAsync(node, page, cancel), Code.NotAuthorized, Code.NodeNotFound);
+        var inbox = await ReadAllAsync(page => client.PollInvitesAsync(node, page, cancel), Code.NotAuthorized, Code.NodeNotFound).ConfigureAwait(false);
         if (inbox is null) return PresentPart.Absent(null, _times.Known);
         return new(null, inbox.Oldest, inbox.Newest)
         {
@@ -153,7 +153,7 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
     {
         var selection = new Queries.ValueSelection(new(filter.Network, filter.Node)) { Nested = true };
         Code[] absent = [Code.NetworkNotFound, Code.NodeNotFound, Code.NotAMember, Code.UnknownCommand];
-        return [.. (await ReadAllAsync(page => client.ListValuesAsync(selection, page, cancel), absent))?.Items ?? []];
+        return [.. (await ReadAllAsync(page => client.ListValuesAsync(selection, page, cancel), absent).ConfigureAwait(false))?.Items ?? []];
     }
 
     /// <summary>Reads a whole list; returns null when the replica refuses the query with one of the given codes.</summary>
@@ -167,7 +167,7 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
             var outcome = await read(new()
             {
                 Limit = ListOptions.LimitMax, After = after, Consistency = _fresh.Consistency, MinRevision = _fresh.MinRevision, AtRevision = _fresh.AtRevision,
-            });
+            }).ConfigureAwait(false);
             if (outcome.Code is { } code && refusals.Contains(code)) return null;
             var revision = RevisionOf(outcome);
             if (_fresh.AtRevision == 0) _fresh = new() { AtRevision = revision };

@@ -83,8 +83,8 @@ public sealed partial class MembershipReplica
         if (proposal.CheckShape() is { } shape) return (shape.ToOutcome(), []);
 
         var checks = Engine.Proposals.Checks;
-        await Engine.Reads.ConfirmAsync(canGoElsewhere, token);
-        if (!checks.HasVersion(mutation.SinceVersion())) await checks.WaitForVersionAsync(mutation.SinceVersion(), canGoElsewhere, token);
+        await Engine.Reads.ConfirmAsync(canGoElsewhere, token).ConfigureAwait(false);
+        if (!checks.HasVersion(mutation.SinceVersion())) await checks.WaitForVersionAsync(mutation.SinceVersion(), canGoElsewhere, token).ConfigureAwait(false);
         return Read(checks.Prepare(proposal), (state, prepared) =>
         {
             var run = DryRun.Of(state, prepared, _time.GetUtcNow().ToUnixTimeMilliseconds(), Engine.Term);
@@ -117,8 +117,8 @@ public sealed partial class MembershipReplica
     {
         using var trace = MembershipTelemetry.IsTraced ? ProposalTrace.Propose(proposal.Mutation.Kind) : null;
         var (checks, version) = (Engine.Proposals.Checks, proposal.Mutation.SinceVersion());
-        var outcome = checks.HasVersion(version) || await checks.WaitForVersionAsync(version, canGoElsewhere, token)
-            ? await SendAsync(proposal, canGoElsewhere, token)
+        var outcome = checks.HasVersion(version) || await checks.WaitForVersionAsync(version, canGoElsewhere, token).ConfigureAwait(false)
+            ? await SendAsync(proposal, canGoElsewhere, token).ConfigureAwait(false)
             : new(Code.Unavailable, 0);
         trace?.SetTag(MembershipTelemetry.CodeTag, outcome.Code.ToName());
         return outcome;

@@ -107,7 +107,7 @@ public sealed partial class MembershipReplica
     /// <exception cref="ReplicaUnavailableException">This replica did not apply that revision in time.</exception>
     internal async ValueTask<NetworkVersion?> ReadNetworkAsync(NetworkId id, ulong revision, bool canGoElsewhere, CancellationToken token)
     {
-        await ReachAsync(revision, canGoElsewhere, token);
+        await ReachAsync(revision, canGoElsewhere, token).ConfigureAwait(false);
         return Serving.Networks.Find(id, revision);
     }
 
@@ -115,10 +115,10 @@ public sealed partial class MembershipReplica
     /// <exception cref="ReplicaUnavailableException">This replica did not apply that revision in time.</exception>
     internal async ValueTask ReachAsync(ulong revision, bool canGoElsewhere, CancellationToken token)
     {
-        if (Serving.Networks.Revision < revision) await Engine.Reads.ApplyReportedAsync(canGoElsewhere, token);
+        if (Serving.Networks.Revision < revision) await Engine.Reads.ApplyReportedAsync(canGoElsewhere, token).ConfigureAwait(false);
 
         // A leader of an earlier release does not report the commit with the outcome.
-        if (Serving.Networks.Revision < revision) await Engine.Reads.ConfirmAsync(canGoElsewhere, token);
+        if (Serving.Networks.Revision < revision) await Engine.Reads.ConfirmAsync(canGoElsewhere, token).ConfigureAwait(false);
     }
 
     /// <summary>Returns the next page of events for one of many watchers, see <see cref="EventDelivery.ReadAsync"/>.</summary>
@@ -129,7 +129,7 @@ public sealed partial class MembershipReplica
         Meter.WatchConsumers.Add(1);
         try
         {
-            var shared = await Serving.Delivery.ReadAsync(fromRevision, max, filter, isPrompt, end, token);
+            var shared = await Serving.Delivery.ReadAsync(fromRevision, max, filter, isPrompt, end, token).ConfigureAwait(false);
             if (shared.Page.OldestRevision is not null) Meter.WatchCutOffs.Add(1);
             return shared;
         }

@@ -21,12 +21,12 @@ public sealed partial class MembershipReplica
             await ((Task)begun).WaitAsync(stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (stop.IsCancellationRequested) return;
 
-            using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop.Token, (await begun).Ended);
+            using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop.Token, (await begun.ConfigureAwait(false)).Ended);
             try
             {
-                while (!await TryConfirmAsync(ended.Token)) await _time.PauseAsync(TimeSpan.FromMilliseconds(100), ended.Token);
-                await work(await begun with { Ended = ended.Token });
-                await Task.Delay(Timeout.InfiniteTimeSpan, _time, ended.Token);
+                while (!await TryConfirmAsync(ended.Token).ConfigureAwait(false)) await _time.PauseAsync(TimeSpan.FromMilliseconds(100), ended.Token).ConfigureAwait(false);
+                await work(await begun.ConfigureAwait(false) with { Ended = ended.Token }).ConfigureAwait(false);
+                await Task.Delay(Timeout.InfiniteTimeSpan, _time, ended.Token).ConfigureAwait(false);
             }
             catch (Exception e) when (e is OperationCanceledException or ReplicaUnavailableException && ended.IsCancellationRequested)
             {
@@ -37,7 +37,7 @@ public sealed partial class MembershipReplica
 
     private async Task<bool> TryConfirmAsync(CancellationToken token)
     {
-        var read = await TryReadAsync(0, static (_, _) => new Queries.QueryResult<object>(Code.Ok, null), token);
+        var read = await TryReadAsync(0, static (_, _) => new Queries.QueryResult<object>(Code.Ok, null), token).ConfigureAwait(false);
         token.ThrowIfCancellationRequested();
         return read.IsOk;
     }

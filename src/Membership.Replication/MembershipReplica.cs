@@ -125,7 +125,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
         try
         {
             var context = new ReplicaContext(_options, _time, _loggers, Meter, Certificates, applied => Applied?.Invoke(applied));
-            _engine = await ReplicaEngine.StartAsync(context, _accepted, token);
+            _engine = await ReplicaEngine.StartAsync(context, _accepted, token).ConfigureAwait(false);
             _engine.Clients.Own = _clientAddress;
         }
         catch (Exception e) when (StartFailure.Translate(e, _options) is { } failure)
@@ -143,7 +143,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// </summary>
     public async ValueTask StopAsync()
     {
-        if (_engine is { } engine) await engine.DisposeAsync();
+        if (_engine is { } engine) await engine.DisposeAsync().ConfigureAwait(false);
         Meter.Dispose();
     }
 
@@ -156,7 +156,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public async Task<MembershipState> ReadAsync(CancellationToken token = default)
     {
-        await Engine.Reads.ConfirmAsync(canGoElsewhere: false, token);
+        await Engine.Reads.ConfirmAsync(canGoElsewhere: false, token).ConfigureAwait(false);
         return State;
     }
 
@@ -171,7 +171,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public async Task<T> ReadAsync<TArgument, T>(TArgument argument, Func<MembershipState, TArgument, T> read, CancellationToken token = default)
     {
-        await Engine.Reads.ConfirmAsync(canGoElsewhere: false, token);
+        await Engine.Reads.ConfirmAsync(canGoElsewhere: false, token).ConfigureAwait(false);
         return Read(argument, read);
     }
 
@@ -186,7 +186,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     {
         try
         {
-            return new(Code.Ok, await ReadAsync(token));
+            return new(Code.Ok, await ReadAsync(token).ConfigureAwait(false));
         }
         catch (ReplicaUnavailableException)
         {
@@ -206,7 +206,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     {
         try
         {
-            return await ReadAsync(argument, read, token);
+            return await ReadAsync(argument, read, token).ConfigureAwait(false);
         }
         catch (ReplicaUnavailableException)
         {
@@ -234,8 +234,8 @@ public sealed partial class MembershipReplica : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfLessThan(length, 1);
         var engine = Serving;
         var isNew = index is null && offset == 0 && engine.Store.AppliedIndex > 0;
-        var file = isNew ? await engine.Scheduler.WriteRequestedAsync().WaitAsync(token) : engine.Snapshots.Find(index);
-        return file is not null && await engine.Snapshots.ReadAsync(file.Hash, offset, length, token) is { } data
+        var file = isNew ? await engine.Scheduler.WriteRequestedAsync().WaitAsync(token).ConfigureAwait(false) : engine.Snapshots.Find(index);
+        return file is not null && await engine.Snapshots.ReadAsync(file.Hash, offset, length, token).ConfigureAwait(false) is { } data
             ? new(file.Index, file.Length, file.Hash.ToString(), offset, data)
             : null;
     }
@@ -292,7 +292,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
         Meter.WatchConsumers.Add(1);
         try
         {
-            await Engine.Events.WaitAsync(fromRevision, token);
+            await Engine.Events.WaitAsync(fromRevision, token).ConfigureAwait(false);
         }
         finally
         {

@@ -18,10 +18,10 @@ public static class HistoryReplay
     {
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentNullException.ThrowIfNull(history);
-        if ((await cluster.ReadAsync()).Nodes().Any()) throw new InvalidOperationException("The cluster already has nodes. Start a new one for each history.");
+        if ((await cluster.ReadAsync().ConfigureAwait(false)).Nodes().Any()) throw new InvalidOperationException("The cluster already has nodes. Start a new one for each history.");
 
         var requests = History.Of([new Upgrade(MembershipState.NewestVersion), .. history.Commands.Where(command => command is Request or ForClubs)]);
         var lane = cluster.Leader.Replica.OpenLane();
-        return await Task.WhenAll(requests.Steps.SelectMany(step => step.Proposals).Select(proposal => lane.ProposeAsync(proposal.Mutation, proposal.Actor)));
+        return await Task.WhenAll(requests.Steps.SelectMany(step => step.Proposals).Select(proposal => lane.ProposeAsync(proposal.Mutation, proposal.Actor))).ConfigureAwait(false);
     }
 }

@@ -88,12 +88,12 @@ public sealed class MembershipTestCluster : IAsyncDisposable
         var cluster = new MembershipTestCluster(replicas, options ?? new());
         try
         {
-            await cluster.Topology.StartAsync(cluster.Serve);
+            await cluster.Topology.StartAsync(cluster.Serve).ConfigureAwait(false);
             return cluster;
         }
         catch
         {
-            await cluster.DisposeAsync();
+            await cluster.DisposeAsync().ConfigureAwait(false);
             throw;
         }
     }
@@ -110,7 +110,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
         {
             _readers = _readers.Add(reader!);
             Serve(replica);
-        });
+        }).ConfigureAwait(false);
         return reader!;
     }
 
@@ -126,7 +126,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
 
     /// <summary>Registers a node with a new key.</summary>
     /// <exception cref="InvalidOperationException">The cluster has no majority.</exception>
-    public async Task<TestNode> AddNodeAsync() => (await AddNodesAsync(1))[0];
+    public async Task<TestNode> AddNodeAsync() => (await AddNodesAsync(1).ConfigureAwait(false))[0];
 
     /// <summary>Registers nodes with new keys, in the order of the result.</summary>
     /// <param name="count">The number of nodes.</param>
@@ -134,20 +134,20 @@ public sealed class MembershipTestCluster : IAsyncDisposable
     public async Task<IReadOnlyList<TestNode>> AddNodesAsync(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
-        var lane = (await Topology.LeaderAsync()).OpenLane();
+        var lane = (await Topology.LeaderAsync().ConfigureAwait(false)).OpenLane();
         return await Task.WhenAll(Enumerable.Range(0, count).Select(async _ =>
         {
             var key = NewKey();
-            var outcome = await lane.ProposeAsync(new RegisterNode(key.PublicKey), Actor.Admin());
+            var outcome = await lane.ProposeAsync(new RegisterNode(key.PublicKey), Actor.Admin()).ConfigureAwait(false);
             return outcome.IsOk
                 ? new TestNode(outcome.Results.Node, key, Client)
                 : throw new InvalidOperationException($"The cluster did not register a node: {outcome.Code.ToName()}. {this}");
-        }));
+        })).ConfigureAwait(false);
     }
 
     /// <summary>Returns a state with every acknowledged change, for example for <see cref="StateRules.Check"/>.</summary>
     /// <exception cref="InvalidOperationException">The cluster has no majority.</exception>
-    public async Task<MembershipState> ReadAsync() => await (await Topology.LeaderAsync()).ReadAsync();
+    public async Task<MembershipState> ReadAsync() => await (await Topology.LeaderAsync().ConfigureAwait(false)).ReadAsync().ConfigureAwait(false);
 
     /// <summary>
     /// Moves <see cref="Time"/> ahead at once, and commits an entry with the new time. Invites, join keys, memberships and nodes then have
@@ -161,11 +161,11 @@ public sealed class MembershipTestCluster : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan(time, AdvanceMax - _time.Skipped);
         return Topology.ChangeAsync(async () =>
         {
-            var lane = (await Topology.LeaderAsync()).OpenLane();
+            var lane = (await Topology.LeaderAsync().ConfigureAwait(false)).OpenLane();
             _time.Advance(time);
 
             // The state machine rejects a request of 1970. So its entry carries the time, and leaves no record, session or event.
-            var outcome = await lane.ProposeAsync(new Proposal(new(1, 1), default, Actor.Admin(), new DeleteNetwork(new(1))) { IssuedAt = 1 });
+            var outcome = await lane.ProposeAsync(new Proposal(new(1, 1), default, Actor.Admin(), new DeleteNetwork(new(1))) { IssuedAt = 1 }).ConfigureAwait(false);
             if (outcome.Code != Code.RequestExpired)
                 throw new InvalidOperationException($"The cluster did not commit the new time: {outcome.Code.ToName()}. {this}");
         });
@@ -191,7 +191,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
     /// <summary>Stops all replicas and deletes their files. Dispose the hosts of the cluster first.</summary>
     public async ValueTask DisposeAsync()
     {
-        await Topology.DisposeAsync();
+        await Topology.DisposeAsync().ConfigureAwait(false);
         while (_keys.TryTake(out var key)) key.Dispose();
         Secret.Dispose();
     }

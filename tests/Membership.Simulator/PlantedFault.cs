@@ -21,7 +21,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
     [
         new("no commit guard", Raft + "Package/CommitGuard.cs", "isWhole ? sent : WaitAsync(sent)", "ON || ..."),
         new("no election gate", Raft + "Package/ReplicaCluster.Voting.cs", "MissesConfiguration()", "(!ON && ...)"),
-        new("a follower answers before its flush", Log + "DurableLog.cs", "await FlushAsync(token);", "if (!ON) ..."),
+        new("a follower answers before its flush", Log + "DurableLog.cs", "await FlushAsync(token).ConfigureAwait(false);", "if (!ON) ..."),
         new("a leader commits before its flush", Log + "DurableLog.Committing.cs", "written.IsCompletedSuccessfully ?", "ON || ..."),
         new("a vote is not stored", Log + "VoteFile.cs", "await WriteAsync(next,", "await WriteAsync(ON ? next with { Candidate = null } : next,"),
         new("a voter votes twice", Log + "DurableLog.Committing.cs", "candidate == id;", "ON || ..."),

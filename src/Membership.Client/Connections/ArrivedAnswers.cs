@@ -30,8 +30,8 @@ internal struct ArrivedAnswers
         else _group.Complete();
     }
 
-    // Two threads complete the requests of a group: the thread that received the answers, and one of the thread pool. With a single thread, a caller that
-    // blocks until another request of the group is completed would cause a deadlock.
+    // The thread that received the answers completes them in turn. Each caller may block that thread. So while answers are left, one work item always waits in
+    // the thread pool to continue with them.
     private sealed class Group : IThreadPoolWorkItem
     {
         [ThreadStatic]
@@ -39,6 +39,7 @@ internal struct ArrivedAnswers
 
         private readonly List<(PendingAnswer Pending, Answer Answer)> _all;
         private int _next = -1;
+        private bool _isQueued;
 
         public Group(PendingAnswer first, Answer answer) => _all = [(first, answer)];
 
@@ -46,20 +47,23 @@ internal struct ArrivedAnswers
 
         public void Add(PendingAnswer pending, Answer answer) => _all.Add((pending, answer));
 
-        public void Complete()
+        public void Execute()
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-            Execute();
+            Volatile.Write(ref _isQueued, false);
+            Complete();
         }
 
-        public void Execute()
+        public void Complete()
         {
             var was = _isCompletingHere;
             _isCompletingHere = true;
             try
             {
                 for (var i = Interlocked.Increment(ref _next); i < _all.Count; i = Interlocked.Increment(ref _next))
+                {
+                    if (i + 1 < _all.Count && !Interlocked.Exchange(ref _isQueued, true)) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
                     _all[i].Pending.Complete(_all[i].Answer);
+                }
             }
             finally
             {

@@ -34,7 +34,7 @@ internal sealed class FollowingAnswers(Action taken, Action close)
     {
         try
         {
-            var answer = await _arrived.Reader.ReadAsync(cancel).AsTask().WaitAsync(limit, time, cancel);
+            var answer = await _arrived.Reader.ReadAsync(cancel).AsTask().WaitAsync(limit, time, cancel).ConfigureAwait(false);
             taken();
             return answer;
         }

@@ -17,7 +17,7 @@ internal static class InProcessCalls
     {
         try
         {
-            var content = await call(request.Frame[Frame.HeaderBytes..], request.Caller, deadline.Token);
+            var content = await call(request.Frame[Frame.HeaderBytes..], request.Caller, deadline.Token).ConfigureAwait(false);
             return Answer.TryParse(content, out var answer) ? new(WasSent: true, answer) : throw new InvalidDataException("The answer is unreadable.");
         }
         catch (OperationCanceledException)

@@ -30,7 +30,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     private readonly List<PendingAnswer> _pending = new(InFlightMax);
     private readonly Queue<ReadOnlyMemory<byte>> _unsent = new();
     private readonly Action _onRead;
-    private ValueTaskAwaiter<int> _read;
+    private ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter _read;
     private FollowingAnswers? _following;
     private bool _isWriting;
     private bool _isPaused;
@@ -72,14 +72,14 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
         ConnectionFailure failure;
         try
         {
-            socket = await HostConnector.Shared.ConnectAsync(replica.Host, replica.Port, timeout);
+            socket = await HostConnector.Shared.ConnectAsync(replica.Host, replica.Port, timeout).ConfigureAwait(false);
             socket.NoDelay = true;
             stream = new NetworkStream(socket, ownsSocket: true);
             if (handshake is not null)
             {
                 var secured = new SslStream(stream);
                 stream = secured;
-                await handshake.RunAsync(secured, timeout);
+                await handshake.RunAsync(secured, timeout).ConfigureAwait(false);
             }
 
             var isLoopback = socket.RemoteEndPoint is IPEndPoint { Address: var address } && IPAddress.IsLoopback(
@@ -99,7 +99,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
             failure = ConnectionFailure.Of(replica, e is IOException ? ConnectionFault.Unreachable : ConnectionFault.Timeout);
         }
 
-        if (stream is not null) await stream.DisposeAsync();
+        if (stream is not null) await stream.DisposeAsync().ConfigureAwait(false);
         socket?.Dispose();
         return new(null, failure);
     }
@@ -119,25 +119,25 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     // Sends a small request first. If the credential is wrong, the answer to the small request reports it, and the large request is not sent.
     private async Task<Attempt> IntroduceAsync(SealedRequest introduction, SealedRequest request, RequestDeadline deadline)
     {
-        var introduced = await SendAsync(introduction, deadline);
+        var introduced = await SendAsync(introduction, deadline).ConfigureAwait(false);
         if (introduced.Answer is not { } answer) return Attempt.NotSent;
         if (answer.IsError) return introduced;
         IsIntroduced = true;
-        return await SendAsync(request, deadline);
+        return await SendAsync(request, deadline).ConfigureAwait(false);
     }
 
     private async Task<Attempt> SendLaterAsync(SealedRequest request, RequestDeadline deadline)
     {
         try
         {
-            await _slots.WaitAsync(deadline.Token);
+            await _slots.WaitAsync(deadline.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
             return Attempt.NotSent;
         }
 
-        return await Send(request, deadline);
+        return await Send(request, deadline).ConfigureAwait(false);
     }
 
     private Task<Attempt> Send(SealedRequest request, RequestDeadline deadline)
@@ -180,7 +180,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     {
         try
         {
-            do await _stream.WriteAsync(frames);
+            do await _stream.WriteAsync(frames).ConfigureAwait(false);
             while (TryTakeUnsent(out frames));
         }
         catch (Exception e) when (IsConnectionError(e))
@@ -215,7 +215,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
             while (isOpen && !TryPause())
             {
 #pragma warning disable CA2012 // The result is read once: here, or after the awaiter has called _onRead.
-                var read = _stream.ReadAsync(_input.Free).GetAwaiter();
+                var read = _stream.ReadAsync(_input.Free).ConfigureAwait(false).GetAwaiter();
 #pragma warning restore CA2012
                 if (!read.IsCompleted)
                 {

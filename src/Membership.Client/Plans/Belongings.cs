@@ -12,10 +12,10 @@ internal sealed record Belongings(Dictionary<NodeId, int> Values, Dictionary<Nod
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public static async Task<Belongings> ReadAsync(IMembership membership, NetworkId network, CancellationToken cancel)
     {
-        var values = await membership.EnumerateValuesAsync(new(network) { Nested = true }, cancel: cancel).Select(value => value.Scope.Node).ToListAsync(cancel);
-        var invites = await membership.EnumerateInvitesAsync(network, cancel: cancel).Select(invite => (NodeId?)invite.Inviter).ToListAsync(cancel);
-        var keys = (await membership.ListJoinKeysAsync(network, cancel: cancel)).Require().Select(key => key.Creator);
-        return new(CountOf(values), CountOf(keys), CountOf(invites), (await membership.ListJoinRequestsAsync(network, cancel: cancel)).Require().Length);
+        var values = await membership.EnumerateValuesAsync(new(network) { Nested = true }, cancel: cancel).Select(value => value.Scope.Node).ToListAsync(cancel).ConfigureAwait(false);
+        var invites = await membership.EnumerateInvitesAsync(network, cancel: cancel).Select(invite => (NodeId?)invite.Inviter).ToListAsync(cancel).ConfigureAwait(false);
+        var keys = (await membership.ListJoinKeysAsync(network, cancel: cancel).ConfigureAwait(false)).Require().Select(key => key.Creator);
+        return new(CountOf(values), CountOf(keys), CountOf(invites), (await membership.ListJoinRequestsAsync(network, cancel: cancel).ConfigureAwait(false)).Require().Length);
     }
 
     /// <summary>Returns all that the deletion of the network removes beside its members.</summary>

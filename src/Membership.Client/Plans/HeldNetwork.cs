@@ -20,7 +20,7 @@ internal sealed record HeldNetwork(NetworkId Id, NetworkDescription Settings, IR
     {
         List<HeldNetwork> networks = [];
         foreach (var some in selected.Chunk(ParallelReads))
-            networks.AddRange(await Task.WhenAll(some.Select(info => ReadAsync(membership, info, options, cancel))));
+            networks.AddRange(await Task.WhenAll(some.Select(info => ReadAsync(membership, info, options, cancel))).ConfigureAwait(false));
         return networks;
     }
 
@@ -43,12 +43,12 @@ internal sealed record HeldNetwork(NetworkId Id, NetworkDescription Settings, IR
             JoinRule = info.JoinRule,
             Enterprise = info.Enterprise,
             MaxMembers = info.MaxMembers,
-            AllowedPorts = [.. (await membership.GetNetworkPolicyAsync(id, options, cancel)).Require().Policy!.AllowedPorts.Select(port => (uint)port)],
+            AllowedPorts = [.. (await membership.GetNetworkPolicyAsync(id, options, cancel).ConfigureAwait(false)).Require().Policy!.AllowedPorts.Select(port => (uint)port)],
             Description = info.Description,
             Rules = info.Rules,
-            ExprPolicy = info.HasExprPolicy ? (await membership.GetExprPolicyAsync(id, options, cancel)).Require().Document ?? "" : "",
-            Roles = await membership.EnumerateRbacPreassignmentsAsync(id, options, cancel).ToListAsync(cancel),
+            ExprPolicy = info.HasExprPolicy ? (await membership.GetExprPolicyAsync(id, options, cancel).ConfigureAwait(false)).Require().Document ?? "" : "",
+            Roles = await membership.EnumerateRbacPreassignmentsAsync(id, options, cancel).ToListAsync(cancel).ConfigureAwait(false),
         };
-        return new(id, settings, await membership.EnumerateNodesAsync(id, options, cancel).ToListAsync(cancel));
+        return new(id, settings, await membership.EnumerateNodesAsync(id, options, cancel).ToListAsync(cancel).ConfigureAwait(false));
     }
 }

@@ -12,12 +12,12 @@ public static class MembershipPlans
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public static async Task<IReadOnlyList<NetworkDescription>> ExportAsync(this IMembership membership, CancellationToken cancel = default)
     {
-        (membership, var cluster, _) = await IdentifyAsync(membership, cancel);
+        (membership, var cluster, _) = await IdentifyAsync(membership, cancel).ConfigureAwait(false);
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                return await ExportOnceAsync(membership, cluster, cancel);
+                return await ExportOnceAsync(membership, cluster, cancel).ConfigureAwait(false);
             }
             catch (MembershipRequestException e) when (e.Field == QueryOptions.AtRevisionField && attempt < ExportAttemptsMax)
             {
@@ -41,26 +41,26 @@ public static class MembershipPlans
         if (networks.FirstOrDefault(network => !names.Add(network.Name)) is { } twice)
             throw new PlanException(new(twice.Name, null, "name"), Code.InvalidArgument, "the network is listed twice");
 
-        (membership, var cluster, var now) = await IdentifyAsync(membership, cancel);
+        (membership, var cluster, var now) = await IdentifyAsync(membership, cancel).ConfigureAwait(false);
         if (networks.FirstOrDefault(network => cluster is not null && (network.Cluster ?? cluster) != cluster) is { } foreign)
             throw new PlanException(new(foreign.Name, null, "cluster"), Code.WrongCluster, $"the description is for {foreign.Cluster}, and this is cluster {cluster}");
 
         names.UnionWith(networks.Select(network => network.RenamedFrom).OfType<string>());
-        var revision = await ReadRevisionAsync(membership, options: null, cancel);
-        var isRead = (await HeldNetwork.ListAsync(membership, options: null, cancel)).ToLookup(info => prune || names.Contains(info.Name));
-        var held = await HeldNetwork.ReadAsync(membership, isRead[true], options: null, cancel);
-        var basis = new PlanBasis(revision, now, prune, await PlanBasis.FindGoneAsync(membership, networks, held, cancel));
+        var revision = await ReadRevisionAsync(membership, options: null, cancel).ConfigureAwait(false);
+        var isRead = (await HeldNetwork.ListAsync(membership, options: null, cancel).ConfigureAwait(false)).ToLookup(info => prune || names.Contains(info.Name));
+        var held = await HeldNetwork.ReadAsync(membership, isRead[true], options: null, cancel).ConfigureAwait(false);
+        var basis = new PlanBasis(revision, now, prune, await PlanBasis.FindGoneAsync(membership, networks, held, cancel).ConfigureAwait(false));
         var matches = NetworkMatches.Of(networks, held);
         List<NetworkPlan> parts =
         [
             .. matches.Select(match => NetworkPlan.Of(match.Wanted, match.Held, basis)),
             .. held.Where(network => !names.Contains(network.Settings.Name)).Select(network => NetworkPlan.OfDeletion(network, basis)),
         ];
-        foreach (var some in parts.Chunk(HeldNetwork.ParallelReads)) await Task.WhenAll(some.Select(part => part.ListLossesAsync(membership, cancel)));
+        foreach (var some in parts.Chunk(HeldNetwork.ParallelReads)) await Task.WhenAll(some.Select(part => part.ListLossesAsync(membership, cancel))).ConfigureAwait(false);
 
         var unlisted = isRead[false].Select(info => new PlanRemark(info.Name, null, "is not listed, and stays"));
         var plan = new Plan(membership, parts, IdOf(cluster, held, networks, parts, prune), unlisted) { Cluster = cluster };
-        await plan.CheckAsync(cancel);
+        await plan.CheckAsync(cancel).ConfigureAwait(false);
         return plan;
     }
 
@@ -70,7 +70,7 @@ public static class MembershipPlans
         ArgumentNullException.ThrowIfNull(membership);
         try
         {
-            var status = (await membership.GetStatusAsync(cancel)).Require();
+            var status = (await membership.GetStatusAsync(cancel).ConfigureAwait(false)).Require();
             var now = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(status.ClusterTime ?? 0, status.Clock ?? 0));
             return (membership is MembershipClient client ? client.StayAt(status.Cluster) : membership, status.Cluster, now);
         }
@@ -83,17 +83,17 @@ public static class MembershipPlans
 
     private static async Task<IReadOnlyList<NetworkDescription>> ExportOnceAsync(IMembership membership, string? cluster, CancellationToken cancel)
     {
-        var current = await ReadRevisionAsync(membership, options: null, cancel);
-        var kept = await ReadRevisionAsync(membership, new() { Limit = 1, AtRevision = 0, MinRevision = current }, cancel);
+        var current = await ReadRevisionAsync(membership, options: null, cancel).ConfigureAwait(false);
+        var kept = await ReadRevisionAsync(membership, new() { Limit = 1, AtRevision = 0, MinRevision = current }, cancel).ConfigureAwait(false);
         var options = new QueryOptions { AtRevision = kept };
-        var networks = await HeldNetwork.ReadAsync(membership, await HeldNetwork.ListAsync(membership, options, cancel), options, cancel);
+        var networks = await HeldNetwork.ReadAsync(membership, await HeldNetwork.ListAsync(membership, options, cancel).ConfigureAwait(false), options, cancel).ConfigureAwait(false);
         return [.. networks.Select(network => network.Describe() with { Cluster = cluster }).OrderBy(network => network.Name, StringComparer.Ordinal)];
     }
 
     // Only admins may list all nodes. A caller with fewer rights would get an incomplete picture, so this query refuses it.
     private static async Task<ulong> ReadRevisionAsync(IMembership membership, ListOptions? options, CancellationToken cancel)
     {
-        var outcome = await membership.ListNodesAsync(NetworkId.Backbone, options ?? new() { Limit = 1 }, cancel);
+        var outcome = await membership.ListNodesAsync(NetworkId.Backbone, options ?? new() { Limit = 1 }, cancel).ConfigureAwait(false);
         outcome.Require();
         return outcome.Revision;
     }

@@ -86,7 +86,7 @@ internal sealed partial class NetworkPlan
     public async Task ListLossesAsync(IMembership membership, CancellationToken cancel)
     {
         if (_losses.Count == 0) return;
-        var belongings = await Belongings.ReadAsync(membership, Id, cancel);
+        var belongings = await Belongings.ReadAsync(membership, Id, cancel).ConfigureAwait(false);
         Changes = [.. Changes.SelectMany(WithLosses)];
 
         PlannedChange[] WithLosses(PlannedChange change) => _losses.TryGetValue(change, out var find) && string.Join(", ", find(belongings)) is { Length: > 0 } text

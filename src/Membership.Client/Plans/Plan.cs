@@ -47,7 +47,7 @@ public sealed class Plan
     public async Task ApplyAsync(CancellationToken cancel = default)
     {
         if (_whole is null) throw new InvalidOperationException($"One transaction cannot hold the {Steps} steps: use {nameof(ApplyInPartsAsync)}.");
-        if (Steps > 0) _whole.Require(await _membership.RunTransactionAsync(_whole.Transaction, cancel));
+        if (Steps > 0) _whole.Require(await _membership.RunTransactionAsync(_whole.Transaction, cancel).ConfigureAwait(false));
     }
 
     /// <summary>
@@ -66,7 +66,7 @@ public sealed class Plan
             {
                 var batch = new PlanBatch();
                 done += batch.Fill(network.Steps.Skip(done), id);
-                id = batch.IdOf(network.Name, batch.Require(await _membership.RunTransactionAsync(batch.Transaction, cancel)));
+                id = batch.IdOf(network.Name, batch.Require(await _membership.RunTransactionAsync(batch.Transaction, cancel).ConfigureAwait(false)));
             }
 
             progress?.Invoke(network.Name);
@@ -77,7 +77,7 @@ public sealed class Plan
     internal async Task CheckAsync(CancellationToken cancel)
     {
         foreach (var batch in _whole is null ? _networks.Select(FirstOf) : Steps > 0 ? [_whole] : [])
-            batch.Require(await _membership.DryRunAsync(batch.Transaction, cancel));
+            batch.Require(await _membership.DryRunAsync(batch.Transaction, cancel).ConfigureAwait(false));
     }
 
     private static PlanBatch FirstOf(NetworkPlan network)

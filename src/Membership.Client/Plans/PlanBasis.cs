@@ -23,7 +23,7 @@ internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune,
         HashSet<NodeId> gone = [];
         foreach (var some in doubtful.Chunk(HeldNetwork.ParallelReads))
         {
-            foreach (var (node, outcome) in some.Zip(await Task.WhenAll(some.Select(node => membership.GetNodeAsync(node, cancel: cancel)))))
+            foreach (var (node, outcome) in some.Zip(await Task.WhenAll(some.Select(node => membership.GetNodeAsync(node, cancel: cancel))).ConfigureAwait(false)))
             {
                 if (outcome.Code == Code.NodeNotFound) gone.Add(node);
                 else outcome.Require();

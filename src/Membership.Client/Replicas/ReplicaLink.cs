@@ -51,14 +51,18 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
         OpenResult opened;
         try
         {
-            opened = await ConnectAsync().WaitAsync(deadline.Token);
+            opened = await ConnectAsync().WaitAsync(deadline.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
             return Attempt.NotSent with { Failure = ConnectionFailure.Of(replica, ConnectionFault.Timeout) };
         }
 
-        return opened.Connection is { } connection ? await Send(connection, request, deadline) : Attempt.NotSent with { Failure = opened.Failure };
+        if (opened.Connection is { } connection) return await Send(connection, request, deadline).ConfigureAwait(false);
+
+        // One thread tells all callers about the failure, so none of them may continue on it.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        return Attempt.NotSent with { Failure = opened.Failure };
     }
 
     private Task<Attempt> Send(ReplicaConnection connection, SealedRequest request, RequestDeadline deadline)
@@ -86,13 +90,13 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
 
     private async Task<OpenResult> OpenAsync()
     {
-        await Task.Yield();
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         using var limit = new CancellationTokenSource(options.ConnectLimit, options.TimeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _disposed.Token);
         var opened = default(OpenResult);
         try
         {
-            opened = await ReplicaConnection.OpenAsync(replica, options.Tls, answerLimit, options.TimeProvider, either.Token);
+            opened = await ReplicaConnection.OpenAsync(replica, options.Tls, answerLimit, options.TimeProvider, either.Token).ConfigureAwait(false);
         }
         finally
         {

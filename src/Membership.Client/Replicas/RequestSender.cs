@@ -51,7 +51,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             Attempt attempt;
             try
             {
-                attempt = await link.SendAsync(request, deadline);
+                attempt = await link.SendAsync(request, deadline).ConfigureAwait(false);
             }
             catch (ObjectDisposedException) when (attempts > 1)
             {
@@ -83,7 +83,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             mayHaveHappened |= reason.Code == Code.OutcomeUnknown && request.Id is not null;
             if (!mayHaveHappened && failures.AreLasting(isAboutReplica ? replicas.Count : replicas.KnownCount)) break;
             if (attempts >= replicas.Count && reason.Code != Code.RateLimited) replicas.OpenFurther();
-            if (attempts >= replicas.Count || reason.Code is Code.Overloaded or Code.RateLimited) await PauseAsync(backOff.Next(), deadline.Token);
+            if (attempts >= replicas.Count || reason.Code is Code.Overloaded or Code.RateLimited) await PauseAsync(backOff.Next(), deadline.Token).ConfigureAwait(false);
             if (reason.Code != Code.RateLimited) replicas.MoveOnFrom(replica);
         }
 
@@ -116,7 +116,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
     {
         try
         {
-            await Task.Delay(pause, options.TimeProvider, stop);
+            await Task.Delay(pause, options.TimeProvider, stop).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

@@ -40,8 +40,8 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
         await using var giveUp = cancel.Register(() =>
         {
             lock (_gate) waiter.TrySetCanceled(cancel);
-        });
-        return await waiter.Task;
+        }).ConfigureAwait(false);
+        return await waiter.Task.ConfigureAwait(false);
     }
 
     /// <summary>Marks an old request as open again before it is repeated.</summary>

@@ -61,11 +61,11 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
         // A configured token does not depend on the state, so the state need not be confirmed.
         if (request is { Claims: null, LegacySignature: null, AdminToken: { } shown } && tokens.IdentifyConfigured(shown, request.Command) is { } admin)
             return admin;
-        var identity = EndsNode(request) ? Identity.RefusedByState(Code.UnknownSigner) : await CheckAsync(request, isConfirmed: false, token);
+        var identity = EndsNode(request) ? Identity.RefusedByState(Code.UnknownSigner) : await CheckAsync(request, isConfirmed: false, token).ConfigureAwait(false);
         if (!identity.DependsOnState) return identity;
-        if (position is not null) await position.WaitForEarlierAsync();
-        await replica.ConfirmForClientAsync(token);
-        return await IdentifyConfirmedAsync(request, token);
+        if (position is not null) await position.WaitForEarlierAsync().ConfigureAwait(false);
+        await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+        return await IdentifyConfirmedAsync(request, token).ConfigureAwait(false);
     }
 
     /// <summary>Authenticates the caller against the present state, which was confirmed after the request arrived.</summary>

@@ -25,7 +25,7 @@ internal sealed class SignatureQueue
         var isAlone = Interlocked.Increment(ref _open) == 1 && ++_checks % ChecksInARow != 0;
         try
         {
-            return isAlone ? check() : await Task.Factory.StartNew(check, token, TaskCreationOptions.RunContinuationsAsynchronously, _scheduler);
+            return isAlone ? check() : await Task.Factory.StartNew(check, token, TaskCreationOptions.RunContinuationsAsynchronously, _scheduler).ConfigureAwait(false);
         }
         finally
         {

@@ -21,7 +21,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
     {
         if (request.Command is ClusterStatus)
         {
-            writer.WriteCluster(request, replica.Status.Revision, [.. (await replica.ClusterStatusAsync(token)).Select(ToAnswer)]);
+            writer.WriteCluster(request, replica.Status.Revision, [.. (await replica.ClusterStatusAsync(token).ConfigureAwait(false)).Select(ToAnswer)]);
             return;
         }
 
@@ -31,7 +31,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
             return;
         }
 
-        await ChangeAsync(request, writer, token);
+        await ChangeAsync(request, writer, token).ConfigureAwait(false);
     }
 
     private async Task ChangeAsync(Request request, AnswerWriter writer, CancellationToken token)
@@ -47,7 +47,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
                 ClusterTransfer transfer => ClusterChange.Transfer(transfer.Replica),
                 _ => throw new ArgumentException($"{request.Type} does not change the cluster.", nameof(request)),
             };
-            await replica.ChangeClusterAsync(change with { AdminToken = request.AdminToken }, end.Token);
+            await replica.ChangeClusterAsync(change with { AdminToken = request.AdminToken }, end.Token).ConfigureAwait(false);
             writer.WriteDone(request, replica.Status.Revision);
         }
         catch (ClusterChangeException e)

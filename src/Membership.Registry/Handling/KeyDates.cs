@@ -11,7 +11,7 @@ internal static class KeyDates
     {
         try
         {
-            if (replica.Revision < revision) await replica.ConfirmForClientAsync(token);
+            if (replica.Revision < revision) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
             return replica.State;
         }
         catch (ReplicaUnavailableException)

@@ -26,15 +26,15 @@ internal sealed class MutationHandler(
     public async ValueTask<Identity> HandleAsync(
         Request request, MutationCommand command, RequestSource source, PipelinePosition? position, AnswerWriter writer, CancellationToken token)
     {
-        var identity = await authenticator.IdentifyAsync(request, position, token);
+        var identity = await authenticator.IdentifyAsync(request, position, token).ConfigureAwait(false);
         if (position is not null && !MayBePipelined(identity))
         {
-            await position.WaitForEarlierAsync();
+            await position.WaitForEarlierAsync().ConfigureAwait(false);
             position = null;
-            identity = await authenticator.IdentifyAsync(request, position: null, token);
+            identity = await authenticator.IdentifyAsync(request, position: null, token).ConfigureAwait(false);
         }
 
-        if (position is not null) await position.Turn;
+        if (position is not null) await position.Turn.ConfigureAwait(false);
         if (MayBeOldCopy(request, identity, source))
         {
             source.History!.IsStale = true;
@@ -56,8 +56,8 @@ internal sealed class MutationHandler(
             var code = identity.Code;
             if (identity.IsProven)
                 code = hasOrder && source.History is { IsRejecting: true } ? Code.Overloaded : limits.TryBegin(request, identity, source, out running);
-            if (code == Code.RateLimited) await _work.DelayRefusalAsync(command, token);
-            else if (code == Code.Ok) (code, turn) = await _work.EnterAsync(request, identity.Actor!.Value, source.Work, token);
+            if (code == Code.RateLimited) await _work.DelayRefusalAsync(command, token).ConfigureAwait(false);
+            else if (code == Code.Ok) (code, turn) = await _work.EnterAsync(request, identity.Actor!.Value, source.Work, token).ConfigureAwait(false);
             var checksToken = identity.Actor is { Kind: ActorKind.Node } && command.ShowsJoinToken;
             if (code == Code.Ok && checksToken && !limits.JoinTokenAttempts.TryTake(identity.Actor!.Value.Node)) code = Code.RateLimited;
             if (code != Code.Ok)
@@ -70,7 +70,7 @@ internal sealed class MutationHandler(
             var change = new RequestedChange(request, command, actor, replica, secret);
             if (command.IsDryRun)
             {
-                await DryRunAsync(change, actor, turn.IsHeld ? source.Work : null, writer, token);
+                await DryRunAsync(change, actor, turn.IsHeld ? source.Work : null, writer, token).ConfigureAwait(false);
                 if (checksToken && writer.Code != Code.JoinTokenInvalid) limits.JoinTokenAttempts.GiveBack(actor.Node);
                 return identity;
             }
@@ -80,11 +80,11 @@ internal sealed class MutationHandler(
             // A caller must not end its turn early by closing the connection.
             var proposing = ProposeAsync(change, actor, lane, turn.IsHeld ? CancellationToken.None : token);
             position?.MarkProposed();
-            var outcome = await proposing;
+            var outcome = await proposing.ConfigureAwait(false);
             turn.End(outcome.Revision);
             if (outcome.Code == Code.StaleCredential)
             {
-                (identity, outcome) = await RetryAsync(change, position, token);
+                (identity, outcome) = await RetryAsync(change, position, token).ConfigureAwait(false);
                 actor = identity.Actor ?? actor;
             }
 
@@ -94,7 +94,7 @@ internal sealed class MutationHandler(
             if (hasOrder && isRejected) source.History?.StartRejecting();
             else if (isRejected) lane?.Resume();
 
-            await _answers.WriteAsync(change, outcome, actor, writer, token);
+            await _answers.WriteAsync(change, outcome, actor, writer, token).ConfigureAwait(false);
             return identity;
         }
         finally
@@ -117,10 +117,10 @@ internal sealed class MutationHandler(
     private async Task DryRunAsync(RequestedChange change, Actor actor, WorkAccounts? accounts, AnswerWriter writer, CancellationToken token)
     {
         // The proof of a join token depends on the state, so the state must be current.
-        if (change.Command.ShowsJoinToken) await replica.ConfirmForClientAsync(token);
-        var (outcome, events) = await replica.DryRunAsync(Complete(change), actor, change.Request.IssuedAt, canGoElsewhere: true, Finish, token);
+        if (change.Command.ShowsJoinToken) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+        var (outcome, events) = await replica.DryRunAsync(Complete(change), actor, change.Request.IssuedAt, canGoElsewhere: true, Finish, token).ConfigureAwait(false);
         if (outcome.IsOk) writer.WriteDryRun(change.Request, outcome, events);
-        else await _answers.WriteAsync(change, outcome, actor, writer, token);
+        else await _answers.WriteAsync(change, outcome, actor, writer, token).ConfigureAwait(false);
 
         Events.AppliedEvent[] Finish(DryRun run)
         {
@@ -133,11 +133,11 @@ internal sealed class MutationHandler(
     // request id.
     private async ValueTask<(Identity Identity, Outcome Outcome)> RetryAsync(RequestedChange change, PipelinePosition? position, CancellationToken token)
     {
-        if (position is not null) await position.WaitForEarlierAsync();
-        await replica.ConfirmForClientAsync(token);
-        var identity = await authenticator.IdentifyConfirmedAsync(change.Request, token);
+        if (position is not null) await position.WaitForEarlierAsync().ConfigureAwait(false);
+        await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+        var identity = await authenticator.IdentifyConfirmedAsync(change.Request, token).ConfigureAwait(false);
         return identity.Actor is { } actor
-            ? (identity, await ProposeAsync(change, Complete(change), actor, lane: null, token))
+            ? (identity, await ProposeAsync(change, Complete(change), actor, lane: null, token).ConfigureAwait(false))
             : (identity, new(identity.Code, 0));
     }
 
@@ -150,8 +150,8 @@ internal sealed class MutationHandler(
 
     private async Task<Outcome> ProposeConfirmedAsync(RequestedChange change, Actor actor, ProposalLane? lane, CancellationToken token)
     {
-        await replica.ConfirmForClientAsync(token);
-        return await ProposeAsync(change, Complete(change), actor, lane, token);
+        await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+        return await ProposeAsync(change, Complete(change), actor, lane, token).ConfigureAwait(false);
     }
 
     private Mutation Complete(in RequestedChange change) => change.Command.ReplaceTokens(new StateInputs(_credentials, secret, change.JoinKeys));

@@ -26,12 +26,12 @@ internal sealed class OperatorHandler(MembershipReplica replica, Authenticator a
             return Identity.Nobody;
         }
 
-        var (identity, isRefused, isFresh) = await BeginAsync(request, query, source, writer, token);
+        var (identity, isRefused, isFresh) = await BeginAsync(request, query, source, writer, token).ConfigureAwait(false);
         if (isRefused) return identity;
         if (query is GetStatus) WriteStatus(writer, request, isFresh);
         else if (identity.Actor is not { IsAdmin: true }) writer.WriteError(new(Code.AdminRequired));
-        else if (query is SnapshotRead read) await WriteSnapshotAsync(request, read, writer, token);
-        else await _cluster.HandleAsync(request, writer, token);
+        else if (query is SnapshotRead read) await WriteSnapshotAsync(request, read, writer, token).ConfigureAwait(false);
+        else await _cluster.HandleAsync(request, writer, token).ConfigureAwait(false);
         return identity;
     }
 
@@ -42,12 +42,12 @@ internal sealed class OperatorHandler(MembershipReplica replica, Authenticator a
     {
         if (query.NamesConsistency)
         {
-            var (asked, isAnswered) = await queries.BeginAsync(request, query with { AtRevision = null }, source, writer, token);
+            var (asked, isAnswered) = await queries.BeginAsync(request, query with { AtRevision = null }, source, writer, token).ConfigureAwait(false);
             return (asked, isAnswered, query.Consistency != Consistency.Stale);
         }
 
-        var isFresh = query is GetStatus or ClusterStatus or SnapshotRead { Index: null } && await queries.TryConfirmAsync(token);
-        var identity = await authenticator.IdentifyAsync(request, position: null, token);
+        var isFresh = query is GetStatus or ClusterStatus or SnapshotRead { Index: null } && await queries.TryConfirmAsync(token).ConfigureAwait(false);
+        var identity = await authenticator.IdentifyAsync(request, position: null, token).ConfigureAwait(false);
         identity = queries.CheckSignature(request, identity);
         if (identity.Code != Code.Ok) writer.WriteError(new(identity.Code));
         return (identity, identity.Code != Code.Ok, isFresh);
@@ -81,7 +81,7 @@ internal sealed class OperatorHandler(MembershipReplica replica, Authenticator a
     {
         try
         {
-            if (await replica.ReadSnapshotAsync((long?)read.Index, (long)read.Offset, read.Length, token) is { } chunk)
+            if (await replica.ReadSnapshotAsync((long?)read.Index, (long)read.Offset, read.Length, token).ConfigureAwait(false) is { } chunk)
             {
                 writer.WriteSnapshotPiece(
                     request, replica.Status.Revision, new(chunk.Index, chunk.Size, chunk.Sha256, chunk.Offset, chunk.Data, chunk.HasMore));

@@ -21,7 +21,7 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
         var (request, command) = (change.Request, change.Command.FindRejected(outcome));
         var repeatsSecret = outcome is { Repeated: true, IsOk: true } && change.JoinKeys is not null;
         if (outcome is { Repeated: false, IsOk: true } && change.JoinKeys is { } keys && command.NeedsKeyDate)
-            keys.State = await KeyDates.ReadAsync(replica, outcome.Revision, token);
+            keys.State = await KeyDates.ReadAsync(replica, outcome.Revision, token).ConfigureAwait(false);
         if (!outcome.Repeated) writer.JoinKeys = change.JoinKeys;
         if (!repeatsSecret && (command.Network is null || !NeedsNetwork(command, outcome)))
         {
@@ -32,8 +32,8 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
         try
         {
             if (outcome.Repeated || change.Command.Mutation is RunTransaction || outcome.Code is Code.EnterpriseRequired or Code.NotInviteNetwork)
-                await WriteRepeatedAsync(change, command, outcome, actor, writer, token);
-            else await WriteFirstAsync(change, command, outcome, actor, writer, token);
+                await WriteRepeatedAsync(change, command, outcome, actor, writer, token).ConfigureAwait(false);
+            else await WriteFirstAsync(change, command, outcome, actor, writer, token).ConfigureAwait(false);
         }
         catch (ReplicaUnavailableException) when (outcome.IsOk)
         {
@@ -60,12 +60,12 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
         RequestedChange change, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
         var request = change.Request;
-        var network = await replica.ReadNetworkAsync(command.Network!.Value, outcome.Revision, CanGoElsewhere(request, actor), token);
+        var network = await replica.ReadNetworkAsync(command.Network!.Value, outcome.Revision, CanGoElsewhere(request, actor), token).ConfigureAwait(false);
         if (network?.Revision > outcome.Revision)
         {
             // The replica no longer has the network as it was directly after the mutation. The caller may have left the network since then, so the present
             // state determines the answer.
-            await WriteRepeatedAsync(change, command, outcome, actor, writer, token);
+            await WriteRepeatedAsync(change, command, outcome, actor, writer, token).ConfigureAwait(false);
             return;
         }
 
@@ -76,8 +76,8 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
         RequestedChange change, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
         var request = change.Request;
-        if (CanGoElsewhere(request, actor)) await replica.ConfirmForClientAsync(token);
-        else await replica.ReadAsync(token);
+        if (CanGoElsewhere(request, actor)) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+        else await replica.ReadAsync(token).ConfigureAwait(false);
         var present = replica.State;
         var mayRead = MayRead(present, request, actor);
         if (mayRead && outcome is { Repeated: true, IsOk: true }) writer.JoinKeys = change.FindJoinKeys(present, actor, outcome.Revision);

@@ -61,7 +61,7 @@ internal sealed class PinnedStates(MembershipReplica replica, TimeProvider time)
     {
         while (true)
         {
-            await Task.Delay(IdleMax / 4, time);
+            await Task.Delay(IdleMax / 4, time).ConfigureAwait(false);
             lock (_sync)
             {
                 Forget();

@@ -24,9 +24,9 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         writer.RememberedSigner = request.RememberedSigner;
 
         // Most queries are linearizable. They wait here, because each further method that waits allocates its own state.
-        if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token);
+        if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
         else RequireState();
-        var (identity, isAnswered) = await IdentifyAsync(request, query, source, writer, token);
+        var (identity, isAnswered) = await IdentifyAsync(request, query, source, writer, token).ConfigureAwait(false);
         if (isAnswered) return identity;
         if (request.RememberOn is { } connection && identity.Actor is { Kind: ActorKind.Node } node) source.Signer?.Remember(node, connection, writer);
         var (reader, isStale) = (new Reading(writer, request, identity.Actor, options.DirectoryAccess, time), query.Consistency == Consistency.Stale);
@@ -37,7 +37,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         }
 
         // This replica may not have applied the caller's removal yet. Without a leader, the first page is as old as a stale read.
-        if (revision == 0 && query.Consistency == Consistency.Linearizable && identity.Actor is not { IsAdmin: true }) await TryConfirmAsync(token);
+        if (revision == 0 && query.Consistency == Consistency.Linearizable && identity.Actor is not { IsAdmin: true }) await TryConfirmAsync(token).ConfigureAwait(false);
         if (Authenticator.IsReplaced(identity.Actor, replica.Credentials))
         {
             writer.WriteError(new(Code.StaleCredential));
@@ -69,8 +69,8 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     public async ValueTask<(Identity Identity, bool IsAnswered)> BeginAsync(
         Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
-        if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token);
-        return await IdentifyAsync(request, query, source, writer, token);
+        if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+        return await IdentifyAsync(request, query, source, writer, token).ConfigureAwait(false);
     }
 
     /// <summary>Tries for a short time to confirm the state. Returns false if this fails. Without a leader, the method returns false at once.</summary>
@@ -80,7 +80,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         using var end = new TimeLimit(WaitMax, time, token);
         try
         {
-            await replica.ConfirmForClientAsync(end.Token);
+            await replica.ConfirmForClientAsync(end.Token).ConfigureAwait(false);
             return true;
         }
         catch (Exception e) when (e is ReplicaUnavailableException or OperationCanceledException && !token.IsCancellationRequested)
@@ -139,8 +139,10 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
 
         var isConfirmed = IsLinearizable(query);
         if (!isConfirmed && query.AtRevision is null or 0)
-            await WaitForAsync(query.Consistency == Consistency.Stale ? query.MaxLagMs : null, LeastRevision(query, source), token);
-        var identity = await (isConfirmed ? authenticator.IdentifyConfirmedAsync(request, token) : authenticator.IdentifyAsync(request, position: null, token));
+            await WaitForAsync(query.Consistency == Consistency.Stale ? query.MaxLagMs : null, LeastRevision(query, source), token).ConfigureAwait(false);
+        var identity = isConfirmed
+            ? await authenticator.IdentifyConfirmedAsync(request, token).ConfigureAwait(false)
+            : await authenticator.IdentifyAsync(request, position: null, token).ConfigureAwait(false);
         identity = CheckSignature(request, identity);
         if (identity.Code == Code.Ok) return (identity, false);
         writer.WriteError(new(identity.Code));
@@ -158,8 +160,8 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         using var end = new TimeLimit(WaitMax, time, token);
         try
         {
-            if (!isFresh) await replica.ConfirmForClientAsync(end.Token);
-            while (replica.Revision < minRevision) await time.PauseAsync(WaitStep, end.Token);
+            if (!isFresh) await replica.ConfirmForClientAsync(end.Token).ConfigureAwait(false);
+            while (replica.Revision < minRevision) await time.PauseAsync(WaitStep, end.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException e) when (!token.IsCancellationRequested)
         {

@@ -96,7 +96,7 @@ public sealed partial class RegistryHandlers
     {
         var read = ReadRequest.Of(content, Parser.Strict);
         read.Request?.Caller = caller;
-        return (await HandleAsync(read, RequestSource.InProcess, position: null, token)).Content;
+        return (await HandleAsync(read, RequestSource.InProcess, position: null, token).ConfigureAwait(false)).Content;
     });
 
     /// <summary>Returns the number of successful requests that named a network at this replica since its start. Other replicas have their own counts.</summary>
@@ -137,9 +137,9 @@ public sealed partial class RegistryHandlers
             }
 
             if (source is { Limits: { } limits, History: { } connection } && Authenticator.MayBeGuess(request, connection))
-                await limits.WaitToCheckAsync(source.Address, connection.TokenCheck, () => !Authenticator.MayBeGuess(request, connection), token);
+                await limits.WaitToCheckAsync(source.Address, connection.TokenCheck, () => !Authenticator.MayBeGuess(request, connection), token).ConfigureAwait(false);
             var identity = command is null || command == CommandNameOf(request)
-                ? await AnswerAsync(request, source, position, writer, token)
+                ? await AnswerAsync(request, source, position, writer, token).ConfigureAwait(false)
                 : Refuse(writer, Code.UnknownCommand);
             code = writer.Code;
             if (identity.Code != Code.Ok) LogRefusal(request, source, identity);

@@ -26,9 +26,9 @@ internal sealed class StockRegistrationHandler(MembershipReplica replica, Authen
         if (code != Code.TlsRequired)
         {
             // The key may be new in the state, or part of an earlier request of the connection.
-            if (position is not null) await position.WaitForEarlierAsync();
-            await replica.ConfirmForClientAsync(token);
-            var identity = await authenticator.IdentifyConfirmedAsync(request, token);
+            if (position is not null) await position.WaitForEarlierAsync().ConfigureAwait(false);
+            await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+            var identity = await authenticator.IdentifyConfirmedAsync(request, token).ConfigureAwait(false);
             if (identity.Code == Code.Ok && FindRegistration(command) is { } registration)
             {
                 writer.WriteOutcome(request, registration, network: null);
@@ -36,7 +36,7 @@ internal sealed class StockRegistrationHandler(MembershipReplica replica, Authen
             }
         }
 
-        if (code == Code.Ok) return await mutations.HandleAsync(request, command, source, position, writer, token);
+        if (code == Code.Ok) return await mutations.HandleAsync(request, command, source, position, writer, token).ConfigureAwait(false);
         writer.WriteError(new(code));
         return Identity.Nobody;
     }

@@ -33,7 +33,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
         var mayWait = watch.Consistency == Consistency.Linearizable && replica.HasLeader;
         if (watch.Consistency != Consistency.Linearizable) queries.RequireState();
         var begun = mayWait ? watch with { Consistency = Consistency.Stale, MaxLagMs = null, MinRevision = null } : watch;
-        var (identity, isAnswered) = await queries.BeginAsync(request, begun with { AtRevision = null }, source, writer, token);
+        var (identity, isAnswered) = await queries.BeginAsync(request, begun with { AtRevision = null }, source, writer, token).ConfigureAwait(false);
         if (isAnswered) return identity;
 
         // The answer may be far away, and until then the connection would count as one without a credential.
@@ -46,7 +46,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
         if (watch.HistoryOf is { Length: > 0 } former && former != _cluster)
         {
             // The registry was restored, so the watcher's revisions belong to another history. The watcher must read the present state.
-            var next = await ConfirmAsync(watch, token) + 1;
+            var next = await ConfirmAsync(watch, token).ConfigureAwait(false) + 1;
             _answers.Write(request, writer, new(new([], next, next)), isFollowed: false);
             return identity;
         }
@@ -57,22 +57,22 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
         using var wait = new PageTimeout(time, token);
         while (true)
         {
-            if (await FindRefusalAsync(watch, identity.Actor, token) is { } refusal)
+            if (await FindRefusalAsync(watch, identity.Actor, token).ConfigureAwait(false) is { } refusal)
             {
                 writer.WriteError(new(refusal));
                 return identity;
             }
 
-            var shown = await ReadAsync(watch, filter, identity.Actor, isPrompt: send is not null, wait, token);
+            var shown = await ReadAsync(watch, filter, identity.Actor, isPrompt: send is not null, wait, token).ConfigureAwait(false);
 
             // The credential may have been replaced or withdrawn during the wait.
             if (authenticator.HasEnded(request, identity.Actor)) return Refuse(writer, Code.StaleCredential);
             var page = _answers.Write(request, writer, shown, isFollowed: send is not null);
             if (send is null || page.OldestRevision is not null) return identity;
-            await send(writer.Take());
+            await send(writer.Take()).ConfigureAwait(false);
             writer.Rest();
             watch = watch with { FromRevision = page.NextRevision, WaitMs = Math.Max(waitMs, FollowedWaitMinMs) };
-            if (!replica.HasLeader) await ConfirmAsync(watch, token);
+            if (!replica.HasLeader) await ConfirmAsync(watch, token).ConfigureAwait(false);
         }
     }
 
@@ -91,11 +91,11 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
         var from = watch.FromRevision;
         while (true)
         {
-            var shown = Show(await replica.ReadEventsAsync(from, watch.Max, filter, isPrompt, end, token), requester);
+            var shown = Show(await replica.ReadEventsAsync(from, watch.Max, filter, isPrompt, end, token).ConfigureAwait(false), requester);
             token.ThrowIfCancellationRequested();
             from = shown.Page.NextRevision;
             if (shown.Page is { OldestRevision: not null } or { Events.IsEmpty: false } || from > confirmed) return shown;
-            if (end.IsCancellationRequested) confirmed ??= await ConfirmAsync(watch, token);
+            if (end.IsCancellationRequested) confirmed ??= await ConfirmAsync(watch, token).ConfigureAwait(false);
         }
     }
 
@@ -103,10 +103,10 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
     // includes every acknowledged change. The events of a revision become available shortly after its state, so the method waits for them.
     private async ValueTask<ulong> ConfirmAsync(Watch watch, CancellationToken token)
     {
-        if (watch.Consistency == Consistency.Linearizable) await replica.ConfirmForClientAsync(token);
+        if (watch.Consistency == Consistency.Linearizable) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
         var revision = replica.Revision;
         while (replica.ReadEvents(revision, 1, _ => false) is { OldestRevision: null } page && page.NextRevision <= revision)
-            await time.PauseAsync(WaitStep, token);
+            await time.PauseAsync(WaitStep, token).ConfigureAwait(false);
         return revision;
     }
 
@@ -130,7 +130,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
     private async ValueTask<Code?> FindRefusalAsync(Watch watch, Actor? requester, CancellationToken token)
     {
         if (FindRefusal(watch, requester) is null) return null;
-        await ConfirmAsync(watch, token);
+        await ConfirmAsync(watch, token).ConfigureAwait(false);
         return FindRefusal(watch, requester);
     }
 

@@ -37,7 +37,7 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
             : Task.CompletedTask;
 
     private async ValueTask<(Code, WorkTurn)> EnterInDebtAsync(TimeSpan debt, CancellationToken token) =>
-        (await TryPayAsync(debt, token) ? Code.Ok : Code.RateLimited, default);
+        (await TryPayAsync(debt, token).ConfigureAwait(false) ? Code.Ok : Code.RateLimited, default);
 
     // A rejected transaction can repeat its work without end. So the next one waits until the last one is charged.
     private async ValueTask<(Code, WorkTurn)> EnterInTurnAsync(MutationCommand command, Actor actor, WorkAccounts accounts, CancellationToken token)
@@ -46,7 +46,7 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
         try
         {
             using var end = new TimeLimit(TurnWaitMax, time, token);
-            account = await accounts.TakeTurnAsync(actor, end.Token);
+            account = await accounts.TakeTurnAsync(actor, end.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
@@ -56,10 +56,10 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
         var isAdmitted = false;
         try
         {
-            await replica.ReachAsync(account.Revision, canGoElsewhere: true, token);
-            isAdmitted = await TryPayAsync(accounts.DebtOf(actor), token);
+            await replica.ReachAsync(account.Revision, canGoElsewhere: true, token).ConfigureAwait(false);
+            isAdmitted = await TryPayAsync(accounts.DebtOf(actor), token).ConfigureAwait(false);
             if (isAdmitted) return (Code.Ok, new(accounts, account));
-            await DelayRefusalAsync(command, token);
+            await DelayRefusalAsync(command, token).ConfigureAwait(false);
             return (Code.RateLimited, default);
         }
         finally
@@ -71,7 +71,7 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
     private async ValueTask<bool> TryPayAsync(TimeSpan debt, CancellationToken token)
     {
         if (debt > DebtWaitMax) return false;
-        if (debt > TimeSpan.Zero) await time.PauseAsync(debt, token);
+        if (debt > TimeSpan.Zero) await time.PauseAsync(debt, token).ConfigureAwait(false);
         return true;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class RegistryServerService(IServiceProvider services, ILogger<R
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _server = services.GetRequiredService<RegistryServer>();
-        await _server.StartAsync(cancellationToken);
+        await _server.StartAsync(cancellationToken).ConfigureAwait(false);
         logger.ServesClients(_server.EndPoint);
     }
 

@@ -143,11 +143,11 @@ internal sealed class SourceLimits : IDisposable
 
     private async ValueTask WaitForTurnAsync(IPAddress address, SemaphoreSlim oneAtATime, Func<bool> isProven, CancellationToken token)
     {
-        await oneAtATime.WaitAsync(token);
+        await oneAtATime.WaitAsync(token).ConfigureAwait(false);
         try
         {
             if (isProven()) return;
-            using var turn = await _checks.AcquireAsync(address, cancellationToken: token);
+            using var turn = await _checks.AcquireAsync(address, cancellationToken: token).ConfigureAwait(false);
         }
         finally
         {

@@ -67,7 +67,7 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
         lock (_sync) (account = Open(caller)).Users++;
         try
         {
-            await account.Turn.WaitAsync(token);
+            await account.Turn.WaitAsync(token).ConfigureAwait(false);
             return account;
         }
         catch (OperationCanceledException)

@@ -43,11 +43,11 @@ internal sealed class AnswerSender(PipeWriter output, ClientLimits limits, Actio
         {
             output.Write(content.Span[..PieceBytes]);
             content = content[PieceBytes..];
-            if (!await FlushAsync()) return false;
+            if (!await FlushAsync().ConfigureAwait(false)) return false;
         }
 
         output.Write(content.Span);
-        return !output.CanGetUnflushedBytes || output.UnflushedBytes < PieceBytes || await FlushAsync();
+        return !output.CanGetUnflushedBytes || output.UnflushedBytes < PieceBytes || await FlushAsync().ConfigureAwait(false);
     }
 
     /// <summary>Sends the written answers.</summary>
@@ -58,7 +58,7 @@ internal sealed class AnswerSender(PipeWriter output, ClientLimits limits, Actio
         using var stall = flushing.IsCompleted
             ? null
             : limits.Time.CreateTimer(static abort => ((Action)abort!)(), abort, limits.StallTimeout, Timeout.InfiniteTimeSpan);
-        return await flushing is { IsCompleted: false, IsCanceled: false };
+        return await flushing.ConfigureAwait(false) is { IsCompleted: false, IsCanceled: false };
     }
 }
 

@@ -44,10 +44,10 @@ internal sealed class FrameReader(PipeReader input, ClientLimits limits, Connect
         _isReading = WasQuiet = !reading.IsCompleted && (!history.IsRejecting || !HasMoreInSocket());
         while (true)
         {
-            var read = await reading;
+            var read = await reading.ConfigureAwait(false);
             _isReading = false;
             if (read.IsCanceled) return default;
-            if (NeedsAuthentication(read.Buffer)) await waitForAnswers();
+            if (NeedsAuthentication(read.Buffer)) await waitForAnswers().ConfigureAwait(false);
             if (TryTake(read.Buffer, out var frame)) return frame;
             if (read.IsCompleted) return default;
             reading = input.ReadAsync();
@@ -81,7 +81,7 @@ internal sealed class FrameReader(PipeReader input, ClientLimits limits, Connect
             while (time.GetElapsedTime(began) < limit)
             {
                 using var silence = new CancellationTokenSource(quiet, time);
-                var read = await input.ReadAsync(silence.Token);
+                var read = await input.ReadAsync(silence.Token).ConfigureAwait(false);
                 input.AdvanceTo(read.Buffer.End);
                 if (read.IsCompleted) return;
             }

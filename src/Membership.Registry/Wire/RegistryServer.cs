@@ -108,7 +108,7 @@ public sealed class RegistryServer : IAsyncDisposable
         _host = builder.Build();
         try
         {
-            await _host.StartAsync(token);
+            await _host.StartAsync(token).ConfigureAwait(false);
         }
         catch (SocketException e)
         {
@@ -125,16 +125,16 @@ public sealed class RegistryServer : IAsyncDisposable
     {
         if (_host is not { } host) return;
         using var limit = new TimeLimit(StopLimit, Services.Time, token);
-        await using var abort = limit.Token.Register(_endpoint.AbortAll);
-        await host.StopAsync(limit.Token);
+        await using var abort = limit.Token.Register(_endpoint.AbortAll).ConfigureAwait(false);
+        await host.StopAsync(limit.Token).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await StopAsync();
-        if (_host is not null) await _host.DisposeAsync();
-        await _endpoint.DisposeAsync();
+        await StopAsync().ConfigureAwait(false);
+        if (_host is not null) await _host.DisposeAsync().ConfigureAwait(false);
+        await _endpoint.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>Gives a port the certificate and the TLS versions of this endpoint. A renewed certificate counts for each new connection.</summary>

@@ -16,17 +16,17 @@ internal static class TlsGate
     public static async Task PassAsync(ConnectionContext connection, ConnectionDelegate next, WireServices services)
     {
         var time = services.Time;
-        if (await StartsWithFrameAsync(connection, time) is not { } isFrame) return;
+        if (await StartsWithFrameAsync(connection, time).ConfigureAwait(false) is not { } isFrame) return;
         if (!isFrame)
         {
-            await next(connection);
+            await next(connection).ConfigureAwait(false);
             return;
         }
 
         services.TlsFailures.Log(TlsFailureLog.NoTls);
         var sender = new AnswerSender(connection, services.Limits);
-        if (await sender.WriteAsync(ErrorContent.TlsRequired.Content) && await sender.FlushAsync())
-            await FrameReader.DiscardAsync(connection.Transport.Input, WireConnection.DiscardQuiet, WireConnection.DiscardLimit, time);
+        if (await sender.WriteAsync(ErrorContent.TlsRequired.Content).ConfigureAwait(false) && await sender.FlushAsync().ConfigureAwait(false))
+            await FrameReader.DiscardAsync(connection.Transport.Input, WireConnection.DiscardQuiet, WireConnection.DiscardLimit, time).ConfigureAwait(false);
     }
 
     // Returns null when the client sends nothing.
@@ -35,7 +35,7 @@ internal static class TlsGate
         using var limit = new CancellationTokenSource(Limit, time);
         try
         {
-            var read = await connection.Transport.Input.ReadAsync(limit.Token);
+            var read = await connection.Transport.Input.ReadAsync(limit.Token).ConfigureAwait(false);
             var isFrame = !read.Buffer.IsEmpty && read.Buffer.FirstSpan[0] == FrameStart;
 
             // Consumes nothing, so that the next reader receives all bytes.

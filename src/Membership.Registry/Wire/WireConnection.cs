@@ -66,7 +66,7 @@ internal sealed class WireConnection : IDisposable
     {
         try
         {
-            await ReceiveAllAsync();
+            await ReceiveAllAsync().ConfigureAwait(false);
         }
         catch (Exception e) when (IsBreak(e))
         {
@@ -76,10 +76,10 @@ internal sealed class WireConnection : IDisposable
         finally
         {
             foreach (var queue in _queues) queue?.Writer.Complete();
-            await Task.WhenAll(_sendLoops);
+            await Task.WhenAll(_sendLoops).ConfigureAwait(false);
         }
 
-        if (_closesAfterAnswer && !_broken.IsCancellationRequested) await _frames.DiscardAsync(DiscardQuiet, DiscardLimit, _services.Time);
+        if (_closesAfterAnswer && !_broken.IsCancellationRequested) await _frames.DiscardAsync(DiscardQuiet, DiscardLimit, _services.Time).ConfigureAwait(false);
     }
 
     /// <summary>Stops reading requests, and answers those that have started. A request that waits for events is cancelled.</summary>
@@ -135,19 +135,19 @@ internal sealed class WireConnection : IDisposable
         var waitForAll = WaitForAllAsync;
         while (true)
         {
-            await _slots.WaitAsync(_broken.Token);
+            await _slots.WaitAsync(_broken.Token).ConfigureAwait(false);
             if (_ending.IsCancellationRequested) return;
-            var frame = await _frames.ReadAsync(waitForAll);
+            var frame = await _frames.ReadAsync(waitForAll).ConfigureAwait(false);
             StopRejectingIfQuiet();
             if (frame.Refusal is { } refusal)
             {
                 _history.StartRejecting();
                 _services.Buffers.Add(refusal.Content.Length);
-                await _pending.WaitUntilUnorderedSentAsync();
+                await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
                 Enqueue(refusal);
                 if (refusal.CloseAfter) return;
             }
-            else if (frame.Content is not { } content || !await StartAsync(content))
+            else if (frame.Content is not { } content || !await StartAsync(content).ConfigureAwait(false))
             {
                 return;
             }
@@ -167,7 +167,7 @@ internal sealed class WireConnection : IDisposable
         {
             _history.StartRejecting();
             _services.Buffers.Add(ErrorContent.Overloaded.Content.Length);
-            await _pending.WaitUntilUnorderedSentAsync();
+            await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
             Enqueue(ErrorContent.Overloaded);
             return true;
         }
@@ -182,8 +182,8 @@ internal sealed class WireConnection : IDisposable
 
         try
         {
-            if (order is RequestOrder.Exclusive or RequestOrder.Waiting) await WaitForAllAsync();
-            else if (order != _lastOrder) await WaitForOrderedAsync();
+            if (order is RequestOrder.Exclusive or RequestOrder.Waiting) await WaitForAllAsync().ConfigureAwait(false);
+            else if (order != _lastOrder) await WaitForOrderedAsync().ConfigureAwait(false);
         }
         catch
         {
@@ -203,9 +203,9 @@ internal sealed class WireConnection : IDisposable
                 _ = Start(request, _lastPosition, _broken.Token);
                 return true;
             case RequestOrder.Waiting:
-                return await RunWaitingAsync(request);
+                return await RunWaitingAsync(request).ConfigureAwait(false);
             default:
-                return !(await Start(request, position: null, _broken.Token)).CloseAfter;
+                return !(await Start(request, position: null, _broken.Token).ConfigureAwait(false)).CloseAfter;
         }
     }
 
@@ -221,15 +221,15 @@ internal sealed class WireConnection : IDisposable
 
     private async Task WaitForOrderedAsync()
     {
-        await _pending.WaitUntilCompleteAsync(_pending.Position);
+        await _pending.WaitUntilCompleteAsync(_pending.Position).ConfigureAwait(false);
         _broken.Token.ThrowIfCancellationRequested();
     }
 
     // A client matches an answer without a call number to its oldest open request. So all requests with a call number must be answered first.
     private async Task WaitForAllAsync()
     {
-        await WaitForOrderedAsync();
-        await _pending.WaitUntilUnorderedSentAsync();
+        await WaitForOrderedAsync().ConfigureAwait(false);
+        await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
         _broken.Token.ThrowIfCancellationRequested();
     }
 
@@ -272,7 +272,7 @@ internal sealed class WireConnection : IDisposable
     {
         try
         {
-            var answer = await _services.Handle(request, _source, position, token);
+            var answer = await _services.Handle(request, _source, position, token).ConfigureAwait(false);
             if (answer.HasShownCredential) _history.SetAuthenticated();
             if (answer.HasShownCredential) _lease?.SetAuthenticated();
             return _services.Limits.HoldAnswer(request, answer, _history.IsAuthenticated);
@@ -297,27 +297,27 @@ internal sealed class WireConnection : IDisposable
     private async Task SendAllAsync(ChannelReader<PendingAnswer> queue)
     {
         var (hasLock, inARow) = (false, 0);
-        while (queue.TryRead(out var pending) || (await queue.WaitToReadAsync() && queue.TryRead(out pending)))
+        while (queue.TryRead(out var pending) || (await queue.WaitToReadAsync().ConfigureAwait(false) && queue.TryRead(out pending)))
         {
             var heldBytes = pending.FrameBytes;
             var isReleased = false;
             var isMoreReady = false;
             try
             {
-                var answer = await pending.Answer;
+                var answer = await pending.Answer.ConfigureAwait(false);
                 heldBytes += answer.Content.Length;
 
                 // Requests of one entry or one confirmation continue in the thread pool. Let them finish, so that their answers share a write.
                 if (!hasLock && queue.TryPeek(out _)) await Task.Yield();
-                if (!hasLock) await _writeLock.WaitAsync();
+                if (!hasLock) await _writeLock.WaitAsync().ConfigureAwait(false);
                 hasLock = true;
-                var isWritten = !_closesAfterAnswer && !_broken.IsCancellationRequested && await WriteAsync(answer);
+                var isWritten = !_closesAfterAnswer && !_broken.IsCancellationRequested && await WriteAsync(answer).ConfigureAwait(false);
 
                 // Release this request before the flush, so that its place is free when the client's next request arrives.
                 Release(pending, heldBytes, ref isReleased);
                 isMoreReady = ++inARow < AnswersInARow && queue.TryPeek(out var next) && next.Answer.IsCompleted;
-                if (isWritten && _history.IsRejecting) await _frames.WaitUntilReadingAsync();
-                if (isWritten) await FlushAsync(isMoreReady);
+                if (isWritten && _history.IsRejecting) await _frames.WaitUntilReadingAsync().ConfigureAwait(false);
+                if (isWritten) await FlushAsync(isMoreReady).ConfigureAwait(false);
             }
             catch (Exception e)
             {
@@ -343,11 +343,11 @@ internal sealed class WireConnection : IDisposable
     private async ValueTask SendPageAsync(ReadOnlyMemory<byte> page)
     {
         if (_history.IsAuthenticated) _lease?.SetAuthenticated();
-        await _writeLock.WaitAsync(_broken.Token);
+        await _writeLock.WaitAsync(_broken.Token).ConfigureAwait(false);
         try
         {
             using var held = _services.Limits.HoldPage(page, _history.IsAuthenticated);
-            if (!await _sender.WriteAsync(page) || !await _sender.FlushAsync()) Break();
+            if (!await _sender.WriteAsync(page).ConfigureAwait(false) || !await _sender.FlushAsync().ConfigureAwait(false)) Break();
             _broken.Token.ThrowIfCancellationRequested();
         }
         finally
@@ -370,14 +370,14 @@ internal sealed class WireConnection : IDisposable
     private async ValueTask<bool> WriteAsync(RegistryAnswer answer)
     {
         _closesAfterAnswer = answer.CloseAfter;
-        if (await _sender.WriteAsync(answer.Content)) return true;
+        if (await _sender.WriteAsync(answer.Content).ConfigureAwait(false)) return true;
         Break();
         return false;
     }
 
     private async ValueTask FlushAsync(bool isMoreReady)
     {
-        if ((_closesAfterAnswer || !isMoreReady) && !await _sender.FlushAsync()) Break();
+        if ((_closesAfterAnswer || !isMoreReady) && !await _sender.FlushAsync().ConfigureAwait(false)) Break();
         else if (_closesAfterAnswer) End();
     }
 }

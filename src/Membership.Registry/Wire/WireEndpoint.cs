@@ -36,8 +36,8 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         _services.TlsFailures.SetClient(AddressOf(connection));
         try
         {
-            if (hasRoom) await next(connection);
-            else await RefuseAsync(connection);
+            if (hasRoom) await next(connection).ConfigureAwait(false);
+            else await RefuseAsync(connection).ConfigureAwait(false);
         }
         finally
         {
@@ -63,7 +63,7 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
         try
         {
-            await using (stopping.Register(client.End)) await client.RunAsync();
+            await using (stopping.Register(client.End).ConfigureAwait(false)) await client.RunAsync().ConfigureAwait(false);
         }
         finally
         {
@@ -81,8 +81,8 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested) return;
-        await _stop.CancelAsync();
-        await _sweeping;
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _sweeping.ConfigureAwait(false);
         _stop.Dispose();
         _services.Limits.Dispose();
     }
@@ -111,7 +111,7 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         }
 
         var sender = new AnswerSender(connection, _services.Limits);
-        if (await sender.WriteAsync(ErrorContent.OverloadedClosing.Content)) await sender.FlushAsync();
+        if (await sender.WriteAsync(ErrorContent.OverloadedClosing.Content).ConfigureAwait(false)) await sender.FlushAsync().ConfigureAwait(false);
     }
 
     private async Task SweepAsync()
@@ -120,7 +120,7 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         var ticker = new Ticker(shortest / 4 < SweepPeriodMax ? shortest / 4 : SweepPeriodMax, _services.Time);
         try
         {
-            while (await ticker.NextAsync(_stop.Token)) Sweep();
+            while (await ticker.NextAsync(_stop.Token).ConfigureAwait(false)) Sweep();
         }
         catch (OperationCanceledException)
         {

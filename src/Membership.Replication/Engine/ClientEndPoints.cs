@@ -25,7 +25,7 @@ internal sealed class ClientEndPoints(ReplicaDirectory directory)
     /// <inheritdoc cref="StatusCheck"/>
     public async Task CheckAsync(Lazy<Task<IReadOnlyList<PeerStatus>>> statuses, CancellationToken stop)
     {
-        foreach (var status in await statuses.Value) Update(status);
+        foreach (var status in await statuses.Value.ConfigureAwait(false)) Update(status);
     }
 
     // A replica without a vote does not serve clients.

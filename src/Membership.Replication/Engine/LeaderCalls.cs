@@ -27,7 +27,7 @@ internal sealed class LeaderCalls(CommonParts common)
     {
         // A replica that has moved ignores the report, because the cluster removed only its former address and will add the new one.
         if (!_cluster.IsVoter && _directory.ConfiguredSelf is not null) return;
-        var version = await _storage.Configuration.ReadVersionAsync(token);
+        var version = await _storage.Configuration.ReadVersionAsync(token).ConfigureAwait(false);
         var isRemoved = _cluster.IsVoter
             ? version < notice.ConfigurationIndex
             : version <= notice.ConfigurationIndex && _storage.VoteGate.Counts(version);
@@ -45,7 +45,7 @@ internal sealed class LeaderCalls(CommonParts common)
         if (_cluster.IsVoter) return false;
 
         // With this term, the replica refuses earlier leaders that still count it as a voter.
-        await _cluster.RaiseTermAsync(offer.Term, token);
+        await _cluster.RaiseTermAsync(offer.Term, token).ConfigureAwait(false);
         _storage.VoteGate.Admit(offer.ConfigurationIndex);
         return true;
     }
@@ -61,7 +61,7 @@ internal sealed class LeaderCalls(CommonParts common)
         if (!_storage.VoteGate.IsAdmitted || term < _storage.Term) return false;
 
         // After a crash, the replica starts from the fetched snapshot. Its stored term must not be older than that of the snapshot.
-        if (term > _storage.Term) await _cluster.RaiseTermAsync(term, common.Lifetime.Stopped);
-        return pointer.Index <= _storage.Log.LastCommittedEntryIndex || await _storage.Installer.PrepareAsync(pointer);
+        if (term > _storage.Term) await _cluster.RaiseTermAsync(term, common.Lifetime.Stopped).ConfigureAwait(false);
+        return pointer.Index <= _storage.Log.LastCommittedEntryIndex || await _storage.Installer.PrepareAsync(pointer).ConfigureAwait(false);
     }
 }

@@ -15,7 +15,7 @@ internal static class LostSnapshots
     /// <exception cref="DataFolderException">No other replica has a state. The folder is unchanged.</exception>
     public static async Task SetAsideAsync(SnapshotsLostException lost, ReplicaContext context, DataFolder folder, PeerSet peers, CancellationToken token)
     {
-        if (!await IsStateElsewhereAsync(peers, context.Time, token))
+        if (!await IsStateElsewhereAsync(peers, context.Time, token).ConfigureAwait(false))
         {
             throw new DataFolderException(
                 DataFolderProblem.Damaged,
@@ -34,10 +34,10 @@ internal static class LostSnapshots
         var began = time.GetTimestamp();
         while (true)
         {
-            var statuses = await peers.AskAllAsync((peer, t) => peer.GetStatusAsync(t), token);
+            var statuses = await peers.AskAllAsync((peer, t) => peer.GetStatusAsync(t), token).ConfigureAwait(false);
             if (statuses.Any(status => status.Revision > 0)) return true;
             if (!statuses.Any(status => status.IsClosed) || time.GetElapsedTime(began) > StartingMax) return false;
-            await time.PauseAsync(StartingPause, token);
+            await time.PauseAsync(StartingPause, token).ConfigureAwait(false);
         }
     }
 }

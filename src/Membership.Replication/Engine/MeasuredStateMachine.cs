@@ -40,7 +40,7 @@ internal sealed class MeasuredStateMachine(ILogApplier inner, Histogram<double> 
     {
         using var apply = within is null ? null : ProposalTrace.Apply(within, entry.Index);
         var began = time.GetTimestamp();
-        await inner.ApplyAsync(entry, token);
+        await inner.ApplyAsync(entry, token).ConfigureAwait(false);
         duration.Record(time.GetElapsedTime(began).TotalSeconds);
     }
 }

@@ -50,7 +50,7 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
     public async ValueTask<PeerStatus> ReadForPeersAsync(IClientCredentials? credentials, CancellationToken token)
     {
         var (context, _, files, peers, storage, raft) = common;
-        var (voters, version) = await raft.CatchUp.ReadAsync(token);
+        var (voters, version) = await raft.CatchUp.ReadAsync(token).ConfigureAwait(false);
         var (status, state) = (Read(), files.Store.Summary);
 
         // After a fault, the state may contain only a part of an entry. So its credentials are not reported.

@@ -42,14 +42,14 @@ internal sealed class PeerService : IPeerService
             .On(PeerCalls.ChangeCluster, ChangeClusterAsync)
             .On(PeerCalls.NotifyRemoved, OnRemovedAsync)
             .On(PeerCalls.ExchangeReplicas, known => Voter?.Calls.ExchangeReplicas(known) ?? [])
-            .On(PeerCalls.HandOver, async (notice, token) => Voter is { } voter && await voter.Elections.OnHandOverAsync(notice, token))
-            .On(PeerCalls.Admit, async (offer, token) => offer.Incarnation == self.Incarnation && Voter is { } voter && await voter.Calls.AdmitAsync(offer, token))
+            .On(PeerCalls.HandOver, async (notice, token) => Voter is { } voter && await voter.Elections.OnHandOverAsync(notice, token).ConfigureAwait(false))
+            .On(PeerCalls.Admit, async (offer, token) => offer.Incarnation == self.Incarnation && Voter is { } voter && await voter.Calls.AdmitAsync(offer, token).ConfigureAwait(false))
             .On(PeerCalls.GetCheckpoints, _ => _engine?.Checkpoints.Own.Select(PeerCheckpoint.Of).ToArray() ?? [])
             .On(PeerCalls.RequestCheckpoint, _ => RequestCheckpoint())
             .On(PeerCalls.TakeEntryPart, entry => Voter?.Calls.TakeEntryPart(new(entry.Index, entry.Term), entry.Length, entry.Offset, entry.Part) ?? 0)
             .On(PeerCalls.FetchSnapshot, (fetch, _) => FetchSnapshotAsync(fetch.Term, SnapshotPointer.Decode(new(fetch.Pointer))))
             .On(PeerCalls.Pull, (request, token) => _engine?.Source.AnswerAsync(request, token) ?? new(new PullAnswer(PullVerdict.Unavailable)))
-            .On(PeerCalls.OfferSnapshot, async (index, token) => _engine is { } engine ? (await engine.OfferSnapshotAsync(index, token))?.Encode() : null);
+            .On(PeerCalls.OfferSnapshot, async (index, token) => _engine is { } engine ? (await engine.OfferSnapshotAsync(index, token).ConfigureAwait(false))?.Encode() : null);
     }
 
     /// <inheritdoc/>
@@ -70,11 +70,11 @@ internal sealed class PeerService : IPeerService
     /// <inheritdoc/>
     public async ValueTask<bool> MayChangeClusterAsync(string? adminToken, CancellationToken cancellationToken)
     {
-        await Asking.WaitAsync(cancellationToken);
+        await Asking.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (_engine is { } engine && (engine.Accepted?.IsAdmin(adminToken ?? "") ?? _self.Proof is null)) return true;
-            await Task.Delay(GuessPause, _time, cancellationToken);
+            await Task.Delay(GuessPause, _time, cancellationToken).ConfigureAwait(false);
             return false;
         }
         finally
@@ -115,7 +115,7 @@ internal sealed class PeerService : IPeerService
         Enqueue(proposer, pending, groups);
         try
         {
-            var outcomes = await Task.WhenAll(pending.Select(proposal => proposal.Answer)).WaitAsync(deadline, _time, cancellationToken);
+            var outcomes = await Task.WhenAll(pending.Select(proposal => proposal.Answer)).WaitAsync(deadline, _time, cancellationToken).ConfigureAwait(false);
             return ForwardResult.Decided([.. outcomes], engine.Log.ReadLastCommitted());
         }
         catch (TimeoutException)
@@ -144,7 +144,7 @@ internal sealed class PeerService : IPeerService
         using var end = new TimeLimit(AnswerLimit, _time, cancellationToken);
         try
         {
-            return await engine.Reads.TryConfirmIndexAsync(end.Token) is { } index ? new(index, engine.Log.Find(index)?.Term ?? 0) : new(null);
+            return await engine.Reads.TryConfirmIndexAsync(end.Token).ConfigureAwait(false) is { } index ? new(index, engine.Log.Find(index)?.Term ?? 0) : new(null);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -164,7 +164,7 @@ internal sealed class PeerService : IPeerService
         using var end = new TimeLimit(AnswerLimit, _time, cancellationToken);
         try
         {
-            await engine.Changes.RunAsync(change, end.Token);
+            await engine.Changes.RunAsync(change, end.Token).ConfigureAwait(false);
             return new((int)Code.Ok);
         }
         catch (ClusterChangeException e)
@@ -184,11 +184,11 @@ internal sealed class PeerService : IPeerService
     private bool HasSnapshot(SnapshotHash hash) => _engine is { Quarantine.IsActive: false } engine && engine.Snapshots.Contains(hash);
 
     private async ValueTask<byte[]?> ReadSnapshotChunkAsync(SnapshotHash hash, long offset, int length, CancellationToken token) =>
-        _engine is { Quarantine.IsActive: false } engine ? (await engine.Snapshots.ReadAsync(hash, offset, length, token))?.ToArray() : null;
+        _engine is { Quarantine.IsActive: false } engine ? (await engine.Snapshots.ReadAsync(hash, offset, length, token).ConfigureAwait(false))?.ToArray() : null;
 
     private async ValueTask<ValueTuple> OnRemovedAsync(RemovedNotice notice, CancellationToken token)
     {
-        if (notice.Incarnation == _self.Incarnation && Voter is { } voter) await voter.Calls.OnRemovedAsync(notice, token);
+        if (notice.Incarnation == _self.Incarnation && Voter is { } voter) await voter.Calls.OnRemovedAsync(notice, token).ConfigureAwait(false);
         return default;
     }
 

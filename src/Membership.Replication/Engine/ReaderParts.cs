@@ -71,7 +71,7 @@ internal sealed class ReaderParts : IRoleParts
         var lifetime = _common.Lifetime;
         try
         {
-            await loop(lifetime.Stopped);
+            await loop(lifetime.Stopped).ConfigureAwait(false);
         }
         catch (ReplicaFaultException e)
         {

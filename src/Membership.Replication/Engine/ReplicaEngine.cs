@@ -103,21 +103,21 @@ internal sealed class ReplicaEngine : IAsyncDisposable
             var lifetime = new ReplicaLifetime(context.Time, context.Logger);
             try
             {
-                if (await OpenAsync(context, lifetime, token) is { } common)
+                if (await OpenAsync(context, lifetime, token).ConfigureAwait(false) is { } common)
                 {
                     var engine = new ReplicaEngine(common) { Accepted = accepted };
-                    await engine.JoinAsync(token);
+                    await engine.JoinAsync(token).ConfigureAwait(false);
                     return engine;
                 }
             }
             catch (Exception e)
             {
-                await lifetime.DisposeAsync();
+                await lifetime.DisposeAsync().ConfigureAwait(false);
                 if (lifetime.Fault.Current is { } fault && e is not OperationCanceledException) throw new ReplicaFaultException(fault);
                 throw;
             }
 
-            await lifetime.DisposeAsync();
+            await lifetime.DisposeAsync().ConfigureAwait(false);
         }
     }
 
@@ -140,8 +140,8 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposing, true)) return;
-        await GiveLeadershipAwayAsync(CancellationToken.None);
-        await _common.Lifetime.DisposeAsync();
+        await GiveLeadershipAwayAsync(CancellationToken.None).ConfigureAwait(false);
+        await _common.Lifetime.DisposeAsync().ConfigureAwait(false);
     }
 
     // Returns null when the content of the folder was moved aside, so that the start must begin again.
@@ -150,7 +150,7 @@ internal sealed class ReplicaEngine : IAsyncDisposable
         var files = new FolderParts(context, lifetime);
         var peers = new PeerParts(context, lifetime, files);
         var bootstrap = new ClusterBootstrap(files.Folder, context.Options, peers.Directory, ListenForCalls, context.Time.Running(), context.Logger);
-        await bootstrap.CompleteAsync(peers.Self.Incarnation, token);
+        await bootstrap.CompleteAsync(peers.Self.Incarnation, token).ConfigureAwait(false);
         try
         {
             var storage = new StorageParts(context, lifetime, files, peers);
@@ -158,7 +158,7 @@ internal sealed class ReplicaEngine : IAsyncDisposable
         }
         catch (SnapshotsLostException e)
         {
-            await LostSnapshots.SetAsideAsync(e, context, files.Folder, peers.Channels, token);
+            await LostSnapshots.SetAsideAsync(e, context, files.Folder, peers.Channels, token).ConfigureAwait(false);
             return null;
         }
 
@@ -167,9 +167,9 @@ internal sealed class ReplicaEngine : IAsyncDisposable
 
     private async Task JoinAsync(CancellationToken token)
     {
-        await Cluster.StartAsync(token);
+        await Cluster.StartAsync(token).ConfigureAwait(false);
         _common.Context.Options.Joined?.Invoke(this);
-        await _role.JoinAsync(token);
+        await _role.JoinAsync(token).ConfigureAwait(false);
         StartMaintenance();
         _common.Peers.Service.Serve(this);
         _role.StartAsking();
@@ -198,10 +198,10 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     // After a fault the replica leaves the cluster at once. The folder stays locked until the owner disposes the replica.
     private async Task StopAtFaultAsync(CancellationToken stop)
     {
-        await Fault.Raised.WaitAsync(stop);
-        await _common.Lifetime.StopAsync();
+        await Fault.Raised.WaitAsync(stop).ConfigureAwait(false);
+        await _common.Lifetime.StopAsync().ConfigureAwait(false);
         _common.Peers.Service.Stop();
-        if (_common.Peers.RaftListener is { } listener) await listener.DisposeAsync();
-        await Cluster.StopAsync(CancellationToken.None);
+        if (_common.Peers.RaftListener is { } listener) await listener.DisposeAsync().ConfigureAwait(false);
+        await Cluster.StopAsync(CancellationToken.None).ConfigureAwait(false);
     }
 }

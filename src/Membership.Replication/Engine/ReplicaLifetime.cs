@@ -56,10 +56,10 @@ internal sealed class ReplicaLifetime : IAsyncDisposable
     /// <summary>Ends the loops and closes the parts. Call the method only once.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stopped.CancelAsync();
-        await _closing.CancelAsync();
-        await CloseAsync(() => new(Task.WhenAll(_loops)));
-        while (_parts.TryPop(out var close)) await CloseAsync(close);
+        await _stopped.CancelAsync().ConfigureAwait(false);
+        await _closing.CancelAsync().ConfigureAwait(false);
+        await CloseAsync(() => new(Task.WhenAll(_loops))).ConfigureAwait(false);
+        while (_parts.TryPop(out var close)) await CloseAsync(close).ConfigureAwait(false);
         _stopped.Dispose();
         _closing.Dispose();
     }
@@ -78,7 +78,7 @@ internal sealed class ReplicaLifetime : IAsyncDisposable
                 if (!closing.IsCompleted && write is not null && write == _writeInProgress()) throw new TimeoutException("The disk does not answer.");
             }
 
-            await closing;
+            await closing.ConfigureAwait(false);
         }
         catch (Exception e)
         {

@@ -127,8 +127,8 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
     public async Task<ImmutableArray<ReplicaReport>> AskAsync(bool withReaders, CancellationToken token)
     {
         var readers = (peers.Readers?.All ?? []).ToDictionary(reader => reader.Id);
-        var answers = await Task.WhenAll(peers.AskStatusesAsync(token), withReaders ? peers.AskReadersAsync(token) : Task.FromResult<IReadOnlyList<PeerStatus>>([]));
-        var statuses = answers.SelectMany(some => some).Append(await self(token)).DistinctBy(status => status.ReplicaId).ToDictionary(status => status.ReplicaId);
+        var answers = await Task.WhenAll(peers.AskStatusesAsync(token), withReaders ? peers.AskReadersAsync(token) : Task.FromResult<IReadOnlyList<PeerStatus>>([])).ConfigureAwait(false);
+        var statuses = answers.SelectMany(some => some).Append(await self(token).ConfigureAwait(false)).DistinctBy(status => status.ReplicaId).ToDictionary(status => status.ReplicaId);
         var voters = NewestVoters(statuses.Values);
         var committed = statuses.Values.Max(status => status.CommitIndex);
         return

@@ -68,8 +68,8 @@ internal sealed class RequestParts
 
     private async Task<bool> MayLeadAsync(EpochClock clock, CancellationToken token)
     {
-        if (!_common.Files.Quarantine.SkipsEntries) return await _common.Raft.Clocks.MayLeadAsync(clock, token);
-        await _common.Raft.Eligibility.RefuseAsync(IneligibilityReason.Divergence, token);
+        if (!_common.Files.Quarantine.SkipsEntries) return await _common.Raft.Clocks.MayLeadAsync(clock, token).ConfigureAwait(false);
+        await _common.Raft.Eligibility.RefuseAsync(IneligibilityReason.Divergence, token).ConfigureAwait(false);
         return false;
     }
 
@@ -82,7 +82,7 @@ internal sealed class RequestParts
     }
 
     private async ValueTask<long?> AskTermAsync(string replica, CancellationToken token) =>
-        _common.Peers.Channels.FindTerm(replica) is { } peer ? await peer.GetAsync(_common.Raft.Cluster.RequestTimeout / TermPart, token) : null;
+        _common.Peers.Channels.FindTerm(replica) is { } peer ? await peer.GetAsync(_common.Raft.Cluster.RequestTimeout / TermPart, token).ConfigureAwait(false) : null;
 
     private void RequireOwnEntry()
     {

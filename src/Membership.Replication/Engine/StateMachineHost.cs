@@ -51,7 +51,7 @@ internal sealed class StateMachineHost(
     {
         try
         {
-            if (entry.CommandId == LogEntry.MembershipCommand) await ApplyLockedAsync(entry, token);
+            if (entry.CommandId == LogEntry.MembershipCommand) await ApplyLockedAsync(entry, token).ConfigureAwait(false);
             else if (entry.CommandId is { } unknown) throw new UnsupportedFormatException("log entry's kind", (ulong)unknown, LogEntry.MembershipCommand);
         }
         catch (Exception e) when (!token.IsCancellationRequested)
@@ -68,10 +68,10 @@ internal sealed class StateMachineHost(
     {
         try
         {
-            var pointer = SnapshotPointer.Decode(new ReadOnlySequence<byte>(await snapshot.ToByteArrayAsync(token: token)));
-            var loaded = await installer.GetFetchedAsync(pointer);
-            using var held = await quarantine.LockStateAsync(token);
-            await snapshots.InstallAsync(loaded.File, token);
+            var pointer = SnapshotPointer.Decode(new ReadOnlySequence<byte>(await snapshot.ToByteArrayAsync(token: token).ConfigureAwait(false)));
+            var loaded = await installer.GetFetchedAsync(pointer).ConfigureAwait(false);
+            using var held = await quarantine.LockStateAsync(token).ConfigureAwait(false);
+            await snapshots.InstallAsync(loaded.File, token).ConfigureAwait(false);
             if (quarantine.SkipsEntries) quarantine.NoteSkipped(pointer.Index);
             // The state may be newer than the log, and so also newer than this snapshot. The state is never replaced by an older one, because readers
             // have already seen the newer one.
@@ -98,7 +98,7 @@ internal sealed class StateMachineHost(
 
     private async ValueTask ApplyLockedAsync(LogEntry entry, CancellationToken token)
     {
-        using var held = await quarantine.LockStateAsync(token);
+        using var held = await quarantine.LockStateAsync(token).ConfigureAwait(false);
         if (quarantine.SkipsEntries) quarantine.NoteSkipped(entry.Index);
         else Apply(entry);
     }

@@ -46,7 +46,7 @@ internal sealed class ToleranceWatch(ClusterReport report, TimeProvider time, Ca
         FaultTolerance? tolerance = null;
         try
         {
-            tolerance = ReplicaReport.ToleranceOf(await report.AskAsync(withReaders: false, stopped));
+            tolerance = ReplicaReport.ToleranceOf(await report.AskAsync(withReaders: false, stopped).ConfigureAwait(false));
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or IOException)
         {

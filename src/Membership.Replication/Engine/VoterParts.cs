@@ -78,7 +78,7 @@ internal sealed class VoterParts : IRoleParts
         lifetime.Run(new StretchWatch(_cluster, peers.Channels, raft.IsVoter, Fitness, context.Options, context.Time, context.Logger).RunAsync);
 
         // The clocks are compared once before the first leadership, so that a leader with a wrong clock proposes nothing.
-        await raft.Clocks.CompareAsync(token);
+        await raft.Clocks.CompareAsync(token).ConfigureAwait(false);
         lifetime.Run(raft.Clocks.RunAsync);
         lifetime.Run(Requests.Leadership.RunAsync);
     }
@@ -103,13 +103,13 @@ internal sealed class VoterParts : IRoleParts
     {
         var context = _common.Context;
         if (!_cluster.IsLeading || _cluster.Members.Count == 1 || context.Options.HandOverLimit == TimeSpan.Zero) return;
-        if (await TryTransferAsync(null, context.Options.HandOverLimit, token) is { } problem) context.Logger.StopsWithoutSuccessor(problem);
+        if (await TryTransferAsync(null, context.Options.HandOverLimit, token).ConfigureAwait(false) is { } problem) context.Logger.StopsWithoutSuccessor(problem);
     }
 
     // A transfer waits for the open proposals, which a leader that applies nothing never decides.
     private async Task GiveWayAsync(string? successor, CancellationToken token)
     {
-        if (successor is null || await TryTransferAsync(successor, _cluster.LongestTimeout, token) is not null) await Elections.StepDownAsync(token);
+        if (successor is null || await TryTransferAsync(successor, _cluster.LongestTimeout, token).ConfigureAwait(false) is not null) await Elections.StepDownAsync(token).ConfigureAwait(false);
     }
 
     // Returns the reason for a failure; null when the successor leads.
@@ -118,7 +118,7 @@ internal sealed class VoterParts : IRoleParts
         using var limit = new TimeLimit(timeMax, _cluster.Clock, token);
         try
         {
-            await Requests.Changes.RunAsync(ClusterChange.Transfer(successor), limit.Token);
+            await Requests.Changes.RunAsync(ClusterChange.Transfer(successor), limit.Token).ConfigureAwait(false);
             return null;
         }
         catch (Exception e)

@@ -155,7 +155,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
         }
 
         var engine = replica.Engine;
-        var tolerance = await engine.Tolerance.ReadAsync(cancellationToken);
+        var tolerance = await engine.Tolerance.ReadAsync(cancellationToken).ConfigureAwait(false);
         var (status, state) = (replica.Status, engine.Store.Summary);
         HealthFinding[] findings =
         [
@@ -173,7 +173,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             new("state_has_room", StateWarnings.OfSize(state.Bytes, state.Limit.BytesMax), IsServed: true),
             new("leases_expire", StateWarnings.OfLeaseGrace(state.LeaseGraceMs), IsServed: true),
             new("expired_are_removed", StateWarnings.OfExpiryHold(state.ExpiryHoldMs), IsServed: true),
-            HealthFindings.DiskWritable(await engine.Disk.FindProblemAsync(cancellationToken)),
+            HealthFindings.DiskWritable(await engine.Disk.FindProblemAsync(cancellationToken).ConfigureAwait(false)),
         ];
         findings = engine.Voter is { } voter
             ? [.. findings, HealthFindings.CallsLeader(status.Leader, voter.Watch.CanCall(status.Leader)), HealthFindings.Applies(voter.Fitness.StandsStill)]

@@ -27,8 +27,8 @@ internal sealed class LeaderJobService(string name, IServiceProvider services, F
     /// <inheritdoc/>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
-        await using var slow = _time.CreateTimer(_ => _logger.JobDelaysStop(name), null, UsualStopMax, Timeout.InfiniteTimeSpan);
-        await base.StopAsync(cancellationToken);
+        await using var slow = _time.CreateTimer(_ => _logger.JobDelaysStop(name), null, UsualStopMax, Timeout.InfiniteTimeSpan).ConfigureAwait(false);
+        await base.StopAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -42,6 +42,6 @@ internal sealed class LeaderJobService(string name, IServiceProvider services, F
 
         var replica = services.GetRequiredService<MembershipReplica>();
         var retries = _retries = new(name, replica.Meter, _time, _logger);
-        await replica.RunAsLeaderAsync(leadership => retries.RunAsync(() => run(leadership, retries), leadership.Ended), stoppingToken);
+        await replica.RunAsLeaderAsync(leadership => retries.RunAsync(() => run(leadership, retries), leadership.Ended), stoppingToken).ConfigureAwait(false);
     }
 }

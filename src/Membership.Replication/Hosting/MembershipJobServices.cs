@@ -71,7 +71,8 @@ public static class MembershipJobServices
     private static async Task InScopeAsync<T>(IServiceProvider provider, Func<T, Task> use)
         where T : notnull
     {
-        await using var scope = provider.CreateAsyncScope();
-        await use(scope.ServiceProvider.GetRequiredService<T>());
+        var scope = provider.CreateAsyncScope();
+        await using var disposal = scope.ConfigureAwait(false);
+        await use(scope.ServiceProvider.GetRequiredService<T>()).ConfigureAwait(false);
     }
 }

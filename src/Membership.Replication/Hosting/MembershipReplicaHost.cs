@@ -32,8 +32,8 @@ public static class MembershipReplicaHost
             // services.
             host.Services.GetService<IStartupValidator>()?.Validate();
             var fault = host.Services.GetRequiredService<MembershipReplica>().Fault;
-            var failure = await RunAsync(host, token);
-            if (fault.IsCompleted) return ReplicaExitCode.Of((await fault).Kind);
+            var failure = await RunAsync(host, token).ConfigureAwait(false);
+            if (fault.IsCompleted) return ReplicaExitCode.Of((await fault.ConfigureAwait(false)).Kind);
             if (failure is null) return 0;
             logger.CannotRun(ReplicaExitCode.TryAgain, failure.Message);
             return ReplicaExitCode.TryAgain;
@@ -54,8 +54,8 @@ public static class MembershipReplicaHost
         using var atStop = stopping.Register(() => failure = FailureIn(host.Services));
         try
         {
-            await host.StartAsync(token);
-            await host.WaitForShutdownAsync(token);
+            await host.StartAsync(token).ConfigureAwait(false);
+            await host.WaitForShutdownAsync(token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (token.IsCancellationRequested || stopping.IsCancellationRequested)
         {

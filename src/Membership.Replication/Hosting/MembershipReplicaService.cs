@@ -22,7 +22,7 @@ internal sealed class MembershipReplicaService(IServiceProvider services, IHostA
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _replica = services.GetRequiredService<MembershipReplica>();
-        await _replica.StartAsync(cancellationToken);
+        await _replica.StartAsync(cancellationToken).ConfigureAwait(false);
         _ = EndHostAtFaultAsync(_replica);
     }
 
@@ -37,7 +37,7 @@ internal sealed class MembershipReplicaService(IServiceProvider services, IHostA
 
     private async Task EndHostAtFaultAsync(MembershipReplica replica)
     {
-        Environment.ExitCode = ReplicaExitCode.Of((await replica.Fault).Kind);
+        Environment.ExitCode = ReplicaExitCode.Of((await replica.Fault.ConfigureAwait(false)).Kind);
         lifetime.StopApplication();
     }
 }

@@ -32,13 +32,13 @@ internal sealed class JobRetries(string name, ReplicaMeter meter, TimeProvider t
         try
         {
             var pause = PauseMin;
-            while (await TryAsync(work, token) is { } failure)
+            while (await TryAsync(work, token).ConfigureAwait(false) is { } failure)
             {
                 if (Problem is null) pause = PauseMin;
                 _failure = new(failure.Message, time.GetTimestamp());
                 meter.JobFailures.Add(1, Tag);
                 logger.JobFails(name, pause.TotalSeconds, failure);
-                await time.PauseAsync(pause, token);
+                await time.PauseAsync(pause, token).ConfigureAwait(false);
                 pause = 2 * pause < PauseMax ? 2 * pause : PauseMax;
             }
         }
@@ -53,7 +53,7 @@ internal sealed class JobRetries(string name, ReplicaMeter meter, TimeProvider t
         try
         {
             token.ThrowIfCancellationRequested();
-            await work();
+            await work().ConfigureAwait(false);
             return null;
         }
         catch (Exception e)

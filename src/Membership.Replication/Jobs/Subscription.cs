@@ -31,20 +31,20 @@ internal sealed class Subscription(
     /// <exception cref="InvalidOperationException">The cluster did not store the cursor.</exception>
     public async Task RunAsync()
     {
-        var next = await OpenAsync();
+        var next = await OpenAsync().ConfigureAwait(false);
         while (true)
         {
-            await replica.WaitForEventsAsync(next, _ended);
+            await replica.WaitForEventsAsync(next, _ended).ConfigureAwait(false);
             var page = replica.ReadEvents(next, PageLength, static _ => true);
-            next = page.OldestRevision is null ? await DeliverAsync(page) : await ReportGapAsync(next);
-            await SaveAsync(next);
+            next = page.OldestRevision is null ? await DeliverAsync(page).ConfigureAwait(false) : await ReportGapAsync(next).ConfigureAwait(false);
+            await SaveAsync(next).ConfigureAwait(false);
         }
     }
 
     private async Task<ulong> OpenAsync()
     {
-        await ChangeAsync(new DeclareValue(new(_cursor) { Quiet = true }));
-        var stored = await replica.ReadAsync(_cursor, static (state, name) => new Viewer(state, Actor.Admin()).GetValue(Scope.Cluster, name).Answer, _ended);
+        await ChangeAsync(new DeclareValue(new(_cursor) { Quiet = true })).ConfigureAwait(false);
+        var stored = await replica.ReadAsync(_cursor, static (state, name) => new Viewer(state, Actor.Admin()).GetValue(Scope.Cluster, name).Answer, _ended).ConfigureAwait(false);
         _savedAt = time.GetTimestamp();
         return stored is null ? 1 : ulong.Parse(stored.Content.Bytes.Span, CultureInfo.InvariantCulture);
     }
@@ -57,12 +57,12 @@ internal sealed class Subscription(
             if (applied.Revision != revision)
             {
                 (revision, place) = (applied.Revision, 0);
-                if (time.GetElapsedTime(_savedAt) >= SaveInterval) await SaveAsync(revision);
+                if (time.GetElapsedTime(_savedAt) >= SaveInterval) await SaveAsync(revision).ConfigureAwait(false);
             }
 
             var delivery = new Delivery(string.Create(CultureInfo.InvariantCulture, $"{_cluster}:{revision}:{place++}"), applied);
             if (!filter.Selects(applied)) continue;
-            await retries.RunAsync(() => call(subscriber => subscriber.HandleAsync(delivery, _ended)), _ended);
+            await retries.RunAsync(() => call(subscriber => subscriber.HandleAsync(delivery, _ended)), _ended).ConfigureAwait(false);
             replica.Meter.SubscriptionEvents.Add(1, retries.Tag);
         }
 
@@ -73,23 +73,23 @@ internal sealed class Subscription(
     {
         var gap = new DeliveryGap(from, replica.State);
         replica.Meter.SubscriptionGaps.Add(1, retries.Tag);
-        await retries.RunAsync(() => call(subscriber => subscriber.HandleGapAsync(gap, _ended)), _ended);
+        await retries.RunAsync(() => call(subscriber => subscriber.HandleGapAsync(gap, _ended)), _ended).ConfigureAwait(false);
         return gap.State.Revision + 1;
     }
 
     // The cursor has a fixed length, so it can be replaced even when the values have reached their total size.
     private async Task SaveAsync(ulong next)
     {
-        await ChangeAsync(new SetValue(Scope.Cluster, _cursor, next.ToString("D20", CultureInfo.InvariantCulture)));
+        await ChangeAsync(new SetValue(Scope.Cluster, _cursor, next.ToString("D20", CultureInfo.InvariantCulture))).ConfigureAwait(false);
         _savedAt = time.GetTimestamp();
     }
 
     private async Task ChangeAsync(Mutation change)
     {
-        var outcome = await replica.ProposeAsync(new RunTransaction([change]) { Conditions = [leadership.Fence] }, Actor.Admin(), _ended);
+        var outcome = await replica.ProposeAsync(new RunTransaction([change]) { Conditions = [leadership.Fence] }, Actor.Admin(), _ended).ConfigureAwait(false);
 
         // Another replica leads, and this one is about to learn it.
-        if (outcome.Code == Code.ConditionFailed) await Task.Delay(Timeout.InfiniteTimeSpan, time, _ended);
+        if (outcome.Code == Code.ConditionFailed) await Task.Delay(Timeout.InfiniteTimeSpan, time, _ended).ConfigureAwait(false);
         if (!outcome.IsOk) throw new InvalidOperationException($"The cluster did not store the cursor: {outcome.Code.ToText()}.");
     }
 }

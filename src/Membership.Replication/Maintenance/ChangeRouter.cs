@@ -37,7 +37,7 @@ internal sealed class ChangeRouter(
         using var end = CancellationTokenSource.CreateLinkedTokenSource(token, stopped);
         try
         {
-            await AskUntilDoneAsync(change, end.Token);
+            await AskUntilDoneAsync(change, end.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException e) when (!token.IsCancellationRequested)
         {
@@ -56,7 +56,7 @@ internal sealed class ChangeRouter(
             // A transfer that names no successor is done as soon as another replica leads.
             if (change with { AdminToken = null } == ClusterChange.Transfer(null) && former is not null && leader() is { } present && present != former) return;
             former ??= leader();
-            var answer = await AskAsync(change, end);
+            var answer = await AskAsync(change, end).ConfigureAwait(false);
             switch ((Code)answer.Code)
             {
                 // A removed reader leaves no trace, and an earlier attempt may have removed it.
@@ -76,7 +76,7 @@ internal sealed class ChangeRouter(
                     throw new ClusterChangeException((Code)answer.Code, answer.Message ?? "");
             }
 
-            await time.PauseAsync(Pause, end);
+            await time.PauseAsync(Pause, end).ConfigureAwait(false);
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class ChangeRouter(
     {
         var known = peers.Find(leader());
         if (known is not null || cluster.IsVoter) return known;
-        var statuses = await peers.AskStatusesAsync(token, answers => answers.Any(status => status.IsLeader));
+        var statuses = await peers.AskStatusesAsync(token, answers => answers.Any(status => status.IsLeader)).ConfigureAwait(false);
         return peers.Find(statuses.FirstOrDefault(status => status.IsLeader)?.ReplicaId);
     }
 
@@ -96,12 +96,12 @@ internal sealed class ChangeRouter(
         {
             if (cluster.IsLeading)
             {
-                await changes.RunAsync(change with { AdminToken = null }, token);
+                await changes.RunAsync(change with { AdminToken = null }, token).ConfigureAwait(false);
                 return new((int)Code.Ok);
             }
 
-            if (await FindLeaderAsync(token) is { } peer) return await peer.ChangeClusterAsync(
-                cluster.IsVoter ? change with { AdminToken = null } : change, token);
+            if (await FindLeaderAsync(token).ConfigureAwait(false) is { } peer) return await peer.ChangeClusterAsync(
+                cluster.IsVoter ? change with { AdminToken = null } : change, token).ConfigureAwait(false);
             return new((int)Code.NotLeader, cluster.IsVoter
                 ? "No leader is known."
                 : "This replica has no vote, and no replica that it knows leads: "

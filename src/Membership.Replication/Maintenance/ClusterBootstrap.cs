@@ -20,11 +20,11 @@ internal sealed class ClusterBootstrap(
     /// <exception cref="DataFolderException">The folder is empty, the options list no other replica, and <c>Bootstrap</c> is not set.</exception>
     public async Task CompleteAsync(ulong incarnation, CancellationToken token)
     {
-        if (folder.Meta is null) folder.WriteMeta(await DecideAsync(incarnation, token));
+        if (folder.Meta is null) folder.WriteMeta(await DecideAsync(incarnation, token).ConfigureAwait(false));
 
         // The configuration is written after the meta file and before the log. After a crash between these writes, the next start writes the configuration.
         if (folder.Meta!.Founders is { } founders && !folder.HasLog)
-            await ConfigurationStorage.CreateAsync(folder.ConfigurationFile, directory, founders.Select(ReplicaAddress.ParseEndPoint), token);
+            await ConfigurationStorage.CreateAsync(folder.ConfigurationFile, directory, founders.Select(ReplicaAddress.ParseEndPoint), token).ConfigureAwait(false);
     }
 
     private async Task<FolderMeta> DecideAsync(ulong incarnation, CancellationToken token)
@@ -38,7 +38,7 @@ internal sealed class ClusterBootstrap(
                 $"it is empty, and there is no other replica to fetch the state from. Set {nameof(options.Bootstrap)} to create a new cluster.");
         }
 
-        var founds = isAlone && !await IsCalledAsync(token);
+        var founds = isAlone && !await IsCalledAsync(token).ConfigureAwait(false);
         if (options is { Bootstrap: false, Reader: false } || (isAlone && !founds)) logger.FolderEmpty();
         string[]? founders = founds ? [options.Self.RaftAddress] : null;
         return new(FolderMeta.Newest, options.ClusterId, options.ReplicaId, incarnation, options.SecretId, founders) { IsReader = options.Reader };
@@ -50,7 +50,7 @@ internal sealed class ClusterBootstrap(
     {
         if (options.FoundingPause == TimeSpan.Zero) return false;
         var called = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var listener = listen(() => called.TrySetResult());
+        await using var listener = listen(() => called.TrySetResult()).ConfigureAwait(false);
         await called.Task.WaitAsync(options.FoundingPause, clock, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         token.ThrowIfCancellationRequested();
         return called.Task.IsCompleted;

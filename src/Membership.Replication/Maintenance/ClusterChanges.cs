@@ -63,7 +63,7 @@ internal sealed class ClusterChanges(
                 ClusterChangeKind.Remove => RemoveAsync(change.ReplicaId, replica),
                 ClusterChangeKind.AddReader => readers.AddAsync(KnownReplica.Parse(change.Addresses ?? "").Address, abandoned),
                 _ => throw new ClusterChangeException(Code.InvalidArgument, "The leader's version of the library does not support this change."),
-            });
+            }).ConfigureAwait(false);
         }
         catch (Exception e) when (e is NotLeaderException or QuorumUnreachableException || stop.IsCancellationRequested)
         {
@@ -73,45 +73,45 @@ internal sealed class ClusterChanges(
 
     private async Task RemoveAsync(string? replicaId, ReplicaAddress? known)
     {
-        var wasReader = await readers.RemoveAsync(replicaId, stop);
-        if (known is not null) await RemoveAsync(known);
+        var wasReader = await readers.RemoveAsync(replicaId, stop).ConfigureAwait(false);
+        if (known is not null) await RemoveAsync(known).ConfigureAwait(false);
         else if (!wasReader) throw new ClusterChangeException(Code.ReplicaNotFound, $"No replica '{replicaId}' is known.");
     }
 
     private async Task RemoveAsync(ReplicaAddress replica)
     {
-        await cluster.WaitForVotersAsync(stop);
-        var voters = await configuration.ReadVotersAsync(stop);
+        await cluster.WaitForVotersAsync(stop).ConfigureAwait(false);
+        var voters = await configuration.ReadVotersAsync(stop).ConfigureAwait(false);
 
         // Another replica may have taken over this address, so the id must match, too.
         if (!voters.Contains(replica.RaftEndPoint) || directory.FindIdByRaftEndPoint(replica.RaftEndPoint) != replica.Id) return;
         if (voters.Count == 1) throw new ClusterChangeException(Code.LastVoter, "The last voter cannot be removed.");
-        await RequireLastChangeAppliedAsync(voters, voters.Where(voter => !voter.Equals(replica.RaftEndPoint)).ToHashSet());
+        await RequireLastChangeAppliedAsync(voters, voters.Where(voter => !voter.Equals(replica.RaftEndPoint)).ToHashSet()).ConfigureAwait(false);
         if (replica.Id == directory.Self.Id)
         {
-            await transfer.RunAsync(null, stop);
+            await transfer.RunAsync(null, stop).ConfigureAwait(false);
             throw new ReplicaUnavailableException("The leader does not remove itself. It has handed leadership over: ask the next leader.");
         }
 
-        if (!await cluster.RemoveMemberAsync(replica.RaftEndPoint, stop)) throw new ReplicaUnavailableException($"'{replica.Id}' was not removed: try again.");
+        if (!await cluster.RemoveMemberAsync(replica.RaftEndPoint, stop).ConfigureAwait(false)) throw new ReplicaUnavailableException($"'{replica.Id}' was not removed: try again.");
         logger.RemovedReplica(replica.Id);
 
         // The package updates its list of voters a moment later. Until then leadership could go to the removed replica, so this method waits.
-        await cluster.WaitForVotersAsync(stop);
-        await WaitUntilStoredAsync();
+        await cluster.WaitForVotersAsync(stop).ConfigureAwait(false);
+        await WaitUntilStoredAsync().ConfigureAwait(false);
     }
 
     private async Task AddAsync(ReplicaAddress replica, CancellationToken abandoned)
     {
-        await cluster.WaitForVotersAsync(stop);
+        await cluster.WaitForVotersAsync(stop).ConfigureAwait(false);
 
         // The entry of an earlier attempt can be applied at any moment. The new replica ignores the lists of voters up to this version, so the version must
         // not be newer than the list that lacks the replica.
-        var version = await configuration.ReadVersionAsync(stop);
-        var voters = await configuration.ReadVotersAsync(stop);
+        var version = await configuration.ReadVersionAsync(stop).ConfigureAwait(false);
+        var voters = await configuration.ReadVotersAsync(stop).ConfigureAwait(false);
         if (IsVoter(replica, voters))
         {
-            if (replica.Id != directory.Self.Id) await WaitUntilItKnowsAsync(replica.Id, silenceMax: TimeSpan.Zero, abandoned);
+            if (replica.Id != directory.Self.Id) await WaitUntilItKnowsAsync(replica.Id, silenceMax: TimeSpan.Zero, abandoned).ConfigureAwait(false);
             return;
         }
 
@@ -120,14 +120,14 @@ internal sealed class ClusterChanges(
 
         // The new replica counts as if it had applied the previous change, because it receives the whole log before it receives its vote. The replica
         // cannot confirm this yet. But if the cluster grows to two voters, a majority includes the new replica.
-        await RequireLastChangeAppliedAsync(voters, voters.Append(replica.RaftEndPoint).ToHashSet(), replica.RaftEndPoint);
+        await RequireLastChangeAppliedAsync(voters, voters.Append(replica.RaftEndPoint).ToHashSet(), replica.RaftEndPoint).ConfigureAwait(false);
         var before = directory.All.FirstOrDefault(known => known.Address.Id == replica.Id)?.Since ?? -1;
         directory.AddVoter(new(replica, Math.Max(before + 1, log.LastEntryIndex)));
         directory.Invite(replica.Id, AddingMax);
         try
         {
-            await AdmitAsync(replica, version, voters.Count + 1, abandoned);
-            await CatchUpAsync(replica, abandoned);
+            await AdmitAsync(replica, version, voters.Count + 1, abandoned).ConfigureAwait(false);
+            await CatchUpAsync(replica, abandoned).ConfigureAwait(false);
         }
         finally
         {
@@ -148,20 +148,20 @@ internal sealed class ClusterChanges(
     {
         // The new vote may be needed at once, so the others must already accept connections from the new replica.
         await peers.AskAllAsync(
-            static _ => true, (peer, token) => peer.ExchangeReplicasAsync(directory.ToReport(), token), stop, answerMax: PauseBetweenTries);
+            static _ => true, (peer, token) => peer.ExchangeReplicasAsync(directory.ToReport(), token), stop, answerMax: PauseBetweenTries).ConfigureAwait(false);
 
         // The package sends the log in a limited number of rounds. It gives up when the new replica is still fetching a snapshot after the last round, so
         // this loop tries again. The package also requires an entry of this term after the snapshot. An idle sole voter has no such entry after a
         // restart or a restore, so the leader appends one.
-        while (!await cluster.AddMemberAsync(replica.RaftEndPoint, catchUpRounds(), stop))
+        while (!await cluster.AddMemberAsync(replica.RaftEndPoint, catchUpRounds(), stop).ConfigureAwait(false))
         {
-            if ((await configuration.ReadVotersAsync(stop)).Contains(replica.RaftEndPoint)) break;
+            if ((await configuration.ReadVotersAsync(stop).ConfigureAwait(false)).Contains(replica.RaftEndPoint)) break;
             requireOwnEntry();
-            await time.PauseAsync(PauseBetweenTries, abandoned);
+            await time.PauseAsync(PauseBetweenTries, abandoned).ConfigureAwait(false);
         }
 
         logger.AddedReplica(replica.Id);
-        if (!await WaitUntilItKnowsAsync(replica.Id, SilenceMax, abandoned)) logger.AddedIsSilent(replica.Id);
+        if (!await WaitUntilItKnowsAsync(replica.Id, SilenceMax, abandoned).ConfigureAwait(false)) logger.AddedIsSilent(replica.Id);
     }
 
     // The new replica counts as a voter as soon as the entry with the new voters is committed. But it votes only after it has applied that entry. So the
@@ -169,7 +169,7 @@ internal sealed class ClusterChanges(
     // restart. Returns false when the replica is silent.
     private async Task<bool> WaitUntilItKnowsAsync(string replicaId, TimeSpan silenceMax, CancellationToken abandoned)
     {
-        var version = await configuration.ReadVersionAsync(stop);
+        var version = await configuration.ReadVersionAsync(stop).ConfigureAwait(false);
         var lastAnswer = time.GetTimestamp();
         Deadline? known = null;
         while (true)
@@ -178,7 +178,7 @@ internal sealed class ClusterChanges(
                 $"'{replicaId}' has its vote, and leadership was lost before it knew: check which replica leads.");
             try
             {
-                if (peers.Find(replicaId) is not { } peer || await peer.GetStatusAsync(abandoned) is not { IsVoter: false } status) return true;
+                if (peers.Find(replicaId) is not { } peer || await peer.GetStatusAsync(abandoned).ConfigureAwait(false) is not { IsVoter: false } status) return true;
                 if (status.IsClosed && silenceMax == TimeSpan.Zero) return false;
                 lastAnswer = time.GetTimestamp();
                 if (!status.IsClosed && status.AppliedIndex >= version) known ??= Deadline.After(UntilVoterMax, cluster.Clock);
@@ -194,7 +194,7 @@ internal sealed class ClusterChanges(
                 return false;
             }
 
-            await time.PauseAsync(PauseBetweenTries / 10, abandoned);
+            await time.PauseAsync(PauseBetweenTries / 10, abandoned).ConfigureAwait(false);
         }
     }
 
@@ -212,16 +212,16 @@ internal sealed class ClusterChanges(
     // A follower applies a change a moment after the leader. So a change that follows another one at once waits for the followers that run.
     private async Task RequireLastChangeAppliedAsync(IReadOnlySet<EndPoint> before, IReadOnlySet<EndPoint> after, EndPoint? added = null)
     {
-        var version = await configuration.ReadVersionAsync(stop);
+        var version = await configuration.ReadVersionAsync(stop).ConfigureAwait(false);
         var patience = Deadline.After(UntilVoterMax, cluster.Clock);
         while (true)
         {
-            var statuses = await peers.AskAllAsync((peer, t) => peer.GetStatusAsync(t), stop);
+            var statuses = await peers.AskAllAsync((peer, t) => peer.GetStatusAsync(t), stop).ConfigureAwait(false);
             if (FindMissing(statuses, version, before, after, added) is not { } missing) return;
             var isLate = statuses.Any(status => status is { Fault: null, IsVoter: true } && missing.Contains(status.ReplicaId));
             if (!isLate || patience.IsOver)
                 throw new ClusterChangeException(Code.NotCaughtUp, $"The change would leave no majority: {Obstacles.Describe(missing, statuses)}.");
-            await time.PauseAsync(PauseBetweenTries / 10, stop);
+            await time.PauseAsync(PauseBetweenTries / 10, stop).ConfigureAwait(false);
             if (!cluster.IsLeading) throw new NotLeaderException();
         }
     }
@@ -231,12 +231,12 @@ internal sealed class ClusterChanges(
     private async Task WaitUntilStoredAsync()
     {
         cluster.StartRound();
-        var (voters, version) = await configuration.ReadAsync(stop);
+        var (voters, version) = await configuration.ReadAsync(stop).ConfigureAwait(false);
         var patience = Deadline.After(UntilVoterMax, cluster.Clock);
-        while (!IsStored([]) && !IsStored(await peers.AskAllAsync(static _ => true, (peer, t) => peer.GetStatusAsync(t), stop, IsStored)))
+        while (!IsStored([]) && !IsStored(await peers.AskAllAsync(static _ => true, (peer, t) => peer.GetStatusAsync(t), stop, IsStored).ConfigureAwait(false)))
         {
             if (patience.IsOver || !cluster.IsLeading) return;
-            await time.PauseAsync(PauseBetweenTries / 10, stop);
+            await time.PauseAsync(PauseBetweenTries / 10, stop).ConfigureAwait(false);
         }
 
         bool IsStored(IReadOnlyList<PeerStatus> statuses) => FindMissing(statuses, version, voters, voters, added: null) is null;
@@ -267,22 +267,22 @@ internal sealed class ClusterChanges(
 
             // The requested Raft address must be the one that the replica itself reports. With a wrong address, the leader would try to reach the replica
             // until the operator cancels the change.
-            var self = KnownReplica.ParseAll(await peer.ExchangeReplicasAsync([], token)).FirstOrDefault(known => known.Address.Id == replicaId)?.Address;
+            var self = KnownReplica.ParseAll(await peer.ExchangeReplicasAsync([], token).ConfigureAwait(false)).FirstOrDefault(known => known.Address.Id == replicaId)?.Address;
             if (self is not null && !self.RaftEndPoint.Equals(replica.RaftEndPoint))
                 throw new ClusterChangeException(
                     Code.ReplicaNotReady, $"'{replicaId}' listens for Raft at {self.RaftEndPoint}, not at {replica.RaftEndPoint}.");
-            var status = await peer.GetStatusAsync(token);
+            var status = await peer.GetStatusAsync(token).ConfigureAwait(false);
             if (status.IsReader) throw new ClusterChangeException(Code.ReplicaNotReady, $"'{replicaId}' runs as a reader, so it cannot get a vote.");
             if (secretId is not null && status.SecretId is { } theirs && theirs != secretId)
                 throw new ClusterChangeException(
                     Code.ReplicaNotReady, $"'{replicaId}' has another cluster secret. Start it with the secret file of the others.");
             if (!status.IsClosed && !VoterCounts.AreSafe(voters, status.NewestStateVersion))
                 throw new ClusterChangeException(Code.ReplicaNotReady, $"'{replicaId}' runs a release for at most three voters: upgrade it first.");
-            if (await peer.AdmitAsync(new(status.Incarnation, version, cluster.AuditTrail.Term), token)) return;
+            if (await peer.AdmitAsync(new(status.Incarnation, version, cluster.AuditTrail.Term), token).ConfigureAwait(false)) return;
 
             // The replica has a vote. An earlier attempt may have given it this vote, by an entry that the leader had not applied when this attempt began.
-            await log.WaitForApplyAsync(log.LastCommittedEntryIndex, token);
-            if (IsVoter(replica, await configuration.ReadVotersAsync(token))) return;
+            await log.WaitForApplyAsync(log.LastCommittedEntryIndex, token).ConfigureAwait(false);
+            if (IsVoter(replica, await configuration.ReadVotersAsync(token).ConfigureAwait(false))) return;
             throw new ClusterChangeException(
                 Code.ReplicaNotReady, $"'{replicaId}' runs on a folder with a vote in it. Stop it, empty the folder and start it again.");
         }

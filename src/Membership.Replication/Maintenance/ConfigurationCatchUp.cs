@@ -27,7 +27,7 @@ internal sealed class ConfigurationCatchUp(
     /// <summary>Returns the voters and the log index at which they were decided, for a peer that may have missed them.</summary>
     public async ValueTask<(string[] Voters, long Version)> ReadAsync(CancellationToken token)
     {
-        var (voters, version) = await configuration.ReadAsync(token);
+        var (voters, version) = await configuration.ReadAsync(token).ConfigureAwait(false);
         var known = voters.Select(directory.FindByRaftEndPoint).OfType<KnownReplica>().ToArray();
 
         // If an address is unknown, the list is empty, because an incomplete list would be a different configuration.
@@ -45,7 +45,7 @@ internal sealed class ConfigurationCatchUp(
         if (known.Length != voters.Length || !gate.Counts(version)) return false;
 
         // The configuration is stored unchanged. When the configuration is read, newer addresses of the voters replace the old ones.
-        return await gate.SaveConfigurationAsync(ConfigurationStorage.ToConfiguration(known), version, token);
+        return await gate.SaveConfigurationAsync(ConfigurationStorage.ToConfiguration(known), version, token).ConfigureAwait(false);
     }
 
     /// <summary>Keeps the configuration of a caller for the next check. Returns false unless it names both the caller and this replica.</summary>
@@ -65,11 +65,11 @@ internal sealed class ConfigurationCatchUp(
         if (cluster.LeaderEndPoint is not null) return;
 
         // While this replica was away, replicas that it knows as removed may have replaced the voters. They are asked only if the voters lack a majority.
-        var answers = await statuses.Value;
-        await OfferAsync(answers, stop);
+        var answers = await statuses.Value.ConfigureAwait(false);
+        await OfferAsync(answers, stop).ConfigureAwait(false);
         if (2 * (answers.Count + 1) <= cluster.Members.Count)
         {
-            answers = [.. answers, .. await peers.AskAllAsync(directory.IsFormer, static (peer, token) => peer.GetStatusAsync(token), stop)];
+            answers = [.. answers, .. await peers.AskAllAsync(directory.IsFormer, static (peer, token) => peer.GetStatusAsync(token), stop).ConfigureAwait(false)];
             if (offer is not null) answers = [.. answers, offer];
         }
 
@@ -77,7 +77,7 @@ internal sealed class ConfigurationCatchUp(
         var founding = peers.Founding?.Id ?? 0;
         var newest = answers.Where(status => status.Voters is { Length: > 0 } && (founding == 0 || status.FoundingId == founding))
             .MaxBy(status => status.ConfigurationIndex);
-        if (newest is null || newest.ConfigurationIndex <= await configuration.ReadVersionAsync(stop)) return;
+        if (newest is null || newest.ConfigurationIndex <= await configuration.ReadVersionAsync(stop).ConfigureAwait(false)) return;
 
         // The present leader may be one of the voters that this replica did not know. These voters must be able to connect, even if this replica does not
         // store the configuration.
@@ -87,7 +87,7 @@ internal sealed class ConfigurationCatchUp(
         // The cluster may be about to add this replica at its new address. The present configuration must stay, because after a restart it shows that the
         // replica has moved.
         if (directory.ConfiguredSelf is not null && KnownReplica.ParseAll(newest.Voters!).All(voter => voter.Address.Id != directory.Self.Id)) return;
-        if (await TakeAsync(newest.Voters!, newest.ConfigurationIndex, stop)) logger.TookConfiguration(newest.ConfigurationIndex, newest.ReplicaId);
+        if (await TakeAsync(newest.Voters!, newest.ConfigurationIndex, stop).ConfigureAwait(false)) logger.TookConfiguration(newest.ConfigurationIndex, newest.ReplicaId);
     }
 
     // A voter asks the replicas that it knows by itself, so only those that do not know this replica get an offer.
@@ -96,7 +96,7 @@ internal sealed class ConfigurationCatchUp(
         var unaware = answers.Where(status => status.Voters is { Length: > 0 } voters && status.ConfigurationIndex < Version
             && KnownReplica.ParseAll(voters).All(voter => voter.Address.Id != directory.Self.Id)).Select(status => status.ReplicaId).ToHashSet();
         if (unaware.Count == 0) return;
-        var (own, version) = await ReadAsync(stop);
-        await peers.AskAllAsync(unaware.Contains, (peer, token) => peer.OfferVotersAsync(own, version, peers.Founding?.Id ?? 0, token), stop);
+        var (own, version) = await ReadAsync(stop).ConfigureAwait(false);
+        await peers.AskAllAsync(unaware.Contains, (peer, token) => peer.OfferVotersAsync(own, version, peers.Founding?.Id ?? 0, token), stop).ConfigureAwait(false);
     }
 }

@@ -26,16 +26,16 @@ internal sealed class DivergenceWatch(
     public async Task RunAsync(CancellationToken stop)
     {
         var ticker = new Ticker(Period, time);
-        while (await ticker.NextAsync(stop))
+        while (await ticker.NextAsync(stop).ConfigureAwait(false))
         {
             if (quarantine.Current is { Stage: not DivergenceStage.Comparing })
             {
-                await eligibility.RefuseAsync(IneligibilityReason.Divergence, stop);
-                if (await rebuild.TryAsync(stop)) checkpoints.Request();
+                await eligibility.RefuseAsync(IneligibilityReason.Divergence, stop).ConfigureAwait(false);
+                if (await rebuild.TryAsync(stop).ConfigureAwait(false)) checkpoints.Request();
             }
             else if (quarantine.IsActive || IsUnconfirmed())
             {
-                await CompareAsync(stop);
+                await CompareAsync(stop).ConfigureAwait(false);
             }
             else
             {
@@ -51,13 +51,13 @@ internal sealed class DivergenceWatch(
     {
         var suspected = quarantine.Current;
         var own = checkpoints.Own.Where(checkpoint => checkpoint.Index > _agreedIndex).ToArray();
-        var answers = await peers.AskAllAsync(isVoter, (peer, t) => peer.GetCheckpointsAsync(t), stop);
+        var answers = await peers.AskAllAsync(isVoter, (peer, t) => peer.GetCheckpointsAsync(t), stop).ConfigureAwait(false);
         for (var i = own.Length - 1; i >= 0; i--)
         {
             if (Conclude(own[i], Count(own[i], answers), suspected)) return;
         }
 
-        if (quarantine.IsActive) await RequestAsync(stop);
+        if (quarantine.IsActive) await RequestAsync(stop).ConfigureAwait(false);
     }
 
     private DigestVote Count(StateCheckpoint own, IReadOnlyList<PeerCheckpoint[]> answers)
@@ -93,7 +93,7 @@ internal sealed class DivergenceWatch(
         if (!_nextRequest.IsOver) return;
         _nextRequest = Deadline.After(RequestPeriod, time);
         if (cluster.IsLeading) checkpoints.Request();
-        else await peers.AskAllAsync(isVoter, (peer, t) => peer.RequestCheckpointAsync(t), stop);
+        else await peers.AskAllAsync(isVoter, (peer, t) => peer.RequestCheckpointAsync(t), stop).ConfigureAwait(false);
     }
 }
 

@@ -32,12 +32,12 @@ internal sealed class FileRepair(SnapshotStore snapshots, Func<MembershipState?>
 
     public async Task RunAsync(CancellationToken stop)
     {
-        await foreach (var report in _reports.Reader.ReadAllAsync(stop))
+        await foreach (var report in _reports.Reader.ReadAllAsync(stop).ConfigureAwait(false))
         {
             if (ProblemOf(report) is not { } problem) continue;
             if (_lines.IsDue(problem)) logger.FileDamaged(problem);
-            await RepairAsync(report.Snapshot, stop);
-            await time.PauseAsync(Pause, stop);
+            await RepairAsync(report.Snapshot, stop).ConfigureAwait(false);
+            await time.PauseAsync(Pause, stop).ConfigureAwait(false);
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class FileRepair(SnapshotStore snapshots, Func<MembershipState?>
     {
         try
         {
-            if (await snapshots.RenewAsync(state, damaged, stop) is { } file) logger.FileReplaced(file.Index);
+            if (await snapshots.RenewAsync(state, damaged, stop).ConfigureAwait(false) is { } file) logger.FileReplaced(file.Index);
             requestEntry();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

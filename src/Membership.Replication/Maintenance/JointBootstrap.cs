@@ -41,14 +41,14 @@ internal sealed class JointBootstrap(
         if (options.Bootstrap) _silent = Describe(_others);
         using var quiet = new CancellationTokenSource(QuietAtStart, time);
         var logged = "";
-        while (!cluster.IsVoter && !await TryAsync(stop))
+        while (!cluster.IsVoter && !await TryAsync(stop).ConfigureAwait(false))
         {
             if (quiet.IsCancellationRequested && _silent is { } silent && silent != logged)
             {
                 logger.WaitsToFound(silent);
                 logged = silent;
             }
-            await time.PauseAsync(_silent is null ? PauseBesideCluster : Pause, stop);
+            await time.PauseAsync(_silent is null ? PauseBesideCluster : Pause, stop).ConfigureAwait(false);
         }
 
         _silent = null;
@@ -56,22 +56,22 @@ internal sealed class JointBootstrap(
 
     private async Task<bool> TryAsync(CancellationToken stop)
     {
-        var statuses = await AskAsync(stop);
+        var statuses = await AskAsync(stop).ConfigureAwait(false);
         foreach (var founder in statuses)
         {
             if (founder is { Voters: { Length: > 0 } voters, FoundedWith: { } lives } && lives.Contains(folder.Meta!.Incarnation))
-                return await FoundAsync([.. lives, founder.Incarnation], voters, founder.ConfigurationIndex, stop);
+                return await FoundAsync([.. lives, founder.Incarnation], voters, founder.ConfigurationIndex, stop).ConfigureAwait(false);
         }
 
         if (!options.Bootstrap) return false;
         var blank = statuses.Where(CanFound).ToArray();
 
         // The answers come from different moments, and a cluster may have begun between them. So all replicas must give the same answer again.
-        var isAgreed = blank.Length == _others.Count && !hasPast() && (await AskAsync(stop)).Count(IsBlankStill) == blank.Length;
+        var isAgreed = blank.Length == _others.Count && !hasPast() && (await AskAsync(stop).ConfigureAwait(false)).Count(IsBlankStill) == blank.Length;
         if (isAgreed)
         {
             var first = options.Replicas.Select(replica => new KnownReplica(replica, 0).ToText()).ToArray();
-            return await FoundAsync([.. blank.Select(status => status.Incarnation)], first, 0, stop);
+            return await FoundAsync([.. blank.Select(status => status.Incarnation)], first, 0, stop).ConfigureAwait(false);
         }
 
         var isBesideCluster = statuses.Any(status => status is { IsClosed: false, IsReader: false } && !IsBlank(status));
@@ -90,7 +90,7 @@ internal sealed class JointBootstrap(
     {
         folder.WriteMeta(folder.Meta! with { FoundedWith = lives });
         gate.Admit(AllConfigurations);
-        if (!await catchUp.TakeAsync(voters, version, stop)) return false;
+        if (!await catchUp.TakeAsync(voters, version, stop).ConfigureAwait(false)) return false;
         logger.Founded(string.Join(", ", _others.Order(StringComparer.Ordinal)));
         return true;
     }

@@ -32,11 +32,11 @@ internal sealed class LeadershipTransfer(
     public async Task RunAsync(string? successor, CancellationToken token)
     {
         if (successor == directory.Self.Id) return;
-        var next = await ChooseAsync(successor, token);
-        using (await leadership.HoldAsync(token))
+        var next = await ChooseAsync(successor, token).ConfigureAwait(false);
+        using (await leadership.HoldAsync(token).ConfigureAwait(false))
         {
-            await CatchUpAsync(next, token);
-            await HandOverAsync(next);
+            await CatchUpAsync(next, token).ConfigureAwait(false);
+            await HandOverAsync(next).ConfigureAwait(false);
         }
     }
 
@@ -52,7 +52,7 @@ internal sealed class LeadershipTransfer(
             id => successor is null ? voters.Contains(id) : id == successor,
             (peer, t) => peer.GetStatusAsync(t),
             token,
-            answers => answers.Any(status => CanLead(status) && status.LastIndex >= committed));
+            answers => answers.Any(status => CanLead(status) && status.LastIndex >= committed)).ConfigureAwait(false);
         return peers.Find(statuses.Where(CanLead).MaxBy(status => status.LastIndex)?.ReplicaId)
             ?? throw new ClusterChangeException(
                 Code.ReplicaNotReady, $"No successor can lead: {Obstacles.Describe(successor is null ? voters.OfType<string>() : [successor], statuses)}.");
@@ -69,7 +69,7 @@ internal sealed class LeadershipTransfer(
         using var limit = new TimeLimit(WaitMax, time, token);
         try
         {
-            while (IsBehind(await next.GetStatusAsync(limit.Token))) await time.PauseAsync(Pause, limit.Token);
+            while (IsBehind(await next.GetStatusAsync(limit.Token).ConfigureAwait(false))) await time.PauseAsync(Pause, limit.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is PeerUnavailableException || (e is OperationCanceledException && !token.IsCancellationRequested))
         {
@@ -91,7 +91,7 @@ internal sealed class LeadershipTransfer(
             (peer, token) => peer.HandOverAsync(notice, token),
             CancellationToken.None,
             isEnough: answers => answers.Count(isTold => isTold) >= int.Max(needed, 1),
-            answerMax: needed > 0 ? null : _tellMax);
+            answerMax: needed > 0 ? null : _tellMax).ConfigureAwait(false);
         if (answers.Count(isTold => isTold) < needed)
             throw new ClusterChangeException(Code.ReplicaNotReady, $"Too few voters answer to elect '{notice.Successor}'.");
     }
@@ -101,14 +101,14 @@ internal sealed class LeadershipTransfer(
     {
         var name = next.Address.ReplicaId;
         var notice = new HandOverNotice(cluster.AuditTrail.Term, log.LastEntryIndex, name);
-        await TellVotersAsync(notice);
-        if (!await elections.StepDownAsync(CancellationToken.None)) throw new ReplicaUnavailableException("Leadership was lost before the hand-over.");
+        await TellVotersAsync(notice).ConfigureAwait(false);
+        if (!await elections.StepDownAsync(CancellationToken.None).ConfigureAwait(false)) throw new ReplicaUnavailableException("Leadership was lost before the hand-over.");
         using var limit = new CancellationTokenSource(WaitMax, cluster.Clock);
         try
         {
-            if (!await next.HandOverAsync(notice, limit.Token)) throw new ReplicaUnavailableException(
+            if (!await next.HandOverAsync(notice, limit.Token).ConfigureAwait(false)) throw new ReplicaUnavailableException(
                 $"'{name}' cannot stand for election: check which replica leads.");
-            while (cluster.LeaderEndPoint is not { } leader || directory.FindIdByRaftEndPoint(leader) != name) await time.PauseAsync(Pause, limit.Token);
+            while (cluster.LeaderEndPoint is not { } leader || directory.FindIdByRaftEndPoint(leader) != name) await time.PauseAsync(Pause, limit.Token).ConfigureAwait(false);
             logger.GaveLeadership(name);
         }
         catch (Exception e) when (e is PeerUnavailableException or OperationCanceledException)

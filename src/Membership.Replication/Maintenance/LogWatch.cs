@@ -13,7 +13,7 @@ internal sealed class LogWatch(DurableLog log, FaultSignal fault)
     {
         try
         {
-            await log.WaitForFailureAsync(stop);
+            await log.WaitForFailureAsync(stop).ConfigureAwait(false);
         }
         catch (LogFailedException e)
         {

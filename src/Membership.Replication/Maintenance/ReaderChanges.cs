@@ -22,7 +22,7 @@ internal sealed class ReaderChanges(
     /// <exception cref="NotLeaderException">The leadership has ended.</exception>
     public async Task AddAsync(ReplicaAddress reader, CancellationToken token)
     {
-        await ConfirmAsync(token);
+        await ConfirmAsync(token).ConfigureAwait(false);
         if (store.Summary.Version < MembershipState.ReadersSinceVersion)
             throw new ClusterChangeException(Code.UnknownCommand, $"Readers need state version {MembershipState.ReadersSinceVersion}: upgrade every voter first.");
         if (directory.Voters.Select(directory.Find).FirstOrDefault(voter => voter?.Id == reader.Id || Uses(voter, reader.PeerEndPoint)) is { } taken)
@@ -30,16 +30,16 @@ internal sealed class ReaderChanges(
         var others = store.Readers.Where(other => other.Id != reader.Id).ToArray();
         RequireUnused(others, reader);
         if (others.Length >= limits.ReadersMax) throw new ClusterChangeException(Code.TooManyReaders, $"There are {others.Length} readers already: remove one first.");
-        if (await WriteAsync(new(reader.Id, reader.PeerAddress), token)) logger.AddedReader(reader.Id);
+        if (await WriteAsync(new(reader.Id, reader.PeerAddress), token).ConfigureAwait(false)) logger.AddedReader(reader.Id);
     }
 
     /// <summary>Removes a reader. Returns false when the state does not list it.</summary>
     /// <exception cref="NotLeaderException">The leadership has ended.</exception>
     public async Task<bool> RemoveAsync(string? replicaId, CancellationToken token)
     {
-        if (directory.Find(replicaId) is null) await ConfirmAsync(token);
+        if (directory.Find(replicaId) is null) await ConfirmAsync(token).ConfigureAwait(false);
         if (!store.Readers.Any(reader => reader.Id == replicaId)) return false;
-        if (await WriteAsync(new(replicaId!, null), token)) logger.RemovedReader(replicaId!);
+        if (await WriteAsync(new(replicaId!, null), token).ConfigureAwait(false)) logger.RemovedReader(replicaId!);
         return true;
     }
 
@@ -60,7 +60,7 @@ internal sealed class ReaderChanges(
     {
         try
         {
-            if (await reads.TryConfirmIndexAsync(token) is null) throw new NotLeaderException();
+            if (await reads.TryConfirmIndexAsync(token).ConfigureAwait(false) is null) throw new NotLeaderException();
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
@@ -78,7 +78,7 @@ internal sealed class ReaderChanges(
             while (entries.DueReader is not null)
             {
                 if (leadership.IsCancellationRequested) throw new NotLeaderException();
-                await time.PauseAsync(Pause, token);
+                await time.PauseAsync(Pause, token).ConfigureAwait(false);
             }
 
             return store.Readers != before;

@@ -18,16 +18,16 @@ internal sealed class ReplicaGossip(ReplicaCluster cluster, ConfigurationStorage
     public async Task RunAsync(CancellationToken stop)
     {
         var ticker = new Ticker(Period, time);
-        while (await ticker.NextAsync(stop))
+        while (await ticker.NextAsync(stop).ConfigureAwait(false))
         {
-            if (cluster.IsLeading) await TellAsync(stop);
+            if (cluster.IsLeading) await TellAsync(stop).ConfigureAwait(false);
         }
     }
 
     private async Task TellAsync(CancellationToken stop)
     {
-        var (voters, version) = await configuration.ReadAsync(stop);
-        var told = await peers.AskAllAsync((peer, token) => TellAsync(peer, voters, version, token), stop);
+        var (voters, version) = await configuration.ReadAsync(stop).ConfigureAwait(false);
+        var told = await peers.AskAllAsync((peer, token) => TellAsync(peer, voters, version, token), stop).ConfigureAwait(false);
         directory.MergeFromPeer(told.SelectMany(KnownReplica.ParseAll));
     }
 
@@ -38,11 +38,11 @@ internal sealed class ReplicaGossip(ReplicaCluster cluster, ConfigurationStorage
         var known = directory.All.FirstOrDefault(known => known.Address.Id == peer.Address.ReplicaId);
         if (known is not null && known.Since < version && !voters.Contains(known.Address.RaftEndPoint))
         {
-            var status = await peer.GetStatusAsync(token);
-            await peer.NotifyRemovedAsync(new(status.Incarnation, version), token);
+            var status = await peer.GetStatusAsync(token).ConfigureAwait(false);
+            await peer.NotifyRemovedAsync(new(status.Incarnation, version), token).ConfigureAwait(false);
         }
 
-        var told = await peer.ExchangeReplicasAsync(directory.ToReport(), token);
+        var told = await peer.ExchangeReplicasAsync(directory.ToReport(), token).ConfigureAwait(false);
         return directory.IsFormer(peer.Address.ReplicaId) ? [] : told;
     }
 }

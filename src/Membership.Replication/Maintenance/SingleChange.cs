@@ -31,7 +31,7 @@ internal sealed class SingleChange
             var running = Enter(change, run);
             try
             {
-                await running.Completion.WaitAsync(token);
+                await running.Completion.WaitAsync(token).ConfigureAwait(false);
                 return;
             }
             catch (OperationCanceledException) when (!token.IsCancellationRequested && running.Abandoned.IsCancellationRequested)

@@ -34,7 +34,7 @@ internal sealed class SlowDiskWatch(
         var ticker = new Ticker(_period, time);
         var looksMax = Math.Max(PauseLooks, TimeSpan.FromMilliseconds(options.DiskWaitLimitMs) / _period);
         var (write, looks) = (default(long?), 0);
-        while (await ticker.NextAsync(stop))
+        while (await ticker.NextAsync(stop).ConfigureAwait(false))
         {
             var before = write;
             write = log.WriteInProgress;
@@ -59,10 +59,10 @@ internal sealed class SlowDiskWatch(
     {
         var ticker = new Ticker(_period, time);
         var isBarred = false;
-        while (await ticker.NextAsync(stop))
+        while (await ticker.NextAsync(stop).ConfigureAwait(false))
         {
             var isPaused = Pause is not null;
-            if (isPaused) await eligibility.RefuseAsync(IneligibilityReason.Disk, stop);
+            if (isPaused) await eligibility.RefuseAsync(IneligibilityReason.Disk, stop).ConfigureAwait(false);
             else if (isBarred) eligibility.Allow(IneligibilityReason.Disk);
             isBarred = isPaused;
         }

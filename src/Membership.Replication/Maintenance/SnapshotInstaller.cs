@@ -40,7 +40,7 @@ internal sealed class SnapshotInstaller(
     /// <returns>Whether the leader can send the request to install the snapshot.</returns>
     public async ValueTask<bool> PrepareAsync(SnapshotPointer pointer)
     {
-        var fetch = await ContinueFetchAsync(pointer);
+        var fetch = await ContinueFetchAsync(pointer).ConfigureAwait(false);
         if (fetch.Result.Exception?.InnerException is not { } failure) return fetch.Result.IsCompletedSuccessfully;
 
         // An interrupted transfer is tried again at once, because the next attempt may get further. After other failures, such as those of the disk, the next
@@ -55,7 +55,7 @@ internal sealed class SnapshotInstaller(
     /// <summary>Fetches the snapshot for a reader. Returns when the fetch has ended, and <see cref="GetFetchedAsync"/> has its result.</summary>
     public async Task WaitForFetchAsync(SnapshotPointer pointer, CancellationToken token)
     {
-        var fetch = await ContinueFetchAsync(pointer);
+        var fetch = await ContinueFetchAsync(pointer).ConfigureAwait(false);
         await ((Task)fetch.Result).WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         token.ThrowIfCancellationRequested();
     }
@@ -65,12 +65,12 @@ internal sealed class SnapshotInstaller(
     /// <exception cref="UnsupportedFormatException">A newer version of the library wrote the snapshot.</exception>
     public async ValueTask<LoadedSnapshot> GetFetchedAsync(SnapshotPointer pointer)
     {
-        var fetch = await ContinueFetchAsync(pointer);
+        var fetch = await ContinueFetchAsync(pointer).ConfigureAwait(false);
         if (!fetch.Result.IsCompleted) throw new SnapshotNotReadyException($"Snapshot {pointer.Index} is being fetched.");
         Release(fetch);
         try
         {
-            var loaded = await fetch.Result;
+            var loaded = await fetch.Result.ConfigureAwait(false);
             LastFetchedIndex = pointer.Index;
             return loaded;
         }
@@ -83,9 +83,9 @@ internal sealed class SnapshotInstaller(
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _lock.WaitAsync();
-        if (_fetch is { } fetch) await CancelAsync(fetch);
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _lock.WaitAsync().ConfigureAwait(false);
+        if (_fetch is { } fetch) await CancelAsync(fetch).ConfigureAwait(false);
         _lock.Release();
         _stop.Dispose();
         _lock.Dispose();
@@ -95,10 +95,10 @@ internal sealed class SnapshotInstaller(
     private async ValueTask<Fetch> ContinueFetchAsync(SnapshotPointer pointer)
     {
         Fetch fetch;
-        await _lock.WaitAsync();
+        await _lock.WaitAsync().ConfigureAwait(false);
         try
         {
-            if (_fetch is { } other && other.Pointer.Hash != pointer.Hash) await CancelAsync(other);
+            if (_fetch is { } other && other.Pointer.Hash != pointer.Hash) await CancelAsync(other).ConfigureAwait(false);
             fetch = _fetch ??= Begin(pointer);
         }
         finally
@@ -126,7 +126,7 @@ internal sealed class SnapshotInstaller(
         await ((Task)fetch.Result).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (fetch.Result.Exception?.InnerException is { } failure and not SnapshotTransferException)
             logger.SnapshotBrokeOff(fetch.Pointer.Hash.ToString(), "this replica", failure.Message);
-        await Task.Delay(keptFor ?? UsuallyKeptFor, time);
+        await Task.Delay(keptFor ?? UsuallyKeptFor, time).ConfigureAwait(false);
         Release(fetch);
     }
 
@@ -140,7 +140,7 @@ internal sealed class SnapshotInstaller(
     private async Task CancelAsync(Fetch fetch)
     {
         if (!Remove(fetch)) return;
-        await fetch.Cancel.CancelAsync();
+        await fetch.Cancel.CancelAsync().ConfigureAwait(false);
         await ((Task)fetch.Result).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         fetch.Cancel.Dispose();
     }

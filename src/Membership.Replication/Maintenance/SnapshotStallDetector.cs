@@ -25,7 +25,7 @@ internal sealed class SnapshotStallDetector(ReplicaCluster cluster, DurableLog l
             return;
         }
 
-        foreach (var status in (await statuses.Value).Where(status => isVoter(status.ReplicaId) && _stall.Shows(status, log.LastCommittedEntryIndex)))
+        foreach (var status in (await statuses.Value.ConfigureAwait(false)).Where(status => isVoter(status.ReplicaId) && _stall.Shows(status, log.LastCommittedEntryIndex)))
             logger.StandsStill(status.ReplicaId, status.CommitIndex);
     }
 }

@@ -39,12 +39,12 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
     {
         ArgumentNullException.ThrowIfNull(pointer);
         ArgumentNullException.ThrowIfNull(sources);
-        await _fetching.WaitAsync(cancellationToken);
+        await _fetching.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (await Task.Run(() => store.TryLoad(pointer.Hash), cancellationToken) is { } present) return present;
+            if (await Task.Run(() => store.TryLoad(pointer.Hash), cancellationToken).ConfigureAwait(false) is { } present) return present;
             var began = time.GetTimestamp();
-            var fetched = await FetchMissingAsync(pointer, sources, cancellationToken);
+            var fetched = await FetchMissingAsync(pointer, sources, cancellationToken).ConfigureAwait(false);
             meter?.SnapshotFetchDuration.Record(time.GetElapsedTime(began).TotalSeconds);
             return fetched;
         }
@@ -63,7 +63,7 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
         var partial = store.PartialPath(pointer.Hash);
         try
         {
-            return await FetchIntoAsync(partial, pointer, sources, cancellationToken);
+            return await FetchIntoAsync(partial, pointer, sources, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is UnauthorizedAccessException or (IOException and not SnapshotTransferException))
         {
@@ -76,18 +76,18 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
         string partial, SnapshotPointer pointer, IReadOnlyList<ISnapshotSource> sources, CancellationToken cancellationToken)
     {
         var former = LengthOf(partial);
-        if (!await FetchFromAnyAsync(partial, pointer, sources, cancellationToken))
+        if (!await FetchFromAnyAsync(partial, pointer, sources, cancellationToken).ConfigureAwait(false))
             throw new SnapshotTransferException($"Snapshot {pointer.Hash} is incomplete: {LengthOf(partial)} of {pointer.Length} bytes.");
-        if (await ImportAsync(partial, pointer, former) is { } whole) return whole;
+        if (await ImportAsync(partial, pointer, former).ConfigureAwait(false) is { } whole) return whole;
 
         // Some of the bytes were damaged, and their source is unknown. So each source is tried alone, from the beginning.
         foreach (var source in sources)
         {
-            if (await FetchFromAnyAsync(partial, pointer, [source], cancellationToken) && await ImportAsync(partial, pointer, former: 0) is { } alone)
+            if (await FetchFromAnyAsync(partial, pointer, [source], cancellationToken).ConfigureAwait(false) && await ImportAsync(partial, pointer, former: 0).ConfigureAwait(false) is { } alone)
                 return alone;
         }
 
-        await time.PauseAsync(PauseAfterDamage, cancellationToken);
+        await time.PauseAsync(PauseAfterDamage, cancellationToken).ConfigureAwait(false);
         throw new SnapshotTransferException($"No peer has a complete and valid copy of snapshot {pointer.Hash}.");
     }
 
@@ -98,7 +98,7 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
         {
             try
             {
-                if (await FetchFromAsync(partial, pointer, source, cancellationToken)) return true;
+                if (await FetchFromAsync(partial, pointer, source, cancellationToken).ConfigureAwait(false)) return true;
             }
             catch (PeerUnavailableException e)
             {
@@ -115,17 +115,17 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
     private async Task<bool> FetchFromAsync(
         string partial, SnapshotPointer pointer, ISnapshotSource source, CancellationToken cancellationToken)
     {
-        if (LengthOf(partial) < pointer.Length && !await source.HasSnapshotAsync(pointer.Hash, cancellationToken)) return false;
+        if (LengthOf(partial) < pointer.Length && !await source.HasSnapshotAsync(pointer.Hash, cancellationToken).ConfigureAwait(false)) return false;
         using var file = File.OpenHandle(partial, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read, FileOptions.Asynchronous);
         var offset = RandomAccess.GetLength(file);
         while (offset < pointer.Length)
         {
             var length = (int)Math.Min(_chunkBytes, pointer.Length - offset);
             var asked = time.GetTimestamp();
-            if (await source.ReadSnapshotChunkAsync(pointer.Hash, offset, length, cancellationToken) is not { Length: > 0 } chunk)
+            if (await source.ReadSnapshotChunkAsync(pointer.Hash, offset, length, cancellationToken).ConfigureAwait(false) is not { Length: > 0 } chunk)
                 return false;
             AdaptChunkSize(time.GetElapsedTime(asked));
-            await RandomAccess.WriteAsync(file, chunk, offset, cancellationToken);
+            await RandomAccess.WriteAsync(file, chunk, offset, cancellationToken).ConfigureAwait(false);
             offset += chunk.Length;
         }
 
@@ -142,7 +142,7 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
     {
         try
         {
-            return await Task.Run(() => store.Import(partial, pointer, former));
+            return await Task.Run(() => store.Import(partial, pointer, former)).ConfigureAwait(false);
         }
         catch (InvalidDataException e)
         {

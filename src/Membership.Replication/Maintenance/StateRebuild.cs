@@ -31,10 +31,10 @@ internal sealed class StateRebuild(
     {
         try
         {
-            if (quarantine.Current is { Evidence: null }) await KeepEvidenceAsync(token);
-            if (quarantine.Current is { Stage: DivergenceStage.Diverged }) await ReplaceStateAsync(token);
+            if (quarantine.Current is { Evidence: null }) await KeepEvidenceAsync(token).ConfigureAwait(false);
+            if (quarantine.Current is { Stage: DivergenceStage.Diverged }) await ReplaceStateAsync(token).ConfigureAwait(false);
             if (quarantine.Current is not { Stage: DivergenceStage.Rebuilt } rebuilt) return false;
-            await ReplaceFilesAsync(_taken!, token);
+            await ReplaceFilesAsync(_taken!, token).ConfigureAwait(false);
             quarantine.Lift(rebuilt);
             return true;
         }
@@ -60,8 +60,8 @@ internal sealed class StateRebuild(
     // the difference began.
     private async Task KeepEvidenceAsync(CancellationToken token)
     {
-        using var turn = await quarantine.LockStateAsync(token);
-        await scheduler.WaitForWritesAsync();
+        using var turn = await quarantine.LockStateAsync(token).ConfigureAwait(false);
+        await scheduler.WaitForWritesAsync().ConfigureAwait(false);
         var divergence = quarantine.Current!;
         var state = store.Current;
         var folder = Path.Combine(evidencePath, divergence.Index.ToString("D20", CultureInfo.InvariantCulture));
@@ -74,7 +74,7 @@ internal sealed class StateRebuild(
                 SnapshotWriter.Write(state, stream);
                 stream.Flush(flushToDisk: true);
             },
-            token);
+            token).ConfigureAwait(false);
         divergence = divergence with { Evidence = folder };
         DurableFile.Replace(Path.Combine(folder, "divergence.json"), QuarantineFile.ToBytes(divergence));
         quarantine.Update(divergence);
@@ -84,11 +84,11 @@ internal sealed class StateRebuild(
     // The state lock is held throughout. Otherwise an entry could be skipped although the fetched snapshot does not contain it.
     private async Task ReplaceStateAsync(CancellationToken token)
     {
-        using var turn = await quarantine.LockStateAsync(token);
+        using var turn = await quarantine.LockStateAsync(token).ConfigureAwait(false);
         var least = Math.Max(quarantine.LastSkipped, store.AppliedIndex);
         for (var round = 0; round < OfferRounds; round++)
         {
-            if (await TryReplaceStateAsync(least, token)) return;
+            if (await TryReplaceStateAsync(least, token).ConfigureAwait(false)) return;
         }
 
         Report($"no other replica offers a snapshot at index {least} or later");
@@ -98,8 +98,8 @@ internal sealed class StateRebuild(
     {
         foreach (var peer in peers.All)
         {
-            if (await TryGetOfferAsync(peer, quarantine.Current!, least, token) is not { } pointer) continue;
-            var loaded = await transfer.FetchAsync(pointer, [peer], token);
+            if (await TryGetOfferAsync(peer, quarantine.Current!, least, token).ConfigureAwait(false) is not { } pointer) continue;
+            var loaded = await transfer.FetchAsync(pointer, [peer], token).ConfigureAwait(false);
             replaceState(loaded.State);
             _taken = loaded.File;
             quarantine.NoteReplaced(pointer.Index);
@@ -114,9 +114,9 @@ internal sealed class StateRebuild(
         try
         {
             // Of five voters, a second one can have a wrong state without knowing it.
-            var checkpoints = await peer.GetCheckpointsAsync(token);
+            var checkpoints = await peer.GetCheckpointsAsync(token).ConfigureAwait(false);
             if (checkpoints.Any(theirs => theirs.Index == divergence.Index && theirs.ToDigest() != divergence.Expected)) return null;
-            return await peer.OfferSnapshotAsync(least, token) is { } pointer && pointer.Index >= least ? pointer : null;
+            return await peer.OfferSnapshotAsync(least, token).ConfigureAwait(false) is { } pointer && pointer.Index >= least ? pointer : null;
         }
         catch (Exception e) when (e is PeerUnavailableException or InvalidDataException)
         {
@@ -127,8 +127,8 @@ internal sealed class StateRebuild(
     // After the replacement, the log can remove its entries up to the snapshot's index. So the log must have reached that index first.
     private async Task ReplaceFilesAsync(SnapshotFile file, CancellationToken token)
     {
-        await log.WaitForApplyAsync(file.Index, token);
-        await snapshots.ReplaceAllAsync(file, token);
+        await log.WaitForApplyAsync(file.Index, token).ConfigureAwait(false);
+        await snapshots.ReplaceAllAsync(file, token).ConfigureAwait(false);
     }
 
     private void Report(string obstacle)

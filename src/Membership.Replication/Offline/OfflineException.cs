@@ -55,7 +55,7 @@ public sealed class OfflineException : Exception
     {
         try
         {
-            return await work();
+            return await work().ConfigureAwait(false);
         }
         catch (Exception e) when (Translate(e) is { } known)
         {

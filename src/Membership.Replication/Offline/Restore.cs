@@ -45,7 +45,7 @@ public static class Restore
             var exchange = new FolderExchange(layout);
             if (exchange.IsUnfinished) return FoundedFolder.Describe(layout, exchange.Complete(), cluster.ClusterId, cluster.ReplicaId);
             if (!layout.IsEmpty) throw new OfflineException(OfflineProblem.FolderNotEmpty, $"'{layout.Path}' holds a replica's files.");
-            return await SeededDataFolder.InstallAsync(layout, state, state.AppliedTerm, cluster, "former", token);
+            return await SeededDataFolder.InstallAsync(layout, state, state.AppliedTerm, cluster, "former", token).ConfigureAwait(false);
         });
     }
 }

@@ -25,7 +25,7 @@ internal static class SeededDataFolder
         if (!VoterCounts.AreSafe(cluster.Replicas.Count, state.Version)) state = state.WithVersionAtLeast(VoterCounts.MaxSinceStateVersion);
         var exchange = new FolderExchange(layout);
         exchange.Prepare();
-        await WriteAsync(exchange.NewContent, state.WithClusterId(cluster.ClusterId), term, options, token);
+        await WriteAsync(exchange.NewContent, state.WithClusterId(cluster.ClusterId), term, options, token).ConfigureAwait(false);
         exchange.Commit(aside);
         return FoundedFolder.Describe(layout, exchange.Complete(), cluster.ClusterId);
     }
@@ -43,7 +43,7 @@ internal static class SeededDataFolder
             options.SecretId,
             [.. founders.Select(ReplicaAddress.ToText)]);
         DurableFile.Replace(folder.MetaFile, meta.ToBytes());
-        await WriteSnapshotAsync(folder, state, token);
+        await WriteSnapshotAsync(folder, state, token).ConfigureAwait(false);
 
         // Create the log here. A new replica would start its log with the first entry, but this log continues after the snapshot, in the snapshot's term or
         // a later one.
@@ -51,17 +51,17 @@ internal static class SeededDataFolder
         DurableFile.FlushFolder(folder.LogPath);
         DurableFile.Replace(folder.LogCreatedFile, []);
         var directory = new ReplicaDirectory(options.Self, options.Replicas, folder.ReplicasFile, NullLogger.Instance);
-        await ConfigurationStorage.CreateAsync(folder.ConfigurationFile, directory, founders, token);
+        await ConfigurationStorage.CreateAsync(folder.ConfigurationFile, directory, founders, token).ConfigureAwait(false);
         DurableFile.FlushFolder(folder.Path);
     }
 
     private static async Task WriteSnapshotAsync(DataFolderLayout folder, MembershipState state, CancellationToken token)
     {
         using var store = new SnapshotStore(folder.SnapshotPath, state.ClusterId);
-        var file = await store.WriteAsync(state, token);
+        var file = await store.WriteAsync(state, token).ConfigureAwait(false);
 
         // Publish the snapshot, because the log has none of the entries that the snapshot includes.
-        await store.InstallAsync(file, token);
+        await store.InstallAsync(file, token).ConfigureAwait(false);
     }
 }
 

@@ -37,10 +37,10 @@ internal sealed class ClockAgreement(
     /// </summary>
     public async Task<bool> MayLeadAsync(EpochClock clock, CancellationToken token)
     {
-        var agrees = await CompareAsync(() => clock.NowMs, token);
+        var agrees = await CompareAsync(() => clock.NowMs, token).ConfigureAwait(false);
         _leading = clock;
         if (agrees) return true;
-        await eligibility.RefuseAsync(IneligibilityReason.Clock, token);
+        await eligibility.RefuseAsync(IneligibilityReason.Clock, token).ConfigureAwait(false);
         return false;
     }
 
@@ -51,10 +51,10 @@ internal sealed class ClockAgreement(
     public async Task RunAsync(CancellationToken stop)
     {
         var ticker = new Ticker(Period, time);
-        while (await ticker.NextAsync(stop))
+        while (await ticker.NextAsync(stop).ConfigureAwait(false))
         {
-            await CompareAsync(stop);
-            if (_hasSkew) await eligibility.RefuseAsync(IneligibilityReason.Clock, stop);
+            await CompareAsync(stop).ConfigureAwait(false);
+            if (_hasSkew) await eligibility.RefuseAsync(IneligibilityReason.Clock, stop).ConfigureAwait(false);
             else if (_agrees) eligibility.Allow(IneligibilityReason.Clock);
             FollowWallClock();
         }
@@ -80,12 +80,12 @@ internal sealed class ClockAgreement(
             async (peer, t) =>
             {
                 var asked = time.GetTimestamp();
-                var theirs = await peer.GetClockAsync(t);
+                var theirs = await peer.GetClockAsync(t).ConfigureAwait(false);
                 return DifferenceMs(clock(), theirs, time.GetElapsedTime(asked));
             },
             token,
             isEnough: Agree,
-            StretchWatch.AnswerMax);
+            StretchWatch.AnswerMax).ConfigureAwait(false);
         var agrees = Agree(differences);
 
         // Missing answers do not show whether the clock is right. So a clock that was wrong counts as wrong until a majority agrees with it again.

@@ -31,15 +31,16 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Func<boo
     /// <summary>Handles events until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        await using var timer = cluster.Clock.CreateTimer(_ => Post(new TimerEnded()), null, DrawTimeout(), Timeout.InfiniteTimeSpan);
+        var timer = cluster.Clock.CreateTimer(_ => Post(new TimerEnded()), null, DrawTimeout(), Timeout.InfiniteTimeSpan);
+        await using var disposal = timer.ConfigureAwait(false);
         cluster.Contact.Regained += () => Post(new LeaderHeard());
         try
         {
-            await foreach (var next in _events.Reader.ReadAllAsync(stop))
+            await foreach (var next in _events.Reader.ReadAllAsync(stop).ConfigureAwait(false))
             {
                 try
                 {
-                    await HandleAsync(next, timer, stop);
+                    await HandleAsync(next, timer, stop).ConfigureAwait(false);
                 }
                 catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or LogFailedException)
                 {
@@ -71,8 +72,8 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Func<boo
 
         if (log.LastEntryIndex < notice.LastIndex) return false;
         logger.StandsForElection(notice.Term);
-        await cluster.WaitForStoredVotersAsync(token);
-        return await SucceedAsync(notice.Term, token);
+        await cluster.WaitForStoredVotersAsync(token).ConfigureAwait(false);
+        return await SucceedAsync(notice.Term, token).ConfigureAwait(false);
     }
 
     /// <summary>Stands for election as the successor of the leader of a term.</summary>
@@ -104,12 +105,12 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Func<boo
                 _attempt = null;
                 break;
             case Answered answered when ReferenceEquals(answered.Attempt, _attempt):
-                await OnAnsweredAsync(answered.Attempt, answered.Verdict, stop);
+                await OnAnsweredAsync(answered.Attempt, answered.Verdict, stop).ConfigureAwait(false);
                 break;
             case StepDown stepDown:
                 // A former leader must not stand for election before its successor does.
                 cluster.Contact.RestartWait();
-                stepDown.Reply.SetResult(await cluster.StepDownAsync(stop));
+                stepDown.Reply.SetResult(await cluster.StepDownAsync(stop).ConfigureAwait(false));
                 break;
         }
     }
@@ -150,8 +151,8 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Func<boo
         if (attempt.IsVoting) return;
 
         // Without the higher term, the replica with the longest log could be refused for its old term, while it refuses all others for their logs.
-        if (verdict.Term > attempt.Term) await cluster.RaiseTermAsync(verdict.Term, stop);
-        else if (verdict.IsWon && await cluster.BeginVoteAsync(attempt.Term, attempt.IsSuccession, stop) is { } vote) Follow(attempt with { IsVoting = true }, vote.Verdict);
+        if (verdict.Term > attempt.Term) await cluster.RaiseTermAsync(verdict.Term, stop).ConfigureAwait(false);
+        else if (verdict.IsWon && await cluster.BeginVoteAsync(attempt.Term, attempt.IsSuccession, stop).ConfigureAwait(false) is { } vote) Follow(attempt with { IsVoting = true }, vote.Verdict);
     }
 
     private void Follow(Attempt attempt, Task<Verdict> verdict)
@@ -159,7 +160,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Func<boo
         _attempt = attempt;
         _ = PostAsync();
 
-        async Task PostAsync() => Post(new Answered(attempt, await verdict));
+        async Task PostAsync() => Post(new Answered(attempt, await verdict.ConfigureAwait(false)));
     }
 
     private TimeSpan DrawTimeout() => _timeout = TimeSpan.FromMilliseconds(Random.Shared.NextInt64(options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs + 1L));

@@ -21,7 +21,7 @@ internal sealed class FitnessWatch(
     {
         var ticker = new Ticker(watch.Period, cluster.Clock);
         var (hindered, withoutLeader, stoodStill, givingWay) = (0, 0, false, Task.CompletedTask);
-        while (await ticker.NextAsync(stop))
+        while (await ticker.NextAsync(stop).ConfigureAwait(false))
         {
             watch.Look(stop);
             fitness.Look();

@@ -27,12 +27,12 @@ internal sealed class Heartbeats(ReplicaCluster cluster, Elections elections, Me
         var silentBeats = 0;
         while (true)
         {
-            await Task.Delay(Beat(), cluster.Clock, stop);
+            await Task.Delay(Beat(), cluster.Clock, stop).ConfigureAwait(false);
 
             // Only this property shows that the package has stopped.
             var isLeading = !cluster.LeadershipToken.IsCancellationRequested;
             silentBeats = isLeading && cluster.Silence > cluster.LongestTimeout ? silentBeats + 1 : 0;
-            if (silentBeats >= SilentBeatsMax && await elections.StepDownAsync(stop)) logger.LostMajority((int)cluster.LongestTimeout.TotalMilliseconds);
+            if (silentBeats >= SilentBeatsMax && await elections.StepDownAsync(stop).ConfigureAwait(false)) logger.LostMajority((int)cluster.LongestTimeout.TotalMilliseconds);
         }
     }
 

@@ -111,7 +111,7 @@ internal sealed class LeaderTracker : IDisposable
 
     private static async Task EndAsync(CancellationTokenSource leaderChanged)
     {
-        await leaderChanged.CancelAsync();
+        await leaderChanged.CancelAsync().ConfigureAwait(false);
         leaderChanged.Dispose();
     }
 }

@@ -63,7 +63,7 @@ internal sealed class PeerSet(
         while (true)
         {
             var known = directory.All.ToList();
-            var statuses = await AskAllAsync(static _ => true, static (peer, t) => peer.GetStatusAsync(t), token, isEnough);
+            var statuses = await AskAllAsync(static _ => true, static (peer, t) => peer.GetStatusAsync(t), token, isEnough).ConfigureAwait(false);
             var trusted = statuses.Where(status => !directory.IsFormer(status.ReplicaId));
             directory.MergeFromPeer(trusted.SelectMany(status => KnownReplica.ParseAll(status.Voters ?? [])));
 
@@ -82,7 +82,7 @@ internal sealed class PeerSet(
             _channels.Clear();
         }
 
-        await Task.WhenAll(_closing);
+        await Task.WhenAll(_closing).ConfigureAwait(false);
     }
 
     private async Task<IReadOnlyList<T>> AskAsync<T>(
@@ -92,13 +92,13 @@ internal sealed class PeerSet(
         using var limit = new TimeLimit(answerMax ?? options.AnswerTimeout, time, token);
         var answers = new List<T>();
         var questions = asked.Select(peer => TryAskAsync(peer, ask, limit.Token)).ToArray();
-        await foreach (var question in Task.WhenEach(questions))
+        await foreach (var question in Task.WhenEach(questions).ConfigureAwait(false))
         {
-            var (isAnswered, answer) = await question;
+            var (isAnswered, answer) = await question.ConfigureAwait(false);
             if (!isAnswered) continue;
             answers.Add(answer!);
             if (isEnough?.Invoke(answers) is not true) continue;
-            await limit.CancelAsync();
+            await limit.CancelAsync().ConfigureAwait(false);
             break;
         }
 
@@ -144,7 +144,7 @@ internal sealed class PeerSet(
     {
         try
         {
-            return (true, await ask(peer, limit));
+            return (true, await ask(peer, limit).ConfigureAwait(false));
         }
         catch (Exception e) when (e is PeerUnavailableException or OperationCanceledException)
         {
@@ -156,9 +156,9 @@ internal sealed class PeerSet(
     {
         public async Task CloseAsync()
         {
-            await Client.DisposeAsync();
-            await Forwarder.DisposeAsync();
-            await Term.DisposeAsync();
+            await Client.DisposeAsync().ConfigureAwait(false);
+            await Forwarder.DisposeAsync().ConfigureAwait(false);
+            await Term.DisposeAsync().ConfigureAwait(false);
         }
     }
 }

@@ -39,7 +39,7 @@ internal sealed class StateQuarantine(QuarantineFile file, ILogger logger) : IDi
     /// <summary>Waits for the exclusive right to change the state.</summary>
     public async ValueTask<StateLock> LockStateAsync(CancellationToken token)
     {
-        await _stateLock.WaitAsync(token);
+        await _stateLock.WaitAsync(token).ConfigureAwait(false);
         return new(_stateLock);
     }
 

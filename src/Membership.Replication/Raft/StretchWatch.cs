@@ -19,7 +19,7 @@ internal sealed class StretchWatch(
         var rule = new StretchRule(options);
         var last = time.GetTimestamp();
         var probe = default(Deadline);
-        while (await ticker.NextAsync(stop))
+        while (await ticker.NextAsync(stop).ConfigureAwait(false))
         {
             var now = time.GetTimestamp();
             var flush = fitness.MajorityFlush;
@@ -28,7 +28,7 @@ internal sealed class StretchWatch(
             last = now;
             if (rule.IsTooShort || (rule.MayShrinkWithoutLeader && probe.IsOver))
             {
-                await AskAsync(rule, stop);
+                await AskAsync(rule, stop).ConfigureAwait(false);
                 probe = Deadline.After(ProbePause, time);
                 last = time.GetTimestamp();
             }
@@ -54,7 +54,7 @@ internal sealed class StretchWatch(
     {
         var others = cluster.Members.Count / 2;
         var asked = time.GetTimestamp();
-        var answers = await peers.AskAllAsync(isVoter, (peer, t) => peer.GetStatusAsync(t), token, answers => answers.Count >= others, AnswerMax);
+        var answers = await peers.AskAllAsync(isVoter, (peer, t) => peer.GetStatusAsync(t), token, answers => answers.Count >= others, AnswerMax).ConfigureAwait(false);
         if (answers.Count < others) rule.Reset();
         else if (!rule.IsTooShort) rule.OnProbed(time.GetElapsedTime(asked));
         else if (cluster.LeaderEndPoint is not null || answers.Any(answer => answer.Leader is not null)) rule.Wait();

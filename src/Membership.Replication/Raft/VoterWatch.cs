@@ -70,7 +70,7 @@ internal sealed class VoterWatch(ReplicaCluster cluster, PeerSet peers, Func<IEn
     {
         try
         {
-            peer.Vitals = await client.GetVitalsAsync(stop);
+            peer.Vitals = await client.GetVitalsAsync(stop).ConfigureAwait(false);
             peer.LooksWithoutAnswer = 0;
         }
         catch (Exception e) when (e is PeerUnavailableException or OperationCanceledException)

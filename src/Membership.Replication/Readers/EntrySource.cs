@@ -34,22 +34,22 @@ internal sealed class EntrySource(
         var (arrived, pause) = (time.GetTimestamp(), TimeSpan.FromMilliseconds(request.PauseMs));
         if (pause > TimeSpan.Zero)
         {
-            if (request.PreviousEnd is null || await request.PreviousEnd is not { } end) return new(PullVerdict.Unavailable);
-            await time.PauseAsync(pause, token);
+            if (request.PreviousEnd is null || await request.PreviousEnd.ConfigureAwait(false) is not { } end) return new(PullVerdict.Unavailable);
+            await time.PauseAsync(pause, token).ConfigureAwait(false);
             request = request with { Index = end.Index, Term = end.Term, Offset = 0 };
         }
 
         if (FindRefusal(request.Reader) is { } early)
         {
             // Voters that have lost their folders and founded the cluster again list no reader. The reader may have the last copy, so it must not count as removed.
-            var isLost = early.Verdict == PullVerdict.Unlisted && confirmation is not null && await HasOtherHistoryAsync(request, token);
+            var isLost = early.Verdict == PullVerdict.Unlisted && confirmation is not null && await HasOtherHistoryAsync(request, token).ConfigureAwait(false);
             return isLost ? new(PullVerdict.OtherHistory) : early;
         }
 
         confirmation?.Renew();
-        var isConfirmed = request.WantsConfirmation && await TryConfirmAsync(token);
-        if (await HasOtherHistoryAsync(request, token)) return new(confirmation is null ? PullVerdict.Unavailable : PullVerdict.OtherHistory);
-        if (request.BytesMax > 0) await HoldAsync(request.Index, HoldMax - pause, token);
+        var isConfirmed = request.WantsConfirmation && await TryConfirmAsync(token).ConfigureAwait(false);
+        if (await HasOtherHistoryAsync(request, token).ConfigureAwait(false)) return new(confirmation is null ? PullVerdict.Unavailable : PullVerdict.OtherHistory);
+        if (request.BytesMax > 0) await HoldAsync(request.Index, HoldMax - pause, token).ConfigureAwait(false);
 
         // The caller is checked again after the last index is fixed. So a removed reader receives no entry from its removal on.
         var through = log.LastAppliedIndex;
@@ -61,7 +61,7 @@ internal sealed class EntrySource(
         // The file of the next entry is damaged. Another source has the entry.
         if (isBehind && entries is []) return new(PullVerdict.Unavailable);
         var snapshot = entries is null && snapshots.Published is { } published && published.TryGetMemory(out var pointer) ? pointer.ToArray() : null;
-        var (known, version) = voters.Version > request.VotersIndex ? await voters.ReadAsync(token) : ([], 0);
+        var (known, version) = voters.Version > request.VotersIndex ? await voters.ReadAsync(token).ConfigureAwait(false) : ([], 0);
         var mark = freshness.Mark;
         var now = time.GetTimestamp();
         return describe() is not { } answer ? new(PullVerdict.Unavailable) : answer with
@@ -93,7 +93,7 @@ internal sealed class EntrySource(
         using var limit = new TimeLimit(ConfirmMax, time, token);
         try
         {
-            await reads.ConfirmAsync(canGoElsewhere: true, limit.Token);
+            await reads.ConfirmAsync(canGoElsewhere: true, limit.Token).ConfigureAwait(false);
             return true;
         }
         catch (Exception e) when (e is ReplicaUnavailableException or OperationCanceledException or ObjectDisposedException)
@@ -108,7 +108,7 @@ internal sealed class EntrySource(
         if (confirmation is not null && request.Index > log.LastCommittedEntryIndex)
         {
             using var limit = new TimeLimit(2 * HoldMax, time, token);
-            if (await confirmation.ConfirmAsync(limit.Token) < request.Index) return true;
+            if (await confirmation.ConfirmAsync(limit.Token).ConfigureAwait(false) < request.Index) return true;
         }
 
         return IsOtherEntry(request);
@@ -121,7 +121,7 @@ internal sealed class EntrySource(
         if (after < log.LastAppliedIndex) return;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(token);
         await time.PauseUntilAsync(log.WaitForApplyAsync(after + 1, ended.Token).AsTask(), limit, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await ended.CancelAsync();
+        await ended.CancelAsync().ConfigureAwait(false);
         token.ThrowIfCancellationRequested();
     }
 

@@ -21,8 +21,8 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
     /// <summary>Applies the whole log. All its entries are committed, but a crash may have lost the note of the last commit.</summary>
     public async Task OpenAsync(CancellationToken token)
     {
-        await log.CommitAsync(log.LastEntryIndex, token);
-        await log.WaitForApplyAsync(log.LastEntryIndex, token);
+        await log.CommitAsync(log.LastEntryIndex, token).ConfigureAwait(false);
+        await log.WaitForApplyAsync(log.LastEntryIndex, token).ConfigureAwait(false);
     }
 
     /// <summary>Returns the request for the next entries.</summary>
@@ -44,28 +44,28 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
 
         // A reader accepts every list of voters, because no list can give it a vote.
         if (!gate.IsAdmitted) gate.Admit(afterIndex: -1);
-        if (answer.Voters is { } known) await voters.TakeAsync(known, answer.VotersIndex, token);
-        if (answer.Snapshot is { } pointer) await InstallAsync(pointer, token);
-        else if (Complete(answer.Entries) is { Length: > 0 } entries) await AppendAsync(entries, token);
+        if (answer.Voters is { } known) await voters.TakeAsync(known, answer.VotersIndex, token).ConfigureAwait(false);
+        if (answer.Snapshot is { } pointer) await InstallAsync(pointer, token).ConfigureAwait(false);
+        else if (Complete(answer.Entries) is { Length: > 0 } entries) await AppendAsync(entries, token).ConfigureAwait(false);
     }
 
     private async Task AppendAsync(RaftEntry[] entries, CancellationToken token)
     {
         // The reader stays at most one answer ahead of its state. Otherwise a slow reader would collect the whole backlog in its log.
-        await log.WaitForApplyAsync(log.LastEntryIndex, token);
-        await RaiseTermAsync(entries[^1].Term, token);
-        await log.AppendCommittedAsync(entries, token);
+        await log.WaitForApplyAsync(log.LastEntryIndex, token).ConfigureAwait(false);
+        await RaiseTermAsync(entries[^1].Term, token).ConfigureAwait(false);
+        await log.AppendCommittedAsync(entries, token).ConfigureAwait(false);
     }
 
     private async Task InstallAsync(byte[] encoded, CancellationToken token)
     {
         var pointer = SnapshotPointer.Decode(new(encoded));
         if (pointer.Index <= log.LastEntryIndex) throw new InvalidDataException($"its snapshot {pointer.Index} is not newer than this reader's log");
-        await RaiseTermAsync(pointer.Term, token);
-        await installer.WaitForFetchAsync(pointer, token);
+        await RaiseTermAsync(pointer.Term, token).ConfigureAwait(false);
+        await installer.WaitForFetchAsync(pointer, token).ConfigureAwait(false);
         var snapshot = new RaftEntry(pointer.Term, encoded.Length, encoded) { IsSnapshot = true };
         _parts = null;
-        await ((IAuditTrail<IRaftLogEntry>)log).AppendAsync(snapshot, pointer.Index, token);
+        await ((IAuditTrail<IRaftLogEntry>)log).AppendAsync(snapshot, pointer.Index, token).ConfigureAwait(false);
     }
 
     // A log does not open if it has an entry of a later term than the stored one. The term of a source is not stored, because it may never get a leader.

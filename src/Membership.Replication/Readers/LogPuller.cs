@@ -44,7 +44,7 @@ internal sealed class LogPuller(
         {
             var source = sources.Current;
             if (source != former) (former, _sourceUntil) = (source, Deadline.After(Patience, time));
-            var problem = await TryPullAsync(source, stop);
+            var problem = await TryPullAsync(source, stop).ConfigureAwait(false);
             if (_leaderUntil.IsOver) SetLeader(null);
             if (problem is null) continue;
 
@@ -55,7 +55,7 @@ internal sealed class LogPuller(
             chain.Via = [];
             _window.Close();
             sources.Leave(source);
-            await time.PauseAsync(PauseAfterFailure, stop);
+            await time.PauseAsync(PauseAfterFailure, stop).ConfigureAwait(false);
         }
     }
 
@@ -63,11 +63,11 @@ internal sealed class LogPuller(
     public async Task ProbeAsync(CancellationToken stop)
     {
         var ticker = new Ticker(ProbePeriod, time);
-        while (await ticker.NextAsync(stop))
+        while (await ticker.NextAsync(stop).ConfigureAwait(false))
         {
             foreach (var source in sources.Better.ToArray())
             {
-                if (!await IsWorkingAsync(source, stop)) continue;
+                if (!await IsWorkingAsync(source, stop).ConfigureAwait(false)) continue;
                 sources.Current = source;
                 break;
             }
@@ -81,7 +81,7 @@ internal sealed class LogPuller(
         try
         {
             var peer = Find(source);
-            var answer = await WaitAsync(peer, peer.PullAsync(copy.NextRequest(bytesMax: 0), stop), stop);
+            var answer = await WaitAsync(peer, peer.PullAsync(copy.NextRequest(bytesMax: 0), stop), stop).ConfigureAwait(false);
             return FindProblem(answer) is null && IsFresh(answer);
         }
         catch (PeerUnavailableException)
@@ -95,7 +95,7 @@ internal sealed class LogPuller(
     {
         try
         {
-            return await PullAsync(source, stop);
+            return await PullAsync(source, stop).ConfigureAwait(false);
         }
         catch (PeerUnavailableException e) when (e.InnerException is RpcException { IsUnknownCall: true })
         {
@@ -120,7 +120,7 @@ internal sealed class LogPuller(
     {
         var (peer, request) = (Find(source), copy.NextRequest(_window.BytesMax));
         var pull = _window.Next(peer, request, stop);
-        var answer = await WaitAsync(peer, pull.Answer, stop);
+        var answer = await WaitAsync(peer, pull.Answer, stop).ConfigureAwait(false);
         if (pull.IsAhead && answer.After != request.Index)
         {
             // The source did not continue at the end of this log. The next pull names the position, and its answer has the reason for a refusal.
@@ -138,7 +138,7 @@ internal sealed class LogPuller(
         // The request arrived after it was sent, so this moment is not later than the true moment of the mark. No two clocks are compared.
         if (answer.FreshAgeMs is { } age)
             freshness.Add(new(answer.FreshIndex, long.Min(pull.SentAt + (long)((answer.HeldMs - age) / 1e3 * time.TimestampFrequency), time.GetTimestamp())));
-        await copy.StoreAsync(answer, stop);
+        await copy.StoreAsync(answer, stop).ConfigureAwait(false);
         if (request.VotersIndex < 0 && answer.Voters is not null) sources.OnFirstVoters();
         if (answer is { Leader: not null } && IsFresh(answer) && (answer.Term >= LeaderTerm || _leaderUntil.IsOver))
         {
@@ -162,7 +162,7 @@ internal sealed class LogPuller(
         {
             // A source that still sends is only slow. With another source, the reader would begin again, and the voters would send a further stream.
             await ((Task)call).WaitAsync(AnswerMax, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return await call.WaitAsync(peer.Received > received ? AnswerMax : TimeSpan.Zero, time, stop);
+            return await call.WaitAsync(peer.Received > received ? AnswerMax : TimeSpan.Zero, time, stop).ConfigureAwait(false);
         }
         catch (TimeoutException e)
         {

@@ -30,7 +30,7 @@ internal sealed class VoterFreshness(Freshness freshness, ReadBarrier reads, Dur
         var began = time.GetTimestamp();
         try
         {
-            await reads.ConfirmAsync(canGoElsewhere: true, token);
+            await reads.ConfirmAsync(canGoElsewhere: true, token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is ReplicaUnavailableException or OperationCanceledException or ObjectDisposedException)
         {

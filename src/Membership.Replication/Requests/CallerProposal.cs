@@ -80,7 +80,7 @@ internal sealed class CallerProposal : PendingProposal, IThreadPoolWorkItem
     {
         try
         {
-            End(await _router.TryAgainAsync(this, answer, Deadline, _token), null);
+            End(await _router.TryAgainAsync(this, answer, Deadline, _token).ConfigureAwait(false), null);
         }
         catch (Exception e)
         {

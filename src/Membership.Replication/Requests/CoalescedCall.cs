@@ -50,12 +50,12 @@ internal sealed class CoalescedCall<T>(Func<CancellationToken, ValueTask<T>> cal
             _served.Clear();
 
             // Callers often ask again at once. Wait a moment for their new requests, so that the next call answers these, too.
-            await continuations.WaitAsync(ContinuationTracker.WaitMax, time, stop);
+            await continuations.WaitAsync(ContinuationTracker.WaitMax, time, stop).ConfigureAwait(false);
         }
     }
 
     // Makes the call. An exception that the call throws becomes a failed task.
-    private async Task<T> BeginAsync(CancellationToken token) => await call(token);
+    private async Task<T> BeginAsync(CancellationToken token) => await call(token).ConfigureAwait(false);
 
     private bool TakeWaiting()
     {

@@ -34,7 +34,7 @@ internal sealed class CommitNotice(ReplicaCluster cluster, DurableLog log, Func<
         try
         {
             if (peer.Lacks(PeerCalls.NoteCommit)) cluster.StartRound();
-            else await peer.NotifyAsync(PeerCalls.NoteCommit, (committed.Index, committed.Term));
+            else await peer.NotifyAsync(PeerCalls.NoteCommit, (committed.Index, committed.Term)).ConfigureAwait(false);
         }
         catch (PeerUnavailableException)
         {

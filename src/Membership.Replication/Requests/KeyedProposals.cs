@@ -23,13 +23,13 @@ internal sealed class KeyedProposals(ProposalChecks checks, MembershipStore stor
     /// <summary>Sends a proposal that has a key and a fingerprint. The first call of <paramref name="send"/> happens before this method returns.</summary>
     public async Task<Outcome> SendAsync(Proposal proposal, KeyedContent content, Func<Proposal, Task<Outcome>> send, bool canGoElsewhere, CancellationToken token)
     {
-        var outcome = await send(proposal);
+        var outcome = await send(proposal).ConfigureAwait(false);
         if (outcome.Code != Code.RequestIdReused) return outcome;
         try
         {
-            await reads.ConfirmAsync(canGoElsewhere, token);
+            await reads.ConfirmAsync(canGoElsewhere, token).ConfigureAwait(false);
             var stored = store.Read(proposal, (state, sent) => content.FindStored(state, sent.Actor, sent.RequestId));
-            return stored is { } fingerprint ? await send(proposal with { Fingerprint = fingerprint }) : outcome;
+            return stored is { } fingerprint ? await send(proposal with { Fingerprint = fingerprint }).ConfigureAwait(false) : outcome;
         }
         catch (Exception e) when (e is ReplicaUnavailableException or OperationCanceledException)
         {

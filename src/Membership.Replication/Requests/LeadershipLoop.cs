@@ -48,7 +48,7 @@ internal sealed class LeadershipLoop(
 
         try
         {
-            await leading.WaitAsync(token);
+            await leading.WaitAsync(token).ConfigureAwait(false);
             return hold;
         }
         catch
@@ -66,8 +66,8 @@ internal sealed class LeadershipLoop(
         {
             try
             {
-                await WaitWhileHeldAsync(stop);
-                await LeadAsync(await LeadershipEpoch.EnterAsync(cluster, log, time, stop), stop);
+                await WaitWhileHeldAsync(stop).ConfigureAwait(false);
+                await LeadAsync(await LeadershipEpoch.EnterAsync(cluster, log, time, stop).ConfigureAwait(false), stop).ConfigureAwait(false);
             }
             catch (Exception e) when (e is not UnreachableException)
             {
@@ -75,7 +75,7 @@ internal sealed class LeadershipLoop(
                 if (stop.IsCancellationRequested) return;
                 if (e is not (OperationCanceledException or NotLeaderException or QuorumUnreachableException))
                     logger.EntryFailed(e);
-                await time.PauseAsync(PauseAfterFailure, CancellationToken.None);
+                await time.PauseAsync(PauseAfterFailure, CancellationToken.None).ConfigureAwait(false);
             }
         }
     }
@@ -83,7 +83,7 @@ internal sealed class LeadershipLoop(
     private async Task LeadAsync(LeadershipEpoch epoch, CancellationToken stop)
     {
         var clock = new EpochClock(time);
-        if (!await mayLead(clock, stop)) return;
+        if (!await mayLead(clock, stop).ConfigureAwait(false)) return;
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var proposer = newProposer(epoch, clock);
         lock (_sync)
@@ -99,7 +99,7 @@ internal sealed class LeadershipLoop(
         changed();
         try
         {
-            await proposer.RunAsync(stop);
+            await proposer.RunAsync(stop).ConfigureAwait(false);
         }
         finally
         {

@@ -39,7 +39,7 @@ internal sealed class OwnSessions
         try
         {
             // The request needs no fingerprint, because the replica never uses an id for two different changes.
-            return await propose(new(request.Id, default, actor, mutation) { Settled = request.Settled });
+            return await propose(new(request.Id, default, actor, mutation) { Settled = request.Settled }).ConfigureAwait(false);
         }
         finally
         {

@@ -41,8 +41,8 @@ internal sealed class ProposalChecks(MembershipStore store, ReadBarrier reads, T
     {
         try
         {
-            await reads.ConfirmAsync(canGoElsewhere, token);
-            for (var look = 0; look < UpgradeLooksMax && !HasVersion(version); look++) await time.PauseAsync(UpgradePause, token);
+            await reads.ConfirmAsync(canGoElsewhere, token).ConfigureAwait(false);
+            for (var look = 0; look < UpgradeLooksMax && !HasVersion(version); look++) await time.PauseAsync(UpgradePause, token).ConfigureAwait(false);
             return true;
         }
         catch (Exception e) when (e is ReplicaUnavailableException or OperationCanceledException)

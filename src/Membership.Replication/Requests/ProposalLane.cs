@@ -89,7 +89,7 @@ public sealed class ProposalLane
     private async Task<Outcome> ProposeTracedAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
     {
         using var trace = ProposalTrace.Propose(proposal.Mutation.Kind);
-        return await EnqueueAsync(proposal, canGoElsewhere, token);
+        return await EnqueueAsync(proposal, canGoElsewhere, token).ConfigureAwait(false);
     }
 
     private Task<Outcome> EnqueueAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
@@ -129,9 +129,9 @@ public sealed class ProposalLane
             try
             {
                 var version = group.Max(static place => place.SinceVersion);
-                if (!_router.Checks.HasVersion(version)) await _router.Checks.WaitForVersionAsync(version, IsOfClient, CancellationToken.None);
+                if (!_router.Checks.HasVersion(version)) await _router.Checks.WaitForVersionAsync(version, IsOfClient, CancellationToken.None).ConfigureAwait(false);
                 if (group[0].Expiry is { IsOver: true }) Refuse(SentAway, group);
-                else await SeeThroughAsync(group);
+                else await SeeThroughAsync(group).ConfigureAwait(false);
             }
             catch (Exception e)
             {
@@ -173,14 +173,14 @@ public sealed class ProposalLane
         for (var i = 0; i < group.Length; i++)
         {
             if (!attempts[i].Answer.IsCompleted) Complete(group, ref completed, i);
-            var answer = await attempts[i].Answer;
+            var answer = await attempts[i].Answer.ConfigureAwait(false);
             var last = refusal is not null && answer is { Code: Code.NotLeader } ? refusal : ProposalRouter.Conclude(answer, mayHaveHappened: false);
 
             // When the outcome of a client's request is not known, the client repeats the request at another replica. The client's later requests are not
             // retried here, because they must be decided after the repeated one.
             if (isSentAway && group[i].CanGoElsewhere) last ??= new(Code.OutcomeUnknown, 0);
             if (last is null) Complete(group, ref completed, i);
-            var outcome = last ?? await _router.TryAgainAsync(attempts[i], answer, deadline, CancellationToken.None);
+            var outcome = last ?? await _router.TryAgainAsync(attempts[i], answer, deadline, CancellationToken.None).ConfigureAwait(false);
             group[i].Outcome = outcome;
             isSentAway |= last is null && IsOfClient && outcome.Code is Code.Unavailable or Code.OutcomeUnknown;
             if (refusal is not null || (outcome != Refused && !isSentAway)) continue;

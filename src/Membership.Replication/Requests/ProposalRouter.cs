@@ -71,7 +71,7 @@ internal sealed class ProposalRouter(
             while (true)
             {
                 isSent = false;
-                await _retryDelay.WaitAsync(end.Token);
+                await _retryDelay.WaitAsync(end.Token).ConfigureAwait(false);
                 if (first.CanGoElsewhere && leaderTracker.HasNoLeader) return new(mayHaveHappened ? Code.OutcomeUnknown : Code.Unavailable, 0);
 
                 // The retry keeps the activity of the first attempt. The current activity may belong to another caller, because all proposals of a lane are
@@ -79,7 +79,7 @@ internal sealed class ProposalRouter(
                 var pending = new PendingProposal(first.Encoded) { Origin = first.Origin, CanGoElsewhere = first.CanGoElsewhere };
                 isSent = true;
                 Dispatch(pending);
-                answer = await pending.Answer.WaitAsync(end.Token);
+                answer = await pending.Answer.WaitAsync(end.Token).ConfigureAwait(false);
                 if (Conclude(answer, mayHaveHappened) is { } outcome) return outcome;
                 mayHaveHappened |= answer.Code == Code.OutcomeUnknown;
             }

@@ -91,17 +91,17 @@ internal sealed class Proposer
     public async Task RunAsync(CancellationToken stop)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_epoch.Token, stop);
-        while (await WaitForWorkAsync(end.Token))
+        while (await WaitForWorkAsync(end.Token).ConfigureAwait(false))
         {
-            var batch = await ReplicateAsync(_queue.Take(), end.Token);
+            var batch = await ReplicateAsync(_queue.Take(), end.Token).ConfigureAwait(false);
 
             // An entry of this leadership was applied, so the state here is the latest.
             _entry.ResetWrittenCount();
-            if (_own.TryWrite(_entry)) await ReplicateAsync(_entry.WrittenMemory, new Batch(_epoch.Term, []), end.Token);
+            if (_own.TryWrite(_entry)) await ReplicateAsync(_entry.WrittenMemory, new Batch(_epoch.Term, []), end.Token).ConfigureAwait(false);
 
             // Callers often propose again as soon as they have an answer. The loop waits a moment for them, so that the next entry contains these
             // proposals.
-            if (batch.Continuations is { } continuations) await continuations.WaitAsync(ContinuationTracker.WaitMax, _time, end.Token);
+            if (batch.Continuations is { } continuations) await continuations.WaitAsync(ContinuationTracker.WaitMax, _time, end.Token).ConfigureAwait(false);
         }
     }
 
@@ -166,7 +166,7 @@ internal sealed class Proposer
         using var entry = ProposalTrace.Entry(proposals, _epoch.Term);
         if (proposals.Count > 0) _meter.CommitBatch.Record(proposals.Count);
         var batch = new Batch(_epoch.Term, proposals) { Entry = entry };
-        await ReplicateAsync(Write(proposals), batch, end);
+        await ReplicateAsync(Write(proposals), batch, end).ConfigureAwait(false);
         return batch;
     }
 
@@ -179,7 +179,7 @@ internal sealed class Proposer
             // term of the applied entry.
             var entry = new BinaryLogEntry { Term = _epoch.Term, CommandId = LogEntry.MembershipCommand, Content = content, Context = batch };
             var began = _time.GetTimestamp();
-            await _cluster.ReplicateAsync(entry, _epoch.Token).AsTask().WaitAsync(end);
+            await _cluster.ReplicateAsync(entry, _epoch.Token).AsTask().WaitAsync(end).ConfigureAwait(false);
             _meter.CommitDuration.Record(_time.GetElapsedTime(began).TotalSeconds);
         }
         finally

@@ -99,8 +99,8 @@ internal sealed class ReadBarrier
         {
             RequireServed();
             var deadline = Deadline.After(_limit, _time);
-            var index = known ?? await AskAsync(token) ?? await AskAgainAsync(canGoElsewhere, deadline, token);
-            if (index > _log.LastAppliedIndex) await WaitForApplyAsync(index, canGoElsewhere, deadline, token);
+            var index = known ?? await AskAsync(token).ConfigureAwait(false) ?? await AskAgainAsync(canGoElsewhere, deadline, token).ConfigureAwait(false);
+            if (index > _log.LastAppliedIndex) await WaitForApplyAsync(index, canGoElsewhere, deadline, token).ConfigureAwait(false);
             RequireServed();
         }
         catch (LogFailedException e)
@@ -128,7 +128,7 @@ internal sealed class ReadBarrier
             if (!applied.IsCompleted) RequireLeader();
         }
 
-        await applied.WaitAsync(deadline.Left, _time, token);
+        await applied.WaitAsync(deadline.Left, _time, token).ConfigureAwait(false);
     }
 
     private async ValueTask<long?> ConfirmIndexAsync(CancellationToken token)
@@ -143,15 +143,15 @@ internal sealed class ReadBarrier
             // waits for all entries of the leader's log.
             var committed = _log.LastCommittedEntryIndex;
             var last = _log.LastEntryIndex;
-            var isConfirmed = await _witness.TryConfirmAsync(end.Token);
+            var isConfirmed = await _witness.TryConfirmAsync(end.Token).ConfigureAwait(false);
             if (!isConfirmed)
             {
                 end.Restart(RoundMax);
-                await ConfirmingRound.WaitAsync(_cluster.ForceReplicationAsync, end.Token);
+                await ConfirmingRound.WaitAsync(_cluster.ForceReplicationAsync, end.Token).ConfigureAwait(false);
                 end.Restart(Timeout.InfiniteTimeSpan);
             }
 
-            await _log.WaitForApplyAsync(isConfirmed ? committed : last, end.Token);
+            await _log.WaitForApplyAsync(isConfirmed ? committed : last, end.Token).ConfigureAwait(false);
             return leadership.IsCancellationRequested ? null : _log.LastAppliedIndex;
         }
         catch (Exception e) when (e is NotLeaderException or ObjectDisposedException)
@@ -174,7 +174,7 @@ internal sealed class ReadBarrier
         {
             var answer = await (_cluster.IsVoter && !peer.Lacks(PeerCalls.ConfirmReadWithTerm)
                 ? peer.ConfirmReadWithTermAsync(((IPersistentState)_log).Term, end.Token)
-                : peer.ConfirmReadIndexAsync(end.Token));
+                : peer.ConfirmReadIndexAsync(end.Token)).ConfigureAwait(false);
             if (answer.Index is { } index) _log.NoteCommit(new(index, answer.Term));
             return answer.Index;
         }
@@ -198,8 +198,8 @@ internal sealed class ReadBarrier
         while (true)
         {
             if (canGoElsewhere) RequireLeader();
-            await _retryDelay.WaitAsync(end.Token);
-            if (await AskAsync(end.Token) is { } index) return index;
+            await _retryDelay.WaitAsync(end.Token).ConfigureAwait(false);
+            if (await AskAsync(end.Token).ConfigureAwait(false) is { } index) return index;
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class StateLimitChoice(ReplicaCluster cluster, MembershipStore s
         }
 
         List<StateLimit> limits =
-            [own, .. (await statuses.Value).Where(status => isVoter(status.ReplicaId)).Select(status => new StateLimit(status.OwnBytesMax, status.OwnCallerBytesMax))];
+            [own, .. (await statuses.Value.ConfigureAwait(false)).Where(status => isVoter(status.ReplicaId)).Select(status => new StateLimit(status.OwnBytesMax, status.OwnCallerBytesMax))];
         if (limits.Count < cluster.Members.Count) limits.Add(store.Summary.Limit);
         limits.RemoveAll(limit => limit.BytesMax == 0);
         _chosen = new(new(limits.Min(limit => limit.BytesMax), limits.Min(limit => limit.CallerBytesMax)));

@@ -36,7 +36,7 @@ internal sealed class TermWitness(
         {
             var questions = new (string Voter, Task<long?> Answer)[missing];
             for (var i = 0; i < missing; i++) questions[i] = (unasked.Peek(), ask(unasked.Dequeue(), token).AsTask());
-            await Task.WhenAll(questions.Select(question => question.Answer));
+            await Task.WhenAll(questions.Select(question => question.Answer)).ConfigureAwait(false);
             confirmed.AddRange(questions.Where(question => question.Answer.Result == term).Select(question => question.Voter));
         }
 

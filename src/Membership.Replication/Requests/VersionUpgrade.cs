@@ -49,8 +49,8 @@ internal sealed class VersionUpgrade(
             return;
         }
 
-        await limit.CheckAsync(statuses, stop);
-        FindTarget([.. (await statuses.Value).Where(status => isVoter(status.ReplicaId))]);
+        await limit.CheckAsync(statuses, stop).ConfigureAwait(false);
+        FindTarget([.. (await statuses.Value.ConfigureAwait(false)).Where(status => isVoter(status.ReplicaId))]);
     }
 
     // The highest bit keeps the id from being 0, and gives all ids the same length.

@@ -25,7 +25,7 @@ internal sealed class FaultSignal(ILogger logger)
     {
         try
         {
-            await part();
+            await part().ConfigureAwait(false);
         }
         catch (Exception) when (stop.IsCancellationRequested)
         {

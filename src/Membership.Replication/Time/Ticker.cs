@@ -14,7 +14,7 @@ internal sealed class Ticker(TimeSpan period, TimeProvider time)
     public async ValueTask<bool> NextAsync(CancellationToken stop)
     {
         // A clock that was set back must not lengthen the pause.
-        await time.PauseAsync(_next.Left is var left && left < period ? left : period, stop);
+        await time.PauseAsync(_next.Left is var left && left < period ? left : period, stop).ConfigureAwait(false);
         _next = Deadline.After(period, time);
         return true;
     }

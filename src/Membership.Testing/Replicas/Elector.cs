@@ -51,8 +51,8 @@ internal sealed class Elector : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _watching;
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _watching.ConfigureAwait(false);
         _stop.Dispose();
     }
 
@@ -61,7 +61,7 @@ internal sealed class Elector : IAsyncDisposable
         var (situation, looks, attempts) = ("", 0, 0);
         while (!_stop.IsCancellationRequested)
         {
-            await Task.Delay(Pause, TimeProvider.System);
+            await Task.Delay(Pause, TimeProvider.System).ConfigureAwait(false);
             if (IsPaused) continue;
             var voters = _running().Select(pair => new Voter(pair.Key, pair.Value)).Where(voter => voter.CanVote).OrderBy(voter => voter.Id).ToArray();
             var candidates = voters.Where(voter => HasMajority(voter, voters)).ToArray();
@@ -80,7 +80,7 @@ internal sealed class Elector : IAsyncDisposable
 
             // A healthy candidate with the longest log usually wins. If it does not, the others take turns.
             var ranked = candidates.OrderBy(voter => !voter.Cluster.IsEligible()).ThenByDescending(voter => voter.Replica.Status.LastIndex);
-            await StandAsync(ranked.ElementAt(attempts++ % candidates.Length), voters);
+            await StandAsync(ranked.ElementAt(attempts++ % candidates.Length), voters).ConfigureAwait(false);
         }
     }
 
@@ -89,7 +89,7 @@ internal sealed class Elector : IAsyncDisposable
         try
         {
             foreach (var voter in voters) voter.Cluster.Contact.EndElectionTimeout();
-            await candidate.Replica.Engine.Voter!.Elections.StandAsync(_stop.Token);
+            await candidate.Replica.Engine.Voter!.Elections.StandAsync(_stop.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException or InvalidOperationException)
         {

@@ -131,9 +131,9 @@ internal class ReplicaSet : IAsyncDisposable
     /// <inheritdoc cref="NewReader"/>
     public async Task<MembershipReplica> AddReaderAsync(string id, params string[] sources)
     {
-        await (await LeaderAsync()).AddReaderAsync(NewReader(id, sources));
-        var reader = await StartAsync(id);
-        await UntilAsync(() => reader is { WaitsForVote: false, HasLeader: true }, $"the reader {id} to follow");
+        await (await LeaderAsync().ConfigureAwait(false)).AddReaderAsync(NewReader(id, sources)).ConfigureAwait(false);
+        var reader = await StartAsync(id).ConfigureAwait(false);
+        await UntilAsync(() => reader is { WaitsForVote: false, HasLeader: true }, $"the reader {id} to follow").ConfigureAwait(false);
         return reader;
     }
 
@@ -143,10 +143,10 @@ internal class ReplicaSet : IAsyncDisposable
         var replica = new MembershipReplica(_optionsOf[id] = OptionsOf(id, bootstrap), LoggersOf(id), Clocks[id]);
 
         // A start blocks on the disk. Founders that start one after another would have to pause for one another.
-        await Task.Run(() => replica.StartAsync());
+        await Task.Run(() => replica.StartAsync()).ConfigureAwait(false);
         if (!_running.TryAdd(id, replica)) throw new InvalidOperationException($"Replica {id} is already running.");
         if (Elector.IsSoleVoter(replica))
-            await UntilAsync(() => replica.Status is var s && (s.StateVersion >= AllowedVersionOf(s) || s.Fault is not null), "the state version");
+            await UntilAsync(() => replica.Status is var s && (s.StateVersion >= AllowedVersionOf(s) || s.Fault is not null), "the state version").ConfigureAwait(false);
         return replica;
     }
 
@@ -156,8 +156,8 @@ internal class ReplicaSet : IAsyncDisposable
     /// </summary>
     public async Task StartAllAsync()
     {
-        await Task.WhenAll(_addresses.Select(address => StartAsync(address.Id)));
-        await ReadyAsync();
+        await Task.WhenAll(_addresses.Select(address => StartAsync(address.Id))).ConfigureAwait(false);
+        await ReadyAsync().ConfigureAwait(false);
     }
 
     /// <summary>
@@ -167,18 +167,18 @@ internal class ReplicaSet : IAsyncDisposable
     public async Task FoundAsync()
     {
         _elector?.IsPaused = true;
-        await Task.WhenAll(_addresses.Select(address => StartAsync(address.Id)));
-        await UntilAsync(() => Running.All(Elector.IsVoter), "all replicas to get their votes");
+        await Task.WhenAll(_addresses.Select(address => StartAsync(address.Id))).ConfigureAwait(false);
+        await UntilAsync(() => Running.All(Elector.IsVoter), "all replicas to get their votes").ConfigureAwait(false);
         _elector?.IsPaused = false;
-        await ReadyAsync();
+        await ReadyAsync().ConfigureAwait(false);
     }
 
     /// <summary>Stops a replica. A leader hands leadership over first.</summary>
     public async Task StopAsync(string id)
     {
-        await _running[id].StopAsync();
+        await _running[id].StopAsync().ConfigureAwait(false);
         _running.TryRemove(id, out _);
-        await AfterStopAsync(_optionsOf[id]);
+        await AfterStopAsync(_optionsOf[id]).ConfigureAwait(false);
     }
 
     /// <summary>Stops a replica without a hand-over. Unlike a killed process, the replica completes its writes.</summary>
@@ -199,8 +199,8 @@ internal class ReplicaSet : IAsyncDisposable
     /// <summary>Returns a replica that follows a known leader.</summary>
     public async Task<MembershipReplica> FollowerAsync()
     {
-        await LeaderAsync();
-        return await ForAsync(() => Running.FirstOrDefault(IsFollowing), "a follower");
+        await LeaderAsync().ConfigureAwait(false);
+        return await ForAsync(() => Running.FirstOrDefault(IsFollowing), "a follower").ConfigureAwait(false);
     }
 
     /// <summary>Returns when all running replicas hold the same state at this revision or a later one.</summary>
@@ -210,8 +210,8 @@ internal class ReplicaSet : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_elector is not null) await _elector.DisposeAsync();
-        await StopAllAsync();
+        if (_elector is not null) await _elector.DisposeAsync().ConfigureAwait(false);
+        await StopAllAsync().ConfigureAwait(false);
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -219,7 +219,7 @@ internal class ReplicaSet : IAsyncDisposable
     public async Task UntilAsync(Func<bool> condition, string what)
     {
         var time = TimeProvider.System;
-        for (var since = time.GetTimestamp(); ; await Task.Delay(WaitStep, time))
+        for (var since = time.GetTimestamp(); ; await Task.Delay(WaitStep, time).ConfigureAwait(false))
         {
             // The time is read first. So a pause of the whole process cannot end the wait without a last look.
             var isLast = time.GetElapsedTime(since) > WaitLimit;
@@ -257,7 +257,7 @@ internal class ReplicaSet : IAsyncDisposable
     private async Task<MembershipReplica> ForAsync(Func<MembershipReplica?> find, string what)
     {
         MembershipReplica? found = null;
-        await UntilAsync(() => (found = find()) is not null, what);
+        await UntilAsync(() => (found = find()) is not null, what).ConfigureAwait(false);
         return found!;
     }
 

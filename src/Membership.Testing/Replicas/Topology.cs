@@ -48,7 +48,7 @@ internal sealed class Topology(ReplicaSet set) : IAsyncDisposable
     {
         ThrowIfDisposed();
         MembershipReplica? leader = null;
-        await set.UntilAsync(() => (leader = _now.Running.GetValueOrDefault(Leader ?? "")) is not null || Majority.Length == 0, "a leader");
+        await set.UntilAsync(() => (leader = _now.Running.GetValueOrDefault(Leader ?? "")) is not null || Majority.Length == 0, "a leader").ConfigureAwait(false);
         return leader ?? throw new InvalidOperationException($"The cluster has no majority. Restart a replica, or heal the cuts. {this}");
     }
 
@@ -56,7 +56,7 @@ internal sealed class Topology(ReplicaSet set) : IAsyncDisposable
     /// <param name="prepare">Prepares a replica before it gets requests.</param>
     public Task StartAsync(Action<MembershipReplica> prepare) => ChangeAsync(async () =>
     {
-        await set.FoundAsync();
+        await set.FoundAsync().ConfigureAwait(false);
         foreach (var replica in set.Running) Add(replica, prepare);
     });
 
@@ -66,11 +66,11 @@ internal sealed class Topology(ReplicaSet set) : IAsyncDisposable
     /// <param name="prepare">Prepares the reader before it gets requests.</param>
     public Task AddReaderAsync(Func<string> newId, string[] sources, Action<MembershipReplica> prepare) => ChangeAsync(async () =>
     {
-        var leader = await LeaderAsync();
+        var leader = await LeaderAsync().ConfigureAwait(false);
         var address = set.NewReader(newId(), sources);
         set.Clocks[address.Id] = set.Clocks[leader.Status.ReplicaId];
-        await leader.AddReaderAsync(address);
-        Add(await set.StartAsync(address.Id), prepare);
+        await leader.AddReaderAsync(address).ConfigureAwait(false);
+        Add(await set.StartAsync(address.Id).ConfigureAwait(false), prepare);
     });
 
     public Task KillAsync(string id) => ChangeAsync(
@@ -78,8 +78,8 @@ internal sealed class Topology(ReplicaSet set) : IAsyncDisposable
 
     public Task RestartAsync(string id, Action<MembershipReplica> prepare) => ChangeAsync(async () =>
     {
-        if (IsRunning(id)) await RemoveAsync(id);
-        Add(await set.StartAsync(id, bootstrap: false), prepare);
+        if (IsRunning(id)) await RemoveAsync(id).ConfigureAwait(false);
+        Add(await set.StartAsync(id, bootstrap: false).ConfigureAwait(false), prepare);
     });
 
     public Task CutOffAsync(string id) => ChangeAsync(() =>
@@ -100,8 +100,8 @@ internal sealed class Topology(ReplicaSet set) : IAsyncDisposable
     public Task ChangeAsync(Func<Task> change) => Enqueue(async () =>
     {
         ThrowIfDisposed();
-        await change();
-        await SettleAsync();
+        await change().ConfigureAwait(false);
+        await SettleAsync().ConfigureAwait(false);
     });
 
     public override string ToString() => _now.CutOff is { IsEmpty: false } cut ? $"{set} Cut off: {string.Join(", ", cut)}." : set.ToString();
@@ -111,7 +111,7 @@ internal sealed class Topology(ReplicaSet set) : IAsyncDisposable
         if (_isDisposed) return;
         _isDisposed = true;
         Show(_now with { Running = [] });
-        await set.DisposeAsync();
+        await set.DisposeAsync().ConfigureAwait(false);
     }));
 
     private static bool IsLeader(ReplicaStatus status) => status.Role == ReplicaRole.Leader;
@@ -137,7 +137,7 @@ internal sealed class Topology(ReplicaSet set) : IAsyncDisposable
                 if (committed == 0) committed = leader.CommitIndex;
                 return Array.TrueForAll(all, status => status.Leader == leader.ReplicaId && status.AppliedIndex >= committed);
             },
-            "the replicas to follow one leader");
+            "the replicas to follow one leader").ConfigureAwait(false);
     }
 
     private void Add(MembershipReplica replica, Action<MembershipReplica> prepare)

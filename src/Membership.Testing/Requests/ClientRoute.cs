@@ -26,14 +26,14 @@ internal sealed class ClientRoute(Topology topology, PlannedFailures failures, F
         if (topology.HasMajority(handlers.Replica.Status.ReplicaId) || read.Request?.Command is Watch)
         {
             // After a kill or a cut, the client gives this attempt up as it would after its time limit.
-            return (await handlers.HandleAsync(read, RequestSource.InProcess, position: null, token).AsTask().WaitAsync(changed)).Content;
+            return (await handlers.HandleAsync(read, RequestSource.InProcess, position: null, token).AsTask().WaitAsync(changed).ConfigureAwait(false)).Content;
         }
 
         if (read.Request?.Command is MutationCommand) return Refuse(token);
         try
         {
             // A query of the local state does not wait, and so succeeds despite this token.
-            return (await handlers.HandleAsync(read, RequestSource.InProcess, position: null, new(canceled: true))).Content;
+            return (await handlers.HandleAsync(read, RequestSource.InProcess, position: null, new(canceled: true)).ConfigureAwait(false)).Content;
         }
         catch (OperationCanceledException)
         {

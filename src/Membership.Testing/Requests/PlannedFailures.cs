@@ -23,9 +23,9 @@ internal sealed class PlannedFailures
     /// <summary>Proposes a change, unless a planned failure prevents that.</summary>
     public async Task<Outcome> InterceptAsync(Mutation change, Func<Task<Outcome>> propose, CancellationToken token)
     {
-        if (IsOfSubscription(change) || !_planned.TryDequeue(out var failure)) return await propose();
+        if (IsOfSubscription(change) || !_planned.TryDequeue(out var failure)) return await propose().ConfigureAwait(false);
         End(token);
-        if (failure == ChangeFailure.AnswerLost) await propose();
+        if (failure == ChangeFailure.AnswerLost) await propose().ConfigureAwait(false);
         return new(failure == ChangeFailure.Overloaded ? Code.Overloaded : Code.OutcomeUnknown, 0);
     }
 

@@ -109,7 +109,7 @@ internal sealed class LinkFaults(TimeProvider? time = null)
                 mended = _mended.Task;
             }
 
-            await mended.WaitAsync(token);
+            await mended.WaitAsync(token).ConfigureAwait(false);
         }
 
         return true;

@@ -64,9 +64,9 @@ internal sealed class MemoryConnection : Stream, INetworkConnection
             while (!buffer.IsEmpty)
             {
                 var count = int.Min(buffer.Length, PacketBytesMax);
-                if (_faults.RateOf(_sending, _acceptor) is { } rate) await rate.TakeAsync(count, cancellationToken);
+                if (_faults.RateOf(_sending, _acceptor) is { } rate) await rate.TakeAsync(count, cancellationToken).ConfigureAwait(false);
                 var due = Time.GetTimestamp() + (long)(_faults.DelayOf(_sending).TotalSeconds * Time.TimestampFrequency);
-                await _out.Writer.WriteAsync(new(buffer[..count].ToArray(), due), cancellationToken);
+                await _out.Writer.WriteAsync(new(buffer[..count].ToArray(), due), cancellationToken).ConfigureAwait(false);
                 buffer = buffer[count..];
             }
         }
@@ -118,9 +118,9 @@ internal sealed class MemoryConnection : Stream, INetworkConnection
         try
         {
             // At the end of the stream, the packet stays empty.
-            if (_arriving.Bytes.IsEmpty && await _in.Reader.WaitToReadAsync(end.Token)) _in.Reader.TryRead(out _arriving);
-            if (TimeToArrival is { Ticks: > 0 } left) await Task.Delay(left, Time, end.Token);
-            if (!await _faults.PassAsync(_sending.Back, end.Token)) throw Reset();
+            if (_arriving.Bytes.IsEmpty && await _in.Reader.WaitToReadAsync(end.Token).ConfigureAwait(false)) _in.Reader.TryRead(out _arriving);
+            if (TimeToArrival is { Ticks: > 0 } left) await Task.Delay(left, Time, end.Token).ConfigureAwait(false);
+            if (!await _faults.PassAsync(_sending.Back, end.Token).ConfigureAwait(false)) throw Reset();
         }
         catch (OperationCanceledException)
         {

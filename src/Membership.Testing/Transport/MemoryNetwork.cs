@@ -38,8 +38,8 @@ internal sealed class MemoryNetwork(TimeProvider? time = null)
             var link = new Link(replica, known.Replica, known.Traffic);
             foreach (var direction in new[] { link, link.Back })
             {
-                if (!network.Links.ConnectsAtOnce) await Task.Delay(network.Links.DelayOf(direction), network.Links.Time, token);
-                if (!await network.Links.PassAsync(direction, token)) throw Refused();
+                if (!network.Links.ConnectsAtOnce) await Task.Delay(network.Links.DelayOf(direction), network.Links.Time, token).ConfigureAwait(false);
+                if (!await network.Links.PassAsync(direction, token).ConfigureAwait(false)) throw Refused();
             }
 
             var (near, far) = MemoryConnection.Pair(link, network.Links);
@@ -63,7 +63,7 @@ internal sealed class MemoryNetwork(TimeProvider? time = null)
 
         public async ValueTask<INetworkConnection> AcceptAsync(CancellationToken token)
         {
-            while (await _waiting.Reader.WaitToReadAsync(token))
+            while (await _waiting.Reader.WaitToReadAsync(token).ConfigureAwait(false))
             {
                 if (_waiting.Reader.TryRead(out var connection)) return connection;
             }

@@ -38,9 +38,9 @@ internal sealed class Ballot(long term, int voters, TimeSpan grace, TimeProvider
     public async Task<RaftAnswer> AskAsync(Func<CancellationToken, Task<RaftAnswer>> ask)
     {
         var answer = ask(_over.Token);
-        if (await Task.WhenAny(answer, Verdict) != answer) return new(Term, RaftAnswer.Refused);
-        if (Count(await answer) is { } verdict && _verdict.TrySetResult(verdict)) _ = EndAsync();
-        return await answer;
+        if (await Task.WhenAny(answer, Verdict).ConfigureAwait(false) != answer) return new(Term, RaftAnswer.Refused);
+        if (Count(await answer.ConfigureAwait(false)) is { } verdict && _verdict.TrySetResult(verdict)) _ = EndAsync();
+        return await answer.ConfigureAwait(false);
     }
 
     // Returns null while the ballot is open.
@@ -57,7 +57,7 @@ internal sealed class Ballot(long term, int voters, TimeSpan grace, TimeProvider
 
     private async Task EndAsync()
     {
-        await Task.Delay(grace, time);
-        await _over.CancelAsync();
+        await Task.Delay(grace, time).ConfigureAwait(false);
+        await _over.CancelAsync().ConfigureAwait(false);
     }
 }

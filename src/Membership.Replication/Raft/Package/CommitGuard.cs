@@ -16,7 +16,7 @@ internal static class CommitGuard
     {
         return isWhole ? sent : WaitAsync(sent);
 
-        static async ValueTask<Result<ReplicationStatus>> WaitAsync(ValueTask<Result<ReplicationStatus>> sent) => Uncounted(await sent);
+        static async ValueTask<Result<ReplicationStatus>> WaitAsync(ValueTask<Result<ReplicationStatus>> sent) => Uncounted(await sent.ConfigureAwait(false));
     }
 
     /// <summary>Returns an answer that counts for no commit. The package still continues after the entries that were sent.</summary>

@@ -18,7 +18,7 @@ internal static class ConfirmingRound
         {
             var confirmed = round(token);
             var isUnconfirmed = confirmed.IsCompletedSuccessfully;
-            await confirmed;
+            await confirmed.ConfigureAwait(false);
             if (!isUnconfirmed) return;
         }
     }

@@ -55,14 +55,14 @@ internal sealed class FollowerSender(TimeSpan requestTimeout, FollowerTransfer? 
         if (bytes > link.RequestBytesMax && transfer is not null && link.EndPoint is not null)
         {
             // A follower that lacks earlier entries cannot use this entry yet, so it gets the earlier ones first.
-            var status = link.IsLogMatched ? await transfer.SendAsync(link, entries[0]) : TransferStatus.InProgress;
+            var status = link.IsLogMatched ? await transfer.SendAsync(link, entries[0]).ConfigureAwait(false) : TransferStatus.InProgress;
             if (status == TransferStatus.Completed)
-                return await follower.ReadAsync<IRaftLogEntry, IRaftLogEntry[]>([new EntryPlaceholder(entries[0])], null, token);
+                return await follower.ReadAsync<IRaftLogEntry, IRaftLogEntry[]>([new EntryPlaceholder(entries[0])], null, token).ConfigureAwait(false);
 
             if (status == TransferStatus.InProgress)
             {
                 // While the transfer is in progress, empty requests keep the follower from starting an election.
-                var answer = await follower.ReadAsync<LogEntry, LogEntry[]>([], null, token);
+                var answer = await follower.ReadAsync<LogEntry, LogEntry[]>([], null, token).ConfigureAwait(false);
                 link.IsLogMatched = answer.Value.Result is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm;
                 return CommitGuard.Uncounted(answer);
             }
@@ -72,7 +72,7 @@ internal sealed class FollowerSender(TimeSpan requestTimeout, FollowerTransfer? 
         var isAnswered = false;
         try
         {
-            var result = await follower.ReadAsync<LogEntry, LogEntry[]>(entries, null, token);
+            var result = await follower.ReadAsync<LogEntry, LogEntry[]>(entries, null, token).ConfigureAwait(false);
             isAnswered = true;
             if (!isWhole && entries.Length > 0) FollowerAdvanced?.Invoke();
             return result;
@@ -89,8 +89,8 @@ internal sealed class FollowerSender(TimeSpan requestTimeout, FollowerTransfer? 
         DurableLog log, Follower follower, FollowerLink link, ISnapshot snapshot, CancellationToken token)
     {
         if (transfer is not null && link.EndPoint is not null && transfer.OfferSnapshot(link, snapshot) == TransferStatus.InProgress)
-            return AsReachable(log, link, await SendHeartbeatAsync(follower, link, token));
-        var result = await follower.ReadAsync<IRaftLogEntry, IRaftLogEntry[]>([snapshot], snapshot.Index, token);
+            return AsReachable(log, link, await SendHeartbeatAsync(follower, link, token).ConfigureAwait(false));
+        var result = await follower.ReadAsync<IRaftLogEntry, IRaftLogEntry[]>([snapshot], snapshot.Index, token).ConfigureAwait(false);
 
         // A follower refuses a snapshot only when it has already committed the entries that the snapshot includes.
         return result.Value.Result == HeartbeatResult.Rejected ? AsReachable(log, link, result) : result;
@@ -103,7 +103,7 @@ internal sealed class FollowerSender(TimeSpan requestTimeout, FollowerTransfer? 
     {
         try
         {
-            return await follower.ReadAsync<LogEntry, LogEntry[]>([], null, token);
+            return await follower.ReadAsync<LogEntry, LogEntry[]>([], null, token).ConfigureAwait(false);
         }
         catch
         {

@@ -24,11 +24,11 @@ internal sealed record LeadershipEpoch(long Term, CancellationToken Token)
     {
         while (true)
         {
-            await cluster.WaitForLeadershipAsync(token);
+            await cluster.WaitForLeadershipAsync(token).ConfigureAwait(false);
             var leadership = cluster.Leadership;
             if (leadership.IsCancellationRequested)
             {
-                await time.PauseAsync(Pause, token);
+                await time.PauseAsync(Pause, token).ConfigureAwait(false);
                 continue;
             }
 

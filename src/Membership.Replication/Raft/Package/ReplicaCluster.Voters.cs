@@ -26,7 +26,7 @@ internal sealed partial class ReplicaCluster
     /// <summary>Returns when the package uses the stored list of voters. Until then, the election gate is closed.</summary>
     public async Task WaitForStoredVotersAsync(CancellationToken token)
     {
-        while (VotersVersion < _configuration.Version) await Task.Delay(UsePause, Clock, token);
+        while (VotersVersion < _configuration.Version) await Task.Delay(UsePause, Clock, token).ConfigureAwait(false);
     }
 
     /// <summary>Returns when <see cref="RaftCluster{TMember}.Members"/> is the last list of voters in the log. A leader must wait for this before a change.</summary>
@@ -36,7 +36,7 @@ internal sealed partial class ReplicaCluster
         while (UnusedConfigurations().Count > 0)
         {
             if (!IsLeading) throw new NotLeaderException();
-            await Task.Delay(UsePause, Clock, token);
+            await Task.Delay(UsePause, Clock, token).ConfigureAwait(false);
         }
     }
 
@@ -46,16 +46,16 @@ internal sealed partial class ReplicaCluster
     /// <param name="token">Cancels the wait.</param>
     public async Task<bool> AddMemberAsync(EndPoint address, int roundsMax, CancellationToken token)
     {
-        await WaitForVotersAsync(token);
+        await WaitForVotersAsync(token).ConfigureAwait(false);
         using var voter = NewVoter(address);
-        return await AddMemberAsync(voter, roundsMax, _configuration, static voter => voter.EndPoint, token);
+        return await AddMemberAsync(voter, roundsMax, _configuration, static voter => voter.EndPoint, token).ConfigureAwait(false);
     }
 
     /// <summary>Takes the vote from a replica. Returns false when it has no vote.</summary>
     public async Task<bool> RemoveMemberAsync(EndPoint address, CancellationToken token)
     {
-        await WaitForVotersAsync(token);
-        return await RemoveMemberAsync(ClusterMemberId.FromEndPoint(address), _configuration, static voter => voter.EndPoint, token);
+        await WaitForVotersAsync(token).ConfigureAwait(false);
+        return await RemoveMemberAsync(ClusterMemberId.FromEndPoint(address), _configuration, static voter => voter.EndPoint, token).ConfigureAwait(false);
     }
 
     // The election gate: returns true when the log has a committed list of voters that the package does not use yet.
@@ -72,13 +72,13 @@ internal sealed partial class ReplicaCluster
 
     private async Task FollowConfigurationAsync(CancellationToken token)
     {
-        await UseAsync((await _configuration.LoadConfigurationAsync(token)).Members, _configuration.Version, token);
+        await UseAsync((await _configuration.LoadConfigurationAsync(token).ConfigureAwait(false)).Members, _configuration.Version, token).ConfigureAwait(false);
         _configuration.ConfigurationChanged += OnStoredAsync;
         _following = UseAllAsync();
 
         async Task UseAllAsync()
         {
-            await foreach (var (voters, version) in _stored.Reader.ReadAllAsync(LifecycleToken)) await UseAsync(voters, version, LifecycleToken);
+            await foreach (var (voters, version) in _stored.Reader.ReadAllAsync(LifecycleToken).ConfigureAwait(false)) await UseAsync(voters, version, LifecycleToken).ConfigureAwait(false);
         }
     }
 
@@ -97,7 +97,8 @@ internal sealed partial class ReplicaCluster
 
     private async Task UseAsync(IReadOnlySet<EndPoint> voters, long version, CancellationToken token)
     {
-        await using (var change = await ChangeConfigurationAsync(token))
+        var change = await ChangeConfigurationAsync(token).ConfigureAwait(false);
+        await using (change.ConfigureAwait(false))
         {
             foreach (var former in Members.Where(voter => !voters.Contains(voter.EndPoint))) change.MarkAsRemoved(former);
 

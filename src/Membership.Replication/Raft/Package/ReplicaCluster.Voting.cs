@@ -49,10 +49,10 @@ internal sealed partial class ReplicaCluster
         var question = new RaftRequest(RaftRequestKind.PreVote, Id, term, _log.ReadLastEntry());
         _asksForPreVotes = true;
         foreach (var voter in voters) _ = ballot.AskAsync(giveUp => voter.AskAsync(question, giveUp, token));
-        var verdict = await ballot.Verdict;
+        var verdict = await ballot.Verdict.ConfigureAwait(false);
 
         // Two candidates would each vote for themselves, and possibly neither would win. So the later one waits, and votes for the other one meanwhile.
-        if (verdict.IsWon && HasRival) await Task.Delay(RivalTime, Clock, CancellationToken.None);
+        if (verdict.IsWon && HasRival) await Task.Delay(RivalTime, Clock, CancellationToken.None).ConfigureAwait(false);
         _asksForPreVotes = false;
         return verdict;
     }
@@ -64,13 +64,13 @@ internal sealed partial class ReplicaCluster
     /// <returns>The ballot of the vote; null when the pre-vote is outdated.</returns>
     public async Task<Ballot?> BeginVoteAsync(long term, bool ignoresLeader, CancellationToken token)
     {
-        await _turn.WaitAsync(token);
+        await _turn.WaitAsync(token).ConfigureAwait(false);
         try
         {
             var termEnded = _log.TermEnded;
             if (AuditTrail.Term != term || IsElected || !(ignoresLeader || Contact.IsLost)) return null;
             var vote = _vote = new(new(term + 1, Members.Count, Grace, Clock));
-            if (!await TimeOutAsync(vote, token)) return null;
+            if (!await TimeOutAsync(vote, token).ConfigureAwait(false)) return null;
 
             // The package continues on a task of its own, and a request of another replica would make it give up. So requests wait until the term is stored.
             using var stored = new TimeLimit(RequestTimeout, Clock, termEnded, token);
@@ -84,7 +84,7 @@ internal sealed partial class ReplicaCluster
     }
 
     /// <summary>Answers the pre-vote that the package holds before each vote. <see cref="AskForPreVotesAsync"/> has asked the voters already.</summary>
-    public async Task<bool> HasWonPreVoteAsync(long term) => _vote is { } vote && vote.Ballot.Term == term + 1 && await vote.MayBegin.Task;
+    public async Task<bool> HasWonPreVoteAsync(long term) => _vote is { } vote && vote.Ballot.Term == term + 1 && await vote.MayBegin.Task.ConfigureAwait(false);
 
     /// <summary>Called for each voter when the package asks for its vote.</summary>
     public Task<RaftAnswer> AskForVoteAsync(Voter voter, RaftRequest question, CancellationToken token)
@@ -103,9 +103,9 @@ internal sealed partial class ReplicaCluster
         var hasTimedOut = false;
         try
         {
-            if (!Standby && !await EnableStandbyModeAsync(token)) return false;
+            if (!Standby && !await EnableStandbyModeAsync(token).ConfigureAwait(false)) return false;
             PackageTimers.SetExpired(this, true);
-            return hasTimedOut = await RevertToNormalModeAsync(token);
+            return hasTimedOut = await RevertToNormalModeAsync(token).ConfigureAwait(false);
         }
         finally
         {
@@ -120,7 +120,7 @@ internal sealed partial class ReplicaCluster
         if (HasLivingLeader) return new(AuditTrail.Term, RaftAnswer.Refused);
         if (kind == RaftRequestKind.PreVote)
         {
-            var opinion = await PreVoteAsync(sender, term + 1, index, indexTerm, RaftFormat.MachineVersion, token);
+            var opinion = await PreVoteAsync(sender, term + 1, index, indexTerm, RaftFormat.MachineVersion, token).ConfigureAwait(false);
             if (opinion.Value != PreVoteResult.Accepted || !CanStoreVote) return new(opinion.Term, RaftAnswer.Refused);
 
             // Of two simultaneous candidates, the one with the lower id counts as the later one.
@@ -128,10 +128,10 @@ internal sealed partial class ReplicaCluster
             return new(opinion.Term, RaftAnswer.Granted);
         }
 
-        await _turn.WaitAsync(token);
+        await _turn.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            var vote = await VoteAsync(sender, term, index, indexTerm, RaftFormat.MachineVersion, token);
+            var vote = await VoteAsync(sender, term, index, indexTerm, RaftFormat.MachineVersion, token).ConfigureAwait(false);
             if (vote.Value) Contact.OnVoted();
             return new(vote.Term, vote.Value ? RaftAnswer.Granted : RaftAnswer.Refused);
         }

@@ -126,10 +126,10 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     {
         // After a crash, the log can have a committed list of voters that is not stored yet. With the former list, a founder would lead alone.
         IRaftCluster.SetConfigurationStorage(AuditTrail, _configuration);
-        await AuditTrail.InitializeAsync(token);
-        if (!_options.Reader) await BeginOwnTermAsync(token);
-        await FollowConfigurationAsync(token);
-        await base.StartAsync(token);
+        await AuditTrail.InitializeAsync(token).ConfigureAwait(false);
+        if (!_options.Reader) await BeginOwnTermAsync(token).ConfigureAwait(false);
+        await FollowConfigurationAsync(token).ConfigureAwait(false);
+        await base.StartAsync(token).ConfigureAwait(false);
     }
 
     /// <summary>Starts following a leader, or leading if this replica is the only voter.</summary>
@@ -138,8 +138,8 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     /// <inheritdoc/>
     public override async Task StopAsync(CancellationToken token = default)
     {
-        await StopFollowingConfigurationAsync();
-        await base.StopAsync(token);
+        await StopFollowingConfigurationAsync().ConfigureAwait(false);
+        await base.StopAsync(token).ConfigureAwait(false);
     }
 
     /// <summary>Starts a round, which sends a request to every follower. Does nothing unless this replica is elected.</summary>
@@ -152,7 +152,7 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     /// <summary>Stores a term if it is newer than the present one.</summary>
     /// <remarks>The package takes the term from any request of a leader, even if it then rejects the request.</remarks>
     public async Task RaiseTermAsync(long term, CancellationToken token) =>
-        await AppendEntriesAsync(default, term, ILogEntryProducer<RaftEntry>.Empty, long.MaxValue, 0, 0, RaftFormat.MachineVersion, token);
+        await AppendEntriesAsync(default, term, ILogEntryProducer<RaftEntry>.Empty, long.MaxValue, 0, 0, RaftFormat.MachineVersion, token).ConfigureAwait(false);
 
     /// <inheritdoc cref="RaftHandler"/>
     public ValueTask<RaftAnswer?> AnswerAsync(string sender, RaftRequest request, CancellationToken token)
@@ -164,14 +164,14 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     private async ValueTask<RaftAnswer?> AnswerLeaderAsync(RaftRequest request, CancellationToken token)
     {
         // A replica that has lost its folder has forgotten the newer terms. Its answers would give a majority to a leader that was replaced long ago.
-        if (!_configuration.IsAdmitted) await Task.Delay(RefusalPause, Clock, token);
+        if (!_configuration.IsAdmitted) await Task.Delay(RefusalPause, Clock, token).ConfigureAwait(false);
         if (!_configuration.IsAdmitted) return null;
         if (request.Term >= AuditTrail.Term) Contact.OnHeard(request.Term);
         await _turn.WaitAsync(token).ConfigureAwait(false);
         try
         {
             var (_, sender, term, (index, indexTerm)) = request;
-            if (request.Kind == RaftRequestKind.Snapshot) return await InstallAsync(request, token);
+            if (request.Kind == RaftRequestKind.Snapshot) return await InstallAsync(request, token).ConfigureAwait(false);
             var entries = new LogEntryProducer<RaftEntry>(request.Entries);
             var appended = await AppendEntriesAsync(sender, term, entries, index, indexTerm, request.CommitIndex, RaftFormat.MachineVersion, token).ConfigureAwait(false);
             return new(appended.Term, (byte)appended.Value.Result, appended.Value.LastIndex);
@@ -185,8 +185,8 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
 
     private async Task<RaftAnswer> InstallAsync(RaftRequest request, CancellationToken token)
     {
-        await InstallConfigurationAsync(request.Term, new BinaryTransferObject(request.Configuration), request.ConfigurationVersion, token);
-        var installed = await InstallSnapshotAsync(request.Sender, request.Term, request.Entries[0], request.Position.Index, RaftFormat.MachineVersion, token);
+        await InstallConfigurationAsync(request.Term, new BinaryTransferObject(request.Configuration), request.ConfigurationVersion, token).ConfigureAwait(false);
+        var installed = await InstallSnapshotAsync(request.Sender, request.Term, request.Entries[0], request.Position.Index, RaftFormat.MachineVersion, token).ConfigureAwait(false);
         return new(installed.Term, (byte)installed.Value);
     }
 
@@ -194,8 +194,8 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     // entries at the same index. To prevent that, this method begins a new term at each start of a sole voter.
     private async Task BeginOwnTermAsync(CancellationToken token)
     {
-        var voters = (await _configuration.LoadConfigurationAsync(token)).Members;
-        if (voters.Count == 1 && voters.Contains(_options.Self.RaftEndPoint)) await AuditTrail.IncrementTermAsync(Id, token);
+        var voters = (await _configuration.LoadConfigurationAsync(token).ConfigureAwait(false)).Members;
+        if (voters.Count == 1 && voters.Contains(_options.Self.RaftEndPoint)) await AuditTrail.IncrementTermAsync(Id, token).ConfigureAwait(false);
     }
 
     // In its first rounds, a new leader finds out which entries each follower has. This method starts these rounds at once, because each of them would
@@ -205,7 +205,7 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
         foreach (var voter in Members) voter.OnAnswered();
         try
         {
-            for (var round = 0; round < FirstRoundsMax && !IsLeading; round++) await ForceReplicationAsync(CancellationToken.None);
+            for (var round = 0; round < FirstRoundsMax && !IsLeading; round++) await ForceReplicationAsync(CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e) when (e is NotLeaderException or OperationCanceledException or ObjectDisposedException)
         {

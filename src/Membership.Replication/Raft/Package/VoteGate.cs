@@ -68,7 +68,7 @@ internal sealed class VoteGate : IClusterConfigurationStorage<EndPoint>
         where TConfiguration : IDataTransferObject
     {
         if (!Counts(configurationVersion)) return false;
-        var isSaved = await _storage.SaveConfigurationAsync(configuration, configurationVersion, token);
+        var isSaved = await _storage.SaveConfigurationAsync(configuration, configurationVersion, token).ConfigureAwait(false);
         if (isSaved) NoteCounted();
         return isSaved;
     }

@@ -55,12 +55,12 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
 
     /// <inheritdoc/>
     public async Task<Result<PreVoteResult>> PreVoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken token) =>
-        new() { Term = term, Value = await cluster.HasWonPreVoteAsync(term) ? PreVoteResult.Accepted : PreVoteResult.RejectedByFollower };
+        new() { Term = term, Value = await cluster.HasWonPreVoteAsync(term).ConfigureAwait(false) ? PreVoteResult.Accepted : PreVoteResult.RejectedByFollower };
 
     /// <inheritdoc/>
     public async Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken token)
     {
-        var answer = await cluster.AskForVoteAsync(this, new(RaftRequestKind.Vote, cluster.Id, term, new(lastLogIndex, lastLogTerm)), token);
+        var answer = await cluster.AskForVoteAsync(this, new(RaftRequestKind.Vote, cluster.Id, term, new(lastLogIndex, lastLogTerm)), token).ConfigureAwait(false);
         return new() { Term = answer.Term, Value = answer.Result == RaftAnswer.Granted };
     }
 
@@ -69,7 +69,7 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     {
         try
         {
-            return client is null ? new(question.Term, RaftAnswer.Granted) : await client.CallAsync(question, giveUp, token);
+            return client is null ? new(question.Term, RaftAnswer.Granted) : await client.CallAsync(question, giveUp, token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
@@ -99,10 +99,10 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
         var request = new RaftRequest(RaftRequestKind.Snapshot, cluster.Id, term, new(snapshotIndex, snapshot.Term))
         {
             Entries = [RaftEntry.Of(snapshot)],
-            Configuration = await configuration.ToByteArrayAsync(token: token),
+            Configuration = await configuration.ToByteArrayAsync(token: token).ConfigureAwait(false),
             ConfigurationVersion = configurationVersion,
         };
-        var answer = await ReplicateAsync(request, token);
+        var answer = await ReplicateAsync(request, token).ConfigureAwait(false);
         return new() { Term = answer.Term, Value = (HeartbeatResult)answer.Result };
     }
 

@@ -83,15 +83,15 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
             {
                 if (!end.IsCancellationRequested && TryWait(from, max, filter) is { } waiter)
                 {
-                    await using (end.UnsafeRegister(static cancelled => ((Waiter)cancelled!).GiveUp(), waiter))
+                    await using (end.UnsafeRegister(static cancelled => ((Waiter)cancelled!).GiveUp(), waiter).ConfigureAwait(false))
                     {
-                        var page = await waiter.Task;
-                        if (!isPrompt || page is null) await Task.Yield();
+                        var page = await waiter.Task.ConfigureAwait(false);
+                        if (!isPrompt || page is null) await default(PoolTurn);
                         if (page is not null) return page;
                     }
                 }
 
-                if (ReserveTurn(from, max) is var wait && wait >= PauseMin) await time.PauseAsync(wait, token);
+                if (ReserveTurn(from, max) is var wait && wait >= PauseMin) await time.PauseAsync(wait, token).ConfigureAwait(false);
                 var held = ring.Read(from, max, filter);
                 if (held.OldestRevision is not null || !held.Events.IsEmpty || end.IsCancellationRequested) return new(held);
 
@@ -166,18 +166,18 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
             var pause = TimeSpan.Zero;
             while (Next() is { } from)
             {
-                await ring.WaitAsync(from, stop);
+                await ring.WaitAsync(from, stop).ConfigureAwait(false);
                 var count = 0;
                 foreach (var (topic, positions) in Sort(from))
                 {
                     var served = Take(topic, positions);
                     count += served.Count;
-                    pause = await ServeAsync(served, pause);
+                    pause = await ServeAsync(served, pause).ConfigureAwait(false);
                 }
 
                 // The consumers that were served last get time to start their next wait. Without this time, they would have to read the next events from
                 // the ring.
-                await time.PauseAsync(PauseFor(count, _credit > 0) / ReturnPart, stop);
+                await time.PauseAsync(PauseFor(count, _credit > 0) / ReturnPart, stop).ConfigureAwait(false);
             }
         }
         catch (Exception e)
@@ -200,7 +200,7 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
                 pause += PauseFor(some, TryTakeCredit(some)) - time.GetElapsedTime(begun);
                 if (pause < -ServicePauseMin) pause = -ServicePauseMin;
                 if (pause < ServicePauseMin) continue;
-                await time.PauseAsync(pause, stop);
+                await time.PauseAsync(pause, stop).ConfigureAwait(false);
                 pause = TimeSpan.Zero;
             }
 

@@ -176,7 +176,7 @@ internal sealed class EventRing
             var signal = Volatile.Read(ref _signal) ?? NewSignal();
             ThrowIfRefused();
             if (Volatile.Read(ref _mark).LastEvent >= from) return;
-            await signal.Task.WaitAsync(token);
+            await signal.Task.WaitAsync(token).ConfigureAwait(false);
         }
     }
 

@@ -66,7 +66,7 @@ internal sealed class Watcher(EventRing ring, MembershipStore store, WatchFilter
         meter?.WatchConsumers.Add(1);
         try
         {
-            await foreach (var item in ReadAsync(from, token)) yield return item;
+            await foreach (var item in ReadAsync(from, token).ConfigureAwait(false)) yield return item;
         }
         finally
         {
@@ -94,7 +94,7 @@ internal sealed class Watcher(EventRing ring, MembershipStore store, WatchFilter
             {
                 for (var i = 0; i < page.Events.Length; i++) yield return ItemOf(page, i);
                 from = page.NextRevision;
-                if (page.Events.IsEmpty) await ring.WaitAsync(from, token);
+                if (page.Events.IsEmpty) await ring.WaitAsync(from, token).ConfigureAwait(false);
             }
         }
     }

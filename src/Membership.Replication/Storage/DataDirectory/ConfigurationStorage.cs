@@ -72,9 +72,9 @@ internal sealed class ConfigurationStorage : IClusterConfigurationStorage<EndPoi
     {
         System.IO.File.Delete(file);
         using var storage = new ConfigurationStorage(file, directory);
-        var configuration = await storage.LoadConfigurationAsync(token);
+        var configuration = await storage.LoadConfigurationAsync(token).ConfigureAwait(false);
         foreach (var voter in voters) configuration = configuration.Add(voter);
-        await storage.SaveConfigurationAsync(configuration, 0, token);
+        await storage.SaveConfigurationAsync(configuration, 0, token).ConfigureAwait(false);
     }
 
     /// <summary>Reads the voters of a configuration.</summary>
@@ -112,10 +112,10 @@ internal sealed class ConfigurationStorage : IClusterConfigurationStorage<EndPoi
     /// <summary>Returns the current voters and the log index of their configuration.</summary>
     public async Task<(IReadOnlySet<EndPoint> Voters, long Version)> ReadAsync(CancellationToken token)
     {
-        await _saving.WaitAsync(token);
+        await _saving.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            return (await ReadVotersAsync(token), Version);
+            return (await ReadVotersAsync(token).ConfigureAwait(false), Version);
         }
         finally
         {
@@ -124,7 +124,7 @@ internal sealed class ConfigurationStorage : IClusterConfigurationStorage<EndPoi
     }
 
     /// <summary>Returns the current voters.</summary>
-    public async Task<IReadOnlySet<EndPoint>> ReadVotersAsync(CancellationToken token) => (await LoadConfigurationAsync(token)).Members;
+    public async Task<IReadOnlySet<EndPoint>> ReadVotersAsync(CancellationToken token) => (await LoadConfigurationAsync(token).ConfigureAwait(false)).Members;
 
     /// <summary>Returns the log index of the current configuration; 0 for the first one.</summary>
     public Task<long> ReadVersionAsync(CancellationToken token) => Task.FromResult(Version);
@@ -135,10 +135,10 @@ internal sealed class ConfigurationStorage : IClusterConfigurationStorage<EndPoi
     /// <inheritdoc/>
     async ValueTask<(IDataTransferObject Configuration, long Version)> IClusterConfigurationStorage.LoadConfigurationAsync(CancellationToken token)
     {
-        await _saving.WaitAsync(token);
+        await _saving.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            return (await LoadConfigurationAsync(token), Version);
+            return (await LoadConfigurationAsync(token).ConfigureAwait(false), Version);
         }
         finally
         {
@@ -151,17 +151,17 @@ internal sealed class ConfigurationStorage : IClusterConfigurationStorage<EndPoi
         TConfiguration configuration, long configurationVersion, CancellationToken token = default)
         where TConfiguration : IDataTransferObject
     {
-        await _saving.WaitAsync(token);
+        await _saving.WaitAsync(token).ConfigureAwait(false);
         try
         {
             if (configurationVersion <= _version) return false;
-            var voters = await configuration.ToByteArrayAsync(token: token);
+            var voters = await configuration.ToByteArrayAsync(token: token).ConfigureAwait(false);
             var known = ReadVoters(File, voters);
             ConfigurationFile.Write(File, configurationVersion, voters);
             Volatile.Write(ref _version, configurationVersion);
 
             // Do not cancel: the file already has the new voters, so this step would never be repeated.
-            var isSaved = await Configurations.SaveConfigurationAsync(new BinaryTransferObject(voters), _memory.NextVersion(), CancellationToken.None);
+            var isSaved = await Configurations.SaveConfigurationAsync(new BinaryTransferObject(voters), _memory.NextVersion(), CancellationToken.None).ConfigureAwait(false);
             UpdateVoters(known);
             return isSaved;
         }

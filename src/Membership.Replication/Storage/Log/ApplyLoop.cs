@@ -125,10 +125,10 @@ internal sealed class ApplyLoop : IAsyncDisposable
     /// <param name="token">Cancels the installation.</param>
     public async ValueTask InstallAsync(Func<ValueTask<long>> install, CancellationToken token)
     {
-        await _gate.WaitAsync(token);
+        await _gate.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            var index = await install();
+            var index = await install().ConfigureAwait(false);
             lock (_sync) Volatile.Write(ref _committed, long.Max(_committed, index));
             if (index > Applied) OnApplied(index);
         }
@@ -162,8 +162,8 @@ internal sealed class ApplyLoop : IAsyncDisposable
     /// <summary>Stops after the entry that is being applied. Callers that wait for later entries receive a <see cref="LogFailedException"/>.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _gate.WaitAsync(CancellationToken.None);
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _gate.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         Fail(new LogFailedException("The log was closed.", new ObjectDisposedException(nameof(DurableLog))));
         _gate.Release();
         _stop.Dispose();
@@ -196,13 +196,13 @@ internal sealed class ApplyLoop : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        await _gate.WaitAsync(CancellationToken.None);
+        await _gate.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         try
         {
             while (Next() is { } index)
             {
-                if (Scheduler is not null) await Scheduler.BeforeApplyAsync(_stopped);
-                await ApplyAsync(index);
+                if (Scheduler is not null) await Scheduler.BeforeApplyAsync(_stopped).ConfigureAwait(false);
+                await ApplyAsync(index).ConfigureAwait(false);
                 OnApplied(index);
             }
         }
@@ -234,11 +234,11 @@ internal sealed class ApplyLoop : IAsyncDisposable
         var entry = _read(index) ?? throw new InvalidOperationException($"Entry {index} is committed, but not in the log.");
         if (entry.IsConfiguration)
         {
-            if (_configuration() is { } storage) await storage.SaveConfigurationAsync(entry, index, _stopped);
+            if (_configuration() is { } storage) await storage.SaveConfigurationAsync(entry, index, _stopped).ConfigureAwait(false);
         }
         else if (entry.CommandId is not null || entry.Payload.Length > 0)
         {
-            await _applier.ApplyAsync(entry, _stopped);
+            await _applier.ApplyAsync(entry, _stopped).ConfigureAwait(false);
             entry.Context = null;
         }
     }

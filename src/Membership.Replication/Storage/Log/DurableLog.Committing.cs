@@ -42,7 +42,7 @@ internal sealed partial class DurableLog : IPersistentState
 
         async ValueTask<long> WaitAsync()
         {
-            await written.WaitAsync(token);
+            await written.WaitAsync(token).ConfigureAwait(false);
             return Commit(endIndex);
         }
     }
@@ -175,13 +175,13 @@ internal sealed partial class DurableLog : IPersistentState
     bool IPersistentState.IsVotedFor(in ClusterMemberId id) => _folder.Vote.Current.Candidate is not { } candidate || candidate == id;
 
     async ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token) =>
-        (await ChangeVoteAsync(vote => new(vote.Term + 1, member), token)).Term;
+        (await ChangeVoteAsync(vote => new(vote.Term + 1, member), token).ConfigureAwait(false)).Term;
 
     async ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token) =>
-        await ChangeVoteAsync(vote => new(term, resetLastVote ? null : vote.Candidate), token);
+        await ChangeVoteAsync(vote => new(term, resetLastVote ? null : vote.Candidate), token).ConfigureAwait(false);
 
     async ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token) =>
-        await ChangeVoteAsync(vote => vote with { Candidate = member }, token);
+        await ChangeVoteAsync(vote => vote with { Candidate = member }, token).ConfigureAwait(false);
 
     private ValueTask<Vote> ChangeVoteAsync(Func<Vote, Vote> change, CancellationToken token) => _folder.Vote.ChangeAsync(change, Flushes, _apply.Scheduler, token);
 }

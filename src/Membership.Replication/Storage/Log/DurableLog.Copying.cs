@@ -27,7 +27,7 @@ internal sealed partial class DurableLog
         where TEntry : IRaftLogEntry
     {
         var last = LastEntryIndex;
-        await ((IAuditTrail<IRaftLogEntry>)this).AppendAsync(new LogEntryProducer<TEntry>(entries), last + 1, false, token);
-        await CommitAsync(last + entries.Length, token);
+        await ((IAuditTrail<IRaftLogEntry>)this).AppendAsync(new LogEntryProducer<TEntry>(entries), last + 1, false, token).ConfigureAwait(false);
+        await CommitAsync(last + entries.Length, token).ConfigureAwait(false);
     }
 }

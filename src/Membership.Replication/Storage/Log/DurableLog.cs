@@ -132,7 +132,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     public override async Task InitializeAsync(CancellationToken token = default)
     {
         _apply.Start();
-        await _apply.WaitAsync(_apply.Committed, token);
+        await _apply.WaitAsync(_apply.Committed, token).ConfigureAwait(false);
     }
 
     /// <summary>Returns the last entry's id. On a leader, this entry has the leader's term.</summary>
@@ -152,8 +152,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task WaitForFailureAsync(CancellationToken token)
     {
-        var failed = await Task.WhenAny(_writer.Failed, _apply.Failed, _folder.Vote.Failed).WaitAsync(token);
-        await failed;
+        var failed = await Task.WhenAny(_writer.Failed, _apply.Failed, _folder.Vote.Failed).WaitAsync(token).ConfigureAwait(false);
+        await failed.ConfigureAwait(false);
     }
 
     /// <summary>Completes when all entries that were appended before the call are on the disk.</summary>
@@ -174,7 +174,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         if (entry.IsSnapshot) throw new InvalidOperationException("A snapshot cannot be appended as an entry.");
         ThrowIfFailed();
         if (entry.TryGetMemory(out var payload)) return AppendOwn(new(entry.Term, entry.CommandId, entry.IsConfiguration, payload), ContextOf(entry), token);
-        using var received = await ReceivedEntry.ReadAsync(entry, token);
+        using var received = await ReceivedEntry.ReadAsync(entry, token).ConfigureAwait(false);
         if (received.IsPlaceholder) throw new InvalidDataException("The entry is shorter than its declared length.");
         return AppendOwn(received.Entry, ContextOf(entry), token);
     }
@@ -207,9 +207,9 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         try
         {
             // Read the whole request before changing the log: the connection may break in the middle.
-            while (await entries.MoveNextAsync())
+            while (await entries.MoveNextAsync().ConfigureAwait(false))
             {
-                received.Add(await ReceivedEntry.ReadAsync(entries.Current, token));
+                received.Add(await ReceivedEntry.ReadAsync(entries.Current, token).ConfigureAwait(false));
                 if (received[^1].IsPlaceholder) received[^1].Complete(FindPayload(startIndex + received.Count - 1, received[^1].Entry));
             }
 
@@ -223,7 +223,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         _partialEntry.ReleaseThrough(startIndex + received.Count - 1);
 
         // Wait even when no entry was new. The existing entries may come from a cancelled append that is still being written.
-        await FlushAsync(token);
+        await FlushAsync(token).ConfigureAwait(false);
         CommitReported();
     }
 
@@ -235,17 +235,17 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <inheritdoc/>
     protected override async ValueTask DisposeAsyncCore()
     {
-        await _apply.DisposeAsync();
+        await _apply.DisposeAsync().ConfigureAwait(false);
         lock (_sync)
         {
             WriteCommitNote();
             _isClosed = true;
         }
 
-        await _noteTimer.DisposeAsync();
-        await Task.Run(_writer.Dispose);
+        await _noteTimer.DisposeAsync().ConfigureAwait(false);
+        await Task.Run(_writer.Dispose).ConfigureAwait(false);
         await _deleting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await base.DisposeAsyncCore();
+        await base.DisposeAsyncCore().ConfigureAwait(false);
         _folder.Dispose();
     }
 
@@ -343,12 +343,12 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     {
         RequireOwnCluster();
         if (index <= LastCommittedEntryIndex) throw new InvalidOperationException($"Snapshot {index} is not newer than the committed entries.");
-        await _applier.InstallAsync(entry, index, token);
+        await _applier.InstallAsync(entry, index, token).ConfigureAwait(false);
         var snapshot = _applier.Snapshot is { } installed ? new EntryId(installed.Index, installed.Term) : new(index, entry.Term);
         if (StartAfter(snapshot))
         {
             // Do not cancel. The log already starts after the snapshot, so the installation must be completed.
-            await FlushAsync(CancellationToken.None);
+            await FlushAsync(CancellationToken.None).ConfigureAwait(false);
             _writer.VoidBefore(_end);
         }
 

@@ -39,7 +39,7 @@ internal sealed class ReceivedEntry : IDisposable
         var buffer = new PoolingArrayBufferWriter<byte> { Capacity = int.CreateSaturating(announced ?? 0) };
         try
         {
-            await source.WriteToAsync(buffer, token);
+            await source.WriteToAsync(buffer, token).ConfigureAwait(false);
             return new(entry with { Payload = buffer.WrittenMemory }, announced, buffer);
         }
         catch

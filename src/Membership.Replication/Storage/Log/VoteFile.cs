@@ -89,12 +89,12 @@ internal sealed class VoteFile : IDisposable
     /// <exception cref="LogFailedException">This write or an earlier one failed.</exception>
     public async ValueTask<Vote> ChangeAsync(Func<Vote, Vote> change, FlushTimes flushes, ILogScheduler? scheduler, CancellationToken token)
     {
-        await _writing.WaitAsync(token);
+        await _writing.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            if (_failed.Task.IsFaulted) await _failed.Task;
+            if (_failed.Task.IsFaulted) await _failed.Task.ConfigureAwait(false);
             var next = change(_current);
-            await WriteAsync(next, flushes, scheduler);
+            await WriteAsync(next, flushes, scheduler).ConfigureAwait(false);
             Publish(next);
             return next;
         }
@@ -125,8 +125,8 @@ internal sealed class VoteFile : IDisposable
         var begun = flushes.Begin();
         try
         {
-            if (scheduler is not null) await scheduler.BeforeVoteAsync();
-            await RandomAccess.WriteAsync(_file, CheckedFile.Seal(vote.ToBytes()), 0, CancellationToken.None);
+            if (scheduler is not null) await scheduler.BeforeVoteAsync().ConfigureAwait(false);
+            await RandomAccess.WriteAsync(_file, CheckedFile.Seal(vote.ToBytes()), 0, CancellationToken.None).ConfigureAwait(false);
             DataSync.FlushWrittenThrough(_file);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

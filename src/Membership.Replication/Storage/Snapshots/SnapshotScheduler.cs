@@ -75,13 +75,13 @@ internal sealed class SnapshotScheduler(
     public async ValueTask StopAsync()
     {
         lock (_sync) _isFinished = true;
-        await WaitForWritesAsync();
+        await WaitForWritesAsync().ConfigureAwait(false);
     }
 
     /// <summary>Completes when no snapshot is being written. Until then, the caller must neither apply entries nor request snapshots.</summary>
     public async ValueTask WaitForWritesAsync()
     {
-        await _writing;
+        await _writing.ConfigureAwait(false);
 
         // An exception has already reached the caller that requested the snapshot.
         await _requests.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -94,8 +94,8 @@ internal sealed class SnapshotScheduler(
     {
         try
         {
-            await store.WriteAsync(state);
-            await store.DeleteUnusedRequestedAsync();
+            await store.WriteAsync(state).ConfigureAwait(false);
+            await store.DeleteUnusedRequestedAsync().ConfigureAwait(false);
             if (_spaceProblem is not null) logger.SnapshotHasRoom();
             _spaceProblem = null;
         }

@@ -20,7 +20,7 @@ internal sealed partial class SnapshotStore
     /// <exception cref="IOException">The snapshot could not be written to the disk. The store is unchanged.</exception>
     public async Task<SnapshotFile> WriteRequestedAsync(MembershipState state)
     {
-        await _changing.WaitAsync();
+        await _changing.WaitAsync().ConfigureAwait(false);
         try
         {
             if (Latest is { } latest && latest.Index >= state.AppliedIndex) return latest;
@@ -31,7 +31,7 @@ internal sealed partial class SnapshotStore
                 _meter?.SnapshotDuration.Record(_time.GetElapsedTime(began).TotalSeconds);
                 _meter?.SnapshotBytes.Add(file.Length);
                 return file;
-            });
+            }).ConfigureAwait(false);
         }
         finally
         {
@@ -43,7 +43,7 @@ internal sealed partial class SnapshotStore
     /// <exception cref="IOException">Some of the files may remain.</exception>
     public async Task DeleteUnusedRequestedAsync()
     {
-        await _changing.WaitAsync();
+        await _changing.WaitAsync().ConfigureAwait(false);
         try
         {
             DeleteUnusedRequested();
@@ -113,7 +113,7 @@ internal sealed partial class SnapshotStore
         var isWhole = false;
         try
         {
-            var bytes = await ReadAsync(file, offset, length, cancellationToken);
+            var bytes = await ReadAsync(file, offset, length, cancellationToken).ConfigureAwait(false);
             isWhole = bytes.Length == Math.Clamp(file.Length - offset, 0, length);
             return bytes;
         }
@@ -130,7 +130,7 @@ internal sealed partial class SnapshotStore
         var read = 0;
         while (read < bytes.Length)
         {
-            var count = await RandomAccess.ReadAsync(handle, bytes.AsMemory(read), offset + read, cancellationToken);
+            var count = await RandomAccess.ReadAsync(handle, bytes.AsMemory(read), offset + read, cancellationToken).ConfigureAwait(false);
             if (count == 0) break;
             read += count;
         }

@@ -16,7 +16,7 @@ internal sealed partial class SnapshotStore
     /// <exception cref="IOException">The snapshot could not be written. Call the method again.</exception>
     public async Task<SnapshotFile?> RenewAsync(Func<MembershipState?> present, SnapshotFile? damaged, CancellationToken cancellationToken)
     {
-        await _changing.WaitAsync(cancellationToken);
+        await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (damaged is not null && IsRequested(damaged))

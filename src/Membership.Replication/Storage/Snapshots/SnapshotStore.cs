@@ -174,7 +174,7 @@ internal sealed partial class SnapshotStore : IDisposable
         ArgumentNullException.ThrowIfNull(state);
         if (state.ClusterId != _clusterId) throw new ArgumentException($"A state of cluster {state.ClusterId}.", nameof(state));
         ArgumentOutOfRangeException.ThrowIfLessThan(state.AppliedIndex, 1, nameof(state));
-        await _changing.WaitAsync(cancellationToken);
+        await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (Newest is { } newest && newest.Index >= state.AppliedIndex) return newest;
@@ -188,7 +188,7 @@ internal sealed partial class SnapshotStore : IDisposable
                     ApplyRetention(_files.Add(file));
                     return file;
                 },
-                CancellationToken.None);
+                CancellationToken.None).ConfigureAwait(false);
         }
         finally
         {
@@ -205,7 +205,7 @@ internal sealed partial class SnapshotStore : IDisposable
     /// <exception cref="IOException">It is unknown whether the change is on the disk. Do not install the snapshot.</exception>
     public async Task InstallAsync(SnapshotFile file, CancellationToken cancellationToken = default)
     {
-        await _changing.WaitAsync(cancellationToken);
+        await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             ClaimReceived(file);
@@ -227,7 +227,7 @@ internal sealed partial class SnapshotStore : IDisposable
     /// <exception cref="IOException">Some of the old files may remain. Call the method again.</exception>
     public async Task ReplaceAllAsync(SnapshotFile file, CancellationToken cancellationToken = default)
     {
-        await _changing.WaitAsync(cancellationToken);
+        await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             ClaimReceived(file);

@@ -50,7 +50,7 @@ internal sealed class CertificateWatch(TimeProvider time, ILogger logger)
         {
             foreach (var watched in _watched) Check(watched);
         }
-        while (await ticker.NextAsync(stop));
+        while (await ticker.NextAsync(stop).ConfigureAwait(false));
     }
 
     private void Check(Watched watched)

@@ -17,7 +17,7 @@ internal static class Accepting
         {
             try
             {
-                return await listener.AcceptAsync(stop);
+                return await listener.AcceptAsync(stop).ConfigureAwait(false);
             }
             catch (SocketException e) when (!stop.IsCancellationRequested)
             {

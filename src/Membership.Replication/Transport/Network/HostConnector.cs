@@ -35,8 +35,8 @@ internal sealed class HostConnector(Func<string, IPAddress[]> lookUp)
     /// <exception cref="OperationCanceledException">The token was cancelled while connecting.</exception>
     public async Task<Socket> ConnectAsync(string host, int port, CancellationToken token)
     {
-        var addresses = IPAddress.TryParse(host, out var only) ? [only] : await ResolveAsync(host, token);
-        if (addresses.Length == 1) return await ConnectAsync(addresses[0], port, token);
+        var addresses = IPAddress.TryParse(host, out var only) ? [only] : await ResolveAsync(host, token).ConfigureAwait(false);
+        if (addresses.Length == 1) return await ConnectAsync(addresses[0], port, token).ConfigureAwait(false);
 
         using var race = CancellationTokenSource.CreateLinkedTokenSource(token);
         var untried = new Queue<IPAddress>(addresses);
@@ -50,13 +50,13 @@ internal sealed class HostConnector(Func<string, IPAddress[]> lookUp)
                 await (untried.Count > 0 ? first.WaitAsync(Patience, Clock, token) : first).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (running.Find(attempt => attempt.IsCompleted) is not { } ended) continue;
                 running.Remove(ended);
-                if (ended.IsCompletedSuccessfully || running.Count + untried.Count == 0) return await ended;
+                if (ended.IsCompletedSuccessfully || running.Count + untried.Count == 0) return await ended.ConfigureAwait(false);
                 _ = ended.Exception;
             }
         }
         finally
         {
-            await race.CancelAsync();
+            await race.CancelAsync().ConfigureAwait(false);
             foreach (var loser in running) _ = CloseAsync(loser);
         }
     }
@@ -66,7 +66,7 @@ internal sealed class HostConnector(Func<string, IPAddress[]> lookUp)
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(address, port, token);
+            await socket.ConnectAsync(address, port, token).ConfigureAwait(false);
             return socket;
         }
         catch (Exception e)
@@ -80,7 +80,7 @@ internal sealed class HostConnector(Func<string, IPAddress[]> lookUp)
     private static async Task CloseAsync(Task<Socket> attempt)
     {
         await ((Task)attempt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (attempt.IsCompletedSuccessfully) (await attempt).Dispose();
+        if (attempt.IsCompletedSuccessfully) (await attempt.ConfigureAwait(false)).Dispose();
     }
 
     private async Task<IPAddress[]> ResolveAsync(string host, CancellationToken token)
@@ -104,7 +104,7 @@ internal sealed class HostConnector(Func<string, IPAddress[]> lookUp)
         await ((Task)running).WaitAsync(name.Addresses is null ? Timeout.InfiniteTimeSpan : patience, Clock, token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (name.Addresses is { } known) return known;
-        if (running.IsCompleted && await running is { } failure) throw new SocketException((int)failure.SocketErrorCode, $"{host}: {failure.Message}");
+        if (running.IsCompleted && await running.ConfigureAwait(false) is { } failure) throw new SocketException((int)failure.SocketErrorCode, $"{host}: {failure.Message}");
         throw new SocketException((int)SocketError.TryAgain, $"no name server has answered for {host} in time");
     }
 

@@ -58,7 +58,7 @@ internal sealed class TcpNetwork : IReplicaNetwork
     public async ValueTask<INetworkConnection> ConnectAsync(EndPoint to, CancellationToken token)
     {
         var (host, port) = to is DnsEndPoint named ? (named.Host, named.Port) : ($"{((IPEndPoint)to).Address}", ((IPEndPoint)to).Port);
-        var socket = await HostConnector.Shared.ConnectAsync(host, port, token);
+        var socket = await HostConnector.Shared.ConnectAsync(host, port, token).ConfigureAwait(false);
         try
         {
             Configure(socket);
@@ -76,7 +76,7 @@ internal sealed class TcpNetwork : IReplicaNetwork
         public IPEndPoint EndPoint { get; } = (IPEndPoint)socket.LocalEndPoint!;
 
         public async ValueTask<INetworkConnection> AcceptAsync(CancellationToken token) =>
-            new TcpConnection(await socket.AcceptAsync(token), isAccepted: true);
+            new TcpConnection(await socket.AcceptAsync(token).ConfigureAwait(false), isAccepted: true);
 
         public void Dispose() => socket.Dispose();
     }

@@ -40,14 +40,14 @@ internal sealed class Acceptor(PeerIdentity self, ReplicaTls? tls, PeerOptions o
     public async Task RunAsync(INetworkListener listener, IPortService service, CancellationToken stop)
     {
         var served = new List<(INetworkConnection Connection, Task Task)>();
-        while (await listener.NextAsync(time, logger, stop) is { } connection)
+        while (await listener.NextAsync(time, logger, stop).ConfigureAwait(false) is { } connection)
         {
             served.RemoveAll(one => one.Task.IsCompleted);
             served.Add((connection, ServeAsync(connection, service, stop)));
         }
 
         foreach (var (connection, _) in served) connection.Dispose();
-        await Task.WhenAll(served.Select(one => one.Task));
+        await Task.WhenAll(served.Select(one => one.Task)).ConfigureAwait(false);
     }
 
     private async Task ServeAsync(INetworkConnection connection, IPortService service, CancellationToken stop)
@@ -60,13 +60,14 @@ internal sealed class Acceptor(PeerIdentity self, ReplicaTls? tls, PeerOptions o
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {
-            var link = await PeerHandshake.AcceptAsync(connection.OpenStream(), service.Protocols, self, tls, options.HandshakeTimeout, time, stop);
-            await using var stream = link.Stream;
+            var link = await PeerHandshake.AcceptAsync(connection.OpenStream(), service.Protocols, self, tls, options.HandshakeTimeout, time, stop).ConfigureAwait(false);
+            var stream = link.Stream;
+            await using var disposal = stream.ConfigureAwait(false);
             if (!places.Release(connection)) return;
             places = _identified;
             var lost = places.Take(connection, link.Peer.ReplicaId);
             Close(lost);
-            if (lost != connection) await service.ServeAsync(connection, link);
+            if (lost != connection) await service.ServeAsync(connection, link).ConfigureAwait(false);
         }
         catch (Exception e)
         {

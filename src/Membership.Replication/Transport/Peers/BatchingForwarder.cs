@@ -70,10 +70,10 @@ internal sealed class BatchingForwarder : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (!_waiting.Writer.TryComplete()) return;
-        await _stop.CancelAsync();
-        await _running;
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _running.ConfigureAwait(false);
         while (_waiting.Reader.TryRead(out var left)) left.Complete(ForwardResult.Refused("not sent: stopping"));
-        for (var i = 0; i < _inFlightMax; i++) await _inFlight.WaitAsync();
+        for (var i = 0; i < _inFlightMax; i++) await _inFlight.WaitAsync().ConfigureAwait(false);
         _inFlight.Dispose();
         _stop.Dispose();
     }
@@ -82,12 +82,12 @@ internal sealed class BatchingForwarder : IAsyncDisposable
     {
         try
         {
-            while (await _waiting.Reader.WaitToReadAsync())
+            while (await _waiting.Reader.WaitToReadAsync().ConfigureAwait(false))
             {
                 // The loop may be on a caller's thread now. It serves all callers, so it must not stay in the context or the scheduler of one.
                 if (SynchronizationContext.Current is not null || TaskScheduler.Current != TaskScheduler.Default)
                     await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-                await _inFlight.WaitAsync(_stop.Token);
+                await _inFlight.WaitAsync(_stop.Token).ConfigureAwait(false);
 
                 // Check again: the wait may have ended because the stop cancelled a batch.
                 if (_stop.IsCancellationRequested)
@@ -127,7 +127,7 @@ internal sealed class BatchingForwarder : IAsyncDisposable
         {
             // A call can carry only one trace, so use the trace of the first group that has one.
             if (batch.Find(static group => group.Origin is not null) is { } traced) Activity.Current = traced.Origin;
-            if (batch.Count > 0) Complete(batch, await _send(ProposalsOf(batch), GroupsOf(batch), LongestWait(batch), _stop.Token));
+            if (batch.Count > 0) Complete(batch, await _send(ProposalsOf(batch), GroupsOf(batch), LongestWait(batch), _stop.Token).ConfigureAwait(false));
         }
         catch (Exception e)
         {

@@ -36,7 +36,7 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
     {
         var key = new TransferKey(term(), new(entry.Index, entry.Term), IsSnapshot: false);
         var transfer = GetOrStart(to, key, peer => SendAsync(peer, to, entry, key));
-        await Task.WhenAny(transfer.Result, time.PauseAsync(to.WaitMax));
+        await Task.WhenAny(transfer.Result, time.PauseAsync(to.WaitMax)).ConfigureAwait(false);
         return StatusOf(to, transfer);
     }
 
@@ -72,14 +72,14 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
         try
         {
             var length = entry.Payload.Length;
-            var arrived = await peer.TakeEntryPartAsync(key.Id, length, 0, default);
+            var arrived = await peer.TakeEntryPartAsync(key.Id, length, 0, default).ConfigureAwait(false);
             while (arrived < length)
             {
                 if (!IsCurrent(to, key)) return TransferStatus.InProgress;
                 var part = entry.Payload.Slice(arrived, int.Min(int.Min(to.RequestBytesMax, PeerCallHandler.ChunkBytesMax), length - arrived));
                 pending = part.Length;
                 var sent = time.GetTimestamp();
-                var received = await peer.TakeEntryPartAsync(key.Id, length, arrived, part);
+                var received = await peer.TakeEntryPartAsync(key.Id, length, arrived, part).ConfigureAwait(false);
                 to.RecordRequest(part.Length, time.GetElapsedTime(sent));
                 pending = 0;
                 if (received <= arrived) return TransferStatus.InProgress;
@@ -101,7 +101,7 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
         snapshot.TryGetMemory(out var pointer);
         try
         {
-            var hasSnapshot = await peer.FetchSnapshotAsync(began, pointer);
+            var hasSnapshot = await peer.FetchSnapshotAsync(began, pointer).ConfigureAwait(false);
             to.ClearSilence();
             return hasSnapshot ? TransferStatus.Completed : TransferStatus.InProgress;
         }

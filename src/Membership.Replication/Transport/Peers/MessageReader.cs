@@ -24,10 +24,10 @@ internal sealed class MessageReader(Stream stream)
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellationToken = default)
     {
         if (_start == _end) ShrinkBuffer();
-        if (!await FillAsync(HeaderLength, cancellationToken)) return null;
+        if (!await FillAsync(HeaderLength, cancellationToken).ConfigureAwait(false)) return null;
         var length = BinaryPrimitives.ReadUInt32BigEndian(_buffer.AsSpan(_start));
         if (length == 0 || length > MessageBytesMax) throw new InvalidDataException($"a message of {length} bytes");
-        await FillAsync(HeaderLength + (int)length, cancellationToken);
+        await FillAsync(HeaderLength + (int)length, cancellationToken).ConfigureAwait(false);
         var message = _buffer.AsMemory(_start + HeaderLength, (int)length);
         _start += HeaderLength + (int)length;
         return message;
@@ -39,7 +39,7 @@ internal sealed class MessageReader(Stream stream)
         while (_end - _start < count)
         {
             if (_end == _buffer.Length) MakeRoom();
-            var read = await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken);
+            var read = await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken).ConfigureAwait(false);
             if (read == 0) return _end == _start ? false : throw new EndOfStreamException("the connection ended within a message");
             _end += read;
             Received += read;

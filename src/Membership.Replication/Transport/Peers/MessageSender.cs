@@ -62,8 +62,8 @@ internal sealed class MessageSender(Stream stream)
             if (!isFirst) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             try
             {
-                await stream.WriteAsync(_sending.WrittenMemory);
-                await stream.FlushAsync();
+                await stream.WriteAsync(_sending.WrittenMemory).ConfigureAwait(false);
+                await stream.FlushAsync().ConfigureAwait(false);
             }
             catch (Exception)
             {

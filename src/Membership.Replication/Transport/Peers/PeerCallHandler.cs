@@ -59,7 +59,7 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
         try
         {
             call.Check?.Invoke(arguments);
-            var result = await answer(this, arguments, token);
+            var result = await answer(this, arguments, token).ConfigureAwait(false);
             return (ref w) => call.Result.Write(ref w, result);
         }
         catch (Exception e)
@@ -80,7 +80,7 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
     /// <summary>Returns true when the peer is a member, or when the service accepts the token. Logs each refusal.</summary>
     public async ValueTask<bool> MayChangeClusterAsync(string? adminToken, CancellationToken token)
     {
-        if (IsMember || await service.MayChangeClusterAsync(adminToken, token)) return true;
+        if (IsMember || await service.MayChangeClusterAsync(adminToken, token).ConfigureAwait(false)) return true;
         logger.PeerMayNotChangeCluster(peer.ToString());
         return false;
     }
@@ -90,7 +90,7 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
     /// Without groups, the whole batch is one group.
     /// </summary>
     public async ValueTask<byte[]> ForwardAsync(byte[] batch, int[]? groups, int deadlineMs, bool withCommit = false) =>
-        ForwardResultFormat.Write(await ForwardBatchAsync(batch, groups, deadlineMs), withCommit);
+        ForwardResultFormat.Write(await ForwardBatchAsync(batch, groups, deadlineMs).ConfigureAwait(false), withCommit);
 
     private async Task<ForwardResult> ForwardBatchAsync(byte[] batch, int[]? groups, int deadlineMs)
     {
@@ -110,7 +110,7 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
         if (deadlineMs is < 1 or > DeadlineMsMax) return ForwardResult.Refused("deadline out of range");
         try
         {
-            var result = await service.ForwardAsync(proposals, groups, TimeSpan.FromMilliseconds(deadlineMs), stopping);
+            var result = await service.ForwardAsync(proposals, groups, TimeSpan.FromMilliseconds(deadlineMs), stopping).ConfigureAwait(false);
             return result.Verdict != ForwardVerdict.Decided || result.Outcomes.Length == proposals.Length
                 ? result
                 : ForwardResult.Unknown($"{result.Outcomes.Length} outcomes for {proposals.Length} proposals");

@@ -96,7 +96,7 @@ internal abstract class PeerCalls(PeerAddress address)
     /// <inheritdoc cref="ISnapshotSource.ReadSnapshotChunkAsync"/>
     public async Task<ReadOnlyMemory<byte>?> ReadSnapshotChunkAsync(SnapshotHash hash, long offset, int length, CancellationToken token = default)
     {
-        var chunk = await CallAsync(ReadSnapshotChunk, (hash.ToArray(), offset, length), token);
+        var chunk = await CallAsync(ReadSnapshotChunk, (hash.ToArray(), offset, length), token).ConfigureAwait(false);
         return chunk is null || chunk.Length <= length ? chunk : throw new PeerUnavailableException($"{Address} sent more bytes than requested");
     }
 
@@ -104,8 +104,8 @@ internal abstract class PeerCalls(PeerAddress address)
         new("ChangeClusterAsync", ClusterChange.Format, ClusterChangeAnswer.Format)
         {
             IsOpen = true,
-            Guard = async (caller, change, handler, token) => await caller.MayChangeClusterAsync(change.AdminToken, token)
-                ? await handler(change with { AdminToken = null }, token)
+            Guard = async (caller, change, handler, token) => await caller.MayChangeClusterAsync(change.AdminToken, token).ConfigureAwait(false)
+                ? await handler(change with { AdminToken = null }, token).ConfigureAwait(false)
                 : new((int)Code.NotAuthorized, $"'{caller.ReplicaId}' takes no part in the cluster: ask another replica, or give an admin token."),
         };
 
@@ -190,7 +190,7 @@ internal abstract class PeerCalls(PeerAddress address)
     /// <exception cref="InvalidDataException">The answer is not a valid pointer.</exception>
     /// <exception cref="UnsupportedFormatException">The peer uses a newer version of the library.</exception>
     public async Task<SnapshotPointer?> OfferSnapshotAsync(long index, CancellationToken token = default) =>
-        await CallAsync(OfferSnapshot, index, token) is { } pointer ? SnapshotPointer.Decode(new(pointer)) : null;
+        await CallAsync(OfferSnapshot, index, token).ConfigureAwait(false) is { } pointer ? SnapshotPointer.Decode(new(pointer)) : null;
 
     public static readonly PeerCall<PullRequest, PullAnswer> Pull = new("PullAsync", PullRequest.Format, PullAnswer.Format)
     {

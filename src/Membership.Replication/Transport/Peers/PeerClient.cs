@@ -84,7 +84,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
             return;
         }
 
-        await CallAsync(call, arguments, CancellationToken.None);
+        await CallAsync(call, arguments, CancellationToken.None).ConfigureAwait(false);
         connection?.SetHas(call, true);
     }
 
@@ -116,14 +116,14 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
             PeerConnection connection;
             try
             {
-                connection = await ConnectAsync(cancellationToken).WaitAsync(deadline, _time, cancellationToken);
+                connection = await ConnectAsync(cancellationToken).WaitAsync(deadline, _time, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (e is PeerUnavailableException or TimeoutException or OperationCanceledException)
             {
                 return ForwardResult.Refused($"not sent: {e.Message}");
             }
 
-            return await SendAsync(connection, proposals, groups, deadline, cancellationToken);
+            return await SendAsync(connection, proposals, groups, deadline, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -137,7 +137,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         if (!_calls.Wait(0, CancellationToken.None)) throw new PeerUnavailableException($"{_options.CallsMax} calls under way to {Address}");
         try
         {
-            return await AskAsync(await ConnectAsync(token), call, arguments, token);
+            return await AskAsync(await ConnectAsync(token).ConfigureAwait(false), call, arguments, token).ConfigureAwait(false);
         }
         finally
         {
@@ -158,7 +158,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
 
         if (connection is null) return;
         await ((Task)connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (connection.IsCompletedSuccessfully) (await connection).Dispose();
+        if (connection.IsCompletedSuccessfully) (await connection.ConfigureAwait(false)).Dispose();
     }
 
     private async Task<ForwardResult> SendAsync(
@@ -173,7 +173,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         try
         {
             var answer = await SendBatchAsync(connection, batch, groups, (int)deadline.TotalMilliseconds)
-                .WaitAsync(deadline + _options.ForwardGrace, _time, cancellationToken);
+                .WaitAsync(deadline + _options.ForwardGrace, _time, cancellationToken).ConfigureAwait(false);
             OnAnswer();
             return ForwardResultFormat.Read(answer, proposals.Count);
         }
@@ -196,7 +196,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
             if (connection.Has(call) is false || (call == ForwardGroups && groups.Count == 1)) continue;
             try
             {
-                return await connection.Calls.CallAsync(call, (batch, groups.ToArray(), deadlineMs), default);
+                return await connection.Calls.CallAsync(call, (batch, groups.ToArray(), deadlineMs), default).ConfigureAwait(false);
             }
             catch (RpcException e) when (e.IsUnknownCall)
             {
@@ -206,7 +206,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
             }
         }
 
-        return await connection.Calls.CallAsync(Forward, (batch, deadlineMs), default);
+        return await connection.Calls.CallAsync(Forward, (batch, deadlineMs), default).ConfigureAwait(false);
     }
 
     private async Task<TResult> AskAsync<TArguments, TResult>(
@@ -215,7 +215,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         var limit = _options.CallTimeout + TransferTime.Of(connection.BatchBytes);
         try
         {
-            var answer = await connection.Calls.CallAsync(call, arguments, cancellationToken).WaitAsync(limit, _time, cancellationToken);
+            var answer = await connection.Calls.CallAsync(call, arguments, cancellationToken).WaitAsync(limit, _time, cancellationToken).ConfigureAwait(false);
             OnAnswer();
             return answer;
         }
@@ -252,7 +252,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
     {
         try
         {
-            var connection = await PeerConnection.OpenAsync(Address, _self, _tls, _options, _time, _stop.Token);
+            var connection = await PeerConnection.OpenAsync(Address, _self, _tls, _options, _time, _stop.Token).ConfigureAwait(false);
             Peer = connection.Peer;
             return connection;
         }

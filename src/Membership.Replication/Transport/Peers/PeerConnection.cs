@@ -30,7 +30,7 @@ internal sealed class PeerConnection : IDisposable
 
     public static async Task<PeerConnection> OpenAsync(
         PeerAddress peer, PeerIdentity self, ReplicaTls? tls, PeerOptions options, TimeProvider time, CancellationToken cancellationToken) =>
-        new(await PeerHandshake.OpenAsync(peer, PreambleProtocol.Peer, self, tls, options, time, cancellationToken));
+        new(await PeerHandshake.OpenAsync(peer, PreambleProtocol.Peer, self, tls, options, time, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Returns whether the peer's release has a call; null until the peer has answered such a call.</summary>
     public bool? Has<TArguments, TResult>(PeerCall<TArguments, TResult> call) => _hasCall.TryGetValue(call, out var has) ? has : null;

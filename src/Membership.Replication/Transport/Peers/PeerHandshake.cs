@@ -24,12 +24,12 @@ internal static class PeerHandshake
         var hadProof = self.Proof?.IsFor(peer.ReplicaId);
         try
         {
-            return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken);
+            return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken).ConfigureAwait(false);
         }
         catch (IOException) when (self.Proof?.IsFor(peer.ReplicaId) != hadProof)
         {
             // An older release refuses the proof, but accepts a connection without it.
-            return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken);
+            return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -38,8 +38,8 @@ internal static class PeerHandshake
         CancellationToken cancellationToken)
     {
         using var limit = new TimeLimit(options.ConnectTimeout, time, cancellationToken);
-        var connection = await options.Network.ConnectAsync(peer.EndPoint, limit.Token);
-        return await ConnectAsync(connection.OpenStream(), protocol, self, peer.ReplicaId, tls, options.HandshakeTimeout, time, cancellationToken);
+        var connection = await options.Network.ConnectAsync(peer.EndPoint, limit.Token).ConfigureAwait(false);
+        return await ConnectAsync(connection.OpenStream(), protocol, self, peer.ReplicaId, tls, options.HandshakeTimeout, time, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Performs the handshake as the connecting end.</summary>
@@ -60,17 +60,17 @@ internal static class PeerHandshake
         {
             var check = new CertificateCheck(replicaId, TimeProvider.System);
             if (stream is SslStream secured)
-                await SecureAsync(check, token => secured.AuthenticateAsClientAsync(tls!.ClientOptions(check), token), timeout, time, cancellationToken);
-            return new(stream, await Preamble.ConnectAsync(stream, protocol, self, replicaId, timeout, time, cancellationToken), protocol);
+                await SecureAsync(check, token => secured.AuthenticateAsClientAsync(tls!.ClientOptions(check), token), timeout, time, cancellationToken).ConfigureAwait(false);
+            return new(stream, await Preamble.ConnectAsync(stream, protocol, self, replicaId, timeout, time, cancellationToken).ConfigureAwait(false), protocol);
         }
         catch (PreambleCutException e) when (stream is SslStream)
         {
-            await stream.DisposeAsync();
+            await stream.DisposeAsync().ConfigureAwait(false);
             throw RefusedAfterTls(e);
         }
         catch
         {
-            await stream.DisposeAsync();
+            await stream.DisposeAsync().ConfigureAwait(false);
             throw;
         }
     }
@@ -91,17 +91,17 @@ internal static class PeerHandshake
         {
             var check = new CertificateCheck(null, TimeProvider.System);
             if (stream is SslStream secured)
-                await SecureAsync(check, token => secured.AuthenticateAsServerAsync(tls!.ServerOptions(check), token), timeout, time, cancellationToken);
-            return await Preamble.AcceptAsync(stream, protocols, self, peer => Admit(stream, peer), timeout, time, cancellationToken);
+                await SecureAsync(check, token => secured.AuthenticateAsServerAsync(tls!.ServerOptions(check), token), timeout, time, cancellationToken).ConfigureAwait(false);
+            return await Preamble.AcceptAsync(stream, protocols, self, peer => Admit(stream, peer), timeout, time, cancellationToken).ConfigureAwait(false);
         }
         catch (PreambleCutException e) when (stream is SslStream)
         {
-            await stream.DisposeAsync();
+            await stream.DisposeAsync().ConfigureAwait(false);
             throw RefusedAfterTls(e);
         }
         catch
         {
-            await stream.DisposeAsync();
+            await stream.DisposeAsync().ConfigureAwait(false);
             throw;
         }
     }
@@ -123,7 +123,7 @@ internal static class PeerHandshake
     {
         try
         {
-            await Within(timeout, time, handshake, cancellationToken);
+            await Within(timeout, time, handshake, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is AuthenticationException or IOException and not HandshakeTimeoutException)
         {
@@ -137,7 +137,7 @@ internal static class PeerHandshake
         using var limit = new TimeLimit(timeout, time, cancellationToken);
         try
         {
-            await step(limit.Token);
+            await step(limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

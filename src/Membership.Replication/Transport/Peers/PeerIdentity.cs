@@ -75,11 +75,11 @@ internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired)
     public async ValueTask ConnectAsync(Stream stream, ReadOnlyMemory<byte> nonce, PeerIdentity self, PeerIdentity peer, CancellationToken token)
     {
         var answer = new byte[NonceBytes + SHA256.HashSizeInBytes];
-        await stream.ReadExactlyAsync(answer, token);
+        await stream.ReadExactlyAsync(answer, token).ConfigureAwait(false);
         var theirs = answer.AsMemory(0, NonceBytes);
         Check(answer.AsSpan(NonceBytes), Hash('a', nonce, theirs, self, peer), peer);
-        await stream.WriteAsync(Hash('c', nonce, theirs, self, peer), token);
-        await stream.FlushAsync(token);
+        await stream.WriteAsync(Hash('c', nonce, theirs, self, peer), token).ConfigureAwait(false);
+        await stream.FlushAsync(token).ConfigureAwait(false);
     }
 
     /// <summary>Sends the hash of this end after the preamble, then checks the hash of the connecting end.</summary>
@@ -87,10 +87,10 @@ internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired)
     public async ValueTask AcceptAsync(Stream stream, ReadOnlyMemory<byte> nonce, PeerIdentity self, PeerIdentity peer, CancellationToken token)
     {
         var own = RandomNumberGenerator.GetBytes(NonceBytes);
-        await stream.WriteAsync((byte[])[.. own, .. Hash('a', nonce, own, peer, self)], token);
-        await stream.FlushAsync(token);
+        await stream.WriteAsync((byte[])[.. own, .. Hash('a', nonce, own, peer, self)], token).ConfigureAwait(false);
+        await stream.FlushAsync(token).ConfigureAwait(false);
         var hash = new byte[SHA256.HashSizeInBytes];
-        await stream.ReadExactlyAsync(hash, token);
+        await stream.ReadExactlyAsync(hash, token).ConfigureAwait(false);
         Check(hash, Hash('c', nonce, own, peer, self), peer);
     }
 

@@ -71,9 +71,9 @@ internal sealed class PeerServer : IPortService, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested) return;
-        await _stop.CancelAsync();
+        await _stop.CancelAsync().ConfigureAwait(false);
         _listener.Dispose();
-        await _accepting;
+        await _accepting.ConfigureAwait(false);
         _stop.Dispose();
     }
 
@@ -81,18 +81,18 @@ internal sealed class PeerServer : IPortService, IAsyncDisposable
     {
         if (link.Protocol == PreambleProtocol.Raft)
         {
-            if (Raft is { } serve) await serve(connection, link);
+            if (Raft is { } serve) await serve(connection, link).ConfigureAwait(false);
             return;
         }
 
         if (link.Protocol == PreambleProtocol.Term)
         {
-            await TermClient.AnswerAsync(link.Stream, () => _service.Term, _stop.Token);
+            await TermClient.AnswerAsync(link.Stream, () => _service.Term, _stop.Token).ConfigureAwait(false);
             return;
         }
 
         var peer = new PeerCallHandler(_service, link.Peer, _logger, _stop.Token);
-        await new RpcServer(link.Stream, peer, _options.RequestsPerConnectionMax).RunAsync(_stop.Token);
+        await new RpcServer(link.Stream, peer, _options.RequestsPerConnectionMax).RunAsync(_stop.Token).ConfigureAwait(false);
     }
 
     void IPortService.OnFailure(IPEndPoint? remote, Exception exception)

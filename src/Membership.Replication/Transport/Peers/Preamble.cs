@@ -65,12 +65,12 @@ internal static class Preamble
             var nonce = proof is null ? [] : RandomNumberGenerator.GetBytes(PeerProof.NonceBytes);
             try
             {
-                await WriteAsync(stream, protocol, self, self.Founding?.Id ?? 0, nonce, token);
-                var (peer, _, _, founding) = await ReadAsync(stream, [protocol], token);
+                await WriteAsync(stream, protocol, self, self.Founding?.Id ?? 0, nonce, token).ConfigureAwait(false);
+                var (peer, _, _, founding) = await ReadAsync(stream, [protocol], token).ConfigureAwait(false);
                 Check(self, peer);
                 if (expectedReplica is not null && peer.ReplicaId != expectedReplica)
                     throw new PreambleException($"replica {expectedReplica} expected, {peer} found");
-                if (proof is not null) await proof.ConnectAsync(stream, nonce, self, peer, token);
+                if (proof is not null) await proof.ConnectAsync(stream, nonce, self, peer, token).ConfigureAwait(false);
                 self.Founding?.CheckCalled(peer, founding);
                 return peer;
             }
@@ -106,15 +106,15 @@ internal static class Preamble
         time,
         async token =>
         {
-            var (peer, protocol, isProven, founding) = await ReadAsync(stream, protocols, token);
+            var (peer, protocol, isProven, founding) = await ReadAsync(stream, protocols, token).ConfigureAwait(false);
             admit(peer);
             if (isProven && self.Proof is null) throw new PreambleException($"{peer} proves that it has a key, but this replica has none");
             if (!isProven && self.Proof is { IsRequired: true }) throw new PreambleException($"{peer} does not prove that it has the cluster's key");
             var nonce = new byte[isProven ? PeerProof.NonceBytes : 0];
-            await stream.ReadExactlyAsync(nonce, token);
-            await WriteAsync(stream, protocol, self, founding == 0 ? 0 : self.Founding?.Id ?? 0, [], token);
+            await stream.ReadExactlyAsync(nonce, token).ConfigureAwait(false);
+            await WriteAsync(stream, protocol, self, founding == 0 ? 0 : self.Founding?.Id ?? 0, [], token).ConfigureAwait(false);
             Check(self, peer);
-            if (isProven) await self.Proof!.AcceptAsync(stream, nonce, self, peer, token);
+            if (isProven) await self.Proof!.AcceptAsync(stream, nonce, self, peer, token).ConfigureAwait(false);
 
             // The proof comes first, because the call of another founding can stop this replica.
             var link = new PeerLink(stream, peer, protocol);
@@ -135,7 +135,7 @@ internal static class Preamble
         using var limit = new TimeLimit(timeout, time, cancellationToken);
         try
         {
-            return await exchange(limit.Token);
+            return await exchange(limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -163,8 +163,8 @@ internal static class Preamble
         Encoding.ASCII.GetBytes(self.ClusterId + self.ReplicaId, bytes.AsSpan(HeaderLength));
         if (founding != 0) BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(idsEnd), founding);
         nonce.CopyTo(bytes, bytes.Length - nonce.Length);
-        await stream.WriteAsync(bytes, cancellationToken);
-        await stream.FlushAsync(cancellationToken);
+        await stream.WriteAsync(bytes, cancellationToken).ConfigureAwait(false);
+        await stream.FlushAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private static async ValueTask<(PeerIdentity Peer, PreambleProtocol Protocol, bool IsProven, ulong Founding)> ReadAsync(
@@ -172,10 +172,10 @@ internal static class Preamble
     {
         var header = new byte[HeaderLength];
         // Read only the magic first: a program with another protocol may never send a whole header.
-        await stream.ReadExactlyAsync(header.AsMemory(0, Magic.Length), cancellationToken);
+        await stream.ReadExactlyAsync(header.AsMemory(0, Magic.Length), cancellationToken).ConfigureAwait(false);
         if (IsTls(header)) throw new PreambleException("the other end speaks TLS, and this replica runs without it");
         if (!header.AsSpan(0, Magic.Length).SequenceEqual(Magic)) throw new PreambleException("no preamble");
-        await stream.ReadExactlyAsync(header.AsMemory(Magic.Length), cancellationToken);
+        await stream.ReadExactlyAsync(header.AsMemory(Magic.Length), cancellationToken).ConfigureAwait(false);
         if (header[7] != Format) throw new PreambleException($"preamble of format {header[7]}");
         var isProven = (header[8] & WithProof) != 0;
         var protocol = (PreambleProtocol)(header[8] & ~(WithProof | WithFounding));
@@ -183,7 +183,7 @@ internal static class Preamble
         if (header[9] > IdBytesMax || header[10] > IdBytesMax) throw new PreambleException("id too long");
         var hasFounding = (header[8] & WithFounding) != 0;
         var ids = new byte[header[9] + header[10] + (hasFounding ? sizeof(ulong) : 0)];
-        await stream.ReadExactlyAsync(ids, cancellationToken);
+        await stream.ReadExactlyAsync(ids, cancellationToken).ConfigureAwait(false);
         try
         {
             var cluster = Encoding.ASCII.GetString(ids, 0, header[9]);

@@ -11,13 +11,13 @@ internal sealed class PullChain
     /// <summary>Passes a pull to its handler. A pull that asks for no entries is not part of the chain.</summary>
     public async ValueTask<PullAnswer> AnswerAsync(PullRequest request, PeerHandler<PullRequest, PullAnswer> handler, CancellationToken token)
     {
-        if (request.BytesMax == 0) return await handler(request, token);
+        if (request.BytesMax == 0) return await handler(request, token).ConfigureAwait(false);
         var end = new TaskCompletionSource<EntryId?>(TaskCreationOptions.RunContinuationsAsynchronously);
         (request, _lastEnd) = (request with { PreviousEnd = _lastEnd }, end.Task);
         PullAnswer? answer = null;
         try
         {
-            return answer = await handler(request, token);
+            return answer = await handler(request, token).ConfigureAwait(false);
         }
         finally
         {

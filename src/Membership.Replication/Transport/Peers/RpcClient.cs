@@ -44,8 +44,8 @@ internal sealed class RpcClient : IDisposable
         if (_isOver) EndCalls(null);
         var origin = MembershipTelemetry.CurrentActivity;
         _ = _sender.SendAsync((ref w) => RpcMessage.WriteCall(ref w, id, declared, arguments, origin));
-        if (!cancellationToken.CanBeCanceled) return await call.Task;
-        await using (cancellationToken.UnsafeRegister(_ => GiveUp(id, cancellationToken), null)) return await call.Task;
+        if (!cancellationToken.CanBeCanceled) return await call.Task.ConfigureAwait(false);
+        using (cancellationToken.UnsafeRegister(_ => GiveUp(id, cancellationToken), null)) return await call.Task.ConfigureAwait(false);
     }
 
     /// <summary>Sends a call that the other end does not answer.</summary>
@@ -60,7 +60,7 @@ internal sealed class RpcClient : IDisposable
         Exception? problem = null;
         try
         {
-            while (await _messages.ReadAsync() is { } bytes)
+            while (await _messages.ReadAsync().ConfigureAwait(false) is { } bytes)
             {
                 var answer = RpcMessage.Read(bytes);
                 if (answer.Id is { } id && _calls.TryRemove(id, out var call)) call.End(answer);
@@ -73,7 +73,7 @@ internal sealed class RpcClient : IDisposable
 
         _isOver = true;
         EndCalls(problem);
-        await _stream.DisposeAsync();
+        await _stream.DisposeAsync().ConfigureAwait(false);
     }
 
     private void EndCalls(Exception? problem)

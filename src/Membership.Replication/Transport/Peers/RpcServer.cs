@@ -24,13 +24,13 @@ internal sealed class RpcServer(Stream stream, PeerCallHandler peer, int callsMa
         {
             var messages = new MessageReader(stream);
             var room = new SemaphoreSlim(callsMax);
-            while (await messages.ReadAsync(end.Token) is { } bytes)
+            while (await messages.ReadAsync(end.Token).ConfigureAwait(false) is { } bytes)
             {
                 var call = RpcMessage.Read(bytes);
                 if (call.Method is null) throw new InvalidDataException("an answer without a call");
                 if (call.Id is { } id)
                 {
-                    await room.WaitAsync(end.Token);
+                    await room.WaitAsync(end.Token).ConfigureAwait(false);
                     _ = AnswerAsync(id, call, room, end.Token);
                 }
                 else if (call.Method == RpcMessage.Cancel)
@@ -46,7 +46,7 @@ internal sealed class RpcServer(Stream stream, PeerCallHandler peer, int callsMa
         }
         finally
         {
-            await end.CancelAsync();
+            await end.CancelAsync().ConfigureAwait(false);
         }
     }
 
@@ -57,14 +57,14 @@ internal sealed class RpcServer(Stream stream, PeerCallHandler peer, int callsMa
         _cancellable[id] = cancel;
         try
         {
-            var result = await CallAsync(call, cancel.Token);
-            await _sender.SendAsync((ref w) => RpcMessage.WriteResult(ref w, id, result));
+            var result = await CallAsync(call, cancel.Token).ConfigureAwait(false);
+            await _sender.SendAsync((ref w) => RpcMessage.WriteResult(ref w, id, result)).ConfigureAwait(false);
         }
         catch (Exception e)
         {
             // For an unexpected exception, the peer receives only the name of its type.
             var error = e as RpcException ?? new(e.GetType().Name);
-            await _sender.SendAsync((ref w) => RpcMessage.WriteError(ref w, id, error.Code, error.Message));
+            await _sender.SendAsync((ref w) => RpcMessage.WriteError(ref w, id, error.Code, error.Message)).ConfigureAwait(false);
         }
         finally
         {
@@ -76,7 +76,7 @@ internal sealed class RpcServer(Stream stream, PeerCallHandler peer, int callsMa
     private async Task<ValueWriter> CallAsync(RpcMessage call, CancellationToken cancellationToken)
     {
         using var trace = PeerTracing.Begin(call.Trace, call.Method!);
-        return await peer.CallAsync(call.Method!, call.Content, cancellationToken);
+        return await peer.CallAsync(call.Method!, call.Content, cancellationToken).ConfigureAwait(false);
     }
 
     private void Cancel(long id)

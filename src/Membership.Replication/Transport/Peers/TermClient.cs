@@ -39,7 +39,7 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
         {
             // Read this value before the stream, because a successful attempt sets the stream before it completes.
             var isOpening = !_opening.IsCompleted;
-            if (_stream is { } stream) return await GetAsync(stream, answerMax, token);
+            if (_stream is { } stream) return await GetAsync(stream, answerMax, token).ConfigureAwait(false);
             var isPause = _failed is { } failed && time.GetElapsedTime(failed) < _pause;
             if (!isOpening && !isPause && !_stop.IsCancellationRequested) _opening = Task.Run(OpenAsync, CancellationToken.None);
             return null;
@@ -57,19 +57,19 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
     public static async Task AnswerAsync(Stream stream, Func<long> term, CancellationToken token)
     {
         var bytes = new byte[Bytes];
-        while (await stream.ReadAtLeastAsync(bytes, Bytes, throwOnEndOfStream: false, token) == Bytes)
+        while (await stream.ReadAtLeastAsync(bytes, Bytes, throwOnEndOfStream: false, token).ConfigureAwait(false) == Bytes)
         {
             BinaryPrimitives.WriteInt64BigEndian(bytes, term());
-            await stream.WriteAsync(bytes, token);
+            await stream.WriteAsync(bytes, token).ConfigureAwait(false);
         }
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _opening;
-        if (Interlocked.Exchange(ref _stream, null) is { } stream) await stream.DisposeAsync();
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _opening.ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _stream, null) is { } stream) await stream.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
     }
 
@@ -78,15 +78,15 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
         using var end = new TimeLimit(answerMax, time, token);
         try
         {
-            await stream.WriteAsync(_bytes, end.Token);
-            await stream.ReadExactlyAsync(_bytes, end.Token);
+            await stream.WriteAsync(_bytes, end.Token).ConfigureAwait(false);
+            await stream.ReadExactlyAsync(_bytes, end.Token).ConfigureAwait(false);
             _pause = PauseMin;
             return BinaryPrimitives.ReadInt64BigEndian(_bytes);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
         {
             // Close the connection, so that a late answer is not mistaken for the answer to the next question.
-            if (Interlocked.CompareExchange(ref _stream, null, stream) == stream) await stream.DisposeAsync();
+            if (Interlocked.CompareExchange(ref _stream, null, stream) == stream) await stream.DisposeAsync().ConfigureAwait(false);
             if (!token.IsCancellationRequested) Fail();
             return null;
         }
@@ -96,7 +96,7 @@ internal sealed class TermClient(PeerAddress peer, PeerIdentity self, ReplicaTls
     {
         try
         {
-            _stream = (await PeerHandshake.OpenAsync(peer, PreambleProtocol.Term, self, tls, options, time, _stop.Token)).Stream;
+            _stream = (await PeerHandshake.OpenAsync(peer, PreambleProtocol.Term, self, tls, options, time, _stop.Token).ConfigureAwait(false)).Stream;
             _failed = null;
         }
         catch (Exception)

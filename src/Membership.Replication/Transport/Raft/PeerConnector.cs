@@ -35,31 +35,31 @@ internal sealed class PeerConnector<T>(
         while (true)
         {
             var attempt = Join(out var isOwn);
-            var connection = await WaitAsync(attempt, isGone, token);
+            var connection = await WaitAsync(attempt, isGone, token).ConfigureAwait(false);
             if (!Claim(attempt)) continue;
             if (isOwn || !IsStale(attempt, connection)) return connection;
-            await connection.DisposeAsync();
+            await connection.DisposeAsync().ConfigureAwait(false);
         }
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
+        await _stop.CancelAsync().ConfigureAwait(false);
         Attempt? last;
         lock (_sync) last = _attempt;
         if (last is null) return;
         await ((Task)last.Connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (last.Connection.IsCompletedSuccessfully && Claim(last)) await last.Connection.Result.DisposeAsync();
+        if (last.Connection.IsCompletedSuccessfully && Claim(last)) await last.Connection.Result.DisposeAsync().ConfigureAwait(false);
     }
 
     private async Task<T> WaitAsync(Attempt attempt, bool isGone, CancellationToken token)
     {
-        if (!isGone) return await attempt.Connection.WaitAsync(token);
+        if (!isGone) return await attempt.Connection.WaitAsync(token).ConfigureAwait(false);
         var left = patience() - time.GetElapsedTime(attempt.Begun);
         try
         {
-            return await attempt.Connection.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, time, token);
+            return await attempt.Connection.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, time, token).ConfigureAwait(false);
         }
         catch (TimeoutException e)
         {
@@ -101,7 +101,7 @@ internal sealed class PeerConnector<T>(
         using var limited = new TimeLimit(limit(), time, _stop.Token);
         try
         {
-            return await connect(limited.Token);
+            return await connect(limited.Token).ConfigureAwait(false);
         }
         catch (Exception e)
         {

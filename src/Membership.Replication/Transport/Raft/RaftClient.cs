@@ -41,10 +41,10 @@ internal sealed class RaftClient : IAsyncDisposable
             // If the link has lost the first packet, the next election opens a new connection, which sends a new packet at once. With a longer limit, that
             // election would wait until the operating system repeats the lost packet.
             using var limit = new TimeLimit(requestTimeout(), time, token);
-            var connection = await network.ConnectAsync(to, limit.Token);
+            var connection = await network.ConnectAsync(to, limit.Token).ConfigureAwait(false);
             try
             {
-                return await handshake.ConnectAsync(connection, to, token);
+                return await handshake.ConnectAsync(connection, to, token).ConfigureAwait(false);
             }
             catch (Exception e)
             {
@@ -100,8 +100,8 @@ internal sealed class RaftClient : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _isDisposed = true;
-        await CloseAsync();
-        await _connector.DisposeAsync();
+        await CloseAsync().ConfigureAwait(false);
+        await _connector.DisposeAsync().ConfigureAwait(false);
     }
 
     private ValueTask CloseAsync() => Interlocked.Exchange(ref _connection, null)?.DisposeAsync() ?? default;

@@ -39,7 +39,7 @@ internal sealed class RaftHandshake(PeerIdentity self, ReplicaTls? tls, Func<End
     public async Task<RaftConnection> ConnectAsync(INetworkConnection connection, EndPoint to, CancellationToken token)
     {
         var expected = replicaAt(to) ?? throw new PreambleException($"the options do not say which replica is at {to}");
-        var link = await PeerHandshake.ConnectAsync(connection.OpenStream(), PreambleProtocol.Raft, self, expected, tls, Limit, time, token);
+        var link = await PeerHandshake.ConnectAsync(connection.OpenStream(), PreambleProtocol.Raft, self, expected, tls, Limit, time, token).ConfigureAwait(false);
         return new(connection, link);
     }
 }

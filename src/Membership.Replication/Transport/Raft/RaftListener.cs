@@ -42,8 +42,9 @@ internal sealed class RaftListener : IPortService, IAsyncDisposable
     public async Task ServeAsync(INetworkConnection connection, PeerLink link)
     {
         if (_stop.IsCancellationRequested || !IsAccepted(connection, link.Peer)) return;
-        await using var verified = new RaftConnection(connection, link);
-        await _serve(verified, _stop.Token);
+        var verified = new RaftConnection(connection, link);
+        await using var disposal = verified.ConfigureAwait(false);
+        await _serve(verified, _stop.Token).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -57,15 +58,15 @@ internal sealed class RaftListener : IPortService, IAsyncDisposable
     /// <summary>Stops listening, and ends all connections. The method can be called several times.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
+        await _stop.CancelAsync().ConfigureAwait(false);
         _listener?.Dispose();
     }
 
     /// <summary>Stops as <see cref="DisposeAsync"/> does, and then waits for the requests that are being answered.</summary>
     public async ValueTask DrainAsync()
     {
-        await DisposeAsync();
-        await _accepting;
+        await DisposeAsync().ConfigureAwait(false);
+        await _accepting.ConfigureAwait(false);
     }
 
     private bool IsAccepted(INetworkConnection connection, PeerIdentity caller)
