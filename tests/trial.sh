@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs the server and the tool from packages, outside the checkout, and runs the README's commands for a trial. The trial uses fixed ports, so it gets a
-# network of its own. Usage: tests/trial.sh FOLDER-OF-PACKAGES
+# Installs the server and the tool from packages, outside the checkout, and runs the README's commands for a trial, and then the drill. The trial uses fixed
+# ports, so it gets a network of its own. Usage: tests/trial.sh FOLDER-OF-PACKAGES
 set -eu -o pipefail
 
 if [ -z "${OWN_NAMESPACES:-}" ]; then
@@ -38,3 +38,6 @@ kill $! && wait $!
 start
 membership member list ops | grep -q owner
 echo "The trial works."
+
+kill $! && wait $!
+"$(dirname "$readme")/tests/drill.sh" "$(command -v membership-server)" "$(command -v membership)"
