@@ -37,6 +37,7 @@ internal static class RecoverCommand
                 progress => Recovery.RunAsync(folder, cluster, context.Get(Replicas), NewClusterOptions.RestoreOptionsOf(context), progress, context.Cancel));
             context.Show(FieldsOf(recovered.Survivor)
                 .With(NewClusterOptions.FieldsOf(recovered.Founded))
+                .With(RestoreAdvice.Of(recovered.Survivor?.Replay.State, recovered.Founded.Cluster))
                 .With(new() { { "next", NextSteps(recovered.Founded) } }));
         }
         catch (ArgumentException e)
@@ -99,7 +100,7 @@ internal static class RecoverCommand
             ];
         }
 
-        var secret = cluster.SecretId is null ? "" : " --secret-file FILE";
+        var secret = cluster.SecretId is null ? "" : $" --secret-file FILE{(RestoreAdvice.HasOtherSecret(founded.State, cluster) ? " --new-secret" : "")}";
         return
         [
             .. others.Select(other => $"membership snapshot restore {founded.Snapshot} --data FOLDER-OF-{other} --cluster-id {cluster.ClusterId} "

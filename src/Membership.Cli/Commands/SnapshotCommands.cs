@@ -133,7 +133,7 @@ internal static class SnapshotCommands
             var restored = await context.Terminal.WithProgressAsync("restoring", _ => Restore.IntoAsync(backup, folder, cluster, options, context.Cancel));
             if (NeededSecret.Of(backup.State) is { Tokens: > 0 } secret && !options.IsSecretNew && (secret.IdStart is null || cluster.SecretId is null))
                 context.Terminal.WriteError("warning: the secret was not checked, try a join token of a network after the start");
-            context.Show(NewClusterOptions.FieldsOf(restored));
+            context.Show(NewClusterOptions.FieldsOf(restored).With(RestoreAdvice.Of(backup.State, cluster)));
         }
         catch (ArgumentException e)
         {

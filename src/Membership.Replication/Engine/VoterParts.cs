@@ -58,7 +58,9 @@ internal sealed class VoterParts : IRoleParts
     public bool IsWaiting => !_cluster.IsVoter && _firstVote.Silent is null;
 
     /// <inheritdoc/>
-    public MissingVote? MissingVote => _cluster.IsVoter ? null : _firstVote.Silent is { } silent ? MissingVote.WaitsForOthers(silent) : Moved ?? MissingVote.ToBeAdded;
+    public MissingVote? MissingVote => _cluster.IsVoter ? null
+        : _firstVote.Obstacle is { } obstacle ? new(MissingVote.RefusesToFound, obstacle)
+        : _firstVote.Silent is { } silent ? MissingVote.WaitsForOthers(silent) : Moved ?? MissingVote.ToBeAdded;
 
     /// <inheritdoc/>
     public TimeSpan? StateAge => null;

@@ -30,9 +30,13 @@ internal sealed class JointBootstrap(
     private readonly HashSet<string> _others = [.. options.Replicas.Select(replica => replica.Id).Where(id => id != options.ReplicaId)];
     private readonly HashSet<string> _withOtherSecret = [];
     private volatile string? _silent;
+    private volatile bool _isBesideCluster;
 
     /// <summary>The ids of the replicas that must answer before this one can found the cluster; null when this replica does not wait for answers.</summary>
     public string? Silent => _silent;
+
+    /// <summary>The reason why this replica keeps all first replicas from founding the cluster; null when it does not, or when the cluster exists.</summary>
+    public string? Obstacle => cluster.Members.Count == 0 && !_isBesideCluster ? options.FoundingObstacle : null;
 
     /// <summary>Asks the others until this replica has a vote or the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -43,10 +47,11 @@ internal sealed class JointBootstrap(
         var logged = "";
         while (!cluster.IsVoter && !await TryAsync(stop).ConfigureAwait(false))
         {
-            if (quiet.IsCancellationRequested && _silent is { } silent && silent != logged)
+            if (quiet.IsCancellationRequested && (Obstacle ?? _silent) is { } reason && reason != logged)
             {
-                logger.WaitsToFound(silent);
-                logged = silent;
+                if (Obstacle is null) logger.WaitsToFound(reason);
+                else logger.RefusesToFound(reason);
+                logged = reason;
             }
             await time.PauseAsync(_silent is null ? PauseBesideCluster : Pause, stop).ConfigureAwait(false);
         }
@@ -67,16 +72,17 @@ internal sealed class JointBootstrap(
         var blank = statuses.Where(CanFound).ToArray();
 
         // The answers come from different moments, and a cluster may have begun between them. So all replicas must give the same answer again.
-        var isAgreed = blank.Length == _others.Count && !hasPast() && (await AskAsync(stop).ConfigureAwait(false)).Count(IsBlankStill) == blank.Length;
+        var isAgreed = options.FoundingObstacle is null && blank.Length == _others.Count && !hasPast()
+            && (await AskAsync(stop).ConfigureAwait(false)).Count(IsBlankStill) == blank.Length;
         if (isAgreed)
         {
             var first = options.Replicas.Select(replica => new KnownReplica(replica, 0).ToText()).ToArray();
             return await FoundAsync([.. blank.Select(status => status.Incarnation)], first, 0, stop).ConfigureAwait(false);
         }
 
-        var isBesideCluster = statuses.Any(status => status is { IsClosed: false, IsReader: false } && !IsBlank(status));
-        if (isBesideCluster && _silent is not null) logger.FolderEmpty();
-        _silent = isBesideCluster ? null : Describe(_others.Except(blank.Select(status => status.ReplicaId)));
+        _isBesideCluster = statuses.Any(status => status is { IsClosed: false, IsReader: false } && !IsBlank(status));
+        if (_isBesideCluster && _silent is not null) logger.FolderEmpty();
+        _silent = _isBesideCluster ? null : Describe(_others.Except(blank.Select(status => status.ReplicaId)));
         return false;
 
         bool IsBlankStill(PeerStatus again) => CanFound(again) && blank.Any(status => status.Incarnation == again.Incarnation);
@@ -96,7 +102,8 @@ internal sealed class JointBootstrap(
     }
 
     private bool CanFound(PeerStatus status) =>
-        !status.IsReader && IsBlank(status) && HasOurSecret(status) && VoterCounts.AreSafe(options.Replicas.Count, status.NewestStateVersion);
+        status is { IsReader: false, MissingVote: not MissingVote.RefusesToFound } && IsBlank(status) && HasOurSecret(status)
+        && VoterCounts.AreSafe(options.Replicas.Count, status.NewestStateVersion);
 
     // True when the folder of that replica has never been used: it contains no term, no entry and no configuration.
     private static bool IsBlank(PeerStatus status) => status is { IsClosed: false, Fault: null, Term: 0, LastIndex: 0, Revision: 0, ConfigurationIndex: 0 };

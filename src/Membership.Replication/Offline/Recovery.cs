@@ -65,7 +65,10 @@ public static class Recovery
             var cluster = new NewCluster(clusterId, survivor.ReplicaId, replicas ?? [AddressOf(survivor)], survivor.SecretId);
             var term = Math.Max(survivor.Log.Term, survivor.Replay.State.AppliedTerm);
             var aside = string.Create(CultureInfo.InvariantCulture, $"{FormerPrefix}{replica.Incarnation:x16}");
-            var founded = await SeededDataFolder.InstallAsync(layout, options.Prepare(survivor.Replay.State, cluster), term, cluster, aside, token).ConfigureAwait(false);
+
+            // The replica keeps its secret. Tokens of a former secret were given up earlier.
+            var state = (options with { IsSecretNew = true }).Prepare(survivor.Replay.State, cluster);
+            var founded = await SeededDataFolder.InstallAsync(layout, state, term, cluster, aside, token).ConfigureAwait(false);
             return new RecoveredFolder(survivor, founded);
         });
     }

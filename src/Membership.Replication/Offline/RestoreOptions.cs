@@ -23,6 +23,12 @@ public sealed record RestoreOptions
     /// <summary>True to accept a secret other than that of the state. All join tokens and admin tokens of networks then become invalid.</summary>
     public bool IsSecretNew { get; init; }
 
+    /// <summary>
+    /// Returns true when the state lacks no change of a lost cluster. An imported state comes from no request. A recovery has already dealt with the loss when
+    /// its other replicas are restored.
+    /// </summary>
+    internal static bool IsComplete(MembershipState state, string newClusterId) => state.ClusterId == newClusterId || state is { AppliedIndex: 1, Counts.Sessions: 0 };
+
     /// <summary>Checks the secret, and returns the state with which the new cluster starts.</summary>
     /// <exception cref="OfflineException">The tokens of the state need another secret.</exception>
     internal MembershipState Prepare(MembershipState state, NewCluster cluster)
@@ -30,8 +36,7 @@ public sealed record RestoreOptions
         if (!IsSecretNew && cluster.SecretId is { } given && NeededSecret.Of(state) is { IdStart: { } needed } secret && !secret.Accepts(given))
             throw new OfflineException(OfflineProblem.OtherSecret, $"The tokens of the state need the secret {needed}…, but the new cluster has {given}.");
 
-        // A recovery has skipped the ids already when its other replicas are restored. An imported state comes from no request, and lacks no change.
-        var isComplete = state.ClusterId == cluster.ClusterId || state is { AppliedIndex: 1, Counts.Sessions: 0 };
+        var isComplete = IsComplete(state, cluster.ClusterId);
         return state.WithSkippedIds(SkippedNodeIds ?? (isComplete ? 0 : UsuallySkippedNodeIds), SkippedNetworkIds ?? (isComplete ? default : UsuallySkippedNetworkIds));
     }
 }

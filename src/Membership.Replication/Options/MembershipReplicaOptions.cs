@@ -195,6 +195,9 @@ public sealed class MembershipReplicaOptions
     /// </summary>
     internal int? FoundingPauseMs { get; set; }
 
+    /// <summary>The reason why the replica must not found a cluster despite <see cref="Bootstrap"/>, with the remedy; null when it may.</summary>
+    internal string? FoundingObstacle { get; set; }
+
     /// <summary><see cref="FoundingPauseMs"/> as a time span.</summary>
     internal TimeSpan FoundingPause => TimeSpan.FromMilliseconds(FoundingPauseMs ?? ElectionTimeoutMaxMs);
 

@@ -310,6 +310,11 @@ internal static partial class ReplicaLog
     [LoggerMessage(190, LogLevel.Information, "Waiting to create the cluster until these replicas report an empty data folder: {Replicas}.")]
     public static partial void WaitsToFound(this ILogger logger, string replicas);
 
+    /// <summary>The data folder is empty, but the server has found backups of its cluster.</summary>
+    [OperatorAction("Restore a backup, or move the backups away.")]
+    [LoggerMessage(195, LogLevel.Error, "The data folder is empty. {Reason}")]
+    public static partial void RefusesToFound(this ILogger logger, string reason);
+
     /// <summary>The cluster exists, and this replica has a vote in it.</summary>
     [LoggerMessage(191, LogLevel.Information, "Created the cluster with {Replicas}.")]
     public static partial void Founded(this ILogger logger, string replicas);

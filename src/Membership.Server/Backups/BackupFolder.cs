@@ -1,5 +1,6 @@
 using System.Globalization;
 using Membership.Replication.Offline;
+using Membership.Snapshots;
 using Membership.State;
 
 namespace Membership.Server.Backups;
@@ -30,13 +31,45 @@ internal sealed record BackupFolder(string Path, string ClusterId, string Replic
         return Backup.Write(state, System.IO.Path.Combine(Path, $"{Prefix}{now.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}{Extension}"));
     }
 
-    /// <summary>Deletes all but the newest backups, and unfinished files of a program that ended during a backup.</summary>
+    /// <summary>
+    /// Deletes the oldest backups that the saved state has superseded, and unfinished files of a program that ended during a backup. A backup of another
+    /// founding or of a later revision may be the only copy of its data, so it stays.
+    /// </summary>
+    /// <param name="kept">The number of superseded backups to keep, including the saved one.</param>
+    /// <param name="saved">The state of the newest backup.</param>
+    /// <param name="now">The time.</param>
+    /// <returns>The files that stay because the state has not superseded them.</returns>
     /// <exception cref="IOException">A file cannot be deleted.</exception>
     /// <exception cref="UnauthorizedAccessException">The program may not delete a file.</exception>
-    public void Prune(int kept, DateTimeOffset now)
+    public IReadOnlyList<string> Prune(int kept, MembershipState saved, DateTimeOffset now)
     {
-        foreach (var (file, _) in Find(now).Skip(kept)) File.Delete(file);
+        var backups = Find(now).Select(backup => (backup.File, Origin: OriginOf(backup.File))).ToLookup(backup => backup.Origin?.Precedes(saved) is true);
+        foreach (var (file, _) in backups[true].OrderByDescending(backup => backup.Origin!.Header.Revision).Skip(kept)) File.Delete(file);
         foreach (var file in Directory.GetFiles(Path, $"{Prefix}*{Extension}.*.tmp")) File.Delete(file);
+        return [.. backups[false].Select(backup => backup.File)];
+    }
+
+    /// <summary>Returns the backup with the highest revision from any replica of the cluster; null when no backup has data.</summary>
+    public string? FindWithData() => !Directory.Exists(Path) ? null : (
+        from file in Directory.GetFiles(Path, $"{ClusterId}.*{Extension}")
+        let revision = OriginOf(file)?.Header.Revision
+        where revision > 0
+        orderby revision descending, file descending
+        select file).FirstOrDefault();
+
+    // Returns null for a file that this program cannot read.
+    private static Origin? OriginOf(string file)
+    {
+        try
+        {
+            using var stream = File.OpenRead(file);
+            var (header, founding) = SnapshotReader.ReadOrigin(stream);
+            return new(header, founding);
+        }
+        catch (Exception e) when (e is SnapshotFormatException or UnsupportedFormatException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
     }
 
     // Returns the newest backup first. Backups with a future time, from a clock that was ahead, count as the oldest.
@@ -52,4 +85,12 @@ internal sealed record BackupFolder(string Path, string ClusterId, string Replic
 
     private DateTimeOffset? TakenAt(string name) => DateTimeOffset.TryParseExact(
         name[Prefix.Length..^Extension.Length], Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) ? at : null;
+
+    private sealed record Origin(SnapshotHeader Header, ulong FoundingId)
+    {
+        // A cluster can save a backup in the moment before it gets its founding id.
+        private bool IsBeforeFounding => Header.Revision == 0 || (FoundingId == 0 && Header.StateVersion >= MembershipState.FoundingIdSinceVersion);
+
+        public bool Precedes(MembershipState state) => Header.Revision <= state.Revision && (FoundingId == state.FoundingId || IsBeforeFounding);
+    }
 }

@@ -31,6 +31,15 @@ internal sealed record BackupPlan(string Folder, TimeSpan Every, int Kept)
     {
         services.AddSingleton(this);
         services.AddHostedService<BackupService>();
+        services.PostConfigure<MembershipReplicaOptions>(ForbidEmptyFounding);
+    }
+
+    // Backups of the cluster show that an empty data folder was lost, and is not new.
+    private void ForbidEmptyFounding(MembershipReplicaOptions options)
+    {
+        if (!options.Bootstrap || new BackupFolder(Folder, options.ClusterId, options.ReplicaId).FindWithData() is not { } file) return;
+        options.FoundingObstacle = $"No empty cluster '{options.ClusterId}' is founded beside its backup {file}. Restore the backup with "
+            + "'membership snapshot restore'. To begin with an empty cluster, move the backups away, and start the replica again.";
     }
 
     private static TimeSpan ReadTime(string text)

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Membership.Replication;
 using Membership.Replication.Telemetry;
+using Membership.State;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -31,6 +32,7 @@ internal sealed class BackupService : BackgroundService
     private readonly Counter<int> _failures;
     private readonly DateTimeOffset _since;
     private DateTimeOffset? _newestAt;
+    private int _othersLogged;
 
     public BackupService(
         BackupPlan plan, IOptions<MembershipReplicaOptions> options, MembershipReplica replica, ILoggerFactory loggers, TimeProvider? time = null)
@@ -73,7 +75,7 @@ internal sealed class BackupService : BackgroundService
             var backup = _folder.Save(await _replica.ReadAsync(token), _time.GetUtcNow());
             _newestAt = _folder.NewestAt(_time.GetUtcNow());
             _logger.LogInformation("Saved the backup {File}: revision {Revision}, {Bytes} bytes.", backup.Path, backup.Header.Revision, backup.Bytes);
-            Prune();
+            Prune(backup.State);
             return Shorter(_plan.Every, WaitMax);
         }
         catch (Exception e) when (e is not OperationCanceledException || !token.IsCancellationRequested)
@@ -85,11 +87,19 @@ internal sealed class BackupService : BackgroundService
         }
     }
 
-    private void Prune()
+    private void Prune(MembershipState saved)
     {
         try
         {
-            _folder.Prune(_plan.Kept, _time.GetUtcNow());
+            var others = _folder.Prune(_plan.Kept, saved, _time.GetUtcNow());
+            if (others.Count > _othersLogged)
+            {
+                _logger.LogWarning(
+                    "{Count} backups such as {File} are from another founding or a later revision, or are unreadable. They stay until you delete them.",
+                    others.Count, others[0]);
+            }
+
+            _othersLogged = others.Count;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

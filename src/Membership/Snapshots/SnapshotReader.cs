@@ -48,6 +48,25 @@ public static class SnapshotReader
         return ReadHeader(blocks, Limits.Production);
     }
 
+    /// <summary>Reads only the header and the <see cref="MembershipState.FoundingId"/>, which together tell the history that a snapshot belongs to.</summary>
+    /// <inheritdoc cref="ReadHeader(Stream)" path="/exception"/>
+    public static (SnapshotHeader Header, ulong FoundingId) ReadOrigin(Stream input)
+    {
+        ArgumentNullException.ThrowIfNull(input);
+        using var blocks = new SnapshotBlockReader(input);
+        var header = ReadHeader(blocks, Limits.Production);
+        try
+        {
+            var r = new FieldReader(blocks.TryReadBlock(out var records) ? records : default);
+            if (r.End || (RecordKind)r.ReadByte() != RecordKind.Header) throw new FormatViolationException("no state header");
+            return (header, RecordFormat.ReadHeader(ref r).FoundingId);
+        }
+        catch (FormatViolationException e)
+        {
+            throw new SnapshotFormatException($"record 1: {e.Message}", blocks.BlockOffset);
+        }
+    }
+
     private static SnapshotHeader ReadHeader(SnapshotBlockReader blocks, Limits limits)
     {
         blocks.ReadMagic();

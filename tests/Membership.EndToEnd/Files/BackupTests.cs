@@ -16,6 +16,7 @@ public sealed class BackupTests(RunningCluster cluster)
     {
         var (network, _) = await cluster.CreateAsync(JoinRule.Token, "sesame");
         var node = await cluster.RegisterAsync();
+        var key = (await cluster.RunAsync($"join-key create {network}")).Value("key_id");
         var file = cluster.NewPath();
         var saved = (await cluster.RunAsync($"snapshot save {file} -o json")).Document();
         await using var replicas = new OwnReplicas("a", "b", "c");
@@ -24,6 +25,9 @@ public sealed class BackupTests(RunningCluster cluster)
         Assert.Equal($"{saved.GetProperty("revision")}", first.Value("revision"));
         var second = (await RestoreAsync("b", "new", "-o", "json")).Document();
         Assert.Equal(first.Value("digest"), second.GetProperty("digest").GetString());
+        Assert.Contains($"join-key revoke {network} {key}'", $"{second.GetProperty("revived")}", StringComparison.Ordinal);
+        Assert.Contains("kicked", first.Output, StringComparison.Ordinal);
+        Assert.Contains($"issuer new instead of {RunningCluster.ClusterId}", $"{second.GetProperty("peers")}", StringComparison.Ordinal);
         (await RestoreAsync("b", "new")).Failed(ExitCode.FileFailed, "folder_not_empty");
         (await RestoreAsync("c", RunningCluster.ClusterId)).Failed(ExitCode.NotConfirmed, "not_confirmed");
         (await RestoreAsync("c", "NOT AN ID")).Failed(ExitCode.WrongArgument, "wrong_argument");
@@ -51,5 +55,21 @@ public sealed class BackupTests(RunningCluster cluster)
             "snapshot", "restore", file, "--data", replicas.DataOf(id), "--cluster-id", into, "--replica-id", id, "--replicas", replicas.ListOf(replicas.Ids),
             "--secret-file", replicas.SecretFile, .. more,
         ]);
+    }
+
+    [Fact]
+    public async Task Recovery_does_not_ask_for_a_secret_that_was_given_up()
+    {
+        var (network, _) = await cluster.CreateAsync(JoinRule.Token, "sesame");
+        (await cluster.RunAsync($"join-key create {network}")).Succeeded();
+        var file = cluster.NewPath();
+        (await cluster.RunAsync($"snapshot save {file}")).Succeeded();
+        await using var replicas = new OwnReplicas("a");
+        var restored = await Tool.RunAsync(
+            "snapshot", "restore", file, "--data", replicas.DataOf("a"), "--cluster-id", "second", "--replica-id", "a", "--replicas", replicas.ListOf("a"),
+            "--secret-file", replicas.SecretFile, "--new-secret");
+        Assert.DoesNotContain("join-key revoke", restored.Succeeded().Output, StringComparison.Ordinal);
+        var recovered = await Tool.RunAsync("recover", "--force-new-cluster", "--data", replicas.DataOf("a"), "--cluster-id", "third", "--yes", "-o", "json");
+        Assert.Contains("issuer third instead of second", $"{recovered.Document().GetProperty("peers")}", StringComparison.Ordinal);
     }
 }

@@ -1,6 +1,10 @@
 using Membership.EndToEnd.Infrastructure;
+using Membership.Protocol.Signing;
+using Membership.Replication;
+using Membership.Replication.Offline;
 using Membership.Server.Backups;
 using Membership.Server.Settings;
+using Membership.State;
 using Microsoft.Extensions.Configuration;
 using Xunit;
 
@@ -50,20 +54,63 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public void Backups_from_the_future_are_deleted_first()
+    public async Task Retention_deletes_only_superseded_backups()
     {
-        var folder = Directory.CreateTempSubdirectory("membership-backups-");
-        try
+        await using var own = new OwnReplicas("a");
+        await using var other = new OwnReplicas("a");
+        var (first, foreign) = (await GrowAsync(own), await GrowAsync(other));
+        var (second, third) = (await GrowAsync(own), await GrowAsync(own));
+        var backups = new BackupFolder(Path.Combine(own.Folder, "backups"), "ops", "a");
+
+        // A clock was ahead for 2099, and behind for 2002.
+        foreach (var (year, state) in new[] { (2000, foreign), (2001, third), (2002, second), (2010, first), (2020, second), (2099, second) })
+            backups.Save(state, At(year));
+        File.WriteAllText(Path.Combine(backups.Path, "ops.a.19990101T000000Z.snapshot"), "a later format");
+        Assert.Equal(["2001", "2000", "1999"], backups.Prune(kept: 2, second, At(2026)).Select(YearOf));
+        Assert.Equal(["1999", "2000", "2001", "2002", "2020"], Directory.GetFiles(backups.Path).Select(YearOf).Order());
+        Assert.Equal(At(2020), backups.NewestAt(At(2026)));
+
+        static DateTimeOffset At(int year) => new(year, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        static string YearOf(string file) => Path.GetFileName(file)[6..10];
+    }
+
+    [Fact]
+    public async Task No_empty_cluster_is_founded_beside_its_backups()
+    {
+        await using var lost = new OwnReplicas("a");
+        var folder = Path.Combine(lost.Folder, "backups");
+        new BackupFolder(folder, "ops", "a").Save(await GrowAsync(lost), DateTimeOffset.UtcNow);
+        await lost.StopAllAsync();
+        await using var alone = new HostedReplica(
+            ["--id", "a", "--cluster", "ops", "--replicas", lost.ListOf("a"), "--data", lost.DataOf("empty"), "--bootstrap", "--backups", folder]);
+        Assert.Equal(ReplicaExitCode.NeedsOperator, await alone.Exit.WaitAsync(Wait.Limit));
+    }
+
+    [Trait("Category", "Slow")]
+    [Fact]
+    public async Task One_replica_beside_backups_keeps_the_others_from_founding_but_can_be_added()
+    {
+        await using var replicas = new OwnReplicas("a", "b", "c");
+        replicas.StartAll("ops", "--bootstrap");
+        var folder = Path.Combine(replicas.Folder, "backups");
+        new BackupFolder(folder, "ops", "b").Save(await GrowAsync(replicas), DateTimeOffset.UtcNow);
+        await LoseAsync("a");
+        await Tool.RunUntilOkAsync(() => replicas.RunAsync("cluster", "replace", "a"));
+        await replicas.AgreeAsync();
+
+        await LoseAsync("a", "b", "c");
+        await replicas.LoggedAsync("a", "No empty cluster 'ops' is founded beside its backup");
+        await replicas.LoggedAsync("b", "report an empty data folder: a.");
+        await replicas.LoggedAsync("c", "report an empty data folder: a.");
+
+        async Task LoseAsync(params string[] ids)
         {
-            foreach (var year in new[] { 2019, 2020, 2099 }) File.WriteAllText(Path.Combine(folder.FullName, $"ops.a.{year}0101T000000Z.snapshot"), "");
-            var (backups, now) = (new BackupFolder(folder.FullName, "ops", "a"), new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
-            backups.Prune(kept: 1, now);
-            Assert.Equal("ops.a.20200101T000000Z.snapshot", Assert.Single(folder.GetFiles()).Name);
-            Assert.Equal(2020, backups.NewestAt(now)?.Year);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
+            await replicas.StopAsync(ids);
+            foreach (var id in ids)
+            {
+                Directory.Delete(replicas.DataOf(id), recursive: true);
+                replicas.Start(id, "ops", replicas.Ids, id == "a" ? ["--bootstrap", "--backups", folder] : ["--bootstrap"]);
+            }
         }
     }
 
@@ -87,5 +134,17 @@ public sealed class BackupTests
     {
         var settings = ReplicaSettings.Collect(["--backups", "/srv/backups"], new ConfigurationBuilder().Build());
         Assert.Equal(new(Path.GetFullPath("/srv/backups"), TimeSpan.FromHours(6), 28), BackupPlan.Make(settings));
+    }
+
+    // Registers a node, and returns the state. A single replica is started first, unless it has run.
+    private static async Task<MembershipState> GrowAsync(OwnReplicas replicas)
+    {
+        if (replicas.Ids.Count() == 1 && !Directory.Exists(replicas.DataOf("a"))) replicas.StartAll("ops", "--bootstrap");
+        await replicas.AgreeAsync();
+        using var key = NodeKey.Create(new byte[NodeKey.SeedBytes]);
+        (await replicas.RunAsync("node", "register", "--public-key", $"{key.PublicKey}")).Succeeded();
+        var file = Path.Combine(replicas.Folder, "saved");
+        (await replicas.RunAsync("snapshot", "save", file, "--yes")).Succeeded();
+        return Backup.Read(file).State;
     }
 }

@@ -197,6 +197,9 @@ internal sealed record PeerStatus
 /// <param name="Message">The reason, and what to do.</param>
 internal sealed record MissingVote(string? Code, string Message)
 {
+    /// <summary>The code of a first replica that must not found an empty cluster. The other first replicas then wait, too.</summary>
+    public const string RefusesToFound = "refuses_to_found";
+
     /// <summary>The replica must be added to the cluster. This is the usual reason.</summary>
     public static MissingVote ToBeAdded { get; } = new(
         null, "The replica has no vote: if the cluster has an earlier replica with this id, remove that one, then add it to the cluster.");
