@@ -42,6 +42,11 @@ internal static class AuditCommands
 
     private static async Task ShowAsync(CommandContext context, RegistryConnection registry)
     {
+        if (context.Format == OutputFormat.Table)
+        {
+            foreach (var time in AuditOptions.DescribeTimes(context)) context.Terminal.WriteError($"note: {time}");
+        }
+
         await WarnOfTruncationAsync(context, registry);
         var records = registry.Client.EnumerateAuditAsync(AuditOptions.FilterOf(context), registry.ReadOptions, context.Cancel)
             .Where(record => AuditOptions.Selects(context, record));

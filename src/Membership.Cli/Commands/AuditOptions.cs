@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Globalization;
 using Membership.Audit;
 using Membership.Cli.Connections;
 using Membership.Cli.Infrastructure;
+using Membership.Cli.Output;
 using Membership.Queries;
 
 namespace Membership.Cli.Commands;
@@ -31,6 +31,13 @@ internal static class AuditOptions
     public static AuditFilter FilterOf(CommandContext context) =>
         new() { Network = context.Get(Network), Node = context.Get(About), Action = context.Get(Action), FromRevision = context.Get(From) };
 
+    /// <summary>Returns the instants of the options <c>--since</c> and <c>--until</c>, as far as they are set.</summary>
+    public static IEnumerable<string> DescribeTimes(CommandContext context) =>
+        from option in new[] { Since, Until }
+        let time = context.Get(option)
+        where time is not null
+        select $"{option.Name} is {Timestamp.OfMilliseconds(time.Value)}";
+
     /// <summary>Applies the options that the replicas do not know.</summary>
     public static bool Selects(CommandContext context, AuditEntry record) =>
         (context.Get(ActorName) is not { } actor || record.Actor == actor)
@@ -47,12 +54,6 @@ internal static class AuditOptions
     {
         Description = description,
         HelpName = "TIME",
-        CustomParser = Parsing.Of<DateTimeOffset?>(ParseTime, "a time such as 2026-07-01, 2026-07-01T12:00:00Z, or 2h for two hours ago"),
+        CustomParser = Parsing.OfTime(Parsing.Moment, "a time such as 2026-07-01, 2026-07-01T12:00:00Z, or 2h for two hours ago"),
     };
-
-    private static DateTimeOffset? ParseTime(string word)
-    {
-        if (Parsing.Duration(word) is { } ago) return DateTimeOffset.UtcNow - ago;
-        return DateTimeOffset.TryParse(word, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
-    }
 }

@@ -18,7 +18,7 @@ internal static class ExpiryCommands
     private static readonly Argument<TimeSpan> Lifetime = new("LIFETIME")
     {
         Description = LifetimeForms,
-        CustomParser = Parsing.Of<TimeSpan>(word => word == "off" ? TimeSpan.Zero : Parsing.Lifetime(word), LifetimeForms),
+        CustomParser = result => Parsing.OfTime(ReadLifetime, LifetimeForms)(result) ?? default,
     };
 
     public static IEnumerable<ToolCommand> All =>
@@ -39,6 +39,8 @@ internal static class ExpiryCommands
             "node renew", "Keeps an ephemeral node for another lifetime. For the node itself and registry admins.", [Node],
             (context, registry) => context.ShowAsync(registry.Client.RenewNodeAsync(context.Get(Node), context.Cancel), ToFields)),
     ];
+
+    private static TimeSpan? ReadLifetime(string word) => word.Equals("off", StringComparison.OrdinalIgnoreCase) ? TimeSpan.Zero : Parsing.Lifetime(word);
 
     private static async Task SetMemberExpiryAsync(CommandContext context, RegistryConnection registry)
     {

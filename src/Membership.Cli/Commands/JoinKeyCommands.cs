@@ -26,7 +26,7 @@ internal static class JoinKeyCommands
     {
         Description = $"the end of the key: {Arguments.ExpiryForms} (default)",
         HelpName = "END",
-        CustomParser = Parsing.Of<Expiry?>(word => Parsing.Expiry(word), Arguments.ExpiryForms),
+        CustomParser = Parsing.OfTime(Parsing.Expiry, Arguments.ExpiryForms),
     };
 
     private static readonly Option<uint?> Uses = new("--uses")
@@ -40,7 +40,7 @@ internal static class JoinKeyCommands
     {
         Description = "each new membership ends after this time, such as 8h or 30d",
         HelpName = "TIME",
-        CustomParser = Parsing.Of<TimeSpan?>(word => Parsing.Lifetime(word), "a time such as 8h or 30d"),
+        CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 8h or 30d"),
     };
 
     public static IEnumerable<ToolCommand> All =>

@@ -124,7 +124,7 @@ internal static class MemberCommands
                 { "joined_at", Timestamp.OfSeconds(member.JoinedAt) },
                 { "expires_at", Timestamp.OfEnd(member.ExpiresAt) },
             });
-        string[] columns = ["node_id", "address", "role", "member_tags", "task_exec", "joined_at"];
+        string[] columns = ["node_id", "address", "role", "member_tags", "task_exec", "joined_at", "expires_at"];
         return context.ShowAsync(new("nodes", columns, members) { Header = new() { { "network_id", network } } });
     }
 

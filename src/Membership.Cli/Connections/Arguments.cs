@@ -49,7 +49,11 @@ internal static class Arguments
         CustomParser = Parsing.Of<PublicKey?>(word => Membership.PublicKey.TryParse(word, out var key) ? key : null, "a public key (32 bytes in base64)"),
     };
 
-    public static Argument<Expiry> End() => new("END") { Description = ExpiryForms, CustomParser = Parsing.Of(Parsing.Expiry, ExpiryForms) };
+    public static Argument<Expiry> End() => new("END")
+    {
+        Description = ExpiryForms,
+        CustomParser = result => Parsing.OfTime(Parsing.Expiry, ExpiryForms)(result) ?? default,
+    };
 
     public static Argument<bool> OnOff(string description) => Choice("on|off", description, "on", "off");
 

@@ -40,7 +40,7 @@ internal static class ConnectionOptions
     {
         Description = "time limit for a request with all its attempts: 10s (default), 500ms, 1m",
         HelpName = "TIME",
-        CustomParser = Parsing.Of<TimeSpan?>(word => Parsing.Duration(word), "a time such as 10s"),
+        CustomParser = Parsing.OfTime(Parsing.Duration, "a time such as 10s"),
     };
 
     public static Option<bool> Tls { get; } = new("--tls") { Description = "use TLS, and trust the system's certificate authorities" };

@@ -44,7 +44,7 @@ internal static class Advice
         Code.InboxFull or Code.TooManyInvites => "wait for responses, or revoke some invites: 'membership invite revoke'",
         Code.InviteNotFound => "see 'membership invite list' and 'membership invite inbox'",
         Code.ReadOnly => "use an admin token",
-        Code.ExpiryInvalid => "see --help for the allowed values",
+        Code.ExpiryInvalid => "check that the end has not passed: a date alone is the start of that day in UTC",
         Code.JoinKeyNotFound or Code.TooManyJoinKeys => "see 'membership join-key list'",
         Code.NotApprovalNetwork => "use 'membership member join', or ask for an invite or a join key",
         Code.TooManyMemberships => "let the node leave a network, or make it permanent",

@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Membership.Replication;
 
 namespace Membership.Cli.Infrastructure;
 
@@ -53,38 +54,32 @@ internal static class Parsing
         where T : struct, System.Numerics.IBinaryInteger<T> =>
         T.TryParse(word, NumberStyles.None, NumberFormatInfo.InvariantInfo, out var number) ? number : null;
 
-    /// <summary>Reads a time from 1 ms to 1 day, such as <c>500ms</c>, <c>10s</c>, <c>2m</c> or <c>1h</c>.</summary>
-    public static TimeSpan? Duration(string word) => Span(word) is { } time && time <= TimeSpan.FromDays(1) ? time : null;
+    /// <summary>Returns a parser for a duration or a date. The error for an ambiguous word names the cause.</summary>
+    /// <typeparam name="T">The type of the argument or option.</typeparam>
+    /// <param name="read">Reads the word; returns null for a wrong word.</param>
+    /// <param name="expected">The expected form, for the error <c>'WORD' is not …</c>.</param>
+    public static Func<ArgumentResult, T?> OfTime<T>(Func<string, T?> read, string expected)
+        where T : struct => result => Of<T?>(read, expected + TimeText.CauseOf(result.Tokens.Single().Value))(result);
 
-    /// <summary>Reads a time of a second or more, such as <c>90s</c>, <c>8h</c> or <c>30d</c>.</summary>
-    public static TimeSpan? Lifetime(string word) => Span(word) is { } time && time >= TimeSpan.FromSeconds(1) ? time : null;
+    /// <summary>Reads a time from 1 ms to 1 day.</summary>
+    public static TimeSpan? Duration(string word) => TimeText.Duration(word) is { TotalMilliseconds: >= 1, TotalDays: <= 1 } time ? time : null;
 
-    /// <summary>Reads <c>never</c>, a lifetime, or a date. A date without a zone is in UTC.</summary>
+    /// <summary>Reads a time of a second or more.</summary>
+    public static TimeSpan? Lifetime(string word) => TimeText.Duration(word) is { TotalSeconds: >= 1 } time ? time : null;
+
+    /// <summary>Reads <c>never</c>, a lifetime, or a date with its year.</summary>
     public static Expiry? Expiry(string word)
     {
-        if (word == "never") return Membership.Expiry.Never;
+        if (word.Equals("never", StringComparison.OrdinalIgnoreCase)) return Membership.Expiry.Never;
+        if (TimeText.IsTimeOfDay(word)) return null;
         if (Lifetime(word) is { } time) return time;
-        string[] forms = ["yyyy-MM-dd", "yyyy-MM-ddTHH:mmK", "yyyy-MM-ddTHH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mm:ssK"];
-        var isDate = DateTimeOffset.TryParseExact(word, forms, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date);
-        return isDate && date.ToUnixTimeSeconds() > 0 ? Membership.Expiry.At(date) : null;
+        var hasYear = Enumerable.Range(0, Math.Max(0, word.Length - 3)).Any(at => word[at..(at + 4)].All(char.IsAsciiDigit));
+        return hasYear && TimeText.Instant(word) is { } date && date.ToUnixTimeSeconds() > 0 ? Membership.Expiry.At(date) : null;
     }
+
+    /// <summary>Reads a date, a time of today, or a duration before now.</summary>
+    public static DateTimeOffset? Moment(string word) => TimeText.Instant(word) ?? DateTimeOffset.UtcNow - TimeText.Duration(word);
 
     /// <summary>Splits a list at its commas.</summary>
     public static string[] List(string? word) => word?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
-
-    private static TimeSpan? Span(string word)
-    {
-        var digits = word.TakeWhile(char.IsAsciiDigit).Count();
-        if (Number<uint>(word[..digits]) is not { } number) return null;
-        TimeSpan? time = word[digits..] switch
-        {
-            "ms" => TimeSpan.FromMilliseconds(number),
-            "s" => TimeSpan.FromSeconds(number),
-            "m" => TimeSpan.FromMinutes(number),
-            "h" when number <= 1_000_000 => TimeSpan.FromHours(number),
-            "d" when number <= 1_000_000 => TimeSpan.FromDays(number),
-            _ => null,
-        };
-        return time > TimeSpan.Zero ? time : null;
-    }
 }

@@ -21,7 +21,7 @@ internal static class OptionRules
         Unless(o.RegistrationsPerMinute >= 1, nameof(o.RegistrationsPerMinute), o.RegistrationsPerMinute, "1 or more"),
         Unless(
             o.MemberCertificateLifetime.TotalSeconds >= 10 && o.MemberCertificateLifetime.TotalSeconds <= Limits.Production.CertificateLifetimeMaxS,
-            nameof(o.MemberCertificateLifetime), o.MemberCertificateLifetime, "00:00:10 to 1.00:00:00"),
+            nameof(o.MemberCertificateLifetime), o.MemberCertificateLifetime, "00:00:10 to 1.00:00:00, such as 15m (a number alone counts days)"),
     }.Concat(ProblemsOf(nameof(o.AdminTokens), o.AdminTokens)).Concat(ProblemsOf(nameof(o.AdminTokensFile), o.AdminTokensFile))
         .Concat(ProblemsOf(nameof(o.ReadOnlyTokens), o.ReadOnlyTokens)).Concat(ProblemsOf(nameof(o.ReadOnlyTokensFile), o.ReadOnlyTokensFile)).OfType<string>();
 

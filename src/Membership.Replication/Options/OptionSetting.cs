@@ -70,8 +70,11 @@ internal static class OptionSetting
         Enum.TryParse<T>(setting.Value, ignoreCase: true, out var word) && Enum.IsDefined(word) ? word : throw Wrong(
             setting, $"one of {string.Join(", ", Enum.GetNames<T>())}");
 
-    public static TimeSpan Time(IConfigurationSection setting) =>
-        TimeSpan.TryParse(setting.Value, CultureInfo.InvariantCulture, out var time) ? time : throw Wrong(setting, "a time such as 00:05:00");
+    /// <summary>Reads a duration. The other forms of .NET stay valid, such as a number of days alone.</summary>
+    public static TimeSpan Time(IConfigurationSection setting) => TimeText.Duration(setting.Value ?? "")
+        ?? (TimeSpan.TryParse(setting.Value, CultureInfo.InvariantCulture, out var time)
+            ? time
+            : throw Wrong(setting, $"a time such as 00:05:00 or 1h30m{TimeText.CauseOf(setting.Value ?? "")}"));
 
     /// <summary>Reads an address to listen at.</summary>
     public static IPEndPoint Listen(IConfigurationSection setting) =>

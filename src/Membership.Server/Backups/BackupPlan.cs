@@ -42,14 +42,9 @@ internal sealed record BackupPlan(string Folder, TimeSpan Every, int Kept)
             + "'membership snapshot restore'. To begin with an empty cluster, move the backups away, and start the replica again.";
     }
 
-    private static TimeSpan ReadTime(string text)
-    {
-        var unit = text.Length == 0 ? 0 : text[^1] switch { 's' => 1L, 'm' => 60, 'h' => 3600, 'd' => 86400, _ => 0 };
-        var isRight = long.TryParse(text.AsSpan(0, int.Max(0, text.Length - 1)), NumberStyles.None, CultureInfo.InvariantCulture, out var count);
-        return isRight && unit > 0 && count > 0 && count <= EveryMax.TotalSeconds / unit
-            ? TimeSpan.FromSeconds(count * unit)
-            : throw new FormatException($"backup-every: '{text}' is not a time such as 30m, 6h or 1d, up to 366d");
-    }
+    private static TimeSpan ReadTime(string text) => TimeText.Duration(text) is { TotalSeconds: >= 1 } every && every <= EveryMax
+        ? every
+        : throw new FormatException($"backup-every: '{text}' is not a time such as 30m, 6h or 1d, from 1s to 366d{TimeText.CauseOf(text)}");
 
     private static int ReadCount(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count > 0
         ? count

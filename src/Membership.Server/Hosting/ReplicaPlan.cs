@@ -3,6 +3,7 @@ using Membership.Protocol.Tokens;
 using Membership.Queries;
 using Membership.Registry;
 using Membership.Registry.Wire;
+using Membership.Replication;
 using Membership.Server.Backups;
 using Membership.Server.Settings;
 using Membership.Server.Web;
@@ -83,8 +84,9 @@ internal sealed record ReplicaPlan(
         var others = settings.GetSection(SettingNames.Registry);
         foreach (var option in others.GetChildren())
         {
-            if (typeof(WireOptions).GetProperty(option.Key, Any) is null && typeof(RegistryOptions).GetProperty(option.Key, Any) is null)
-                throw new FormatException($"{option.Path} is not an option of a registry: correct or remove it");
+            var property = typeof(WireOptions).GetProperty(option.Key, Any) ?? typeof(RegistryOptions).GetProperty(option.Key, Any)
+                ?? throw new FormatException($"{option.Path} is not an option of a registry: correct or remove it");
+            if (property.PropertyType == typeof(TimeSpan)) option.Value = $"{OptionSetting.Time(option):c}";
         }
 
         others.Bind(options);
