@@ -100,6 +100,7 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
             AdminTokens = accepted?.AdminTokens,
             WeakTokens = accepted?.WeakTokens,
             ClientAddress = peers.Clients.Own,
+            HasUnusableCertificate = context.Certificates.Problem is not null,
             CertificateUntil = first?.Certificate.Validity.Until.ToUnixTimeMilliseconds(),
             Renewal = first is { Renewal: not Renewal.None } due ? due.Renewal.ToString().ToLowerInvariant() : null,
         };

@@ -210,6 +210,7 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
         if (status is { Leader: null, Fault: null }) yield return "no_leader";
         if (status.HasDiverged) yield return "diverged";
         if (status.HasClockSkew) yield return "clock_skew";
+        if (status.HasUnusableCertificate) yield return "certificate_unusable";
         if (status.IsDiskPaused) yield return "disk_paused";
         if (status.IsFetchingSnapshot) yield return "fetching_snapshot";
         if (role == ReplicaRole.Reader && !isReader) yield return "not_listed";

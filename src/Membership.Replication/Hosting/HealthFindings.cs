@@ -67,9 +67,10 @@ internal static class HealthFindings
         ? "The clock differs too much from those of a majority: set it by NTP."
         : null, IsServed: true);
 
-    public static HealthFinding CertificatesValid((CertificateState Certificate, Renewal Renewal)? first) => new(
+    public static HealthFinding CertificatesValid((CertificateState Certificate, Renewal Renewal)? first, string? problem = null) => new(
         "certificates_valid",
-        first is { Renewal: not Renewal.None, Certificate: var due }
+        problem is not null ? $"{problem} Correct the files before the next restart."
+        : first is { Renewal: not Renewal.None, Certificate: var due }
             ? $"The certificate of {due.Source} expires at {due.Validity.Until.ToUniversalTime():u}: "
                 + "renew it in place, the replica takes the new one by itself."
             : null,
@@ -165,7 +166,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.HasLeader(status),
             HealthFindings.ClockAgrees(status),
             HealthFindings.ClusterTime(status),
-            HealthFindings.CertificatesValid(replica.Certificates.First),
+            HealthFindings.CertificatesValid(replica.Certificates.First, replica.Certificates.Problem),
             HealthFindings.DiskAnswers(status.DiskPause),
             HealthFindings.CaughtUp(status, engine.CommitIndexAtStart),
             HealthFindings.Lag(engine.Lag, replica.ReadyLagMax),

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Membership.Replication;
 using Membership.Replication.Certificates;
+using Membership.Replication.Peers;
 using Membership.Server.Settings;
 
 namespace Membership.Server.Commands;
@@ -48,11 +49,11 @@ internal static class InitCommand
         {
             ReplicaHosts[] replicas = [.. args[2..].Select(CertificatesCommand.Parse)];
             Check(folder, cluster, replicas);
-            ReplicaAuthority.Issue(Path.Combine(folder, Certificates), replicas, DateTimeOffset.UtcNow);
+            var issued = ReplicaAuthority.Issue(Path.Combine(folder, Certificates), replicas, DateTimeOffset.UtcNow);
             NewSecrets.CreateIn(folder);
             foreach (var replica in replicas)
                 File.WriteAllText(Path.Combine(folder, FileOf(replica)), SettingsOf(cluster, replica, replicas).ToJsonString(Format) + "\n");
-            Console.WriteLine(NextSteps(folder, replicas));
+            Console.WriteLine(NextSteps(folder, replicas, issued));
             return 0;
         }
         catch (Exception e) when (e is ArgumentException or FormatException or IOException or UnauthorizedAccessException or CryptographicException)
@@ -78,7 +79,8 @@ internal static class InitCommand
 
     private static JsonObject SettingsOf(string cluster, ReplicaHosts self, ReplicaHosts[] all)
     {
-        var (certificate, key) = ($"{Certificates}/{self.ReplicaId}.pem", $"{Certificates}/{self.ReplicaId}.key");
+        var certificate = $"{Certificates}/{DevelopmentCertificates.CertificateFile(self.ReplicaId)}";
+        var key = $"{Certificates}/{DevelopmentCertificates.KeyFile(self.ReplicaId)}";
 
         // The address of a name can change, so such a replica listens on all addresses of its machine.
         var listen = IPAddress.TryParse(self.Hosts[0], out var address) ? address : IPAddress.Any;
@@ -104,10 +106,10 @@ internal static class InitCommand
         return settings;
     }
 
-    private static string NextSteps(string folder, ReplicaHosts[] replicas) => $"""
-        The files are in {Path.GetFullPath(folder)}. Copy these to each machine, with the replica's id for ID:
+    private static string NextSteps(string folder, ReplicaHosts[] replicas, IReadOnlyList<IssuedCertificate> issued) => $"""
+        The files are in {Path.GetFullPath(folder)}. Copy one of these lines of files to each machine:
 
-          ID.json secret tokens tls/ca.pem tls/ID.pem tls/ID.key
+          {string.Join("\n  ", issued.Select(FilesOf))}
 
         Do not copy tls/{ReplicaAuthority.KeyFile}, because it can create certificates that every replica trusts. Start each replica in the folder of its files:
 
@@ -117,7 +119,12 @@ internal static class InitCommand
 
           export MEMBERSHIP_ENDPOINTS={string.Join(',', replicas.Select(replica => AddressOf(replica, ClientPort)))}
           membership health --token-file tokens --tls-authority tls/ca.pem
+
+        After that, remove "bootstrap" from each ID.json. The certificates expire on {issued[0].ValidUntil:yyyy-MM-dd}, and {CertificatesCommand.Name} renews them.
         """;
+
+    private static string FilesOf(IssuedCertificate issued) =>
+        $"{issued.ReplicaId}.json secret tokens tls/ca.pem tls/{Path.GetFileName(issued.CertificateFile)} tls/{Path.GetFileName(issued.KeyFile)}";
 
     private static string FileOf(ReplicaHosts replica) => $"{replica.ReplicaId}.json";
 

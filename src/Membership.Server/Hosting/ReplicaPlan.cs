@@ -4,6 +4,7 @@ using Membership.Queries;
 using Membership.Registry;
 using Membership.Registry.Wire;
 using Membership.Replication;
+using Membership.Replication.Peers;
 using Membership.Server.Backups;
 using Membership.Server.Settings;
 using Membership.Server.Web;
@@ -14,6 +15,7 @@ namespace Membership.Server.Hosting;
 
 /// <summary>The services to run: a replica and, if configured, an endpoint for clients.</summary>
 /// <param name="Settings">The settings of the replica.</param>
+/// <param name="Peers">The certificates for connections between replicas; null for plain text.</param>
 /// <param name="Wire">The endpoint for clients; null for none.</param>
 /// <param name="Secret">The cluster's secret; null only without clients.</param>
 /// <param name="Tokens">The files of tokens.</param>
@@ -24,6 +26,7 @@ namespace Membership.Server.Hosting;
 /// <param name="Backups">The backups; null for none.</param>
 internal sealed record ReplicaPlan(
     IConfiguration Settings,
+    ReplicaTls? Peers,
     WireOptions? Wire,
     ClusterSecret? Secret,
     TokenFiles Tokens,
@@ -43,19 +46,20 @@ internal sealed record ReplicaPlan(
     {
         ReplicaSettings.CheckFlags(settings);
         SecretFiles.RequireFiles(settings);
-        var wire = ToWire(settings);
+        var peers = TlsFiles.ReadPeers(settings);
+        var wire = ToWire(settings, peers);
         if (wire is not null) ReplicaSettings.Require(settings, "secret-file");
         var secret = settings["secret-file"] is { } file ? ClusterSecret.Load(file) : null;
         var tokens = TokenFiles.Read(settings);
         return new(
-            settings, wire, secret, tokens, TelemetryPlan.Make(settings), CommandPorts.Make(settings), PagePlan.Make(settings, tokens), LogPlan.Make(settings),
-            BackupPlan.Make(settings));
+            settings, peers, wire, secret, tokens, TelemetryPlan.Make(settings), CommandPorts.Make(settings), PagePlan.Make(settings, tokens),
+            LogPlan.Make(settings), BackupPlan.Make(settings));
     }
 
     /// <summary>Adds the services to run.</summary>
     public void AddTo(IServiceCollection services)
     {
-        services.AddMembershipReplica(Settings.GetSection(SettingNames.Membership), options => ReplicaSettings.Apply(Settings, Secret, options));
+        services.AddMembershipReplica(Settings.GetSection(SettingNames.Membership), options => ReplicaSettings.Apply(Settings, Secret, options, Peers));
         if (Wire is not null && Secret is not null) services.AddMembershipRegistry(Wire, Secret, options => Apply(Settings, Tokens, options));
         if (Commands is { } ports) services.AddHostedService(provider => new CommandServer(ports, provider));
         Telemetry.AddTo(services);
@@ -65,14 +69,14 @@ internal sealed record ReplicaPlan(
 
     public void Dispose() => Secret?.Dispose();
 
-    private static WireOptions? ToWire(IConfiguration settings)
+    private static WireOptions? ToWire(IConfiguration settings, ReplicaTls? peers)
     {
         if (settings["listen-wire"] is not { } listen) return null;
         var wire = new WireOptions
         {
             EndPoint = ReplicaSettings.ParseListen("listen-wire", listen),
             ClientAddress = ReadClientAddress(settings),
-            CertificateFiles = TlsFiles.ReadWire(settings),
+            CertificateFiles = TlsFiles.ReadWire(settings, peers),
         };
         BindOthers(settings, wire);
         return wire;

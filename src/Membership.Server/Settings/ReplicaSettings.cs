@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Membership.Protocol.Tokens;
 using Membership.Replication;
+using Membership.Replication.Peers;
 using Microsoft.Extensions.Configuration;
 
 namespace Membership.Server.Settings;
@@ -32,7 +33,8 @@ internal static class ReplicaSettings
     /// <param name="settings">The settings.</param>
     /// <param name="secret">The cluster's secret; null for none.</param>
     /// <param name="options">The options to set.</param>
-    public static void Apply(IConfiguration settings, ClusterSecret? secret, MembershipReplicaOptions options)
+    /// <param name="tls">The certificates, if they have been read already.</param>
+    public static void Apply(IConfiguration settings, ClusterSecret? secret, MembershipReplicaOptions options, ReplicaTls? tls = null)
     {
         options.ReplicaId = Require(settings, "id");
         options.ClusterId = Require(settings, "cluster");
@@ -42,7 +44,7 @@ internal static class ReplicaSettings
         foreach (var source in settings["reader-sources"]?.Split(',', StringSplitOptions.TrimEntries) ?? []) options.ReaderSources.Add(source);
         options.SecretId = secret?.Id;
         options.PeerKey = secret?.MakePeerKey();
-        options.Tls = TlsFiles.ReadPeers(settings);
+        options.Tls = tls ?? TlsFiles.ReadPeers(settings);
         foreach (var replica in ParseReplicas(Require(settings, "replicas"))) options.Replicas.Add(replica);
         if (settings["listen"] is { } listen) options.RaftListenEndPoint = ParseListen("listen", listen);
         if (settings["listen-peers"] is { } listenPeers) options.PeerListenEndPoint = ParseListen("listen-peers", listenPeers);

@@ -18,11 +18,12 @@ internal static class TlsFiles
     }
 
     /// <summary>Returns the certificate for clients, or null.</summary>
+    /// <remarks>With the same files as for <paramref name="peers"/>, clients get a changed certificate only when replicas get it.</remarks>
     /// <exception cref="FormatException">A setting is missing.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public static CertificateFiles? ReadWire(IConfiguration settings) =>
-        settings["wire-tls-certificate"] is null && settings["wire-tls-key"] is null
-            ? null
+    public static CertificateFiles? ReadWire(IConfiguration settings, ReplicaTls? peers = null) =>
+        settings["wire-tls-certificate"] is null && settings["wire-tls-key"] is null ? null
+            : settings["wire-tls-certificate"] == settings["tls-certificate"] && settings["wire-tls-key"] == settings["tls-key"] ? peers?.Certificate
             : new(ReplicaSettings.Require(settings, "wire-tls-certificate"), KeyFile(settings, "wire-tls-key"));
 
     private static string? KeyFile(IConfiguration settings, string name) => settings[name] is null ? null : ReplicaSettings.Require(settings, name);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Membership.Replication;
+using Membership.Replication.Certificates;
 using Membership.Server.Commands;
 using Membership.Server.Settings;
 using Microsoft.Extensions.Configuration;
@@ -28,6 +29,23 @@ public sealed class InitCommandTests : IDisposable
         Assert.All(SettingTable.All.Where(setting => setting.IsFile).Select(setting => settings[setting.Name]).OfType<string>(), file => Assert.True(File.Exists(In(file))));
         using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(In(settings["wire-tls-certificate"]!)));
         Assert.True(certificate.MatchesHostname(certified));
+    }
+
+    [Fact]
+    public void A_replica_named_ca_does_not_get_the_key_of_the_authority()
+    {
+        Assert.Equal(0, InitCommand.Run([_folder.FullName, "ops", "ca=10.0.0.1"]));
+        var settings = ReplicaSettings.Collect(["--config", In("ca.json")], new ConfigurationBuilder().Build());
+        Assert.All(["tls-key", "wire-tls-key"], name => Assert.EndsWith("ca.replica.key", settings[name], StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void An_expired_authority_is_named()
+    {
+        ReplicaHosts[] replicas = [new("a", [])];
+        ReplicaAuthority.Issue(_folder.FullName, replicas, DateTimeOffset.UtcNow.AddYears(-11));
+        var failure = Assert.Throws<IOException>(() => ReplicaAuthority.Issue(_folder.FullName, replicas, DateTimeOffset.UtcNow));
+        Assert.Contains("ca.pem' expired on", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

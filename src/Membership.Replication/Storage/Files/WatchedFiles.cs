@@ -13,6 +13,7 @@ internal sealed class WatchedFiles<T>
 
     private readonly IReadOnlyList<string> _paths;
     private readonly Func<T> _read;
+    private readonly Func<T, string?>? _findProblem;
     private readonly TimeProvider _time;
     private readonly Lock _sync = new();
     private volatile Version _version;
@@ -21,8 +22,10 @@ internal sealed class WatchedFiles<T>
     /// <param name="paths">The files; empty for content that never changes.</param>
     /// <param name="read">Reads the files. The constructor does not catch the exceptions of this function.</param>
     /// <param name="time">The clock for the pause between checks; the system clock by default.</param>
-    public WatchedFiles(IReadOnlyList<string> paths, Func<T> read, TimeProvider? time = null)
+    /// <param name="findProblem">Returns the reason to refuse changed content, or null. Refused files are read again at each check.</param>
+    public WatchedFiles(IReadOnlyList<string> paths, Func<T> read, TimeProvider? time = null, Func<T, string?>? findProblem = null)
     {
+        _findProblem = findProblem;
         _paths = paths;
         _read = read;
         _time = time ?? TimeProvider.System;
@@ -60,7 +63,12 @@ internal sealed class WatchedFiles<T>
         try
         {
             var seen = ReadVersions();
-            if (!seen.SequenceEqual(_version.Files) && IsSettled(seen)) _version = new(seen, _read());
+            if (!seen.SequenceEqual(_version.Files) && IsSettled(seen))
+            {
+                var content = _read();
+                _version = _findProblem?.Invoke(content) is { } problem ? throw new InvalidDataException(problem) : new(seen, content);
+            }
+
             Problem = null;
         }
         catch (Exception e)

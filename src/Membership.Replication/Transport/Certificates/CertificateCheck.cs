@@ -43,7 +43,8 @@ internal sealed class CertificateCheck(string? replicaId, TimeProvider time)
         return null;
     }
 
-    private string ProblemOf(X509Certificate2 shown, X509Chain? chain)
+    /// <summary>Returns the reason why the chain of a certificate is not valid.</summary>
+    public string ProblemOf(X509Certificate2 shown, X509Chain? chain)
     {
         var now = time.GetUtcNow();
         var all = chain?.ChainElements.Select(element => element.Certificate) ?? [shown];

@@ -25,11 +25,17 @@ public sealed class CertificateFiles
     /// <exception cref="UnauthorizedAccessException">Access to a file was denied.</exception>
     /// <exception cref="CryptographicException">A file has the wrong content, or the key does not belong to the certificate.</exception>
     public CertificateFiles(string certificateFile, string? keyFile = null, TimeProvider? time = null)
+        : this(certificateFile, keyFile, time, _ => null)
+    {
+    }
+
+    /// <summary>Reads the files. A changed certificate is taken only when <paramref name="findProblem"/> returns null for it.</summary>
+    internal CertificateFiles(string certificateFile, string? keyFile, TimeProvider? time, Func<TlsCertificate, string?> findProblem)
     {
         ArgumentException.ThrowIfNullOrEmpty(certificateFile);
         FilePath = Path.GetFullPath(certificateFile);
         var keyPath = Path.GetFullPath(keyFile ?? certificateFile);
-        _files = new([FilePath, keyPath], () => Read(FilePath, keyPath), time);
+        _files = new([FilePath, keyPath], () => Read(FilePath, keyPath), time, findProblem);
     }
 
     private CertificateFiles(X509Certificate2 certificate)

@@ -7,7 +7,7 @@ namespace Membership.Replication.Certificates;
 /// <param name="Source">The path of the file, or the subject of a certificate that does not come from a file.</param>
 /// <param name="Content">The certificates. After each renewal this is a different object.</param>
 /// <param name="Validity">The period of validity.</param>
-/// <param name="Problem">The error when the file was last read; null when there was none.</param>
+/// <param name="Problem">The reason why the present file cannot be used; null when it can.</param>
 internal sealed record CertificateState(string Use, string Source, object Content, Validity Validity, string? Problem)
 {
     /// <summary>The replica's certificate for connections to other replicas.</summary>

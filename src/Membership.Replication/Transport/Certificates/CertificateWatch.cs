@@ -31,6 +31,9 @@ internal sealed class CertificateWatch(TimeProvider time, ILogger logger)
         }
     }
 
+    /// <summary>The reason why a present file cannot be used, and why a restart would fail; null when all files can be used.</summary>
+    public string? Problem => States.Select(state => state.Problem).FirstOrDefault(problem => problem is not null);
+
     /// <summary>Adds a certificate.</summary>
     public void Add(Func<CertificateState> read) => ImmutableInterlocked.Update(ref _watched, watched => watched.Add(new(read, read().Content)));
 

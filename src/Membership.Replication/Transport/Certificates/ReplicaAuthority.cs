@@ -70,6 +70,8 @@ public static class ReplicaAuthority
         }
 
         using var authority = isNew ? Create(now.AddHours(-1), now + AuthorityLifetime) : X509Certificate2.CreateFromPemFile(authorityFile, keyFile);
+        if (authority.NotAfter < now)
+            throw new IOException($"The authority '{authorityFile}' expired on {authority.NotAfter.ToUniversalTime():yyyy-MM-dd}: create a new set in another folder.");
         var before = wanted.Select(replica => ExistingNames(authority, folder, replica.Id)).ToList();
         if (isNew && keepsKey) WriteNew(keyFile, KeyOf(authority), isSecret: true);
         if (isNew) WriteNew(authorityFile, authority.ExportCertificatePem(), isSecret: false);

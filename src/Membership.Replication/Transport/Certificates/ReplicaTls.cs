@@ -20,6 +20,8 @@ public sealed class ReplicaTls
     private readonly CertificateFiles _certificate;
     private readonly string _trustedSource;
     private readonly WatchedFiles<X509Certificate2Collection> _trusted;
+    private readonly bool _hasFiles;
+    private volatile Verdict? _verdict;
 
     /// <summary>Creates the settings from a certificate and the trusted authorities.</summary>
     /// <param name="certificate">The certificate of this replica with its private key.</param>
@@ -36,23 +38,28 @@ public sealed class ReplicaTls
         _trusted = new([], () => trusted);
     }
 
-    private ReplicaTls(CertificateFiles certificate, string trustedFile)
+    private ReplicaTls(string certificateFile, string keyFile, string trustedFile)
     {
-        _certificate = certificate;
+        _certificate = new(certificateFile, keyFile, time: null, changed => FindRejection(changed, X509VerificationFlags.NoFlag));
         _trustedSource = Path.GetFullPath(trustedFile);
         _trusted = new([_trustedSource], () => PemFile.ReadCertificates(_trustedSource));
+        _hasFiles = true;
     }
 
+    /// <summary>This replica's certificate.</summary>
+    internal CertificateFiles Certificate => _certificate;
+
     /// <summary>Functions that return the current state of this replica's certificate and of the trusted authorities.</summary>
-    internal IEnumerable<Func<CertificateState>> Certificates => [() => _certificate.StateFor(CertificateState.Peers), ReadTrusted];
+    internal IEnumerable<Func<CertificateState>> Certificates => [ReadOwn, ReadTrusted];
 
     /// <summary>Creates the settings from PEM files. Changed files are read again, and apply to new connections.</summary>
+    /// <remarks>A changed certificate is taken only when the trusted authorities accept it.</remarks>
     /// <param name="certificateFile">The certificate file, which may include intermediate certificates.</param>
     /// <param name="keyFile">The private key, not encrypted. It may be in the same file.</param>
     /// <param name="trustedFile">The certificates of one or more authorities.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="CryptographicException">A file has the wrong content, or the key does not belong to the certificate.</exception>
-    public static ReplicaTls FromPemFiles(string certificateFile, string keyFile, string trustedFile) => new(new(certificateFile, keyFile), trustedFile);
+    public static ReplicaTls FromPemFiles(string certificateFile, string keyFile, string trustedFile) => new(certificateFile, keyFile, trustedFile);
 
     /// <summary>Returns the options for the accepting end. They require a certificate from the other end.</summary>
     public SslServerAuthenticationOptions ServerOptions() => ServerOptions(new(null, TimeProvider.System));
@@ -97,6 +104,28 @@ public sealed class ReplicaTls
         return stream.RemoteCertificate is X509Certificate2 shown && SubjectNames.In(shown).HasReplica(replicaId);
     }
 
+    // The certificate in use can be rejected, too: from the start, or after a change of the authorities. Its expiry has a report of its own.
+    private CertificateState ReadOwn()
+    {
+        var state = _certificate.StateFor(CertificateState.Peers);
+        if (state.Problem is not null || !_hasFiles) return state;
+        var (own, trusted, verdict) = (_certificate.Current, _trusted.Content, _verdict);
+        if (verdict?.Own != own || verdict.Trusted != trusted) _verdict = verdict = new(own, trusted, FindRejection(own, X509VerificationFlags.IgnoreNotTimeValid));
+        return state with { Problem = verdict.Rejection };
+    }
+
+    // Checks a certificate as another replica with the same authorities would.
+    private string? FindRejection(TlsCertificate own, X509VerificationFlags flags)
+    {
+        using var chain = new X509Chain { ChainPolicy = ChainPolicy(ServerAuthentication) };
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientAuthentication));
+        chain.ChainPolicy.ExtraStore.AddRange(own.Context.IntermediateCertificates.ToArray());
+        chain.ChainPolicy.VerificationFlags = flags;
+        return chain.Build(own.Certificate)
+            ? null
+            : $"The authority file '{_trustedSource}' rejects this replica: {new CertificateCheck(null, TimeProvider.System).ProblemOf(own.Certificate, chain)}.";
+    }
+
     // An expired authority does not matter while another one is valid. So this method returns the validity of the authority that expires last.
     private CertificateState ReadTrusted()
     {
@@ -118,4 +147,6 @@ public sealed class ReplicaTls
         policy.ApplicationPolicy.Add(new Oid(usage));
         return policy;
     }
+
+    private sealed record Verdict(TlsCertificate Own, X509Certificate2Collection Trusted, string? Rejection);
 }

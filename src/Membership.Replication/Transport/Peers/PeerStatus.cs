@@ -108,6 +108,9 @@ internal sealed record PeerStatus
     /// <summary>The expiry of the certificate that must be renewed first, in Unix milliseconds; null without TLS, or when not reported.</summary>
     public long? CertificateUntil { get; init; }
 
+    /// <summary>True when a certificate file is damaged, or when the replica's own authorities reject it.</summary>
+    public bool HasUnusableCertificate { get; init; }
+
     /// <summary>
     /// The urgency of the renewal: <c>soon</c> or <c>urgent</c>. Null when the certificate of <see cref="CertificateUntil"/> does not have to be renewed yet.
     /// </summary>
@@ -189,6 +192,7 @@ internal sealed record PeerStatus
         .With("StateBytesMax", I64, s => s.StateBytesMax, (s, value) => s with { StateBytesMax = value })
         .With("LeaseGraceMs", I64, s => s.LeaseGraceMs, (s, value) => s with { LeaseGraceMs = value })
         .With("ExpiryHoldMs", I64, s => s.ExpiryHoldMs, (s, value) => s with { ExpiryHoldMs = value })
+        .With("HasUnusableCertificate", Flag, s => s.HasUnusableCertificate, (s, value) => s with { HasUnusableCertificate = value })
         .Build(s => s.ReplicaId.Length > 0 ? null : "a status without a replica id");
 }
 
