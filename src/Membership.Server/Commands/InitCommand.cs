@@ -82,8 +82,8 @@ internal static class InitCommand
         var certificate = $"{Certificates}/{DevelopmentCertificates.CertificateFile(self.ReplicaId)}";
         var key = $"{Certificates}/{DevelopmentCertificates.KeyFile(self.ReplicaId)}";
 
-        // The address of a name can change, so such a replica listens on all addresses of its machine.
-        var listen = IPAddress.TryParse(self.Hosts[0], out var address) ? address : IPAddress.Any;
+        // The address of a name can change, so such a replica listens on all addresses of its machine, with IPv6 and IPv4.
+        var listen = IPAddress.TryParse(self.Hosts[0], out var address) ? address : IPAddress.IPv6Any;
         var settings = new JsonObject
         {
             ["id"] = self.ReplicaId,

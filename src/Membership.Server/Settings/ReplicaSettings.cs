@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using Membership.Protocol.Tokens;
 using Membership.Replication;
 using Membership.Replication.Peers;
@@ -114,8 +115,13 @@ internal static class ReplicaSettings
     internal static EndPoint ParseEndPoint(string setting, string text) => ReplicaAddress.TryParseEndPoint(text)
         ?? throw new FormatException($"{setting}: '{text}' is not host:port{(text.Contains("::", StringComparison.Ordinal) ? ", with the IPv6 address in brackets" : "")}");
 
-    internal static IPEndPoint ParseListen(string setting, string text) => ParseEndPoint(setting, text) as IPEndPoint
-        ?? throw new FormatException($"{setting}: '{text}' is not an IP address with a port");
+    // The address [::] includes IPv4, so it must also work on a machine without IPv6.
+    internal static IPEndPoint ParseListen(string setting, string text) => ParseEndPoint(setting, text) switch
+    {
+        IPEndPoint all when all.Address.Equals(IPAddress.IPv6Any) && !Socket.OSSupportsIPv6 => new(IPAddress.Any, all.Port),
+        IPEndPoint address => address,
+        _ => throw new FormatException($"{setting}: '{text}' is not an IP address with a port"),
+    };
 
     private static long ParseNumber(string setting, string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)

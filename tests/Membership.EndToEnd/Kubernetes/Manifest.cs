@@ -7,7 +7,7 @@ namespace Membership.EndToEnd.Kubernetes;
 /// <summary>The Kubernetes manifest, read with the types of the Kubernetes API. An unknown field or a value of the wrong type is an error.</summary>
 internal sealed class Manifest(string text)
 {
-    public static string Text => File.ReadAllText(Path.Combine(SourceTree.Root, "samples", "RegistryReplica", "deploy", "kubernetes.yaml"));
+    public static string Text => File.ReadAllText(Path.Combine(SourceTree.Root, "src", "Membership.Server", "deploy", "kubernetes.yaml"));
 
     public IReadOnlyList<object> Objects { get; } = KubernetesYaml.LoadAllFromString(text, strict: true);
 

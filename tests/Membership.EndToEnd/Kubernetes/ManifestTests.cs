@@ -1,5 +1,6 @@
 using k8s.Models;
 using Membership.Server.Settings;
+using Membership.Tests;
 using Microsoft.Extensions.Configuration;
 using Xunit;
 
@@ -26,6 +27,24 @@ public sealed class ManifestTests
     [Fact]
     public void The_founders_can_find_each_other_before_they_are_ready() =>
         Assert.Equal(("Parallel", true), (_manifest.Set.Spec.PodManagementPolicy, _manifest.Headless.Spec.PublishNotReadyAddresses));
+
+    [Fact]
+    public void Kubernetes_neither_stops_nor_places_two_voters_together()
+    {
+        Assert.Equal("OnDelete", _manifest.Set.Spec.UpdateStrategy?.Type);
+        Assert.Equal("1", _manifest.Objects.OfType<V1PodDisruptionBudget>().Single().Spec.MaxUnavailable.Value);
+        var apart = Assert.Single(_manifest.Pod.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution);
+        Assert.Equal("kubernetes.io/hostname", apart.TopologyKey);
+        Assert.Equal(_manifest.Set.Spec.Template.Metadata.Labels, apart.LabelSelector.MatchLabels);
+    }
+
+    [Theory]
+    [InlineData("install.md")]
+    [InlineData("kubernetes.md")]
+    public void The_documented_image_is_for_linux(string page) => Assert.Contains(
+        "--os linux",
+        File.ReadLines(Path.Combine(SourceTree.Root, "src", "docs", "operate", page)).Single(line => line.Contains("PublishContainer", StringComparison.Ordinal)),
+        StringComparison.Ordinal);
 
     [Fact]
     public void The_arguments_name_every_pod()

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using System.Runtime.Versioning;
 using k8s.Models;
 using ThreeNodeCluster;
@@ -16,11 +17,15 @@ namespace Membership.EndToEnd.Kubernetes;
 internal sealed class PodNetwork(Manifest manifest, string folder) : IAsyncDisposable
 {
     private const string NameServer = "10.9.0.254";
+    private const string NameServerOfIPv6 = "fd09::254";
 
     private readonly ConcurrentDictionary<string, (IPAddress Address, ReplicaProcess Process)> _pods = new();
     private readonly HttpClient _probes = new(new SocketsHttpHandler { UseProxy = false, PooledConnectionLifetime = TimeSpan.Zero });
     private ReplicaProcess? _names;
     private int _started;
+
+    /// <summary>Whether new pods get only an IPv6 address. Otherwise they get only an IPv4 address.</summary>
+    public bool UsesIPv6 { get; set; } = Socket.OSSupportsIPv6;
 
     /// <summary>The files of the Secret.</summary>
     public string Secret => Path.Combine(folder, "mounted-secret");
@@ -42,12 +47,13 @@ internal sealed class PodNetwork(Manifest manifest, string folder) : IAsyncDispo
             mount --bind {AppContext.BaseDirectory} {folder}/image
             ip link add switch address 02:00:00:00:00:01 type bridge
             ip address add {NameServer}/24 dev switch
+            {(UsesIPv6 ? $"ip address add {NameServerOfIPv6}/64 dev switch nodad" : "")}
             ip link set switch up
-            printf 'nameserver {NameServer}\nsearch {manifest.Set.Namespace()}.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n' >{folder}/resolv.conf
+            printf 'nameserver {NameServer}\nnameserver {NameServerOfIPv6}\nsearch {manifest.Set.Namespace()}.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n' >{folder}/resolv.conf
             mount --bind {folder}/resolv.conf /etc/resolv.conf
             """);
         string[] arguments =
-            ["--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/#/", $"--addn-hosts={Hosts}", $"--listen-address={NameServer}"];
+            ["--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/#/", $"--addn-hosts={Hosts}"];
         _names = ReplicaProcess.Start("names", Path.Combine(folder, "names"), arguments, "dnsmasq");
         await Wait.UntilAsync(() => _names.Log.Contains(Hosts, StringComparison.Ordinal), "the name server");
     }
@@ -56,6 +62,7 @@ internal sealed class PodNetwork(Manifest manifest, string folder) : IAsyncDispo
     public async Task StartAsync(string pod)
     {
         var (number, account) = (Interlocked.Increment(ref _started), manifest.Pod.SecurityContext);
+        var address = IPAddress.Parse(UsesIPv6 ? $"fd09::{number}" : $"10.9.0.{number}");
         var secretMode = Convert.ToString(manifest.Pod.Volumes.Single().Secret.DefaultMode!.Value, 8);
         var mounts = manifest.Container.VolumeMounts.Select(mount => $"""
             mount -t tmpfs none {Path.GetDirectoryName(mount.MountPath)}
@@ -65,7 +72,7 @@ internal sealed class PodNetwork(Manifest manifest, string folder) : IAsyncDispo
         var script = $"""
             ip link add eth0 type veth peer name pod{number} netns {Environment.ProcessId}
             nsenter --target {Environment.ProcessId} --net ip link set pod{number} master switch up
-            ip address add 10.9.0.{number}/24 dev eth0
+            ip address add {address}/{(UsesIPv6 ? "64 nodad" : "24")} dev eth0
             ip link set eth0 up
             ip link set lo up
             install -d -m 2770 -g {account.FsGroup} {VolumeOf(pod)}
@@ -81,7 +88,7 @@ internal sealed class PodNetwork(Manifest manifest, string folder) : IAsyncDispo
             "--net", "--mount", "bash", "-ec", script, pod, $"DOTNET_ROOT={runtime}", .. manifest.VariablesOf(pod).Select(one => $"{one.Key}={one.Value}"),
             $"{folder}/image/membership-server", .. manifest.ArgumentsOf(pod),
         ];
-        _pods[pod] = (IPAddress.Parse($"10.9.0.{number}"), ReplicaProcess.Start(pod, VolumeOf(pod), arguments, "unshare"));
+        _pods[pod] = (address, ReplicaProcess.Start(pod, VolumeOf(pod), arguments, "unshare"));
         Publish();
         await PassAsync(pod, manifest.Container.StartupProbe);
     }
@@ -111,7 +118,8 @@ internal sealed class PodNetwork(Manifest manifest, string folder) : IAsyncDispo
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(probe.TimeoutSeconds!.Value));
         try
         {
-            using var answer = await _probes.GetAsync(new Uri($"http://{AddressOf(pod)}:{manifest.PortOf(probe.HttpGet.Port.Value)}{probe.HttpGet.Path}"), limit.Token);
+            var endPoint = new IPEndPoint(AddressOf(pod), manifest.PortOf(probe.HttpGet.Port.Value));
+            using var answer = await _probes.GetAsync(new Uri($"http://{endPoint}{probe.HttpGet.Path}"), limit.Token);
             return answer.IsSuccessStatusCode;
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)

@@ -45,8 +45,9 @@ public sealed class PodTests(ITestOutputHelper output) : IAsyncLifetime
         await StartInAnyOrderAsync();
         var created = await RestartUnderLoadAsync();
 
-        // All machines fail, and all pods return with other addresses.
+        // All machines fail, and all pods return with IPv4 instead of IPv6.
         foreach (var pod in _manifest.PodNames) await _pods.KillAsync(pod);
+        _pods.UsesIPv6 = false;
         await StartInAnyOrderAsync();
 
         await ReplaceVolumeAsync(_manifest.PodNames[0]);
@@ -67,7 +68,7 @@ public sealed class PodTests(ITestOutputHelper output) : IAsyncLifetime
         await Tool.RunUntilOkAsync(() => RunAsync("health"));
     }
 
-    // A StatefulSet replaces its pods from the last to the first, each after the former one is ready.
+    // The rollout replaces the pods from the last to the first, each after the former one is ready.
     private async Task<string[]> RestartUnderLoadAsync()
     {
         var load = new ServiceLoad(_manifest, _pods.Secret, () => _ready.Values.Shuffle().First());

@@ -14,7 +14,7 @@ namespace Membership.EndToEnd.Replica;
 /// <summary>The deployment files match the program.</summary>
 public sealed partial class DeployTests
 {
-    private static readonly string Folder = Path.Combine(SourceTree.Root, "samples", "RegistryReplica", "deploy");
+    private static readonly string Folder = Path.Combine(SourceTree.Root, "src", "Membership.Server", "deploy");
 
     [Trait("Category", "Slow")]
     [Fact]

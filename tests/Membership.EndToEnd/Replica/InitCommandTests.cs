@@ -17,7 +17,7 @@ public sealed class InitCommandTests : IDisposable
 
     [Theory]
     [InlineData("a", "10.0.0.1:7001", null, "10.0.0.1")]
-    [InlineData("b", "0.0.0.0:7001", "b.example.org:7001", "registry.example.org")]
+    [InlineData("b", "[::]:7001", "b.example.org:7001", "registry.example.org")]
     [InlineData("c", "[fd00::3]:7001", null, "fd00::3")]
     public void Each_replica_gets_its_settings_and_its_certificate(string id, string listen, string? announced, string certified)
     {

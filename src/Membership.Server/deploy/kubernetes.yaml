@@ -37,10 +37,10 @@ metadata: { name: membership, namespace: membership }
 spec:
   serviceName: replicas
   replicas: 3
-  # The founders wait for each other, so all must start at once. An update still replaces one pod at a time.
+  # The founders wait for each other, so all must start at once.
   podManagementPolicy: Parallel
-  # Name servers keep the former address of a pod for up to 30 s. The next pod stops only after that.
-  minReadySeconds: 35
+  # A rolling update would stop a second voter while one is down. rollout.sh replaces the pods instead.
+  updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app: membership }
   template:
@@ -58,12 +58,13 @@ spec:
         fsGroup: 1654
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
-          labelSelector:
-            matchLabels: { app: membership }
+      # Two voters never share a machine. Without a free machine, a pod stays Pending.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app: membership }
       containers:
         - name: replica
           # Replace this by the name of the image in your registry.
@@ -85,11 +86,12 @@ spec:
             # The replicas found a cluster only when all their volumes are empty.
             - --bootstrap
             - --data=/var/lib/membership/data
-            - --listen=0.0.0.0:7002
-            - --listen-wire=0.0.0.0:7001
+            # [::] stands for all addresses of IPv6 and IPv4.
+            - "--listen=[::]:7002"
+            - "--listen-wire=[::]:7001"
             - --client-address=$(POD).replicas.membership.svc:7001
-            - --https=0.0.0.0:8443
-            - --metrics=0.0.0.0:9464
+            - "--https=[::]:8443"
+            - "--metrics=[::]:9464"
             - --secret-file=/run/membership/secret
             - --admin-tokens-file=/run/membership/tokens
             - --tls-authority=/run/membership/ca.pem
