@@ -25,6 +25,12 @@ internal sealed record FrontState
 
     /// <summary>The differences between the two registries, by their subjects, such as <c>network 7</c>.</summary>
     public SortedDictionary<string, string> Differences { get; init; } = [];
+
+    /// <summary>The changes that only the cluster has, by their subjects.</summary>
+    public SortedDictionary<string, SortedSet<string>> ClusterOnly { get; init; } = [];
+
+    /// <summary>The nodes that have their new keys at the old registry, and must sleep once more to get their networks back.</summary>
+    public SortedSet<uint> WithoutNetworks { get; init; } = [];
 }
 
 /// <summary>Keeps <see cref="FrontState"/> in a file of the data folder. Thread-safe.</summary>

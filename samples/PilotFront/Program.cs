@@ -41,7 +41,8 @@ try
         .AddFilter("Microsoft", LogLevel.Warning).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
     builder.Services.AddSingleton(settings).AddSingleton(cluster).AddSingleton(relay).AddSingleton(store).AddSingleton(ids).AddSingleton<JoinProofs>();
     builder.Services.AddSingleton<Repetition>().AddHostedService(services => services.GetRequiredService<Repetition>());
-    builder.Services.AddSingleton<Differences>().AddSingleton<NodeCopies>().AddSingleton<Registrations>().AddSingleton<ClientConnections>().AddRouting();
+    builder.Services.AddSingleton<Differences>().AddSingleton<ClusterOnlyChanges>();
+    builder.Services.AddSingleton<NodeCopies>().AddSingleton<Registrations>().AddSingleton<ClientConnections>().AddRouting();
     builder.Services.AddHealthChecks().AddCheck<Repetition>("old registry");
     builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
     {
@@ -55,7 +56,7 @@ try
         ResponseWriter = (context, report) => context.Response.WriteAsJsonAsync(
             report.Entries.Values.Select(entry => new { status = $"{entry.Status}", text = entry.Description, data = entry.Data }).Single()),
     });
-    await host.Services.GetRequiredService<Repetition>().PrepareAsync(ids, CancellationToken.None);
+    await host.Services.GetRequiredService<Repetition>().PrepareAsync(CancellationToken.None);
     await host.StartAsync();
     host.Services.GetRequiredService<ILogger<FrontSettings>>().LogInformation("Clients are served at {EndPoint}.", settings.Listen);
     await host.WaitForShutdownAsync();

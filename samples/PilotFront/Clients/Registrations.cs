@@ -12,7 +12,7 @@ namespace PilotFront.Clients;
 /// <summary>Registers nodes at both registries: first at the cluster, which decides the id, and then at the old registry, which needs the node's address.</summary>
 internal sealed class Registrations(
     FrontSettings settings, ReplicaRelay relay, MembershipClient cluster, NodeIds ids, NodeCopies copies, Repetition repetition, FrontStore store,
-    ILogger<Registrations> log)
+    Differences differences, ILogger<Registrations> log)
 {
     /// <summary>Registers a node, and returns the answer for the client.</summary>
     /// <param name="request">The client's request.</param>
@@ -34,6 +34,9 @@ internal sealed class Registrations(
 
         var node = (await cluster.GetNodeAsync(new(accepted["node_id"]!.GetValue<uint>()), cancel: cancel)).Require();
         await ids.GiveAsync(old, node.Node, cancel);
+
+        // The replacement of a key relies on owners that the old registry forgets at a restart. A finished round shows that the front has noticed any restart.
+        if (differences.HasFormerKey(node.Node) && !await repetition.CatchUpAsync([], cancel)) throw new IOException("The old registry is behind.");
         if (node.KeyVersion > 1 && await copies.CopyKeyAsync(old, node.Node, wakes: true, cancel) is { } problem)
             return Refuse(node.Node, $"has changed its key in the cluster, and {problem}");
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Membership;
 using Membership.Client;
 using Membership.Protocol.Signing;
@@ -20,6 +21,8 @@ internal sealed class NodeIds(MembershipClient cluster, FrontStore store) : IDis
 
     private readonly NodeKey _key = NodeKey.FromSeed(store.Read(state => state.Seed));
     private readonly SemaphoreSlim _turn = new(1);
+
+    private (string Name, JsonNode? Value)[] Registration => [("listen_addr", NoAddress), ("public_key", _key.PublicKey.ToString())];
 
     /// <summary>Makes sure that the old registry has given all ids up to this one to the same keys as the cluster.</summary>
     /// <param name="old">
@@ -74,17 +77,39 @@ internal sealed class NodeIds(MembershipClient cluster, FrontStore store) : IDis
         throw new FormatException($"old: it has given more than {MissingIdsMax} node ids that the cluster does not know. Import its present state into the cluster");
     }
 
+    /// <summary>Tries the requests that the strict modes of later registries refuse.</summary>
+    /// <param name="old">The old registry.</param>
+    /// <param name="registersUnsigned">True when the front must pass on registrations without a signature.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="FormatException">The front cannot work with a setting of the old registry.</exception>
+    public async Task CheckModesAsync(OldRegistry old, bool registersUnsigned, CancellationToken cancel)
+    {
+        if (await old.FindNodeAsync(await HoldNextAsync(old, cancel), cancel) is null)
+            throw new FormatException("old: it hides private nodes from its admin token, so no kick would reach it. Start it without StrictDirectoryAuth");
+        if (registersUnsigned && (await old.TryAsync("register", cancel, Registration))?.Contains("registration: signature required", StringComparison.Ordinal) is true)
+            throw new FormatException("register-unsigned: the old registry demands signatures. Start it without StrictRegistrationAuth");
+    }
+
     public void Dispose()
     {
         _key.Dispose();
         _turn.Dispose();
     }
 
+    // After a signed registration, later registries demand signatures for the id, also from the node that receives it. So the front signs only if it must.
     private async Task<NodeId> HoldNextAsync(OldRegistry old, CancellationToken cancel)
     {
-        var key = _key.PublicKey.ToString();
-        var answer = await old.AskAsync(
-            "register", cancel, ("listen_addr", NoAddress), ("public_key", key), ("signature", _key.SignText(SignedText.Register(NoAddress, key))));
+        JsonObject answer;
+        try
+        {
+            answer = await old.AskAsync("register", cancel, Registration);
+        }
+        catch (OldRegistryException)
+        {
+            var signature = _key.SignText(SignedText.Register(NoAddress, _key.PublicKey.ToString()));
+            answer = await old.AskAsync("register", cancel, [.. Registration, ("signature", signature)]);
+        }
+
         return new(answer["node_id"]!.GetValue<uint>());
     }
 

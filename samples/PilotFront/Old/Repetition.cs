@@ -13,8 +13,8 @@ namespace PilotFront.Old;
 /// name equal. Repeating a round does no harm, so the same rounds also repair the old registry after a crash of any side.
 /// </summary>
 internal sealed class Repetition(
-    FrontSettings settings, MembershipClient cluster, FrontStore store, JoinProofs proofs, NodeCopies nodeCopies, Differences differences, ILogger<Repetition> log)
-    : BackgroundService, IHealthCheck
+    FrontSettings settings, MembershipClient cluster, FrontStore store, JoinProofs proofs, NodeIds ids, NodeCopies nodeCopies, Differences differences,
+    ClusterOnlyChanges clusterOnly, ILogger<Repetition> log) : BackgroundService, IHealthCheck
 {
     // The old registry writes its file every 5 s. After three times as long, a change is certainly on its disk.
     private static readonly TimeSpan WriteLimit = TimeSpan.FromSeconds(15);
@@ -41,8 +41,8 @@ internal sealed class Repetition(
     /// <summary>Checks both registries before the first client connects. At the first start, also makes them agree about ids.</summary>
     /// <exception cref="IOException">The old registry is unreachable.</exception>
     /// <exception cref="MembershipRequestException">The cluster is unreachable.</exception>
-    /// <exception cref="FormatException">An admin token is wrong, or the registries do not belong together.</exception>
-    public async Task PrepareAsync(NodeIds ids, CancellationToken cancel)
+    /// <exception cref="FormatException">An admin token or a mode of the old registry is wrong, or the registries do not belong together.</exception>
+    public async Task PrepareAsync(CancellationToken cancel)
     {
         var read = await cluster.GetAuditAsync(options: new() { Limit = 1 }, cancel: cancel);
         if (read.Code == Code.TlsRequired) throw new FormatException("replicas-tls: missing, but the replicas require TLS");
@@ -58,9 +58,10 @@ internal sealed class Repetition(
             throw new FormatException("old-token-file: the old registry refuses this admin token");
         }
 
-        if (store.Read(state => state.Revision) > 0) return;
-        await ids.AlignAsync(old, cancel);
-        await new NetworkCopies(cluster, old, store, proofs).AdoptAsync(cancel);
+        var isFirst = store.Read(state => state.Revision) == 0;
+        if (isFirst) await ids.AlignAsync(old, cancel);
+        await ids.CheckModesAsync(old, settings.RegisterUnsigned, cancel);
+        if (isFirst) await new NetworkCopies(cluster, old, store, proofs).AdoptAsync(cancel);
     }
 
     /// <summary>Waits until the old registry has all changes that the cluster has accepted so far.</summary>
@@ -89,7 +90,7 @@ internal sealed class Repetition(
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        var different = differences.All;
+        var (different, uncopied) = (differences.All, clusterOnly.All);
         var data = new Dictionary<string, object>
         {
             ["repeated_revision"] = _position,
@@ -97,6 +98,8 @@ internal sealed class Repetition(
             ["networks_to_compare"] = _uncompared.Count,
             ["difference_count"] = different.Count,
             ["differences"] = different.Take(DifferencesShown).ToList(),
+            ["only_in_cluster_count"] = uncopied.Count,
+            ["only_in_cluster"] = uncopied.Take(DifferencesShown).ToList(),
         };
         return Task.FromResult(
             _problem is { } problem ? HealthCheckResult.Unhealthy(problem, data: data)
@@ -135,6 +138,8 @@ internal sealed class Repetition(
     // Runs rounds until the connection ends. The old registry may then have lost its last seconds, so the next connection begins at the written revision.
     private async Task RepeatAsync(OldRegistry old, CancellationToken cancel)
     {
+        nodeCopies.ForgetOwners();
+        await ids.CheckModesAsync(old, settings.RegisterUnsigned, cancel);
         var copies = new NetworkCopies(cluster, old, store, proofs);
         await copies.RefreshAsync(cancel);
         _position = _reached = store.Read(state => state.Revision);
@@ -188,6 +193,7 @@ internal sealed class Repetition(
             if (isWhole) break;
             foreach (var happened in read.Require().Records)
             {
+                clusterOnly.Add(happened);
                 if (happened.Attributes.GetValueOrDefault("network_id") is ulong network) networks.Add(new((ushort)network));
                 if (NodeActions.Contains(happened.Action)) nodes.Add(new((uint)(ulong)happened.Attributes["node_id"]));
             }
@@ -207,6 +213,7 @@ internal sealed class Repetition(
             foreach (var network in all) _uncompared.Enqueue(network);
             _uncomparedNodes.Clear();
             foreach (var live in (await old.ListNodesAsync(0, cancel)).Keys) _uncomparedNodes.Enqueue(live);
+            await ReadHistoryAsync(cancel);
             if (all.Count > 0) log.LogInformation("The front compares all {Count} networks with those of the old registry.", all.Count);
         }
 
@@ -255,6 +262,17 @@ internal sealed class Repetition(
         // Without changes this request finds out whether the old registry still runs.
         await old.TryAsync("check_trust", cancel);
         (_position, _equalAt) = (position, DateTime.UtcNow);
+    }
+
+    // A comparison finds neither the changes that the front does not copy, nor the replaced keys of sleeping nodes.
+    private async Task ReadHistoryAsync(CancellationToken cancel)
+    {
+        if ((await cluster.GetAuditAsync(options: new() { Limit = 1 }, cancel: cancel)).Require().IsTruncated) clusterOnly.AddGap();
+        await foreach (var happened in cluster.EnumerateAuditAsync(cancel: cancel))
+        {
+            clusterOnly.Add(happened);
+            if (happened.Action == "node.key_rotated") _uncomparedNodes.Enqueue(new((uint)(ulong)happened.Attributes["node_id"]));
+        }
     }
 
     private void KeepPosition()

@@ -23,7 +23,10 @@ internal sealed class StockRegistrationHandler(MembershipReplica replica, Authen
         Request request, MutationCommand command, RequestSource source, PipelinePosition? position, AnswerWriter writer, CancellationToken token)
     {
         var code = authenticator.CheckRequiredCredential(request, source);
-        if (code != Code.TlsRequired)
+
+        // No signature can fit a malformed key, so the key is the cause.
+        if (code == Code.SignatureRequired && ((RegisterNode)command.Mutation).PublicKey == default) code = Code.KeyInvalid;
+        if (code is not (Code.TlsRequired or Code.KeyInvalid))
         {
             // The key may be new in the state, or part of an earlier request of the connection.
             if (position is not null) await position.WaitForEarlierAsync().ConfigureAwait(false);

@@ -54,7 +54,7 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
         "member_tags.changed" => new MemberTagsChanged(Network(), Node(), Texts()),
         "member.promoted" or "member.demoted" => ReadRoleChange(),
         "node.registered" => new NodeRegistered(Node()),
-        "node.deregistered" => new NodeDeregistered(Node()) { Cause = OptionalCause() },
+        "node.deregistered" => new NodeDeregistered(Node()) { Networks = IsNext("networks"u8) ? (uint)Number() : null, Cause = OptionalCause() },
         "node.key_rotated" => new NodeKeyRotated(Node(), (uint)Number()),
         "identity.external_id_set" => new ExternalIdSet(Node(), Text()),
         "task_exec.changed" => new TaskExecChanged(Node(), Flag(), Flag()),

@@ -26,12 +26,16 @@ public sealed record NodeDeregistered(NodeId Node) : Event
     /// <summary>Null when a request caused the event; otherwise <see cref="DepartureCause.Expired"/>.</summary>
     public string? Cause { get; init; }
 
+    /// <summary>The number of the node's networks, with the backbone. Null after an expiry, and before state version 9.</summary>
+    public uint? Networks { get; init; }
+
     internal override EventSubjects Subjects => new(null, Node);
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(Cause is null ? 1 : 2);
+        attributes.Begin(1 + (Networks is null ? 0 : 1) + (Cause is null ? 0 : 1));
         attributes.Add("node_id"u8, Node);
+        if (Networks is { } networks) attributes.Add("networks"u8, networks);
         if (Cause is not null) attributes.Add("cause"u8, Cause);
     }
 }

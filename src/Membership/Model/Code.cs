@@ -201,11 +201,11 @@ public static class CodeText
         Code.JoinTokenInvalid => ("join_token_invalid", "join token invalid: invalid token for this network"),
         Code.InviteOnly => ("invite_only", "invite required"),
         Code.AlreadyMember => ("already_member", "already a member"),
-        Code.NetworkFull => ("network_full", "cannot join: network is full, it has reached its member limit"),
+        Code.NetworkFull => ("network_full", "cannot join: network is full, it has reached its member limit (membership limit reached)"),
         Code.IdSpaceExhausted => ("id_space_exhausted", "cannot create: network ids are exhausted"),
         Code.CannotDisable => ("cannot_disable", "cannot disable enterprise while the join rule is invite"),
         Code.CannotLeave => ("cannot_leave", "cannot leave as the owner: transfer or delete the network first"),
-        Code.PolicyInvalid => ("policy_invalid", "policy invalid: a value is out of range or too long, or there are too many ports. "
+        Code.PolicyInvalid => ("policy_invalid", "policy invalid: a value is out of range or too long, or there is an invalid port or too many ports. "
             + "Allowed are max_members up to 10000, 100 allowed_ports from 1 to 65535, and a description of 256 bytes"),
         Code.MaxMembersBelowCount => ("max_members_below_count", "cannot set max_members below the member count"),
         Code.TooManyPreassignments => ("too_many_preassignments", "too many pre-assignments"),

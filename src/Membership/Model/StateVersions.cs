@@ -15,6 +15,9 @@ internal static class StateVersions
     /// <summary>Lets <c>join_with_key</c> check the membership before the key.</summary>
     public const uint MemberBeforeKey = 9;
 
+    /// <summary>Adds the number of networks to the event <c>node.deregistered</c>.</summary>
+    public const uint NetworksOfDeregistered = 9;
+
     /// <summary>Adds the random id of the founding.</summary>
     public const uint Founding = 9;
 

@@ -55,8 +55,15 @@ internal sealed class FrontScene : IAsyncDisposable
     /// <summary>Starts the front, and waits until the old registry has all changes.</summary>
     public async Task StartFrontAsync(params string[] more)
     {
+        LaunchFront(more);
+        await Wait.ForAsync(HealthAsync, health => health.Contains("Healthy", StringComparison.Ordinal) || health.Contains("Degraded", StringComparison.Ordinal), "the front");
+    }
+
+    /// <summary>Starts the front, and returns its process at once.</summary>
+    public ReplicaProcess LaunchFront(params string[] more)
+    {
         var data = _replicas.DataOf("front");
-        _front = ReplicaProcess.Start(
+        return _front = ReplicaProcess.Start(
             "front",
             data,
             [
@@ -65,7 +72,6 @@ internal sealed class FrontScene : IAsyncDisposable
             ],
             Path.Combine(AppContext.BaseDirectory, "PilotFront"),
             new Dictionary<string, string> { ["PILOT_FRONT_OLD_TOKEN"] = OldRegistryStandIn.AdminToken });
-        await Wait.ForAsync(HealthAsync, health => health.Contains("Healthy", StringComparison.Ordinal) || health.Contains("Degraded", StringComparison.Ordinal), "the front");
     }
 
     public async Task KillFrontAsync()

@@ -29,6 +29,12 @@ internal sealed class OldRegistryStandIn(IPEndPoint endPoint) : IAsyncDisposable
     /// <summary>Commands that the old registry refuses.</summary>
     public IReadOnlyList<string> Refused { get; set; } = [];
 
+    /// <summary>True to treat registrations as releases from July 2026 on do.</summary>
+    public bool IsLater { get; set; }
+
+    /// <summary>True for the mode <c>StrictDirectoryAuth</c>, which hides private nodes from admins.</summary>
+    public bool IsStrict { get; set; }
+
     /// <summary>Returns the id of a network.</summary>
     public ushort IdOf(string name) => Read(data => data.Networks.Single(network => network.Value.Name == name).Key);
 
@@ -153,15 +159,25 @@ internal sealed class OldRegistryStandIn(IPEndPoint endPoint) : IAsyncDisposable
             case "register":
                 // A new key takes over the node that has the same owner.
                 var (key, owner) = ($"{fields["public_key"]}", $"{fields["owner"]}");
+                var isReclaimed = false;
                 if (!_data.Keys.ContainsKey(key) && _data.Owners.FirstOrDefault(known => known.Value == owner).Key is var owned and not 0)
                 {
-                    foreach (var former in _data.Keys.Where(known => known.Value == owned).ToList()) _data.Keys.Remove(former.Key);
+                    if (IsLater && _data.Nodes.ContainsKey(owned)) throw new InvalidOperationException("the owner has a node with another key");
+                    isReclaimed = !_data.Nodes.Remove(owned, out var former);
+                    if (former is not null) _data.Keys.Remove(former.Key);
                     _data.Keys[key] = owned;
                 }
 
                 if (!_data.Keys.TryGetValue(key, out var id)) _data.Keys[key] = id = _data.NextNode++;
+                var before = _data.Nodes.GetValueOrDefault(id);
+                if (IsLater && before is { HasSigned: true } && fields["signature"] is null) throw new InvalidOperationException("the node must sign");
+                if (before is null) _data.Owners.Remove(id);
                 if (owner.Length > 0) _data.Owners.TryAdd(id, owner);
-                _data.Nodes[id] = new(key, [.. (fields["lan_addrs"] as JsonArray ?? []).Select(lan => $"{lan}")], $"127.0.0.1:{$"{fields["listen_addr"]}".Split(':')[^1]}");
+                _data.Nodes[id] = new(key, [.. (fields["lan_addrs"] as JsonArray ?? []).Select(lan => $"{lan}")], $"127.0.0.1:{$"{fields["listen_addr"]}".Split(':')[^1]}")
+                {
+                    HasSigned = fields["signature"] is not null,
+                    LacksNetworks = before?.LacksNetworks ?? isReclaimed,
+                };
                 return new() { ["node_id"] = id, ["network_id"] = 0, ["address"] = $"{new NodeAddress(default, new(id))}", ["public_key"] = key };
             case "get_identity":
                 Live(node);
@@ -176,8 +192,10 @@ internal sealed class OldRegistryStandIn(IPEndPoint endPoint) : IAsyncDisposable
                 _data.Nodes.Remove(node);
                 foreach (var left in _data.Networks.Values) left.Members.Remove(node);
                 return [];
+            case "lookup" when IsStrict:
+                throw new InvalidOperationException($"node {node}: not found");
             case "lookup":
-                var networks = new JsonArray([0, .. NetworksOf(node).Select(network => (JsonNode)network)]);
+                var networks = new JsonArray([0, .. NetworksOf(node).Where(_ => !Live(node).LacksNetworks).Select(network => (JsonNode)network)]);
                 return new() { ["node_id"] = node, ["public_key"] = Live(node).Key, ["networks"] = networks };
             case "resolve":
                 if (!IsTrusted(node, fields["requester_id"]!.GetValue<uint>())) throw new InvalidOperationException($"resolve denied: node {node} is private");
@@ -262,7 +280,12 @@ internal sealed class OldRegistryStandIn(IPEndPoint endPoint) : IAsyncDisposable
 
     private bool IsTrusted(uint a, uint b) => _data.Nodes.ContainsKey(a) && _data.Nodes.ContainsKey(b) && NetworksOf(a).Intersect(NetworksOf(b)).Any();
 
-    private sealed record Node(string Key, List<string> Lan, string Address);
+    private sealed record Node(string Key, List<string> Lan, string Address)
+    {
+        public bool HasSigned { get; init; }
+
+        public bool LacksNetworks { get; init; }
+    }
 
     private sealed class Network
     {

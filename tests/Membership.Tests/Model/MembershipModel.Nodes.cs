@@ -32,7 +32,8 @@ internal sealed partial class MembershipModel
         _results = new(Node: m.Node, Flag: Node(m.Node) is not null);
         if (Node(m.Node) is not { } node) return Code.Ok;
 
-        Own("node.deregistered", ("node_id", node.Id));
+        if (Version < 9) Own("node.deregistered", ("node_id", node.Id));
+        else Own("node.deregistered", ("node_id", node.Id), ("networks", 1 + Networks.Count(network => network.Member(node.Id) is not null)));
         Forget(node);
         return Code.Ok;
     }

@@ -48,11 +48,11 @@ public sealed class CodeTextTests
         join_token_invalid: invalid token
         invite_only: required
         already_member: already
-        network_full: cannot, limit
+        network_full: cannot, membership limit reached
         id_space_exhausted: cannot
         cannot_disable: cannot
         cannot_leave: cannot
-        policy_invalid: invalid, too long, too many
+        policy_invalid: invalid port, too long, too many
         max_members_below_count: cannot
         too_many_preassignments: too many
         invalid_role: invalid

@@ -45,8 +45,10 @@ internal static class Departure
     /// <summary>Removes a node with its memberships, its join requests, and the invites from and to it.</summary>
     public static void Deregister(MutationContext c, NodeId id, Node node, string? cause)
     {
-        c.Emit(new NodeDeregistered(id) { Cause = cause });
-        foreach (var network in NetworksOf(c, id)) End(c, network, id, InviteRevokeCause.NodeDeregistered, cause);
+        var networks = NetworksOf(c, id);
+        var isCounted = cause is null && c.State.Header.StateVersion >= StateVersions.NetworksOfDeregistered;
+        c.Emit(new NodeDeregistered(id) { Cause = cause, Networks = isCounted ? 1 + (uint)networks.Count(network => c.State.TryGetNetwork(network, out _)) : null });
+        foreach (var network in networks) End(c, network, id, InviteRevokeCause.NodeDeregistered, cause);
         InviteRemoval.SentBy(c, id, InviteRevokeCause.NodeDeregistered);
         InviteRemoval.SentTo(c, id, InviteRevokeCause.NodeDeregistered);
         JoinRequestRemoval.OfNode(c, id, JoinRequestCause.NodeDeregistered);
