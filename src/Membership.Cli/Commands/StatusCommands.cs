@@ -96,8 +96,10 @@ internal static class StatusCommands
         var leader = done.Answer.Where(replica => replica.Role == "leader").MaxBy(replica => replica.Progress?.Term);
         var summary = new Fields { { "leader", leader?.Replica }, { "revision", done.Revision } }.With(ToFields(ReplicaAnswer.ToleranceOf(done.Answer)));
         var readers = done.Answer.Where(replica => replica.IsReader).Select(ToFields).ToList();
-        if (readers.Count == 0) context.Show(summary);
-        else await context.ShowAsync(new("readers", ["replica", "role", "source", "lag", "age_ms", "health"], readers) { Header = summary });
+
+        // The table of a list leaves its header out.
+        if (readers.Count == 0 || context.Format == OutputFormat.Table) context.Show(summary);
+        if (readers.Count > 0) await context.ShowAsync(new("readers", ["replica", "role", "source", "lag", "age_ms", "health"], readers) { Header = summary });
     }
 
     private static Fields ToFields(FaultTolerance? tolerance) => new()

@@ -3,6 +3,7 @@ using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
 using Membership.Cli.Output;
 using Membership.Client;
+using Membership.Protocol.Requests;
 
 namespace Membership.Cli.Connections;
 
@@ -26,6 +27,7 @@ internal class RegistryCommand(
         {
             await NameLookup.ResolveAsync(context, registry);
             await runAsync(context, registry);
+            if (registry.ReadOptions.Consistency == Consistency.Stale) await ShowAgeAsync(context, registry);
         }
         catch (MembershipRequestException e)
         {
@@ -39,6 +41,13 @@ internal class RegistryCommand(
         {
             throw ToolException.WrongArgument($"{e.Message.TrimEnd('.')}, set --tls or, at your own risk, --insecure-plaintext");
         }
+    }
+
+    // Lists hide the outcomes of their pages, so one more query asks the same replica. Only a reader tells an age.
+    private static async Task ShowAgeAsync(CommandContext context, RegistryConnection registry)
+    {
+        if ((await registry.Client.ListNetworksAsync(new() { Limit = 1, Consistency = Consistency.Stale }, context.Cancel)).Age is { } age)
+            context.Terminal.WriteError($"note: a reader has answered, and its state is {age.TotalSeconds:0.0} s old");
     }
 }
 

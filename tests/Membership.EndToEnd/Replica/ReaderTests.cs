@@ -37,7 +37,7 @@ public sealed class ReaderTests
         await Tool.RunUntilOkAsync(() => replicas.RunAsync("health"));
         await Wait.ForAsync(
             () => replicas.RunAsync("cluster", "status"),
-            run => run.ExitCode == ExitCode.Ok && run.Rows().Any(row => row is ["far", "reader", "b", "0", ..]),
+            run => run.ExitCode == ExitCode.Ok && run.Rows().Any(row => row is ["far", "reader", "b", "0", ..]) && run.Value("voters") == "3",
             "the reader in the status");
         var status = (await Tool.RunUntilOkAsync(() => replicas.RunAsync("cluster", "status", "-o", "json"))).Document();
         Assert.Equal((3, "far"), (status.GetProperty("voters").GetInt32(), status.GetProperty("readers")[0].GetProperty("replica").GetString()));
@@ -48,6 +48,8 @@ public sealed class ReaderTests
         var stale = await alone.GetNodeAsync(node, new QueryOptions { Consistency = Consistency.Stale });
         stale.Require();
         Assert.True(stale.Age > TimeSpan.Zero);
+        var listed = await Tool.RunAsync("network", "list", "--consistency", "stale", "--endpoints", $"{replicas.PortsOf("far").Wire}");
+        Assert.Contains("s old", listed.Error, StringComparison.Ordinal);
 
         foreach (var id in Voters) Start(id, Voters);
         await replicas.AgreeAsync();
