@@ -71,7 +71,7 @@ public sealed class TimeTests(RunningCluster cluster)
     }
 
     [Fact]
-    public void A_time_of_day_is_no_expiry()
+    public void A_time_of_day_is_not_an_expiry()
     {
         Assert.All(["18:00", "18:00:00", "6 pm"], text => Assert.Null(Parsing.Expiry(text)));
         Assert.Equal(18, Parsing.Moment("18:00:00")?.UtcDateTime.Hour);

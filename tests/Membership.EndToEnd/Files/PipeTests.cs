@@ -45,7 +45,7 @@ public sealed class PipeTests(RunningCluster cluster)
         var (file, data) = (cluster.NewPath(), cluster.NewPath());
         (await cluster.RunAsync($"snapshot save {file}")).Succeeded();
         string[] first = ["--data", data, "--cluster-id", "other", "--replica-id", "a", "--replicas", ReplicaPorts.List([new("a", ReplicaPorts.Free(1)[0])])];
-        (await RunAsync($"cat {file} | \"$@\"", ["snapshot", "restore", "-", .. first])).Succeeded();
+        (await RunAsync($"cat {file} | \"$@\"", ["snapshot", "restore", "-", "--secret-file", Path.Combine(cluster.Folder, "secret"), .. first])).Succeeded();
         var replayed = await RunAsync("\"$@\" | cat", "replay", data, "--out", "-");
         Assert.Contains("digest", replayed.Error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Ok, replayed.ExitCode);

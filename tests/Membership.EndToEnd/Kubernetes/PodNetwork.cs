@@ -49,7 +49,8 @@ internal sealed class PodNetwork(Manifest manifest, string folder) : IAsyncDispo
             ip address add {NameServer}/24 dev switch
             {(UsesIPv6 ? $"ip address add {NameServerOfIPv6}/64 dev switch nodad" : "")}
             ip link set switch up
-            printf 'nameserver {NameServer}\nnameserver {NameServerOfIPv6}\nsearch {manifest.Set.Namespace()}.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n' >{folder}/resolv.conf
+            printf 'nameserver {NameServer}\nnameserver {NameServerOfIPv6}\n' >{folder}/resolv.conf
+            printf 'search {manifest.Set.Namespace()}.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5\n' >>{folder}/resolv.conf
             mount --bind {folder}/resolv.conf /etc/resolv.conf
             """);
         string[] arguments =
