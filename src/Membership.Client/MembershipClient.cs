@@ -181,8 +181,9 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     }
 
     /// <summary>Returns an admin's client for a replica in the same process.</summary>
-    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call) => new(
-        new() { Cluster = cluster, Replicas = [new("localhost", 1)], LearnsReplicas = false, AnyOrder = true, TimeProvider = time, InProcess = call }, Actor.Admin());
+    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call, Func<string?>? outage = null) => new(
+        new() { Cluster = cluster, Replicas = [new("localhost", 1)], LearnsReplicas = false, AnyOrder = true, TimeProvider = time, InProcess = call, Outage = outage },
+        Actor.Admin());
 
     /// <summary>Returns a client whose requests name this cluster, unless they name one already. The endpoints may belong to several clusters by mistake.</summary>
     internal MembershipClient StayAt(string cluster) => new(this) { NamedCluster = NamedCluster ?? cluster };

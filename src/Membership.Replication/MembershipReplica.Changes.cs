@@ -115,12 +115,12 @@ public sealed partial class MembershipReplica
     // The usual proposal needs neither a trace nor a newer state version, and so avoids the cost of this method.
     private async Task<Outcome> ProposeSlowlyAsync(Proposal proposal, bool canGoElsewhere, CancellationToken token)
     {
-        using var trace = MembershipTelemetry.IsTraced ? ProposalTrace.Propose(proposal.Mutation.Kind) : null;
+        using var trace = ProposalTrace.Propose(proposal.Mutation.Kind);
         var (checks, version) = (Engine.Proposals.Checks, proposal.Mutation.SinceVersion());
         var outcome = checks.HasVersion(version) || await checks.WaitForVersionAsync(version, canGoElsewhere, token).ConfigureAwait(false)
             ? await SendAsync(proposal, canGoElsewhere, token).ConfigureAwait(false)
             : new(Code.Unavailable, 0);
-        trace?.SetTag(MembershipTelemetry.CodeTag, outcome.Code.ToName());
+        trace.With(MembershipTelemetry.CodeTag, outcome.Code.ToName());
         return outcome;
     }
 

@@ -22,6 +22,20 @@ public sealed partial class MembershipReplica
     /// <summary>See <see cref="MembershipReplicaOptions.ReadyLagMax"/>.</summary>
     internal int ReadyLagMax => _options.ReadyLagMax;
 
+    /// <summary>See <see cref="MembershipReplicaOptions.StopHostOnFault"/>.</summary>
+    internal bool StopsHost => _options.StopHostOnFault;
+
+    /// <summary>The failure of the start in a host that continues without its replica; null for none.</summary>
+    internal Exception? StartError { get; set; }
+
+    /// <summary>The reason why the replica will not serve, however long a caller waits; null while it starts or runs.</summary>
+    internal string? Outage => _engine?.Fault.Current is { } fault ? $"the replica has stopped with {fault.Code}: {fault.Message}" : _lifecycle.Stage switch
+    {
+        LifecycleStage.New => StartError is { } error ? $"the replica could not start: {error.Message}" : "the replica is not started: start it, or its host, first",
+        LifecycleStage.Stopped => "the replica is stopped",
+        _ => null,
+    };
+
     /// <summary>
     /// Hands leadership over when a stop begins, before the services that use this replica are stopped. Does nothing when this replica does not lead or there
     /// is no successor.

@@ -9,14 +9,13 @@ using Membership.Replication.Transport;
 using Membership.Replication.Watch;
 using Membership.State;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Membership.Replication;
 
 /// <summary>
 /// One replica of the membership of overlay networks. It takes part in the cluster, holds the state in memory and on disk, and sends changes to the leader.
 /// </summary>
-/// <remarks>Thread-safe, except that only one owner may start and stop it. It can be started once. To start again, create another object.</remarks>
+/// <remarks>Thread-safe. It can be started once. To start again, create another object.</remarks>
 public sealed partial class MembershipReplica : IAsyncDisposable
 {
     private readonly MembershipReplicaOptions _options;
@@ -24,7 +23,8 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     private readonly ILoggerFactory _loggers;
     private readonly OwnSessions _sessions = new();
     private readonly TaskCompletionSource<ReplicaFault> _fault = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private ReplicaEngine? _engine;
+    private readonly Lifecycle _lifecycle;
+    private volatile ReplicaEngine? _engine;
 
     /// <summary>Creates a replica without starting it.</summary>
     /// <param name="options">The options. They must not change afterwards.</param>
@@ -34,7 +34,8 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         _options = options;
-        _loggers = loggers ?? NullLoggerFactory.Instance;
+        _loggers = new GuardedLoggers(loggers);
+        _lifecycle = new(this);
         _time = time ?? TimeProvider.System;
         Meter = new(options.ClusterId, options.ReplicaId);
         Certificates = new(_time, _loggers.CreateLogger<MembershipReplica>());
@@ -119,36 +120,18 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <exception cref="Log.LogOpenException">The log is damaged.</exception>
     /// <exception cref="ReplicaFaultException">The disk is full, or the log needs a newer version of the library.</exception>
     /// <exception cref="AddressUnavailableException">An address is in use, or does not belong to this machine.</exception>
-    public async Task StartAsync(CancellationToken token = default)
-    {
-        if (_engine is not null) throw new InvalidOperationException("The replica was already started.");
-        try
-        {
-            var context = new ReplicaContext(_options, _time, _loggers, Meter, Certificates, applied => Applied?.Invoke(applied));
-            _engine = await ReplicaEngine.StartAsync(context, _accepted, token).ConfigureAwait(false);
-            _engine.Clients.Own = _clientAddress;
-        }
-        catch (Exception e) when (StartFailure.Translate(e, _options) is { } failure)
-        {
-            throw failure;
-        }
-
-        _ = _engine.Fault.Raised.ContinueWith(
-            raised => _fault.TrySetResult(raised.Result), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
-    }
+    /// <exception cref="OperationCanceledException">The token was cancelled, or the replica was stopped meanwhile.</exception>
+    /// <exception cref="InvalidOperationException">The replica was already started, or is disposed.</exception>
+    public Task StartAsync(CancellationToken token = default) => _lifecycle.StartAsync(OpenAsync, token);
 
     /// <summary>
     /// Stops the replica and closes the data folder. The replica keeps its vote and can return later. A leader first tries to hand leadership over, by default
-    /// for no longer than an election takes. Further calls do nothing.
+    /// for no longer than an election takes. The call cancels a start in progress. Further calls only wait for the first one.
     /// </summary>
-    public async ValueTask StopAsync()
-    {
-        if (_engine is { } engine) await engine.DisposeAsync().ConfigureAwait(false);
-        Meter.Dispose();
-    }
+    public ValueTask StopAsync() => new(_lifecycle.StopAsync(CloseAsync, disposes: false));
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => StopAsync();
+    public ValueTask DisposeAsync() => new(_lifecycle.StopAsync(CloseAsync, disposes: true));
 
     /// <summary>Returns a state that contains every change that any replica acknowledged before the call.</summary>
     /// <param name="token">Ends the wait.</param>
@@ -234,7 +217,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfLessThan(length, 1);
         var engine = Serving;
         var isNew = index is null && offset == 0 && engine.Store.AppliedIndex > 0;
-        var file = isNew ? await engine.Scheduler.WriteRequestedAsync().WaitAsync(token).ConfigureAwait(false) : engine.Snapshots.Find(index);
+        var file = isNew ? await engine.Scheduler.WriteRequestedAsync().MayBeAbandoned().WaitAsync(token).ConfigureAwait(false) : engine.Snapshots.Find(index);
         return file is not null && await engine.Snapshots.ReadAsync(file.Hash, offset, length, token).ConfigureAwait(false) is { } data
             ? new(file.Index, file.Length, file.Hash.ToString(), offset, data)
             : null;
@@ -352,4 +335,27 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// <returns>The reports, ordered by replica id. They include the report of this replica.</returns>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
     public Task<ImmutableArray<ReplicaReport>> ClusterStatusAsync(CancellationToken token = default) => Engine.Report.AskAsync(withReaders: true, token);
+
+    private async Task OpenAsync(CancellationToken token)
+    {
+        try
+        {
+            var context = new ReplicaContext(_options, _time, _loggers, Meter, Certificates, applied => Applied?.Invoke(applied));
+            _engine = await ReplicaEngine.StartAsync(context, _accepted, token).ConfigureAwait(false);
+            _engine.Clients.Own = _clientAddress;
+        }
+        catch (Exception e) when (StartFailure.Translate(e, _options) is { } failure)
+        {
+            throw failure;
+        }
+
+        _ = _engine.Fault.Raised.ContinueWith(
+            raised => _fault.TrySetResult(raised.Result), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+    }
+
+    private async Task CloseAsync()
+    {
+        if (_engine is { } engine) await engine.DisposeAsync().ConfigureAwait(false);
+        Meter.Dispose();
+    }
 }

@@ -34,13 +34,10 @@ internal sealed class FollowingAnswers(Action taken, Action close)
     {
         try
         {
-            var answer = await _arrived.Reader.ReadAsync(cancel).AsTask().WaitAsync(limit, time, cancel).ConfigureAwait(false);
+            var hasAnswer = await _arrived.Reader.WaitToReadAsync(cancel).AsTask().WaitAsync(limit, time, cancel).ConfigureAwait(false);
+            if (!hasAnswer || !_arrived.Reader.TryRead(out var answer)) return null;
             taken();
             return answer;
-        }
-        catch (ChannelClosedException)
-        {
-            return null;
         }
         catch (TimeoutException)
         {

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 
@@ -29,7 +30,30 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
     /// <param name="limit">The time for all attempts together.</param>
     /// <param name="isAboutReplica">Whether the answer is about the replica that sends it.</param>
     /// <param name="cancel">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
-    private async Task<SendResult> SendAsync(
+    private Task<SendResult> SendAsync(
+        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel) =>
+        TraceSpan.HasListeners && options.InProcess is null
+            ? TraceAsync(next, turn, mayHaveHappened, limit, isAboutReplica, cancel)
+            : RepeatAsync(next, turn, mayHaveHappened, limit, isAboutReplica, cancel);
+
+    // A call within the process needs no activity, because that of the replica continues the caller's.
+    private async Task<SendResult> TraceAsync(
+        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
+    {
+        using var span = TraceSpan.Start("membership.client", ActivityKind.Client);
+        var result = await RepeatAsync(Traced, turn, mayHaveHappened, limit, isAboutReplica, cancel).ConfigureAwait(false);
+        span.With("membership.code", result.Rejection?.CodeName ?? (result.Success is null ? Code.OutcomeUnknown : Code.Ok).ToName());
+        return result;
+
+        SealedRequest Traced(ReplicaLink link)
+        {
+            var request = next(link);
+            if (span.With("membership.command", request.Type).Activity is { IdFormat: ActivityIdFormat.W3C, Id: { } id }) request.TraceBy(id);
+            return request;
+        }
+    }
+
+    private async Task<SendResult> RepeatAsync(
         Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
     {
         using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
@@ -81,6 +105,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             }
 
             mayHaveHappened |= reason.Code == Code.OutcomeUnknown && request.Id is not null;
+            if (options.Outage?.Invoke() is { } outage) return Decide(Rejection.From(Code.Unavailable) with { Detail = outage }, mayHaveHappened);
             if (!mayHaveHappened && failures.AreLasting(isAboutReplica ? replicas.Count : replicas.KnownCount)) break;
             if (attempts >= replicas.Count && reason.Code != Code.RateLimited) replicas.OpenFurther();
             if (attempts >= replicas.Count || reason.Code is Code.Overloaded or Code.RateLimited) await PauseAsync(backOff.Next(), deadline.Token).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Unicode;
 using Membership.Protocol.Requests;
 
@@ -17,6 +18,8 @@ internal sealed class SealedRequest
     private const int SmallBytesMax = 64 << 10;
 
     private static long _lastCall;
+
+    private bool _isTraced;
 
     /// <param name="type">The name of the command.</param>
     /// <param name="stamp">The id and the turn of a mutation; null for a query.</param>
@@ -43,7 +46,7 @@ internal sealed class SealedRequest
     /// <summary>The number of the request, which the answer repeats. So the replica can answer the requests of a connection in any order.</summary>
     public ulong Call { get; }
 
-    public ReadOnlyMemory<byte> Frame { get; }
+    public ReadOnlyMemory<byte> Frame { get; private set; }
 
     /// <summary>
     /// Creates a small request with the same identity, which the client sends first on a new connection. Replicas accept large requests only after they have
@@ -81,6 +84,16 @@ internal sealed class SealedRequest
 
     /// <summary>The time when the bytes were created, as a timestamp of the client's clock.</summary>
     public long SealedAt { get; init; }
+
+    /// <summary>Names the caller's activity in the request, outside its signature. Only the first call counts, and only if the frame stays within its limit.</summary>
+    public void TraceBy(string traceParent)
+    {
+        if (_isTraced) return;
+        _isTraced = true;
+        var field = Encoding.UTF8.GetBytes($",\"{FieldNames.TraceParent}\":\"{traceParent}\"}}");
+        var limit = Introduction is null ? Protocol.Frames.Frame.AnonymousBytesMax : Protocol.Frames.Frame.BytesMax;
+        if (Frame.Length + field.Length <= limit) Frame = Protocol.Frames.Frame.Of(Frame.Span[Protocol.Frames.Frame.HeaderBytes..^1], field);
+    }
 
     // Inserts the number of the request as the last field of the JSON object.
     private static byte[] FrameOf(ReadOnlySpan<byte> content, ulong call, bool isInAnyOrder)

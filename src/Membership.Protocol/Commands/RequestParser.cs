@@ -27,7 +27,7 @@ public sealed class RequestParser
         [.. Commands.Values, .. MutationDefinitions.StockRows, .. QueryDefinitions.StockRows]);
 
     private static readonly string[] SharedFields =
-        [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, FieldNames.EndPoints, FieldNames.Signer, FieldNames.Cluster, FieldNames.IssuedAt];
+        [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, FieldNames.TraceParent, FieldNames.EndPoints, FieldNames.Signer, FieldNames.Cluster, FieldNames.IssuedAt];
 
     // Attempts with the same idempotency key may differ in these fields.
     private static readonly FrozenSet<string> AttemptFields = FrozenSet.Create(
@@ -46,7 +46,7 @@ public sealed class RequestParser
         ]);
 
     private static readonly KnownKeys EnvelopeKeys = new(
-        [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, "payloadType", "payload", "signatures"], "the envelope: put it into the payload");
+        [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, FieldNames.TraceParent, "payloadType", "payload", "signatures"], "the envelope: put it into the payload");
 
     private static readonly ConcurrentDictionary<CommandDefinition, KnownKeys> Keys = [];
 
@@ -116,6 +116,9 @@ public sealed class RequestParser
 
     private static bool IsInAnyOrder(JsonObject parsed, ulong? call) => call is not null && parsed[FieldNames.AnyOrder].Token == JsonTokenType.True;
 
+    private static string? TraceParentOf(JsonObject parsed) =>
+        parsed[FieldNames.TraceParent] is { Token: JsonTokenType.String, Raw.Length: < 128 } value ? value.ToText() : null;
+
     private static RequestFields FieldsOf(JsonObject json, CommandDefinition definition, bool isLenient)
     {
         var fields = new RequestFields(json) { IsLenient = isLenient && SentByStockClients.Contains(definition.Name) };
@@ -169,6 +172,7 @@ public sealed class RequestParser
             RequestId = id,
             Settled = settled,
             IsInAnyOrder = IsInAnyOrder(parsed, call),
+            TraceParent = TraceParentOf(parsed),
             IssuedAt = issuedAt,
             AdminToken = adminToken,
             LegacySignature = signature,
@@ -200,6 +204,7 @@ public sealed class RequestParser
             RequestId = id,
             Settled = settled,
             IsInAnyOrder = IsInAnyOrder(outside, call),
+            TraceParent = TraceParentOf(outside),
             IssuedAt = claims.IssuedAt,
             Claims = claims,
             RememberOn = rememberOn,

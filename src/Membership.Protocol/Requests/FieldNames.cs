@@ -6,6 +6,7 @@ internal static class FieldNames
     public const string Type = "type";
     public const string Call = "call";
     public const string AnyOrder = "any_order";
+    public const string TraceParent = "traceparent";
     public const string EndPoints = "endpoints";
     public const string ConnectionId = "connection_id";
     public const string RememberSigner = "remember_signer";

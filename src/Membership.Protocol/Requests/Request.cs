@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Membership.Protocol.Signing;
 
 namespace Membership.Protocol.Requests;
@@ -32,6 +33,12 @@ public sealed class Request
 
     /// <summary>True when a numbered mutation may take effect before earlier mutations of its connection.</summary>
     internal bool IsInAnyOrder { get; init; }
+
+    /// <summary>The client's activity; null when the request names none.</summary>
+    internal ActivityContext? Trace => TraceParent is { } text && ActivityContext.TryParse(text, null, isRemote: true, out var trace) ? trace : null;
+
+    /// <summary>The W3C trace context that the request names; null for none.</summary>
+    internal string? TraceParent { get; init; }
 
     /// <summary>The time at which the client made the request, in Unix seconds; null when the request does not say.</summary>
     internal long? IssuedAt { get; init; }

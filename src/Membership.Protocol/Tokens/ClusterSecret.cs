@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using Membership.Protocol.Requests;
@@ -45,19 +47,19 @@ public sealed class ClusterSecret : IDisposable
     /// <summary>Identifies the secret without revealing it: 32 hex digits.</summary>
     public string Id { get; }
 
-    /// <summary>Reads the secret from a file of exactly 32 bytes.</summary>
-    /// <exception cref="InvalidDataException">The file does not have exactly 32 bytes.</exception>
+    /// <summary>Reads the secret from a file that holds exactly 32 bytes, as they are or in base64.</summary>
+    /// <exception cref="InvalidDataException">The file has another content.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">The process has no permission to read the file.</exception>
     public static ClusterSecret Load(string path)
     {
-        Span<byte> bytes = stackalloc byte[Bytes + 1];
+        Span<byte> bytes = stackalloc byte[2 * Bytes];
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
         try
         {
-            return file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) == Bytes
-                ? new ClusterSecret(bytes[..Bytes])
-                : throw new InvalidDataException($"{path} does not hold a cluster secret: exactly {Bytes} bytes.");
+            var length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            return (length == Bytes ? new ClusterSecret(bytes[..Bytes]) : length < bytes.Length ? FromBase64(bytes[..length]) : null)
+                ?? throw new InvalidDataException($"{path} does not hold a cluster secret: exactly {Bytes} bytes.");
         }
         finally
         {
@@ -140,6 +142,14 @@ public sealed class ClusterSecret : IDisposable
     {
         _longKey.Dispose();
         _shortKey.Dispose();
+    }
+
+    /// <summary>Decodes a secret, and wipes its text. Returns null when the text is not 32 bytes in base64.</summary>
+    internal static ClusterSecret? FromBase64(Span<byte> text)
+    {
+        var secret = Base64.DecodeFromUtf8InPlace(text, out var length) == OperationStatus.Done && length == Bytes ? new ClusterSecret(text[..Bytes]) : null;
+        CryptographicOperations.ZeroMemory(text);
+        return secret;
     }
 
     /// <summary>Returns the verifier of a join key. A secret of 128 random bits needs no random salt, so a proof does not depend on the state.</summary>

@@ -11,7 +11,6 @@ using Membership.Replication;
 using Membership.Replication.Certificates;
 using Membership.Replication.Telemetry;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Membership.Registry;
 
@@ -56,7 +55,7 @@ public sealed partial class RegistryHandlers
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(secret);
         _replica = replica;
-        _logger = (ILogger?)logger ?? NullLogger.Instance;
+        _logger = GuardedLoggers.Guard(logger);
         _time = time ??= TimeProvider.System;
         _instruments = new(replica, time);
         _refusals = new(LogThrottle.ConnectionPause, time);
@@ -97,7 +96,7 @@ public sealed partial class RegistryHandlers
         var read = ReadRequest.Of(content, Parser.Strict);
         read.Request?.Caller = caller;
         return (await HandleAsync(read, RequestSource.InProcess, position: null, token).ConfigureAwait(false)).Content;
-    });
+    }, () => _replica.Outage);
 
     /// <summary>Returns the number of successful requests that named a network at this replica since its start. Other replicas have their own counts.</summary>
     public long CountRequests(NetworkId network) => _instruments.CountOf(network);

@@ -20,19 +20,28 @@ public static class MembershipRegistryServices
     /// <see cref="IMembership"/>. The endpoint for remote clients is opened only if <c>Registry:EndPoint</c> is set.
     /// </summary>
     /// <param name="services">The host's services.</param>
-    /// <param name="configuration">The configuration with both sections.</param>
+    /// <param name="configuration">The configuration, or a section of it, that contains both sections. A second call with the same one does nothing.</param>
     /// <returns>The services.</returns>
+    /// <exception cref="InvalidOperationException">An earlier call has added another replica.</exception>
     public static IServiceCollection AddMembership(this IServiceCollection services, IConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
-        services.AddMembershipReplica(configuration.GetSection("Membership"));
+        var added = new AddedReplica(configuration.GetSection("Membership"));
+        foreach (var earlier in services.Where(service => service.ServiceType == typeof(AddedReplica)).Select(service => (AddedReplica)service.ImplementationInstance!))
+        {
+            if (earlier.Section.AsEnumerable().SequenceEqual(added.Section.AsEnumerable()) && earlier.Section.Exists()) return services;
+            if (earlier.Section["ReplicaId"] is { } first && added.Section["ReplicaId"] is not null)
+                throw new InvalidOperationException($"A host has one replica, and AddMembership has already added '{first}'. Run the second replica in another host.");
+        }
+
+        services.AddSingleton(added).AddMembershipReplica(added.Section);
         var registry = configuration.GetSection("Registry");
         return services.AddRegistry(registry, configure: null, RegistryConfiguration.HasEndPoint(registry));
     }
 
     /// <summary>
-    /// Adds <see cref="IMembership"/>, <see cref="RegistryHandlers"/>, and a <see cref="RegistryServer"/> that starts and stops with the host. Call this method after
-    /// <c>AddMembershipReplica</c>, so that the endpoint starts after the replica and stops before it. The host does not start if an option is invalid.
+    /// Adds <see cref="IMembership"/>, <see cref="RegistryHandlers"/>, and a <see cref="RegistryServer"/> that starts and stops with the host. The host also needs
+    /// <c>AddMembershipReplica</c>. It does not start if an option is invalid.
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="wire">The address of the endpoint, and its limits.</param>
@@ -58,7 +67,7 @@ public static class MembershipRegistryServices
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="section">
-    /// The section. It has three further settings: <c>SecretFile</c> with the cluster's secret, <c>AdminTokensFile</c> with one admin token per line, and
+    /// The section. Further settings are <c>SecretFile</c> or <c>Secret</c> (base64) with the cluster's secret, <c>AdminTokensFile</c> with one admin token per line, and
     /// <c>Certificate</c> with <c>CertificateFile</c> and <c>KeyFile</c>. The certificate and its key are PEM files, which are read again after each change.
     /// </param>
     /// <param name="configure">Sets further options of the registry; null for none.</param>
@@ -73,7 +82,8 @@ public static class MembershipRegistryServices
 
     private static IServiceCollection AddRegistry(this IServiceCollection services, IConfiguration section, Action<RegistryOptions>? configure, bool listens)
     {
-        services.AddSingleton(_ => RegistryConfiguration.LoadSecret(section));
+        if (RegistryConfiguration.HasSecret(section)) services.AddSingleton(_ => RegistryConfiguration.LoadSecret(section));
+        else services.TryAddSingleton(_ => RegistryConfiguration.LoadSecret(section));
         return services.AddRegistry(setup => RegistryConfiguration.Apply(section, setup, listens), Configure, listens);
 
         void Configure(RegistryOptions options, IServiceProvider provider)
@@ -118,4 +128,6 @@ public static class MembershipRegistryServices
         if (listens) services.AddSingleton<IHostedService, RegistryServerService>();
         return services;
     }
+
+    private sealed record AddedReplica(IConfigurationSection Section);
 }

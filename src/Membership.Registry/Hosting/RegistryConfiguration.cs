@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using Membership.Protocol.Tokens;
 using Membership.Queries;
 using Membership.Registry.Wire;
@@ -13,6 +14,7 @@ namespace Membership.Registry.Hosting;
 /// <summary>Reads the options of the registry and of its endpoint from one configuration section.</summary>
 internal static class RegistryConfiguration
 {
+    private const string Secret = "Secret";
     private const string SecretFile = "SecretFile";
     private const string AdminTokensFile = "AdminTokensFile";
     private const string ReadOnlyTokensFile = "ReadOnlyTokensFile";
@@ -61,31 +63,41 @@ internal static class RegistryConfiguration
 
     /// <summary>Reads the registry's settings from the section, and applies them to the options.</summary>
     public static void Apply(IConfiguration section, RegistryOptions options) =>
-        Replication.OptionSetting.Apply(section, options, Setters, [.. WireSetters.Keys, SecretFile]);
+        Replication.OptionSetting.Apply(section, options, Setters, [.. WireSetters.Keys, Secret, SecretFile]);
 
     /// <summary>Applies the registry's settings, except the files of tokens.</summary>
     public static void ApplyWithoutTokensFile(IConfiguration section, RegistryOptions options) => Replication.OptionSetting.Apply(
         section,
         options,
         Setters.Where(setter => setter.Key is not (AdminTokensFile or ReadOnlyTokensFile)).ToDictionary(StringComparer.OrdinalIgnoreCase),
-        [.. WireSetters.Keys, SecretFile, AdminTokensFile, ReadOnlyTokensFile]);
+        [.. WireSetters.Keys, Secret, SecretFile, AdminTokensFile, ReadOnlyTokensFile]);
 
     /// <summary>Reads the endpoint's settings from the section, and applies them to the options.</summary>
     public static void Apply(IConfiguration section, WireSetup setup, bool needsEndPoint = true)
     {
         if (needsEndPoint && !HasEndPoint(section))
             throw Invalid(Of(ConfigurationPath.Combine(PathOf(section), "EndPoint"), null, "an IP address and a port such as 127.0.0.1:4711"));
-        Replication.OptionSetting.Apply(section, setup, WireSetters, [.. Setters.Keys, SecretFile]);
+        Replication.OptionSetting.Apply(section, setup, WireSetters, [.. Setters.Keys, Secret, SecretFile]);
     }
 
     /// <summary>Returns true when the section has an address for the endpoint.</summary>
     public static bool HasEndPoint(IConfiguration section) => section["EndPoint"] is not null;
 
-    /// <summary>Reads the cluster's secret from the file that the section names.</summary>
-    /// <exception cref="OptionsValidationException">The section names no file, or the file does not contain a secret.</exception>
+    /// <summary>Returns true when the section has the cluster's secret, or names its file.</summary>
+    public static bool HasSecret(IConfiguration section) => section[Secret] is not null || section[SecretFile] is not null;
+
+    /// <summary>Reads the cluster's secret from the section, or from the file that the section names.</summary>
+    /// <exception cref="OptionsValidationException">The section has no valid secret, or two.</exception>
     public static ClusterSecret LoadSecret(IConfiguration section)
     {
         var option = ConfigurationPath.Combine(PathOf(section), SecretFile);
+        if (section[Secret] is { Length: > 0 } text)
+        {
+            var setting = ConfigurationPath.Combine(PathOf(section), Secret);
+            if (section[SecretFile] is { Length: > 0 }) throw Invalid($"{setting} and {option} are both set: remove one of them.");
+            return ClusterSecret.FromBase64(Encoding.UTF8.GetBytes(text)) ?? throw Invalid($"{setting} is not a secret: set it to 32 random bytes in base64.");
+        }
+
         if (section[SecretFile] is not { Length: > 0 } file) throw Invalid(Of(option, null, "a file of 32 random bytes, the same on every replica"));
         try
         {

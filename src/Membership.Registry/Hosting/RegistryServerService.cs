@@ -1,4 +1,5 @@
 using Membership.Registry.Telemetry;
+using Membership.Replication.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -17,7 +18,7 @@ internal sealed class RegistryServerService(IServiceProvider services, ILogger<R
     {
         _server = services.GetRequiredService<RegistryServer>();
         await _server.StartAsync(cancellationToken).ConfigureAwait(false);
-        logger.ServesClients(_server.EndPoint);
+        GuardedLoggers.Guard(logger).ServesClients(_server.EndPoint);
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => _server?.StopAsync(cancellationToken) ?? Task.CompletedTask;

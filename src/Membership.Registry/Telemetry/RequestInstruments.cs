@@ -14,8 +14,8 @@ internal sealed class RequestInstruments
 {
     private readonly MembershipReplica _replica;
     private readonly TimeProvider _time;
-    private readonly Histogram<double> _duration;
-    private readonly Counter<long> _refused;
+    private readonly GuardedHistogram<double> _duration;
+    private readonly GuardedCounter<long> _refused;
     private readonly ConcurrentDictionary<NetworkId, Counted> _ofNetworks = [];
 
     /// <summary>Adds the instruments to the replica's meter.</summary>
@@ -35,8 +35,8 @@ internal sealed class RequestInstruments
     /// <summary>Starts the measurement of a request.</summary>
     public RequestMeasure Begin(Request? request)
     {
-        var trace = MembershipTelemetry.Source.StartActivity("membership.request", ActivityKind.Server);
-        return new(this, request, trace, trace is not null || _duration.Enabled ? _time.GetTimestamp() : 0);
+        var trace = TraceSpan.Start("membership.request", ActivityKind.Server, request?.Trace ?? default);
+        return new(this, request, trace, trace.Activity is not null || _duration.Enabled ? _time.GetTimestamp() : 0);
     }
 
     /// <summary>Counts a request of a network. Call it only for existing networks, so that the number of counters stays bounded.</summary>
@@ -48,12 +48,12 @@ internal sealed class RequestInstruments
     /// <summary>Counts an invalid credential.</summary>
     public void CountRefused(Code code) => _refused.Add(1, new KeyValuePair<string, object?>(MembershipTelemetry.CodeTag, code.ToName()));
 
-    private void End(Request? request, Activity? trace, long began, Code? code)
+    private void End(Request? request, TraceSpan trace, long began, Code? code)
     {
         if (began == 0) return;
         var command = request?.Type ?? "unreadable";
         var name = code?.ToName() ?? "abandoned";
-        trace?.SetTag("membership.command", command).SetTag(MembershipTelemetry.CodeTag, name).Dispose();
+        trace.With("membership.command", command).With(MembershipTelemetry.CodeTag, name).Dispose();
         if (_duration.Enabled)
         {
             _duration.Record(
@@ -84,7 +84,7 @@ internal sealed class RequestInstruments
     }
 
     /// <summary>The measurement of one request.</summary>
-    internal readonly struct RequestMeasure(RequestInstruments instruments, Request? request, Activity? trace, long began)
+    internal readonly struct RequestMeasure(RequestInstruments instruments, Request? request, TraceSpan trace, long began)
     {
         /// <summary>Ends the measurement. The code is null when the request was cancelled without an answer.</summary>
         public void End(Code? code) => instruments.End(request, trace, began, code);

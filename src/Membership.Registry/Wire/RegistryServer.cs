@@ -7,6 +7,8 @@ using Membership.Registry.Telemetry;
 using Membership.Registry.Wire;
 using Membership.Replication;
 using Membership.Replication.Certificates;
+using Membership.Replication.Engine;
+using Membership.Replication.Telemetry;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -15,13 +17,12 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Membership.Registry;
 
 /// <summary>The endpoint at which a replica serves clients.</summary>
 /// <remarks>
-/// Source: command specification, section 7. One owner starts and stops the endpoint. It can start only once. The endpoint keeps no state. When a stop
+/// Source: command specification, section 7. Thread-safe. The endpoint can start only once. The endpoint keeps no state. When a stop
 /// interrupts a request, the client repeats the request with the same request id.
 /// </remarks>
 public sealed class RegistryServer : IAsyncDisposable
@@ -36,6 +37,7 @@ public sealed class RegistryServer : IAsyncDisposable
     private readonly CertificateFiles? _certificate;
     private readonly WireEndpoint _endpoint;
     private readonly Action<IPEndPoint>? _announce;
+    private readonly Lifecycle _lifecycle;
     private WebApplication? _host;
 
     /// <summary>Creates an endpoint. It does not listen yet.</summary>
@@ -63,7 +65,8 @@ public sealed class RegistryServer : IAsyncDisposable
         options.Validate();
         _options = options;
         _certificate = options.CertificateFiles ?? (options.Certificate is { } given ? CertificateFiles.Fixed(given) : null);
-        loggers ??= NullLoggerFactory.Instance;
+        _lifecycle = new(this);
+        loggers = new GuardedLoggers(loggers);
         var logger = loggers.CreateLogger<RegistryServer>();
         time ??= TimeProvider.System;
         var tlsFailures = new TlsFailureLog(new EndpointLoggers(loggers), time, logger);
@@ -91,9 +94,35 @@ public sealed class RegistryServer : IAsyncDisposable
     /// <param name="token">Cancels the start.</param>
     /// <exception cref="IOException">The address is in use, or does not belong to this machine.</exception>
     /// <exception cref="InvalidOperationException">The endpoint was started before.</exception>
-    public async Task StartAsync(CancellationToken token = default)
+    public Task StartAsync(CancellationToken token = default) => _lifecycle.StartAsync(ListenAsync, token);
+
+    /// <summary>Stops listening, waits up to 5 seconds for the answers to started requests, and closes all connections. A second call does nothing.</summary>
+    /// <param name="token">Cancels the wait, and closes the connections at once.</param>
+    public Task StopAsync(CancellationToken token = default) => _lifecycle.StopAsync(() => CloseAsync(token), disposes: false);
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => new(_lifecycle.StopAsync(
+        async () =>
+        {
+            await CloseAsync(CancellationToken.None).ConfigureAwait(false);
+            await _endpoint.DisposeAsync().ConfigureAwait(false);
+        },
+        disposes: true));
+
+    /// <summary>Gives a port the certificate and the TLS versions of this endpoint. A renewed certificate counts for each new connection.</summary>
+    internal void UseTls(ListenOptions listen) => listen.UseHttps(new TlsHandshakeCallbackOptions
     {
-        if (_host is not null) throw new InvalidOperationException("The endpoint was started before.");
+        OnConnection = _ => new(new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = _certificate!.Current.Context,
+            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+        }),
+    });
+
+    private async Task ListenAsync(CancellationToken token)
+    {
+        // A start that has failed leaves its web server.
+        if (_host is { } failed) await failed.DisposeAsync().ConfigureAwait(false);
         ListenOptions? listening = null;
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.Services.AddSingleton<ILoggerFactory>(Services.TlsFailures);
@@ -119,33 +148,14 @@ public sealed class RegistryServer : IAsyncDisposable
         _announce?.Invoke(EndPoint);
     }
 
-    /// <summary>Stops listening, waits up to 5 seconds for the answers to started requests, and closes all connections. A second call does nothing.</summary>
-    /// <param name="token">Cancels the wait, and closes the connections at once.</param>
-    public async Task StopAsync(CancellationToken token = default)
+    private async Task CloseAsync(CancellationToken token)
     {
-        if (_host is not { } host) return;
+        if (Interlocked.Exchange(ref _host, null) is not { } host) return;
+        await using var disposal = host.ConfigureAwait(false);
         using var limit = new TimeLimit(StopLimit, Services.Time, token);
         await using var abort = limit.Token.Register(_endpoint.AbortAll).ConfigureAwait(false);
         await host.StopAsync(limit.Token).ConfigureAwait(false);
     }
-
-    /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync().ConfigureAwait(false);
-        if (_host is not null) await _host.DisposeAsync().ConfigureAwait(false);
-        await _endpoint.DisposeAsync().ConfigureAwait(false);
-    }
-
-    /// <summary>Gives a port the certificate and the TLS versions of this endpoint. A renewed certificate counts for each new connection.</summary>
-    internal void UseTls(ListenOptions listen) => listen.UseHttps(new TlsHandshakeCallbackOptions
-    {
-        OnConnection = _ => new(new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = _certificate!.Current.Context,
-            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        }),
-    });
 
     private ListenOptions Serve(ListenOptions listen)
     {

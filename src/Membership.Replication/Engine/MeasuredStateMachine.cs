@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
 using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
@@ -15,7 +14,7 @@ using LogEntry = Membership.Replication.Storage.LogEntry;
 namespace Membership.Replication.Engine;
 
 /// <summary>Measures how long the application of each entry takes. While no listener collects these times, the class only passes entries on.</summary>
-internal sealed class MeasuredStateMachine(ILogApplier inner, Histogram<double> duration, TimeProvider time) : ILogApplier
+internal sealed class MeasuredStateMachine(ILogApplier inner, GuardedHistogram<double> duration, TimeProvider time) : ILogApplier
 {
     /// <inheritdoc/>
     public ISnapshot? Snapshot => inner.Snapshot;
@@ -38,7 +37,7 @@ internal sealed class MeasuredStateMachine(ILogApplier inner, Histogram<double> 
 
     private async ValueTask MeasureAsync(LogEntry entry, Activity? within, CancellationToken token)
     {
-        using var apply = within is null ? null : ProposalTrace.Apply(within, entry.Index);
+        using var apply = within is null ? default : ProposalTrace.Apply(within, entry.Index);
         var began = time.GetTimestamp();
         await inner.ApplyAsync(entry, token).ConfigureAwait(false);
         duration.Record(time.GetElapsedTime(began).TotalSeconds);

@@ -46,7 +46,7 @@ internal static class ReplicaGauges
 
         IEnumerable<Measurement<int>> Measure()
         {
-            _ = engine.Tolerance.RefreshAsync();
+            _ = engine.Tolerance.RefreshAsync().MayBeAbandoned();
             return engine.Tolerance.Last is { } tolerance ? [new(tolerance.Failures)] : [];
         }
     }

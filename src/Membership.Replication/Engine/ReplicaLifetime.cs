@@ -51,12 +51,13 @@ internal sealed class ReplicaLifetime : IAsyncDisposable
     public void WatchDisk(Func<long?> writeInProgress) => _writeInProgress = writeInProgress;
 
     /// <summary>Cancels <see cref="Stopped"/>. The loops continue, and the parts stay open.</summary>
-    public Task StopAsync() => _stopped.CancelAsync();
+    /// <remarks>The application's jobs have callbacks at this token. Their exceptions must not end the stop.</remarks>
+    public async Task StopAsync() => await _stopped.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Ends the loops and closes the parts. Call the method only once.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stopped.CancelAsync().ConfigureAwait(false);
+        await StopAsync().ConfigureAwait(false);
         await _closing.CancelAsync().ConfigureAwait(false);
         await CloseAsync(() => new(Task.WhenAll(_loops))).ConfigureAwait(false);
         while (_parts.TryPop(out var close)) await CloseAsync(close).ConfigureAwait(false);
@@ -70,7 +71,7 @@ internal sealed class ReplicaLifetime : IAsyncDisposable
     {
         try
         {
-            var closing = Task.Run(() => close().AsTask());
+            var closing = Task.Run(() => close().AsTask()).MayBeAbandoned();
             while (!closing.IsCompleted)
             {
                 var write = _writeInProgress();

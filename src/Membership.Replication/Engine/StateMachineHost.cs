@@ -109,7 +109,9 @@ internal sealed class StateMachineHost(
         // published one. So the state can already contain the first entries of the log.
         var before = store.AppliedIndex;
         if (entry.Index <= before) return;
+        var revision = store.Revision;
         var applied = store.Apply(entry.Index, entry.Term, new(entry.Payload));
+        (entry.Context as Batch)?.RecordTraces(entry.Term, revision, applied.Outcomes);
         if (applied.Checkpoint is { } checkpoint) checkpoints.OnApplied(checkpoint, before, store.Summary);
 
         // This call comes before the answers to the proposals, because it records data that the answers can contain.

@@ -87,7 +87,7 @@ internal sealed class StorageParts
     public async ValueTask<SnapshotPointer?> OfferSnapshotAsync(long index, CancellationToken token)
     {
         if (_files.Quarantine.IsActive || _files.Store.AppliedIndex < Math.Max(index, 1)) return null;
-        var file = Snapshots.Latest is { } latest && latest.Index >= index ? latest : await Scheduler.WriteRequestedAsync().WaitAsync(token).ConfigureAwait(false);
+        var file = Snapshots.Latest is { } latest && latest.Index >= index ? latest : await Scheduler.WriteRequestedAsync().MayBeAbandoned().WaitAsync(token).ConfigureAwait(false);
         Snapshots.Contains(file.Hash);
         return SnapshotPointer.To(file, _sender);
     }

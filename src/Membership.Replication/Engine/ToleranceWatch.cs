@@ -37,7 +37,7 @@ internal sealed class ToleranceWatch(ClusterReport report, TimeProvider time, Ca
     /// <summary>Returns a new result if the replicas answer at once, and otherwise <see cref="Last"/>.</summary>
     public async Task<FaultTolerance?> ReadAsync(CancellationToken token)
     {
-        await RefreshAsync().WaitAsync(WaitMax, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await RefreshAsync().MayBeAbandoned().WaitAsync(WaitMax, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return Last;
     }
 

@@ -136,7 +136,11 @@ internal sealed class ReplicaLiveCheck(MembershipReplica replica) : IHealthCheck
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var fault = replica.IsStarted ? replica.Status.Fault : null;
-        return Task.FromResult(HealthFinding.ToResult([HealthFindings.NotStopped(fault)], context, new Dictionary<string, object>(), fault?.Exception));
+        var finding = HealthFindings.NotStopped(fault);
+
+        // A failed probe would end a host that wants to continue without its replica.
+        finding = finding with { Problem = finding.Problem ?? replica.StartError?.Message, IsServed = !replica.StopsHost };
+        return Task.FromResult(HealthFinding.ToResult([finding], context, new Dictionary<string, object>(), fault?.Exception ?? replica.StartError));
     }
 }
 
@@ -151,7 +155,8 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
     {
         if (!replica.IsStarted)
         {
-            var notStarted = new HealthFinding("started", "The replica is still opening its data folder: wait, and look at the log if it takes minutes.");
+            var notStarted = new HealthFinding(
+                "started", replica.StartError?.Message ?? "The replica is still opening its data folder: wait, and look at the log if it takes minutes.");
             return HealthFinding.ToResult([notStarted], context, new Dictionary<string, object>());
         }
 

@@ -4,11 +4,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Membership.Replication.Hosting;
 
-/// <summary>Runs a job or a subscription of the application while the replica leads. Its health check is "degraded" while the work fails.</summary>
+/// <summary>Runs a job or a subscription of the application while the replica leads. Its health check is "degraded" while the work fails or is stuck.</summary>
 /// <param name="name">The name of the job or of the subscription.</param>
 /// <param name="services">The host's services.</param>
 /// <param name="run">Does the work of one leadership.</param>
@@ -16,13 +15,17 @@ internal sealed class LeaderJobService(string name, IServiceProvider services, F
 {
     private static readonly TimeSpan UsualStopMax = TimeSpan.FromSeconds(2);
 
-    private readonly ILogger _logger = services.GetService<ILogger<MembershipReplica>>() ?? NullLogger<MembershipReplica>.Instance;
+    private readonly ILogger _logger = GuardedLoggers.Guard(services.GetService<ILogger<MembershipReplica>>());
     private readonly TimeProvider _time = services.GetService<TimeProvider>() ?? TimeProvider.System;
     private volatile JobRetries? _retries;
 
     /// <inheritdoc/>
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(_retries?.Problem is { } problem ? HealthCheckResult.Degraded($"{name} fails and is retried: {problem}") : HealthCheckResult.Healthy());
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var problem = _retries?.Watch.Problem ?? (_retries?.Problem is { } failure ? $"{name} fails and is retried: {failure}" : null);
+        Dictionary<string, object> data = _retries?.Watch.Backlog is { } backlog ? new() { ["backlog"] = backlog } : [];
+        return Task.FromResult(new HealthCheckResult(problem is null ? HealthStatus.Healthy : HealthStatus.Degraded, problem, data: data));
+    }
 
     /// <inheritdoc/>
     public override async Task StopAsync(CancellationToken cancellationToken)
@@ -34,14 +37,18 @@ internal sealed class LeaderJobService(string name, IServiceProvider services, F
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // The services of a host start in the order in which they were added, so the replica may start after this service.
+        // The work may use any other service, so it waits until all have started.
         var started = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted;
         using (var either = CancellationTokenSource.CreateLinkedTokenSource(started, stoppingToken))
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stoppingToken.IsCancellationRequested) return;
 
         var replica = services.GetRequiredService<MembershipReplica>();
+        if (replica.StartError is not null) return;
         var retries = _retries = new(name, replica.Meter, _time, _logger);
-        await replica.RunAsLeaderAsync(leadership => retries.RunAsync(() => run(leadership, retries), leadership.Ended), stoppingToken).ConfigureAwait(false);
+        replica.Meter.Jobs[name] = retries.Watch;
+        await replica.RunAsLeaderAsync(LeadAsync, stoppingToken).ConfigureAwait(false);
+
+        Task LeadAsync(Leadership leadership) => retries.Watch.RunAsync(() => retries.RunAsync(() => run(leadership, retries), leadership.Ended), leadership.Ended);
     }
 }

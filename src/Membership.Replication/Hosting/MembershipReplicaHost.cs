@@ -20,7 +20,7 @@ public static class MembershipReplicaHost
     public static async Task<int> RunReplicaAsync(this IHost host, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(host);
-        var logger = host.Services.GetRequiredService<ILoggerFactory>().CreateLogger<MembershipReplica>();
+        var logger = new GuardedLoggers(host.Services.GetRequiredService<ILoggerFactory>()).CreateLogger<MembershipReplica>();
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
         {
             signal.Cancel = true;

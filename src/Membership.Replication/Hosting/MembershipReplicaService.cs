@@ -1,12 +1,14 @@
+using Membership.Replication.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Membership.Replication.Hosting;
 
 /// <summary>
-/// Starts the replica with the host. Ends the host when the replica stops for good, with an exit code of <see cref="ReplicaExitCode"/>. When the host stops,
-/// the replica first hands leadership over while it still serves clients. The clients' requests then go to the next leader.
+/// Starts the replica before the other hosted services start, and stops it after them. When the host begins to stop, the replica hands leadership over while
+/// it still serves clients. Ends the host when the replica stops for good, see <see cref="MembershipReplicaOptions.StopHostOnFault"/>.
 /// </summary>
 /// <param name="services">
 /// The services of the host, which contain the replica. This class resolves the replica only at the start, after the host has checked the options. If it
@@ -16,24 +18,42 @@ namespace Membership.Replication.Hosting;
 internal sealed class MembershipReplicaService(IServiceProvider services, IHostApplicationLifetime lifetime) : IHostedLifecycleService
 {
     private MembershipReplica? _replica;
+    private bool _stopsLast;
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public async Task StartAsync(CancellationToken cancellationToken)
+    public async Task StartingAsync(CancellationToken cancellationToken)
     {
         _replica = services.GetRequiredService<MembershipReplica>();
-        await _replica.StartAsync(cancellationToken).ConfigureAwait(false);
-        _ = EndHostAtFaultAsync(_replica);
+        try
+        {
+            await _replica.StartAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!_replica.StopsHost && e is not (OperationCanceledException or ArgumentException))
+        {
+            _replica.StartError = e;
+            GuardedLoggers.Guard(services.GetService<ILogger<MembershipReplica>>()).HostRunsWithoutReplica(e.Message, e);
+        }
+
+        if (_replica.StopsHost) _ = EndHostAtFaultAsync(_replica);
     }
+
+    // A caller that knows only IHostedService begins here.
+    public Task StartAsync(CancellationToken cancellationToken) => _replica is null ? StartingAsync(cancellationToken) : Task.CompletedTask;
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => _replica?.GiveLeadershipAwayAsync(cancellationToken) ?? Task.CompletedTask;
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _stopsLast = true;
+        return _replica?.GiveLeadershipAwayAsync(cancellationToken) ?? Task.CompletedTask;
+    }
 
-    // If the stop takes longer than the host allows, it continues until the process ends. The data folder is safe in any case.
-    public Task StopAsync(CancellationToken cancellationToken) => _replica?.StopAsync().AsTask().WaitAsync(cancellationToken) ?? Task.CompletedTask;
+    public Task StopAsync(CancellationToken cancellationToken) => _stopsLast ? Task.CompletedTask : StoppedAsync(cancellationToken);
 
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    // If the stop takes longer than the host allows, it continues in the background. The data folder is safe in any case.
+    public async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        if (_replica is { } replica) await replica.StopAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     private async Task EndHostAtFaultAsync(MembershipReplica replica)
     {

@@ -14,7 +14,7 @@ public static class MembershipReplicaServices
     /// <summary>
     /// Adds a <see cref="MembershipReplica"/> and its health checks. The replica starts and stops with the host. The host refuses to start with wrong options.
     /// When the host stops, a leader first hands leadership over. A replica that stops for good ends the host with an exit code of
-    /// <see cref="ReplicaExitCode"/>.
+    /// <see cref="ReplicaExitCode"/>, unless <see cref="MembershipReplicaOptions.StopHostOnFault"/> is false.
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Sets the options. A host has only one replica, so a further call sets more options of the same replica.</param>
@@ -30,6 +30,7 @@ public static class MembershipReplicaServices
             provider.GetService<ILoggerFactory>(),
             provider.GetService<TimeProvider>()));
         if (services.Any(service => service.ImplementationType == typeof(MembershipReplicaService))) return services;
+        services.AddOptions<MembershipReplicaOptions>().PostConfigure<IServiceProvider>(FollowContentRoot);
         services.AddSingleton<IHostedService, MembershipReplicaService>();
         services.AddHealthChecks().AddMembershipReplica();
         return services;
@@ -55,6 +56,15 @@ public static class MembershipReplicaServices
             ReplicaConfiguration.Apply(section, options);
             configure?.Invoke(options);
         });
+    }
+
+    // A host without a configured content root uses the folder of the program, which should not hold data. An existing folder stays in use, because a replica
+    // must never found a second cluster beside its first one.
+    private static void FollowContentRoot(MembershipReplicaOptions options, IServiceProvider provider)
+    {
+        if (options.DataFolder is not { Length: > 0 } folder || Path.IsPathRooted(folder) || Directory.Exists(folder)) return;
+        if (provider.GetService<IConfiguration>()?[HostDefaults.ContentRootKey] is null || provider.GetService<IHostEnvironment>() is not { } host) return;
+        if (Path.GetRelativePath(Environment.CurrentDirectory, host.ContentRootPath) != ".") options.DataFolder = Path.Combine(host.ContentRootPath, folder);
     }
 }
 

@@ -20,7 +20,10 @@ internal sealed class JobRetries(string name, ReplicaMeter meter, TimeProvider t
 
     public string Name => name;
 
-    public KeyValuePair<string, object?> Tag { get; } = new("membership.job.name", name);
+    public KeyValuePair<string, object?> Tag { get; } = new(MembershipTelemetry.JobTag, name);
+
+    /// <summary>Finds calls that neither succeed nor fail.</summary>
+    public JobWatch Watch { get; } = new(name, time, logger);
 
     /// <summary>The message of the last exception; null while the work does not fail.</summary>
     public string? Problem => _failure is { } failure && time.GetElapsedTime(failure.At) < PauseMax + HealthyAfter ? failure.Message : null;

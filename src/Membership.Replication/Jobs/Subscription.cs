@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Globalization;
 using Membership.Queries;
+using Membership.Replication.Telemetry;
 using Membership.Replication.Watch;
 
 namespace Membership.Replication.Jobs;
@@ -24,6 +26,9 @@ internal sealed class Subscription(
     private readonly CancellationToken _ended = leadership.Ended;
     private long _savedAt;
 
+    // The first revision that is not handled completely. It is beyond every revision until the first event waits.
+    private ulong _open = ulong.MaxValue;
+
     /// <summary>Returns the name of the value that holds the first revision that a subscription has not handled.</summary>
     public static string CursorOf(string name) => $"subscription.{name}";
 
@@ -32,11 +37,15 @@ internal sealed class Subscription(
     public async Task RunAsync()
     {
         var next = await OpenAsync().ConfigureAwait(false);
+        var store = replica.Engine.Store;
+        retries.Watch.ReportBacklog(() => Volatile.Read(ref _open) is var open && store.Revision is var last && last >= open ? (long)(last - open + 1) : 0);
         while (true)
         {
             await replica.WaitForEventsAsync(next, _ended).ConfigureAwait(false);
+            Volatile.Write(ref _open, next);
             var page = replica.ReadEvents(next, PageLength, static _ => true);
             next = page.OldestRevision is null ? await DeliverAsync(page).ConfigureAwait(false) : await ReportGapAsync(next).ConfigureAwait(false);
+            Volatile.Write(ref _open, next);
             await SaveAsync(next).ConfigureAwait(false);
         }
     }
@@ -57,12 +66,13 @@ internal sealed class Subscription(
             if (applied.Revision != revision)
             {
                 (revision, place) = (applied.Revision, 0);
+                Volatile.Write(ref _open, revision);
                 if (time.GetElapsedTime(_savedAt) >= SaveInterval) await SaveAsync(revision).ConfigureAwait(false);
             }
 
             var delivery = new Delivery(string.Create(CultureInfo.InvariantCulture, $"{_cluster}:{revision}:{place++}"), applied);
             if (!filter.Selects(applied)) continue;
-            await retries.RunAsync(() => call(subscriber => subscriber.HandleAsync(delivery, _ended)), _ended).ConfigureAwait(false);
+            await CallAsync(revision, subscriber => subscriber.HandleAsync(delivery, _ended)).ConfigureAwait(false);
             replica.Meter.SubscriptionEvents.Add(1, retries.Tag);
         }
 
@@ -73,9 +83,18 @@ internal sealed class Subscription(
     {
         var gap = new DeliveryGap(from, replica.State);
         replica.Meter.SubscriptionGaps.Add(1, retries.Tag);
-        await retries.RunAsync(() => call(subscriber => subscriber.HandleGapAsync(gap, _ended)), _ended).ConfigureAwait(false);
+        await CallAsync(from, subscriber => subscriber.HandleGapAsync(gap, _ended)).ConfigureAwait(false);
         return gap.State.Revision + 1;
     }
+
+    private Task CallAsync(ulong revision, Func<ISubscriber, Task> handle) => retries.RunAsync(
+        async () =>
+        {
+            using var span = TraceSpan.Start("membership.deliver", ActivityKind.Consumer, replica.Meter.Changes.Find(revision));
+            span.Activity?.SetTag(MembershipTelemetry.JobTag, retries.Name).SetTag("membership.revision", (long)revision);
+            await retries.Watch.CallAsync(revision, () => call(handle)).ConfigureAwait(false);
+        },
+        _ended);
 
     // The cursor has a fixed length, so it can be replaced even when the values have reached their total size.
     private async Task SaveAsync(ulong next)

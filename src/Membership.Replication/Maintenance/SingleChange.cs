@@ -70,8 +70,7 @@ internal sealed class SingleChange
 
         running.Abandoned.Cancel();
         // No caller observes a later failure. Reading the exception here marks it as observed.
-        _ = running.Completion.ContinueWith(
-            static ended => _ = ended.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        running.Completion.MayBeAbandoned();
     }
 
     private sealed class Running(ClusterChange change, Task completion, CancellationTokenSource abandoned)

@@ -16,7 +16,10 @@ public sealed class MembershipReplicaOptions
     /// </summary>
     public string ReplicaId { get; set; } = "";
 
-    /// <summary>The folder for the log, the snapshots and the vote. Each replica needs its own, and only one process can use it at a time.</summary>
+    /// <summary>
+    /// The folder for the log, the snapshots and the vote. Each replica needs its own. A relative path starts at the content root that the host has
+    /// configured, unless it exists in the working folder.
+    /// </summary>
     public string DataFolder { get; set; } = "";
 
     /// <summary>
@@ -153,6 +156,12 @@ public sealed class MembershipReplicaOptions
     /// </summary>
     public long? CallerBytesMax { get; set; }
 
+    /// <summary>
+    /// Ends the host with an exit code when the replica cannot start, fails for good or is removed. With false, the host continues without its replica, and
+    /// calls fail at once with the reason.
+    /// </summary>
+    public bool StopHostOnFault { get; set; } = true;
+
     /// <summary>The limits of the state that this replica asks for.</summary>
     internal StateLimit OwnLimit
     {
@@ -211,10 +220,10 @@ public sealed class MembershipReplicaOptions
     internal bool HasOneAddress => Self.EndPoints.Length == 1;
 
     /// <summary>The address to listen at for Raft.</summary>
-    internal IPEndPoint RaftListen => RaftListenEndPoint ?? (HasOneAddress ? PeerListenEndPoint : null) ?? (IPEndPoint)Self.RaftEndPoint;
+    internal IPEndPoint RaftListen => RaftListenEndPoint ?? (HasOneAddress ? PeerListenEndPoint : null) ?? ListenAt(Self.RaftEndPoint)!;
 
     /// <summary>The address to listen at for the peer channel.</summary>
-    internal IPEndPoint PeerListen => HasOneAddress ? RaftListen : PeerListenEndPoint ?? (IPEndPoint)Self.PeerEndPoint;
+    internal IPEndPoint PeerListen => HasOneAddress ? RaftListen : PeerListenEndPoint ?? ListenAt(Self.PeerEndPoint)!;
 
     /// <summary>The longest time for one Raft request.</summary>
     internal TimeSpan RequestTimeout => TimeSpan.FromMilliseconds(RequestTimeoutMs ?? ElectionTimeoutMinMs);
@@ -230,6 +239,10 @@ public sealed class MembershipReplicaOptions
 
     /// <summary>The longest time for which a stopping leader tries to hand leadership over.</summary>
     internal TimeSpan HandOverLimit => TimeSpan.FromMilliseconds(HandOverLimitMs ?? ElectionTimeoutMaxMs);
+
+    /// <summary>Returns the address to listen at for one of this replica's own addresses; null for a name other than <c>localhost</c>.</summary>
+    internal static IPEndPoint? ListenAt(EndPoint own) =>
+        own is DnsEndPoint name && name.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase) ? new(IPAddress.Loopback, name.Port) : own as IPEndPoint;
 
     /// <summary>Locks the data folder and checks that it belongs to this replica.</summary>
     /// <inheritdoc cref="Storage.DataFolder.Open" path="/exception"/>

@@ -41,6 +41,7 @@ internal static class ReplicaConfiguration
         ["HoldStateVersion"] = (o, s) => o.HoldStateVersion = Number<uint>(s),
         ["StateBytesMax"] = (o, s) => o.StateBytesMax = Number<long>(s),
         ["CallerBytesMax"] = (o, s) => o.CallerBytesMax = Number<long>(s),
+        ["StopHostOnFault"] = (o, s) => o.StopHostOnFault = Flag(s),
     };
 
     /// <summary>

@@ -44,7 +44,7 @@ internal static class ReplicaOptionRules
         yield return Unless(o.Replicas.All(r => MembershipState.IsClusterId(r.Id)), nameof(o.Replicas), ids, $"replicas with ids of {IdForm}");
         yield return Unless(o.Replicas.DistinctBy(r => r.Id).Count() == o.Replicas.Count, nameof(o.Replicas), ids, "replicas with different ids");
         var addresses = o.Replicas.SelectMany(r => r.EndPoints).ToArray();
-        var all = string.Join(", ", addresses.Select(address => $"{address}"));
+        var all = string.Join(", ", addresses.Select(ReplicaAddress.ToText));
         yield return Unless(addresses.Distinct().Count() == addresses.Length, nameof(o.Replicas), all, "replicas that share no address");
         yield return Unless(addresses.All(a => a is IPEndPoint or DnsEndPoint), nameof(o.Replicas), all, "replicas with IPEndPoint or DnsEndPoint addresses");
         if (o.Replicas.FirstOrDefault(replica => replica.Id == o.ReplicaId) is { } self)
@@ -75,8 +75,8 @@ internal static class ReplicaOptionRules
 
     private static string? ListenProblem(Options o, string option, IPEndPoint? listen, EndPoint own)
     {
-        if ((listen ?? own as IPEndPoint) is not { } endPoint) return Of(
-            option, null, $"an IP address and a port, as this replica's own address, {own}, is a name");
+        if ((listen ?? Options.ListenAt(own)) is not { } endPoint) return Of(
+            option, null, $"an IP address and a port, as this replica's own address, {ReplicaAddress.ToText(own)}, is a name");
         var isSafe = o.Tls is not null || o.AllowPlaintextBeyondLoopback || IPAddress.IsLoopback(endPoint.Address);
         return Unless(
             isSafe, option, endPoint,

@@ -96,5 +96,5 @@ internal sealed class PullWindow(TimeProvider time)
 
     /// <summary>Ignores the failure of a call for which nothing waits any more.</summary>
     public static void Abandon(Task call) =>
-        _ = call.ContinueWith(static ended => _ = ended.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        call.MayBeAbandoned();
 }

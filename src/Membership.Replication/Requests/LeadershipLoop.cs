@@ -107,7 +107,7 @@ internal sealed class LeadershipLoop(
             _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
             // The application's callbacks run on another thread. The source has no timer, so it needs no disposal.
-            _ = over.CancelAsync();
+            _ = over.CancelAsync().MayBeAbandoned();
             proposer.Close();
             ended.SetResult();
             logger.LeadsNoMore(epoch.Term);

@@ -65,6 +65,9 @@ internal sealed class Batch(long term, IReadOnlyList<PendingProposal> proposals)
     /// <summary>The activity of the entry; null while no listener collects activities.</summary>
     public Activity? Entry { get; init; }
 
+    /// <summary>Receives the traces of the applied proposals.</summary>
+    public ChangeTraces? Traces { get; init; }
+
     /// <summary>Tracks the callers that were answered; null until this batch's own entry is applied.</summary>
     public ContinuationTracker? Continuations { get; private set; }
 
@@ -83,6 +86,21 @@ internal sealed class Batch(long term, IReadOnlyList<PendingProposal> proposals)
         Continuations = new();
         for (var i = 0; i < outcomes.Length; i++) proposals[i].TryAnswer(outcomes[i], Continuations);
         Continuations.Close();
+    }
+
+    /// <summary>Records the trace of each proposal that has made a revision, if the applied entry is this batch's own.</summary>
+    /// <param name="appliedTerm">The term of the applied entry.</param>
+    /// <param name="revision">The revision before the entry.</param>
+    /// <param name="outcomes">The outcomes of the entry.</param>
+    public void RecordTraces(long appliedTerm, ulong revision, ImmutableArray<Outcome> outcomes)
+    {
+        if (Entry is null || appliedTerm != term || outcomes.Length != proposals.Count) return;
+        for (var i = 0; i < outcomes.Length; i++)
+        {
+            if (outcomes[i].Revision <= revision) continue;
+            revision = outcomes[i].Revision;
+            if (outcomes[i].IsOk && proposals[i].Origin is { } origin) Traces?.Add(revision, origin.Context);
+        }
     }
 
     /// <summary>Answers the remaining proposals with <see cref="Code.OutcomeUnknown"/>, because the entry may or may not be committed.</summary>

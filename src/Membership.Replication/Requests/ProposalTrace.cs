@@ -14,27 +14,27 @@ internal static class ProposalTrace
     private const int LinksMax = 128;
 
     /// <summary>Starts the activity that covers a caller's wait for the outcome of a proposal.</summary>
-    public static Activity? Propose(MutationKind kind) =>
-        MembershipTelemetry.IsTraced ? MembershipTelemetry.Source.StartActivity("membership.propose")?.SetTag("membership.command", kind.ToText()) : null;
+    public static TraceSpan Propose(MutationKind kind) =>
+        MembershipTelemetry.IsTraced ? TraceSpan.Start("membership.propose").With("membership.command", kind.ToText()) : default;
 
     /// <summary>Starts the activity that covers a request with proposals to the leader.</summary>
-    public static Activity? Forward(IReadOnlyList<PendingProposal> proposals, string? leader) =>
-        Start("membership.forward", ActivityKind.Client, proposals)?.SetTag("membership.leader.id", leader);
+    public static TraceSpan Forward(IReadOnlyList<PendingProposal> proposals, string? leader) =>
+        Start("membership.forward", ActivityKind.Client, proposals).With("membership.leader.id", leader);
 
     /// <summary>Starts the activity that covers a log entry, from the append on the leader until the entry is applied.</summary>
-    public static Activity? Entry(IReadOnlyList<PendingProposal> proposals, long term) =>
-        Start("membership.entry", ActivityKind.Internal, proposals)?.SetTag("membership.term", term);
+    public static TraceSpan Entry(IReadOnlyList<PendingProposal> proposals, long term) =>
+        Start("membership.entry", ActivityKind.Internal, proposals).With("membership.term", term);
 
     /// <summary>Starts the activity that covers the application of a log entry on its leader.</summary>
-    public static Activity? Apply(Activity entry, long index) =>
-        MembershipTelemetry.Source.StartActivity("membership.apply", ActivityKind.Internal, entry.Context)?.SetTag("membership.index", index);
+    public static TraceSpan Apply(Activity entry, long index) =>
+        TraceSpan.Start("membership.apply", ActivityKind.Internal, entry.Context).With("membership.index", index);
 
-    private static Activity? Start(string name, ActivityKind kind, IReadOnlyList<PendingProposal> proposals)
+    private static TraceSpan Start(string name, ActivityKind kind, IReadOnlyList<PendingProposal> proposals)
     {
-        if (!MembershipTelemetry.IsTraced) return null;
+        if (!MembershipTelemetry.IsTraced) return default;
         var origins = proposals.Select(proposal => proposal.Origin).OfType<Activity>().Distinct().Take(LinksMax + 1).ToArray();
         var parent = origins.Length > 0 ? origins[0].Context : default;
         var links = origins.Skip(1).Select(origin => new ActivityLink(origin.Context));
-        return MembershipTelemetry.Source.StartActivity(name, kind, parent, links: links)?.SetTag("membership.proposals", proposals.Count);
+        return TraceSpan.Start(name, kind, parent, links).With("membership.proposals", proposals.Count);
     }
 }

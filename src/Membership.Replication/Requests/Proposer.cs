@@ -165,7 +165,7 @@ internal sealed class Proposer
     {
         using var entry = ProposalTrace.Entry(proposals, _epoch.Term);
         if (proposals.Count > 0) _meter.CommitBatch.Record(proposals.Count);
-        var batch = new Batch(_epoch.Term, proposals) { Entry = entry };
+        var batch = new Batch(_epoch.Term, proposals) { Entry = entry.Activity, Traces = _meter.Changes };
         await ReplicateAsync(Write(proposals), batch, end).ConfigureAwait(false);
         return batch;
     }
@@ -179,7 +179,7 @@ internal sealed class Proposer
             // term of the applied entry.
             var entry = new BinaryLogEntry { Term = _epoch.Term, CommandId = LogEntry.MembershipCommand, Content = content, Context = batch };
             var began = _time.GetTimestamp();
-            await _cluster.ReplicateAsync(entry, _epoch.Token).AsTask().WaitAsync(end).ConfigureAwait(false);
+            await _cluster.ReplicateAsync(entry, _epoch.Token).AsTask().MayBeAbandoned().WaitAsync(end).ConfigureAwait(false);
             _meter.CommitDuration.Record(_time.GetElapsedTime(began).TotalSeconds);
         }
         finally

@@ -121,7 +121,7 @@ internal sealed class ReadBarrier
     // A replica can be cut off after it has learned the index, and before the entries arrive.
     private async Task WaitForApplyAsync(long index, bool canGoElsewhere, Deadline deadline, CancellationToken token)
     {
-        var applied = _log.WaitForApplyAsync(index, token).AsTask();
+        var applied = _log.WaitForApplyAsync(index, token).AsTask().MayBeAbandoned();
         while (canGoElsewhere && !applied.IsCompleted && deadline.Left > LeaderCheckPause)
         {
             await applied.WaitAsync(LeaderCheckPause, _time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

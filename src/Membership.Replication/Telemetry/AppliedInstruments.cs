@@ -16,11 +16,11 @@ namespace Membership.Replication.Telemetry;
 /// </remarks>
 internal sealed class AppliedInstruments
 {
-    private readonly Histogram<double> _duration;
-    private readonly Counter<long> _mutations;
-    private readonly Counter<long> _rejections;
-    private readonly Counter<long> _repetitions;
-    private readonly Counter<long> _events;
+    private readonly GuardedHistogram<double> _duration;
+    private readonly GuardedCounter<long> _mutations;
+    private readonly GuardedCounter<long> _rejections;
+    private readonly GuardedCounter<long> _repetitions;
+    private readonly GuardedCounter<long> _events;
     private readonly PilotCounters _pilot;
     private readonly Dictionary<Code, long> _rejected = [];
     private readonly Dictionary<string, long> _happened = new(StringComparer.Ordinal);
@@ -40,7 +40,7 @@ internal sealed class AppliedInstruments
     }
 
     /// <summary>The time to apply an entry, in seconds.</summary>
-    public Histogram<double> Duration => _duration;
+    public GuardedHistogram<double> Duration => _duration;
 
     /// <summary>Counts only entries after this index. Until this method is called, no entries are counted.</summary>
     public void CountFrom(long index) => Volatile.Write(ref _from, index);
@@ -82,16 +82,16 @@ internal sealed class AppliedInstruments
 /// <remarks>Source: command specification, section 4. A Prometheus exporter turns the first name into <c>pilot_invites_sent_total</c>.</remarks>
 internal sealed class PilotCounters(Meter meter)
 {
-    private readonly Counter<long> _sent = meter.CreateCounter<long>("pilot.invites.sent", "{invite}", "Invites sent.");
-    private readonly Counter<long> _accepted = meter.CreateCounter<long>("pilot.invites.accepted", "{invite}", "Invites accepted.");
-    private readonly Counter<long> _rejected = meter.CreateCounter<long>("pilot.invites.rejected", "{invite}", "Invites refused by the invited node.");
-    private readonly Counter<long> _roles = meter.CreateCounter<long>(
+    private readonly GuardedCounter<long> _sent = meter.CreateCounter<long>("pilot.invites.sent", "{invite}", "Invites sent.");
+    private readonly GuardedCounter<long> _accepted = meter.CreateCounter<long>("pilot.invites.accepted", "{invite}", "Invites accepted.");
+    private readonly GuardedCounter<long> _rejected = meter.CreateCounter<long>("pilot.invites.rejected", "{invite}", "Invites refused by the invited node.");
+    private readonly GuardedCounter<long> _roles = meter.CreateCounter<long>(
         "pilot.rbac.operations", "{operation}", "Commands that changed a role, by `op`: `kick`, `promote`, `demote`, `transfer_ownership`.");
 
-    private readonly Counter<long> _preAssigned = meter.CreateCounter<long>(
+    private readonly GuardedCounter<long> _preAssigned = meter.CreateCounter<long>(
         "pilot.rbac.pre_assignments", "{operation}", "Roles that members got because they were pre-assigned.");
 
-    private readonly Counter<long> _policies = meter.CreateCounter<long>("pilot.policy.changes", "{change}", "Changes of a network's policy.");
+    private readonly GuardedCounter<long> _policies = meter.CreateCounter<long>("pilot.policy.changes", "{change}", "Changes of a network's policy.");
 
     /// <summary>True while a listener collects at least one of the counters.</summary>
     public bool Enabled => _sent.Enabled || _accepted.Enabled || _rejected.Enabled || _roles.Enabled || _preAssigned.Enabled || _policies.Enabled;
@@ -112,7 +112,7 @@ internal sealed class PilotCounters(Meter meter)
         ReportRole("transfer_ownership", counts.Transferred);
     }
 
-    private static void Report(Counter<long> counter, long count)
+    private static void Report(GuardedCounter<long> counter, long count)
     {
         if (count > 0) counter.Add(count);
     }

@@ -19,14 +19,14 @@ public static class MembershipTelemetry
     /// <summary>The tag that contains the name of a <see cref="Code"/> in measurements and activities.</summary>
     internal const string CodeTag = "membership.code";
 
-    /// <summary>The version of the meters and of the activity source.</summary>
+    /// <summary>The tag that contains the name of a job or of a subscription.</summary>
+    internal const string JobTag = "membership.job.name";
+
+    /// <summary>The version of the meters.</summary>
     internal static string Version { get; } = typeof(MembershipTelemetry).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 
-    /// <summary>Creates activities.</summary>
-    internal static ActivitySource Source { get; } = new(Name, Version);
-
     /// <summary>True while a listener collects activities.</summary>
-    internal static bool IsTraced => Source.HasListeners();
+    internal static bool IsTraced => TraceSpan.HasListeners;
 
     /// <summary>The caller's activity; null while no listener collects activities.</summary>
     internal static Activity? CurrentActivity => IsTraced ? Activity.Current : null;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 
 namespace Membership.Replication.Telemetry;
@@ -41,6 +42,12 @@ internal sealed class ReplicaMeter : IDisposable
         SubscriptionEvents = _meter.CreateCounter<long>("membership.subscription.events", "{event}", "Events that subscribers handled, by `membership.job.name`.");
         SubscriptionGaps = _meter.CreateCounter<long>(
             "membership.subscription.gaps", "{gap}", "The number of times that a subscriber missed events, by `membership.job.name`.");
+        _meter.CreateObservableGauge(
+            "membership.subscription.backlog", () => OfSubscriptions(job => job.Backlog), "{revision}",
+            "Revisions that a subscription has not handled, by `membership.job.name`. Only the leader has a value.");
+        _meter.CreateObservableGauge(
+            "membership.subscription.call.age", () => OfSubscriptions(job => job.Backlog is null ? null : job.CallAge.TotalSeconds), "s",
+            "The time for which the present call of a subscriber has run, by `membership.job.name`.");
     }
 
     /// <summary>The meter, for further instruments of servers that are built on a replica.</summary>
@@ -49,24 +56,58 @@ internal sealed class ReplicaMeter : IDisposable
     /// <summary>The instruments for applied entries.</summary>
     public AppliedInstruments Applied { get; }
 
-    public Histogram<double> CommitDuration { get; }
-    public Histogram<int> CommitBatch { get; }
-    public Histogram<double> FsyncDuration { get; }
-    public Histogram<double> SnapshotDuration { get; }
-    public Histogram<double> SnapshotFetchDuration { get; }
-    public Counter<long> SnapshotBytes { get; }
-    public UpDownCounter<int> WatchConsumers { get; }
-    public Counter<long> WatchCutOffs { get; }
+    public GuardedHistogram<double> CommitDuration { get; }
+    public GuardedHistogram<int> CommitBatch { get; }
+    public GuardedHistogram<double> FsyncDuration { get; }
+    public GuardedHistogram<double> SnapshotDuration { get; }
+    public GuardedHistogram<double> SnapshotFetchDuration { get; }
+    public GuardedCounter<long> SnapshotBytes { get; }
+    public GuardedCounter<int> WatchConsumers { get; }
+    public GuardedCounter<long> WatchCutOffs { get; }
 
-    public Counter<long> JobFailures { get; }
+    public GuardedCounter<long> JobFailures { get; }
 
-    public Counter<long> SubscriptionEvents { get; }
+    public GuardedCounter<long> SubscriptionEvents { get; }
 
-    public Counter<long> SubscriptionGaps { get; }
+    public GuardedCounter<long> SubscriptionGaps { get; }
+
+    /// <summary>The jobs and subscriptions of the host, by their names.</summary>
+    public ConcurrentDictionary<string, IJobFigures> Jobs { get; } = [];
+
+    /// <summary>The traces of the changes that this replica has applied as the leader.</summary>
+    public ChangeTraces Changes { get; } = new();
 
     /// <inheritdoc/>
-    public void Dispose() => _meter.Dispose();
+    public void Dispose()
+    {
+        try
+        {
+            _meter.Dispose();
+        }
+        catch (Exception)
+        {
+            // A listener has failed at the end of its measurements.
+        }
+    }
 
     /// <summary>Creates a histogram of durations in seconds.</summary>
-    public Histogram<double> Duration(string name, string what) => _meter.CreateHistogram(name, "s", what, null, Seconds);
+    public GuardedHistogram<double> Duration(string name, string what) => _meter.CreateHistogram(name, "s", what, null, Seconds);
+
+    private IEnumerable<Measurement<double>> OfSubscriptions(Func<IJobFigures, double?> read)
+    {
+        foreach (var (name, job) in Jobs)
+        {
+            if (read(job) is { } value) yield return new(value, new KeyValuePair<string, object?>(MembershipTelemetry.JobTag, name));
+        }
+    }
+}
+
+/// <summary>The figures of a job or a subscription.</summary>
+internal interface IJobFigures
+{
+    /// <summary>The number of revisions that are not handled; null for a job, and while this replica does not deliver.</summary>
+    long? Backlog { get; }
+
+    /// <summary>The time for which the present call of the subscriber has run; zero without a call.</summary>
+    TimeSpan CallAge { get; }
 }

@@ -1,6 +1,7 @@
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Registry;
+using Membership.Replication;
 using Membership.Testing.Replicas;
 
 namespace Membership.Testing.Requests;
@@ -26,7 +27,7 @@ internal sealed class ClientRoute(Topology topology, PlannedFailures failures, F
         if (topology.HasMajority(handlers.Replica.Status.ReplicaId) || read.Request?.Command is Watch)
         {
             // After a kill or a cut, the client gives this attempt up as it would after its time limit.
-            return (await handlers.HandleAsync(read, RequestSource.InProcess, position: null, token).AsTask().WaitAsync(changed).ConfigureAwait(false)).Content;
+            return (await handlers.HandleAsync(read, RequestSource.InProcess, position: null, token).AsTask().MayBeAbandoned().WaitAsync(changed).ConfigureAwait(false)).Content;
         }
 
         if (read.Request?.Command is MutationCommand) return Refuse(token);

@@ -1,7 +1,11 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
+using Membership.Client;
 using Membership.Cluster.Tests.ClientProtocol;
+using Membership.Cluster.Tests.Jobs;
 using Membership.Cluster.Tests.Replicas;
 using Membership.Cluster.Tests.Support;
+using Membership.Protocol.Signing;
 using Membership.Replication;
 using Membership.Replication.Telemetry;
 using Xunit;
@@ -87,6 +91,47 @@ public sealed class TraceTests(ITestOutputHelper output)
         foreach (var _ in names) Assert.Equal("create_network_ok", (await client.ReceiveAsync()).GetProperty("type").GetString());
         await Wait.UntilAsync(() => Creates(traced).Length == 20, "all requests to end");
         Assert.All(Creates(traced), request => Assert.Single(traced.Of(request.TraceId), activity => activity.OperationName == "membership.propose"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_trace_continues_through_a_remote_client(bool signs)
+    {
+        await using var served = await ServedGroup.StartAsync(output);
+        await using var admin = served.ClientOf(await served.Replicas.LeaderAsync());
+        using var key = NodeKey.Create(new byte[32]);
+        var node = (await admin.RegisterNodeAsync(key.PublicKey)).Require().Node;
+        using var traced = new ActivityRecorder();
+        using var caller = new Activity("caller").Start();
+        await (signs ? admin.As(ClientIdentity.Node(node, key)) : admin).CreateNetworkAsync(new() { Creator = node, Name = "traced" });
+
+        var call = Assert.Single(traced.Of(caller.TraceId), activity => activity.OperationName == "membership.client");
+        Assert.Equal((caller.SpanId, ActivityKind.Client), (call.ParentSpanId, call.Kind));
+        Assert.Equal("create_network", call.GetTagItem("membership.command"));
+        await Wait.UntilAsync(() => Creates(traced).Any(request => request.ParentSpanId == call.SpanId), "the request within the call");
+    }
+
+    [Fact]
+    public async Task A_trace_continues_into_a_subscriber()
+    {
+        await using var group = await SubscribedGroup.StartAsync(output);
+        var leader = await group.Replicas.LeaderAsync();
+        using var traced = new ActivityRecorder();
+        var seen = new ConcurrentDictionary<ulong, Activity?>();
+        group.Receiver.Before = (delivery, _) =>
+        {
+            seen[delivery.Applied.Revision] = Activity.Current;
+            return Task.CompletedTask;
+        };
+        var changes = await Task.WhenAll(Enumerable.Range(0, 10).Select(async _ =>
+        {
+            using var caller = new Activity("caller").Start();
+            return (caller.TraceId, (await leader.RegisterAsync()).Revision);
+        }));
+
+        await group.Receiver.WaitForAsync(changes.Max(change => change.Revision));
+        Assert.All(changes, change => Assert.Equal(("membership.deliver", change.TraceId), (seen[change.Revision]!.OperationName, seen[change.Revision]!.TraceId)));
     }
 
     private static Activity[] Creates(ActivityRecorder traced) =>

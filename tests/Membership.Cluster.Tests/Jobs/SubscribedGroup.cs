@@ -14,17 +14,18 @@ internal sealed class SubscribedGroup : IAsyncDisposable
     public const string Name = "export";
 
     private readonly Dictionary<string, IHost> _hosts = [];
+    private readonly TimeProvider _hostTime;
 
-    private SubscribedGroup(ReplicaGroup replicas) => Replicas = replicas;
+    private SubscribedGroup(ReplicaGroup replicas, TimeProvider hostTime) => (Replicas, _hostTime) = (replicas, hostTime);
 
     public ReplicaGroup Replicas { get; }
 
     public Receiver Receiver { get; } = new();
 
     public static async Task<SubscribedGroup> StartAsync(
-        ITestOutputHelper output, Action<MembershipReplicaOptions>? configure = null, string clusterId = "alpha")
+        ITestOutputHelper output, Action<MembershipReplicaOptions>? configure = null, string clusterId = "alpha", TimeProvider? hostTime = null)
     {
-        var group = new SubscribedGroup(new(output, 3, clusterId: clusterId) { Configure = configure });
+        var group = new SubscribedGroup(new(output, 3, clusterId: clusterId) { Configure = configure }, hostTime ?? TimeProvider.System);
         await group.Replicas.StartAllAsync();
         foreach (var replica in group.Replicas.Running) await group.SubscribeAsync(replica);
 
@@ -45,6 +46,7 @@ internal sealed class SubscribedGroup : IAsyncDisposable
         var id = replica.Status.ReplicaId;
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Services.AddSingleton(Replicas.Log.For(id)).AddSingleton(replica).AddSingleton(Receiver).AddMembershipSubscription<Receiver.Subscriber>(Name);
+        builder.Services.AddSingleton(_hostTime);
         _hosts.Add(id, builder.Build());
         return _hosts[id].StartAsync();
     }

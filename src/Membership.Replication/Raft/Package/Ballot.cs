@@ -37,7 +37,7 @@ internal sealed class Ballot(long term, int voters, TimeSpan grace, TimeProvider
     /// <param name="ask">Asks the voter. Its token is cancelled when the grace is over.</param>
     public async Task<RaftAnswer> AskAsync(Func<CancellationToken, Task<RaftAnswer>> ask)
     {
-        var answer = ask(_over.Token);
+        var answer = ask(_over.Token).MayBeAbandoned();
         if (await Task.WhenAny(answer, Verdict).ConfigureAwait(false) != answer) return new(Term, RaftAnswer.Refused);
         if (Count(await answer.ConfigureAwait(false)) is { } verdict && _verdict.TrySetResult(verdict)) _ = EndAsync();
         return await answer.ConfigureAwait(false);

@@ -44,7 +44,7 @@ internal sealed class FollowerSender(TimeSpan requestTimeout, FollowerTransfer? 
     private FollowerLink NewLink(Follower follower)
     {
         var introduction = new FollowerIntroduction();
-        if (transfer is not null) _ = follower.ReadAsync<LogEntry, FollowerIntroduction>(introduction, null, CancellationToken.None).AsTask();
+        if (transfer is not null) _ = follower.ReadAsync<LogEntry, FollowerIntroduction>(introduction, null, CancellationToken.None).AsTask().MayBeAbandoned();
         return new(introduction.EndPoint, requestTimeout, time, introduction.Term);
     }
 

@@ -64,7 +64,7 @@ internal sealed partial class ReplicaCluster
         var unused = UnusedConfigurations();
 
         // A leader appends a list only after the former one is committed. After a crash, this replica may not know of that commit.
-        if (unused is [.., var followed, _]) _ = _log.CommitAsync(followed, CancellationToken.None).AsTask();
+        if (unused is [.., var followed, _]) _ = _log.CommitAsync(followed, CancellationToken.None).AsTask().MayBeAbandoned();
         return unused.Count > 1 || unused.Any(index => index <= _log.LastCommittedEntryIndex) || VotersVersion < _configuration.Version;
     }
 

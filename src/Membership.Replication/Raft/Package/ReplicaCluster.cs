@@ -140,11 +140,16 @@ internal sealed partial class ReplicaCluster : RaftCluster<Voter>
     {
         await StopFollowingConfigurationAsync().ConfigureAwait(false);
         await base.StopAsync(token).ConfigureAwait(false);
+
+        // The package fails these tasks at its stop or its disposal, even if nobody waits for them.
+        _ = WaitForLeaderAsync(Timeout.InfiniteTimeSpan, CancellationToken.None).MayBeAbandoned();
+        _ = WaitForLeadershipAsync(CancellationToken.None).MayBeAbandoned();
+        _ = Readiness.MayBeAbandoned();
     }
 
     /// <summary>Starts a round, which sends a request to every follower. Does nothing unless this replica is elected.</summary>
     /// <remarks>The package's leader starts a round for a follower that asks for the commit index with a lower one.</remarks>
-    public void StartRound() => _ = SynchronizeAsync(-1, CancellationToken.None).AsTask();
+    public void StartRound() => _ = SynchronizeAsync(-1, CancellationToken.None).AsTask().MayBeAbandoned();
 
     /// <summary>Gives up leadership. Returns false when this replica is not elected. Only <see cref="Elections"/> calls this method.</summary>
     public ValueTask<bool> StepDownAsync(CancellationToken token) => ResignAsync(token);

@@ -13,7 +13,7 @@ internal sealed class DiskProbe(string file, TimeProvider time)
     {
         try
         {
-            await Begin().WaitAsync(Limit, time, token).ConfigureAwait(false);
+            await Begin().MayBeAbandoned().WaitAsync(Limit, time, token).ConfigureAwait(false);
             return null;
         }
         catch (TimeoutException)

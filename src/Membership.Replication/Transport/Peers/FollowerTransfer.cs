@@ -54,7 +54,7 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
     private Transfer GetOrStart(FollowerLink to, TransferKey key, Func<PeerClient, Task<TransferStatus>> send)
     {
         if (_transfers.TryGetValue(to.EndPoint!, out var transfer) && transfer.Key == key) return transfer;
-        return _transfers[to.EndPoint!] = new(key, Task.Run(Send));
+        return _transfers[to.EndPoint!] = new(key, Task.Run(Send).MayBeAbandoned());
 
         Task<TransferStatus> Send() => peerAt(to.EndPoint!) is { } peer ? send(peer) : Task.FromResult(TransferStatus.NotSupported);
     }

@@ -116,7 +116,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
             PeerConnection connection;
             try
             {
-                connection = await ConnectAsync(cancellationToken).WaitAsync(deadline, _time, cancellationToken).ConfigureAwait(false);
+                connection = await ConnectAsync(cancellationToken).MayBeAbandoned().WaitAsync(deadline, _time, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (e is PeerUnavailableException or TimeoutException or OperationCanceledException)
             {
@@ -173,7 +173,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         try
         {
             var answer = await SendBatchAsync(connection, batch, groups, (int)deadline.TotalMilliseconds)
-                .WaitAsync(deadline + _options.ForwardGrace, _time, cancellationToken).ConfigureAwait(false);
+                .MayBeAbandoned().WaitAsync(deadline + _options.ForwardGrace, _time, cancellationToken).ConfigureAwait(false);
             OnAnswer();
             return ForwardResultFormat.Read(answer, proposals.Count);
         }
@@ -215,7 +215,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         var limit = _options.CallTimeout + TransferTime.Of(connection.BatchBytes);
         try
         {
-            var answer = await connection.Calls.CallAsync(call, arguments, cancellationToken).WaitAsync(limit, _time, cancellationToken).ConfigureAwait(false);
+            var answer = await connection.Calls.CallAsync(call, arguments, cancellationToken).MayBeAbandoned().WaitAsync(limit, _time, cancellationToken).ConfigureAwait(false);
             OnAnswer();
             return answer;
         }
@@ -244,7 +244,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
             // Set the back-off in advance, and clear it only when a call is answered. So the back-off also applies to a peer that accepts connections but then
             // drops them.
             _attemptAt = _time.GetTimestamp() + TicksOf(BackOff(_attempts++));
-            return (_connection = Task.Run(OpenAsync, CancellationToken.None)).WaitAsync(cancellationToken);
+            return (_connection = Task.Run(OpenAsync, CancellationToken.None).MayBeAbandoned()).WaitAsync(cancellationToken);
         }
     }
 

@@ -216,7 +216,7 @@ internal sealed class RpcException(string message, int code = RpcException.Faile
 internal static class PeerTracing
 {
     /// <summary>Starts an activity for a call from a peer. Returns null when tracing is off or the call has no trace.</summary>
-    public static Activity? Begin(ActivityContext caller, string method) => MembershipTelemetry.IsTraced && caller != default
-        ? MembershipTelemetry.Source.StartActivity("membership.peer.request", ActivityKind.Server, caller)?.SetTag("rpc.method", method)
-        : null;
+    public static TraceSpan Begin(ActivityContext caller, string method) => MembershipTelemetry.IsTraced && caller != default
+        ? TraceSpan.Start("membership.peer.request", ActivityKind.Server, caller).With("rpc.method", method)
+        : default;
 }
