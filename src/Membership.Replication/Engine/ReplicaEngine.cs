@@ -103,6 +103,8 @@ internal sealed class ReplicaEngine : IAsyncDisposable
             var lifetime = new ReplicaLifetime(context.Time, context.Logger);
             try
             {
+                // The simulator owns the thread pool.
+                if (context.Time is not IRunningClock) lifetime.OnClose(ThreadPoolWatch.Shared.Join(context.Options.ExtraThreadsMax, context.Logger));
                 if (await OpenAsync(context, lifetime, token).ConfigureAwait(false) is { } common)
                 {
                     var engine = new ReplicaEngine(common) { Accepted = accepted };

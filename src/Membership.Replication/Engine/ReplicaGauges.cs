@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Membership.Replication.Telemetry;
 
 namespace Membership.Replication.Engine;
 
@@ -14,6 +15,10 @@ internal static class ReplicaGauges
         AddReaders(meter, engine);
         meter.CreateObservableGauge(
             "membership.queue.length", () => engine.Leadership.Current?.Waiting ?? 0, "{proposal}", "Proposals that wait on the leader; 0 on others.");
+        meter.CreateObservableGauge(
+            "membership.thread_pool.delay", () => ThreadPoolWatch.Shared.Delay.TotalSeconds, "s", "The longest recent wait of work in the thread pool.");
+        meter.CreateObservableGauge(
+            "membership.thread_pool.added", () => ThreadPoolWatch.Shared.Added, "{thread}", "The threads by which the library has raised the pool's minimum.");
         meter.CreateObservableGauge("membership.watch.held", () => engine.Events.Bytes, "By", "Events held for watchers.");
         meter.CreateObservableGauge(
             "membership.snapshot.size", () => engine.Snapshots.Latest?.Length ?? 0, "By", "The newest snapshot on the disk; 0 for none.");

@@ -1,5 +1,6 @@
 using Membership.Protocol.Answers;
 using Membership.Replication.Certificates;
+using Membership.Replication.Telemetry;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Membership.Replication.Hosting;
@@ -122,6 +123,10 @@ internal static class HealthFindings
             + "The replica continues by itself when the disk responds."
         : null);
 
+    public static HealthFinding ThreadPoolServes(ThreadPoolWatch pool) => new("thread_pool_serves", pool.IsStarved
+        ? $"Work has waited {pool.Delay.TotalMilliseconds:0} ms for the thread pool: find the code that blocks its threads, or raise ExtraThreadsMax."
+        : null, IsServed: true);
+
     public static HealthFinding HasRoomForSnapshots(string? shortage) => new("snapshots_have_room", shortage is null
         ? null
         : $"There is no room for a snapshot ({shortage}): free some space before the log runs out of it, too.", IsServed: true);
@@ -173,6 +178,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.ClusterTime(status),
             HealthFindings.CertificatesValid(replica.Certificates.First, replica.Certificates.Problem),
             HealthFindings.DiskAnswers(status.DiskPause),
+            HealthFindings.ThreadPoolServes(ThreadPoolWatch.Shared),
             HealthFindings.CaughtUp(status, engine.CommitIndexAtStart),
             HealthFindings.Lag(engine.Lag, replica.ReadyLagMax),
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
@@ -185,6 +191,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             ? [.. findings, HealthFindings.CallsLeader(status.Leader, voter.Watch.CanCall(status.Leader)), HealthFindings.Applies(voter.Fitness.StandsStill)]
             : [.. findings, HealthFindings.ReaderHasState(engine.WaitsForState), HealthFindings.ReaderIsFresh(status.StateAge)];
         var figures = FiguresOf(status).Concat(FiguresOf(tolerance)).ToDictionary();
+        figures["thread_pool_delay_ms"] = (long)ThreadPoolWatch.Shared.Delay.TotalMilliseconds;
         if (status.HeldStateVersion is { } held) figures["held_version"] = held;
         if (status.StateAge is { } age) figures["age_ms"] = (long)age.TotalMilliseconds;
         return HealthFinding.ToResult(findings, context, figures, status.Fault?.Exception, tolerance?.ToString());

@@ -162,6 +162,12 @@ public sealed class MembershipReplicaOptions
     /// </summary>
     public bool StopHostOnFault { get; set; } = true;
 
+    /// <summary>
+    /// The greatest number of threads by which the replica raises the minimum of the process's thread pool while work waits behind blocked threads: 0 (not at
+    /// all) to 10 000.
+    /// </summary>
+    public int ExtraThreadsMax { get; set; } = 256;
+
     /// <summary>The limits of the state that this replica asks for.</summary>
     internal StateLimit OwnLimit
     {

@@ -42,6 +42,7 @@ internal static class ReplicaConfiguration
         ["StateBytesMax"] = (o, s) => o.StateBytesMax = Number<long>(s),
         ["CallerBytesMax"] = (o, s) => o.CallerBytesMax = Number<long>(s),
         ["StopHostOnFault"] = (o, s) => o.StopHostOnFault = Flag(s),
+        ["ExtraThreadsMax"] = (o, s) => o.ExtraThreadsMax = Number<int>(s),
     };
 
     /// <summary>

@@ -107,6 +107,7 @@ internal static class ReplicaOptionRules
         yield return Unless(o.CheckpointEntries >= 1, nameof(o.CheckpointEntries), o.CheckpointEntries, "1 or more");
         yield return Unless(o.WatchEventsMax >= 1, nameof(o.WatchEventsMax), o.WatchEventsMax, "1 or more");
         yield return Unless(o.WatchBytesMax >= 64 << 10, nameof(o.WatchBytesMax), o.WatchBytesMax, "65536 or more");
+        yield return Unless(o.ExtraThreadsMax is >= 0 and <= 10_000, nameof(o.ExtraThreadsMax), o.ExtraThreadsMax, "0 to 10000");
         yield return Unless(o.ReadyLagMax >= 1, nameof(o.ReadyLagMax), o.ReadyLagMax, "1 or more");
         yield return Unless(o.StateBytesMax is null or (>= 1 << 20 and <= StateLimit.Highest), nameof(o.StateBytesMax), o.StateBytesMax, "1048576 to 2^50, or leave it out");
         yield return Unless(o.CallerBytesMax is null or (>= 1 and <= StateLimit.Highest), nameof(o.CallerBytesMax), o.CallerBytesMax, "1 to 2^50, or leave it out");

@@ -35,7 +35,7 @@ internal sealed class StretchWatch(
 
             if (rule.Stretch == cluster.Stretch) continue;
             if (rule.Stretch < cluster.Stretch) logger.TimeoutsShrink(rule.Stretch);
-            else if (rule.Stretch > rule.ForDisks) logger.TimeoutsGrow(rule.Stretch);
+            else if (rule.Stretch > rule.ForDisks) logger.TimeoutsGrow(rule.Stretch, (long)ThreadPoolWatch.Shared.Delay.TotalMilliseconds);
             else if (HasDoubled(rule.Stretch)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, rule.Stretch);
             cluster.Stretch = rule.Stretch;
         }

@@ -19,4 +19,17 @@ internal static partial class ReplicaLog
     [OperatorAction("Remove the cause that the message names, and restart the host.")]
     [LoggerMessage(214, LogLevel.Critical, "The replica cannot start, and the host continues without it. {Reason}")]
     public static partial void HostRunsWithoutReplica(this ILogger logger, string reason, Exception exception);
+
+    /// <summary>Code of the host blocks threads of the pool. See <see cref="MembershipReplicaOptions.ExtraThreadsMax"/>.</summary>
+    [LoggerMessage(215, LogLevel.Information, "Work has waited {Milliseconds} ms for the thread pool. Raised its minimum from {Before} to {After} threads.")]
+    public static partial void RaisedThreadPoolMinimum(this ILogger logger, long milliseconds, int before, int after);
+
+    /// <summary>Work no longer waits, or the replica stops.</summary>
+    [LoggerMessage(216, LogLevel.Information, "Lowered the minimum of the thread pool from {Before} to {After} threads.")]
+    public static partial void LoweredThreadPoolMinimum(this ILogger logger, int before, int after);
+
+    /// <summary>Heartbeats and votes are late, so the cluster may lose its leader.</summary>
+    [OperatorAction("Find the code of the host that blocks threads, or raise `ExtraThreadsMax`.")]
+    [LoggerMessage(217, LogLevel.Warning, "The thread pool is starved: work has waited {Milliseconds} ms, and all {Threads} threads are busy.")]
+    public static partial void ThreadPoolIsStarved(this ILogger logger, long milliseconds, int threads);
 }

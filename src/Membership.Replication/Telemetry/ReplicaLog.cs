@@ -349,9 +349,11 @@ internal static partial class ReplicaLog
     // Load.
 
     /// <summary>Until the load falls, a lost leader is replaced more slowly.</summary>
-    [OperatorAction("Find out what keeps the processors, the disks or the links busy.")]
-    [LoggerMessage(200, LogLevel.Warning, "Elections fail although the replicas respond. Raised the timeouts to {Times} times their configured values.")]
-    public static partial void TimeoutsGrow(this ILogger logger, int times);
+    [OperatorAction("Find out what keeps the thread pools, the processors, the disks or the links busy.")]
+    [LoggerMessage(
+        200, LogLevel.Warning,
+        "Elections fail although the replicas respond. Raised the timeouts to {Times} times their configured values. The thread pool's delay is {PoolDelayMs} ms.")]
+    public static partial void TimeoutsGrow(this ILogger logger, int times, long poolDelayMs);
 
     /// <summary>The load has fallen.</summary>
     [LoggerMessage(201, LogLevel.Information, "The replicas respond in time. Lowered the timeouts to {Times} times their configured values.")]

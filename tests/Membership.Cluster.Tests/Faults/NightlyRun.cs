@@ -20,7 +20,7 @@ internal static class NightlyRun
     /// <returns>1 when a guarantee was violated.</returns>
     public static async Task<int> Main(string[] args)
     {
-        if (args is [Hosting.ReplicaCycles.Argument, var cycles]) return await Hosting.ReplicaCycles.RunAsync(int.Parse(cycles, CultureInfo.InvariantCulture));
+        if (args is [Support.OwnProcess.Argument, var type, var method]) return await Support.OwnProcess.CallAsync(type, method);
         if (Voters is not (3 or 5))
         {
             Console.Error.WriteLine("Set MEMBERSHIP_VOTERS to 3 or 5.");

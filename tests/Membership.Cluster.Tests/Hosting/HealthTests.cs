@@ -17,7 +17,7 @@ public sealed class HealthTests(ITestOutputHelper output)
     private static readonly string[] looked =
     [
         "applies", "calls_leader", "caught_up", "certificates_valid", "clock_agrees", "cluster_time", "disk_answers", "disk_writable", "expired_are_removed",
-        "has_leader", "has_vote", "lag", "leases_expire", "not_fenced", "not_stopped", "snapshots_have_room", "state_has_room",
+        "has_leader", "has_vote", "lag", "leases_expire", "not_fenced", "not_stopped", "snapshots_have_room", "state_has_room", "thread_pool_serves",
     ];
 
     [Fact]

@@ -1,9 +1,11 @@
-using System.Diagnostics;
+using System.Collections.Concurrent;
 using System.Net;
 using Membership.Client;
+using Membership.Cluster.Tests.Support;
 using Membership.Protocol.Tokens;
 using Membership.Registry;
 using Membership.Replication;
+using Membership.Testing;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -80,12 +82,30 @@ public sealed class LifecycleTests(ITestOutputHelper output)
 
     [Trait("Category", "Slow")]
     [Fact]
-    public async Task Replicas_that_start_and_stop_leave_no_unobserved_exceptions()
+    public Task Replicas_that_start_and_stop_leave_no_unobserved_exceptions() => OwnProcess.RunAsync(StartAndStopAsync);
+
+    private static async Task StartAndStopAsync()
     {
-        var start = new ProcessStartInfo("dotnet", [typeof(ReplicaCycles).Assembly.Location, ReplicaCycles.Argument, "2"]) { RedirectStandardOutput = true };
-        using var process = Process.Start(start)!;
-        var seen = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, seen);
+        var seen = new ConcurrentQueue<Exception>();
+        TaskScheduler.UnobservedTaskException += (_, e) => seen.Enqueue(e.Exception);
+        await UseAsync(replicas: 1);
+        await UseAsync(replicas: 3);
+        for (var i = 0; i < 5; i++)
+        {
+            await Task.Delay(200);
+            GC.Collect();
+            GC.WaitForPendingFinalizers();
+        }
+
+        Assert.True(seen.IsEmpty, string.Join('\n', seen));
+    }
+
+    private static async Task UseAsync(int replicas)
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(replicas);
+        await cluster.AddNodeAsync();
+        if (replicas == 1) return;
+        await cluster.Leader.KillAsync();
+        await cluster.AddNodeAsync();
     }
 }

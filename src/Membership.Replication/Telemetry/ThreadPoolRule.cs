@@ -1,0 +1,55 @@
+namespace Membership.Replication.Telemetry;
+
+/// <summary>One observation of the thread pool.</summary>
+/// <param name="Passed">The time since the previous observation.</param>
+/// <param name="Delay">The time for which a probe has waited in the pool's queue; zero when none waits.</param>
+/// <param name="Minimum">The pool's minimum of worker threads. Beyond it, the pool adds only about one thread a second.</param>
+/// <param name="Busy">The threads that run work.</param>
+/// <param name="Pending">The work items that wait.</param>
+/// <param name="Completed">The work items that have ended since the previous observation.</param>
+internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed);
+
+/// <summary>Chooses the minimum of the thread pool, so that blocked threads of the host do not delay heartbeats and votes. Not thread-safe.</summary>
+internal sealed class ThreadPoolRule
+{
+    /// <summary>The time without waiting work after which the host's own minimum returns.</summary>
+    public static readonly TimeSpan CalmMin = TimeSpan.FromSeconds(30);
+
+    // Well below the shortest usual election timeout, which must also cover the start of the new threads.
+    private static readonly TimeSpan DelayMax = TimeSpan.FromMilliseconds(60);
+    private static readonly TimeSpan HarmfulDelay = TimeSpan.FromMilliseconds(300);
+
+    // Work items that are shorter on average lack processors, and more threads would only slow them down.
+    private static readonly TimeSpan BlockingItemMin = TimeSpan.FromMilliseconds(1);
+
+    private const int StepMin = 8;
+
+    private int _own;
+    private int _chosen;
+    private TimeSpan _calm;
+
+    /// <summary>The number of threads by which the chosen minimum exceeds the host's own.</summary>
+    public int Added => _chosen - _own;
+
+    /// <summary>True when work waits for long, and the minimum may not rise any further.</summary>
+    public bool IsStarved { get; private set; }
+
+    /// <summary>Returns the minimum that the pool should have.</summary>
+    /// <param name="look">The observation.</param>
+    /// <param name="extraMax">The greatest number of threads to add to the host's own minimum.</param>
+    public int Choose(PoolLook look, int extraMax)
+    {
+        // A minimum that the host has set meanwhile is its new own one.
+        if (look.Minimum != _chosen) _own = _chosen = look.Minimum;
+        var lacksThreads = look.Delay >= DelayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
+        _calm = lacksThreads ? TimeSpan.Zero : _calm + look.Passed;
+        if (lacksThreads) _chosen = look.Busy + (int)Math.Clamp(look.Pending, 1, Math.Max(look.Busy, StepMin));
+        else if (_calm >= CalmMin) _chosen = _own;
+        _chosen = Math.Min(_chosen, _own + extraMax);
+        IsStarved = lacksThreads && look.Delay >= HarmfulDelay && _chosen <= look.Busy;
+        return _chosen;
+    }
+
+    /// <summary>Records the minimum that the pool has accepted. The host's maximum of threads can keep it below the chosen one.</summary>
+    public void OnSet(int minimum) => _chosen = minimum;
+}

@@ -1,0 +1,48 @@
+using Membership.Replication.Telemetry;
+using Xunit;
+
+namespace Membership.Cluster.Tests.Hosting;
+
+/// <summary>When the minimum of the thread pool rises, and when it returns.</summary>
+public sealed class ThreadPoolRuleTests
+{
+    private static readonly PoolLook Blocked = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1), Minimum: 2, Busy: 2, Pending: 1000, Completed: 0);
+
+    private readonly ThreadPoolRule _rule = new();
+
+    [Fact]
+    public void Blocked_threads_raise_the_minimum_up_to_the_bound()
+    {
+        var (minimum, steps) = (2, new List<(int, bool)>());
+        for (var i = 0; i < 5; i++) steps.Add((minimum = _rule.Choose(Blocked with { Minimum = minimum, Busy = minimum }, extraMax: 50), _rule.IsStarved));
+        Assert.Equal([(10, false), (20, false), (40, false), (52, false), (52, true)], steps);
+        Assert.Equal(50, _rule.Added);
+    }
+
+    [Fact]
+    public void A_short_wait_or_a_lack_of_processors_changes_nothing()
+    {
+        Assert.Equal(2, _rule.Choose(Blocked with { Delay = TimeSpan.FromMilliseconds(20) }, 256));
+        Assert.Equal(2, _rule.Choose(Blocked with { Completed = 500 }, 256));
+        Assert.Equal(2, _rule.Choose(Blocked with { Busy = 1 }, 256));
+        Assert.False(_rule.IsStarved);
+    }
+
+    [Fact]
+    public void Without_extra_threads_the_starvation_is_only_reported() => Assert.Equal((2, true), (_rule.Choose(Blocked, 0), _rule.IsStarved));
+
+    [Fact]
+    public void The_minimum_returns_after_a_calm_time_and_when_no_replica_allows_more()
+    {
+        var calm = new PoolLook(ThreadPoolRule.CalmMin / 2, TimeSpan.Zero, Minimum: 10, 0, 0, 0);
+        Assert.Equal([10, 10, 2], new[] { Blocked, calm, calm }.Select(look => _rule.Choose(look, 256)).ToArray());
+        Assert.Equal([10, 2], [_rule.Choose(Blocked, 256), _rule.Choose(calm, 0)]);
+    }
+
+    [Fact]
+    public void A_minimum_that_the_host_sets_meanwhile_stays()
+    {
+        _rule.Choose(Blocked, 256);
+        Assert.Equal(64, _rule.Choose(new(ThreadPoolRule.CalmMin, TimeSpan.Zero, Minimum: 64, 0, 0, 0), 0));
+    }
+}
