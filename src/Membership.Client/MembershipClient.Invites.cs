@@ -1,3 +1,6 @@
+using Membership.Protocol.Commands;
+using static Membership.Protocol.Commands.Arguments;
+
 namespace Membership.Client;
 
 public sealed partial class MembershipClient
@@ -15,28 +18,23 @@ public sealed partial class MembershipClient
     /// <c>too_many_invites</c>.
     /// </returns>
     public Task<ClientOutcome<SentInvite>> InviteToNetworkAsync(NetworkId network, NodeId inviter, NodeId target, CancellationToken cancel = default) =>
-        MutateAsync(Changes.InviteToNetwork(network, inviter, target), cancel);
+        MutateAsync(InviteCommands.InviteToNetwork.With((network, inviter, target)), cancel);
 
     /// <summary>Accepts or declines an invite. Allowed for the invited node only.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>invite_not_found</c>, <c>network_full</c> (the invite stays pending).</returns>
     public Task<ClientOutcome<InviteResponse>> RespondInviteAsync(NodeId node, NetworkId network, bool accept, CancellationToken cancel = default) =>
-        MutateAsync(Changes.RespondInvite(node, network, accept), cancel);
+        MutateAsync(InviteCommands.RespondInvite.With((node, network, accept)), cancel);
 
     /// <summary>Revokes an invite. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>invite_not_found</c>.</returns>
     public Task<ClientOutcome<TargetOfNetwork>> RevokeInviteAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
-        MutateAsync(Changes.RevokeInvite(network, target), cancel);
+        MutateAsync(InviteCommands.RevokeInvite.With((network, target)), cancel);
 
     /// <summary>Lists the pending invites of a node, oldest first. They stay pending. Allowed for the node itself and registry admins.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>.</returns>
     public Task<ClientOutcome<ListPage<ReceivedInvite>>> PollInvitesAsync(
-        NodeId node, ListOptions? options = null, CancellationToken cancel = default) => AskAsync(
-        "poll_invites",
-        f => f.Write("node_id", node),
-        options,
-        a => new ListPage<ReceivedInvite>(
-            a.List("invites", i => new ReceivedInvite(i.Network(), i.Node("inviter_id"), i.Seconds("timestamp"))), a.Next),
-        cancel);
+        NodeId node, ListOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(InviteCommands.PollInvites.With(node), options, cancel);
 
     /// <summary>Enumerates the pending invites of a node.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
@@ -50,14 +48,8 @@ public sealed partial class MembershipClient
     /// null).
     /// </returns>
     public Task<ClientOutcome<ListPage<NetworkInvite>>> ListInvitesAsync(
-        NetworkId network, ListOptions? options = null, CancellationToken cancel = default) => AskAsync(
-        "list_invites",
-        f => f.Write("network_id", network),
-        options,
-        a => new ListPage<NetworkInvite>(
-            a.List("invites", i => new NetworkInvite(i.Node("target_node_id"), i.Node("inviter_id"), i.Seconds("timestamp"))),
-            a.Next),
-        cancel);
+        NetworkId network, ListOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(InviteCommands.ListInvites.With(network), options, cancel);
 
     /// <summary>Enumerates the pending invites of a network.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Membership.Protocol.Commands;
+using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
 
@@ -11,18 +13,18 @@ public sealed partial class MembershipClient
     /// <c>too_many_join_keys</c>.
     /// </returns>
     public Task<ClientOutcome<CreatedJoinKey>> CreateJoinKeyAsync(NetworkId network, NewJoinKey key, CancellationToken cancel = default) =>
-        MutateAsync(Changes.CreateJoinKey(network, key), cancel);
+        MutateAsync(JoinCommands.CreateJoinKey.With((network, Copy(key))), cancel);
 
     /// <summary>Removes a join key. Its members stay. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>join_key_not_found</c>.</returns>
     public Task<ClientOutcome<uint>> RevokeJoinKeyAsync(NetworkId network, uint keyId, CancellationToken cancel = default) =>
-        MutateAsync(Changes.RevokeJoinKey(network, keyId), cancel);
+        MutateAsync(JoinCommands.RevokeJoinKey.With((network, keyId)), cancel);
 
     /// <summary>Adds a node to the network of a join key. Allowed for the node itself and registry admins.</summary>
     /// <remarks>A key that is wrong, expired, used up or revoked gives <c>join_token_invalid</c>. A member gets <c>already_member</c> with any key.</remarks>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>join_token_invalid</c>, <c>already_member</c>, <c>network_full</c>.</returns>
     public Task<ClientOutcome<Admission>> JoinWithKeyAsync(NodeId node, string key, CancellationToken cancel = default) =>
-        MutateAsync(Changes.JoinWithKey(node, key), cancel);
+        MutateAsync(JoinCommands.JoinWithKey.With((node, Required(key))), cancel);
 
     /// <summary>Asks to join a network with the rule <see cref="JoinRule.Approval"/>. Allowed for the node itself and registry admins.</summary>
     /// <returns>
@@ -30,41 +32,34 @@ public sealed partial class MembershipClient
     /// <c>too_many_join_requests</c>.
     /// </returns>
     public Task<ClientOutcome<SentJoinRequest>> RequestJoinAsync(NodeId node, NetworkId network, CancellationToken cancel = default) =>
-        MutateAsync(Changes.RequestJoin(node, network), cancel);
+        MutateAsync(JoinCommands.RequestJoin.With((node, network)), cancel);
 
     /// <summary>Approves or declines a join request. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <remarks>The answer to a declined request has the role <see cref="Role.None"/>.</remarks>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>join_request_not_found</c>, <c>network_full</c>.</returns>
     public Task<ClientOutcome<MemberRole>> DecideJoinRequestAsync(NetworkId network, NodeId target, bool approve, CancellationToken cancel = default) =>
-        MutateAsync(Changes.DecideJoinRequest(network, target, approve), cancel);
+        MutateAsync(JoinCommands.DecideJoinRequest.With((network, target, approve)), cancel);
 
     /// <summary>Removes the join request of a node. Allowed for the node itself and registry admins.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>join_request_not_found</c>.</returns>
     public Task<ClientOutcome<NetworkId>> WithdrawJoinRequestAsync(NodeId node, NetworkId network, CancellationToken cancel = default) =>
-        MutateAsync(Changes.WithdrawJoinRequest(node, network), cancel);
+        MutateAsync(JoinCommands.WithdrawJoinRequest.With((node, network)), cancel);
 
     /// <summary>Lists the live join keys of a network, the oldest first. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>.</returns>
     public Task<ClientOutcome<ImmutableArray<JoinKeyInfo>>> ListJoinKeysAsync(
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync("list_join_keys", f => f.Write("network_id", network), options, a => a.List("keys", ReadJoinKey), cancel);
+        AskAsync(JoinCommands.ListJoinKeys.With(network), options, cancel);
 
     /// <summary>Lists the join requests to a network, the oldest first. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>.</returns>
     public Task<ClientOutcome<ImmutableArray<JoinRequest>>> ListJoinRequestsAsync(
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync("list_join_requests", f => f.Write("network_id", network), options, ReadJoinRequests, cancel);
+        AskAsync(JoinCommands.ListJoinRequests.With((network, null)), options, cancel);
 
     /// <summary>Lists the join requests of a node, the oldest first. Allowed for the node itself and registry admins.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>.</returns>
     public Task<ClientOutcome<ImmutableArray<JoinRequest>>> ListSentJoinRequestsAsync(
         NodeId node, QueryOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync("list_join_requests", f => f.Write("node_id", node), options, ReadJoinRequests, cancel);
-
-    private static JoinKeyInfo ReadJoinKey(AnswerReader a) => new(
-        a.UInt32("key_id"), a.Text("label"), a.OptionalNumber("creator_node_id") is null ? null : a.Node("creator_node_id"), a.Seconds("created"),
-        a.OptionalSeconds("expires_at"), a.UInt32("uses"), a.UInt32("used"), a.Texts("tags"), a.Lifetime("member_lifetime_s"));
-
-    private static ImmutableArray<JoinRequest> ReadJoinRequests(AnswerReader a) =>
-        a.List("requests", request => new JoinRequest(request.Network(), request.Node("node_id"), request.Seconds("timestamp")));
+        AskAsync(JoinCommands.ListJoinRequests.With((null, node)), options, cancel);
 }

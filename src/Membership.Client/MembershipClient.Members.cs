@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
+using Membership.Protocol.Commands;
 using Membership.Queries;
+using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
 
@@ -17,14 +19,14 @@ public sealed partial class MembershipClient
     /// <c>already_member</c>, <c>network_full</c>.
     /// </returns>
     public Task<ClientOutcome<Admission>> JoinNetworkAsync(NodeId node, NetworkId network, string? token = null, CancellationToken cancel = default) =>
-        MutateAsync(Changes.JoinNetwork(node, network, token), cancel);
+        MutateAsync(MemberCommands.JoinNetwork.With((node, network, token)), cancel);
 
     /// <summary>Ends a node's membership of a network. Allowed for the node itself and registry admins.</summary>
     /// <returns>
     /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>, <c>cannot_leave</c>.
     /// </returns>
     public Task<ClientOutcome<NetworkId>> LeaveNetworkAsync(NodeId node, NetworkId network, CancellationToken cancel = default) =>
-        MutateAsync(Changes.LeaveNetwork(node, network), cancel);
+        MutateAsync(MemberCommands.LeaveNetwork.With((node, network)), cancel);
 
     /// <summary>Removes a member from an enterprise network. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>
@@ -32,7 +34,7 @@ public sealed partial class MembershipClient
     /// <c>cannot_kick_owner</c>, <c>cannot_kick_admin</c>.
     /// </returns>
     public Task<ClientOutcome<TargetOfNetwork>> KickMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
-        MutateAsync(Changes.KickMember(network, target), cancel);
+        MutateAsync(MemberCommands.KickMember.With((network, target)), cancel);
 
     /// <summary>Promotes a member of an enterprise network to admin. Allowed for the network's owner and registry admins.</summary>
     /// <returns>
@@ -40,7 +42,7 @@ public sealed partial class MembershipClient
     /// <c>cannot_change_owner</c>, <c>already_admin</c>.
     /// </returns>
     public Task<ClientOutcome<MemberRole>> PromoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
-        MutateAsync(Changes.PromoteMember(network, target), cancel);
+        MutateAsync(MemberCommands.PromoteMember.With((network, target)), cancel);
 
     /// <summary>Demotes an admin of an enterprise network to a plain member. Allowed for the network's owner and registry admins.</summary>
     /// <returns>
@@ -48,7 +50,7 @@ public sealed partial class MembershipClient
     /// <c>cannot_change_owner</c>, <c>already_plain_member</c>.
     /// </returns>
     public Task<ClientOutcome<MemberRole>> DemoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
-        MutateAsync(Changes.DemoteMember(network, target), cancel);
+        MutateAsync(MemberCommands.DemoteMember.With((network, target)), cancel);
 
     /// <summary>
     /// Makes another member the owner of an enterprise network. The old owner becomes an admin. Allowed for the old owner and registry admins.
@@ -57,13 +59,13 @@ public sealed partial class MembershipClient
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>, <c>already_owner</c>.
     /// </returns>
     public Task<ClientOutcome<OwnershipTransfer>> TransferOwnershipAsync(NetworkId network, NodeId newOwner, CancellationToken cancel = default) =>
-        MutateAsync(Changes.TransferOwnership(network, newOwner), cancel);
+        MutateAsync(MemberCommands.TransferOwnership.With((network, newOwner)), cancel);
 
     /// <summary>Makes a node a member with a role, under any join rule. A former owner becomes an admin. Registry admins only.</summary>
     /// <remarks>The request succeeds if the member has this role already, so a script can send it again.</remarks>
     /// <returns>Rejected: <c>admin_required</c>, <c>network_not_found</c>, <c>node_not_found</c>, <c>cannot_change_owner</c>, <c>network_full</c>.</returns>
     public Task<ClientOutcome<MemberRole>> SetMemberAsync(NetworkId network, NodeId target, Role role, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetMember(network, target, role), cancel);
+        MutateAsync(MemberCommands.SetMember.With((network, target, role)), cancel);
 
     /// <summary>Replaces a member's tags. An empty list removes them. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <remarks>A member has up to 10 tags. Each has 1 to 32 characters of <c>a-z 0-9 -</c>, and neither starts nor ends with <c>-</c>.</remarks>
@@ -72,20 +74,20 @@ public sealed partial class MembershipClient
     /// </returns>
     public Task<ClientOutcome<MemberTags>> SetMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetMemberTags(network, target, tags), cancel);
+        MutateAsync(MemberCommands.SetMemberTags.With((network, target, Copy(tags))), cancel);
 
     /// <summary>Adds tags to a member, and keeps its other tags. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <remarks><see cref="SetMemberTagsAsync"/> has the rules for tags.</remarks>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.</returns>
     public Task<ClientOutcome<TargetOfNetwork>> AddMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
-        MutateAsync(Changes.AddMemberTags(network, target, tags), cancel);
+        MutateAsync(MemberCommands.AddMemberTags.With((network, target, Copy(tags))), cancel);
 
     /// <summary>Removes tags from a member, if it has them. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.</returns>
     public Task<ClientOutcome<TargetOfNetwork>> RemoveMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
-        MutateAsync(Changes.RemoveMemberTags(network, target, tags), cancel);
+        MutateAsync(MemberCommands.RemoveMemberTags.With((network, target, Copy(tags))), cancel);
 
     /// <summary>
     /// Lists the members of a network in the order in which they joined. The caller must be able to see the network. For the backbone (network 0), the method
@@ -95,12 +97,8 @@ public sealed partial class MembershipClient
     /// Rejected: <c>network_not_found</c>, <c>admin_required</c>, <c>answer_too_large</c> (only if <see cref="ListOptions.Limit"/> is null).
     /// </returns>
     public Task<ClientOutcome<ListPage<MemberInfo>>> ListNodesAsync(
-        NetworkId network, ListOptions? options = null, CancellationToken cancel = default) => AskAsync(
-        "list_nodes",
-        f => f.Write("network_id", network),
-        options,
-        a => new ListPage<MemberInfo>(a.List("nodes", ReadMember), a.Next),
-        cancel);
+        NetworkId network, ListOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(MemberCommands.ListNodes.With((network, null)), options, cancel);
 
     /// <summary>Enumerates the members of a network.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
@@ -120,19 +118,14 @@ public sealed partial class MembershipClient
         return EnumerateAsync(async (page, stop) => (await ListNodesAsync(selection, page, stop).ConfigureAwait(false)).Require(), options, cancel);
     }
 
-    private Task<ClientOutcome<ListPage<MemberInfo>>> ListNodesAsync(NodeSelection selection, ListOptions options, CancellationToken cancel) => AskAsync(
-        "list_nodes",
-        f => f.Write("network_id", NetworkId.Backbone).Write("public_key", selection.PublicKey?.ToString())
-            .Write("external_id", selection.ExternalId).Write("details", true),
-        options,
-        a => new ListPage<MemberInfo>(a.List("nodes", node => ReadSelected(node, selection)), a.Next),
-        cancel);
+    private Task<ClientOutcome<ListPage<MemberInfo>>> ListNodesAsync(NodeSelection selection, ListOptions options, CancellationToken cancel) =>
+        AskAsync(MemberCommands.ListNodes.With((NetworkId.Backbone, selection)).Select(page => Selected(page, selection)), options, cancel);
 
     /// <summary>Reads the role of a member, in a network that the caller can see.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>.</returns>
     public Task<ClientOutcome<MemberRole>> GetMemberRoleAsync(
         NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync("get_member_role", Changes.Target(network, target), options, Changes.ReadRole, cancel);
+        AskAsync(MemberCommands.GetMemberRole.With((network, target)), options, cancel);
 
     /// <summary>Reads the tags of a member, in a network that the caller can see. A node that is not a member has no tags.</summary>
     /// <param name="network">The network.</param>
@@ -145,18 +138,14 @@ public sealed partial class MembershipClient
         NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default)
     {
         if (target.IsNobody) throw new ArgumentException("Node 0 does not exist.", nameof(target));
-        return AskAsync("get_member_tags", Changes.Target(network, target), options, Changes.ReadTags, cancel);
+        return AskAsync(MemberCommands.GetMemberTags.With((network, target)).Select(TagsOfOne), options, cancel);
     }
 
     /// <summary>Lists the tags of all members of a network, in the order in which the members joined. The caller must be able to see the network.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>answer_too_large</c> (only if <see cref="ListOptions.Limit"/> is null).</returns>
     public Task<ClientOutcome<ListPage<MemberTags>>> ListMemberTagsAsync(
-        NetworkId network, ListOptions? options = null, CancellationToken cancel = default) => AskAsync(
-        "get_member_tags",
-        f => f.Write("network_id", network),
-        options,
-        a => new ListPage<MemberTags>([.. a.Properties("members").Select(member => ReadTagsOf(network, member))], a.Next),
-        cancel);
+        NetworkId network, ListOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(MemberCommands.GetMemberTags.With((network, null)), options, cancel);
 
     /// <summary>Enumerates the tags of all members.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
@@ -164,34 +153,11 @@ public sealed partial class MembershipClient
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
         EnumerateAsync(async (page, stop) => (await ListMemberTagsAsync(network, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
-    private static MemberTags ReadTagsOf(NetworkId network, JsonProperty member)
-    {
-        var isNode = uint.TryParse(member.Name, NumberStyles.None, NumberFormatInfo.InvariantInfo, out var node);
-        var isList = member.Value.ValueKind == JsonValueKind.Array
-            && member.Value.EnumerateArray().All(tag => tag.ValueKind == JsonValueKind.String);
-        if (!isNode || !isList) throw new InvalidDataException("The answer has no readable field members.");
-        return new(network, new(node), [.. member.Value.EnumerateArray().Select(tag => tag.GetString()!)]);
-    }
+    private static MemberTags TagsOfOne(ListPage<MemberTags> page) => page.Items is [var one] ? one : throw new InvalidDataException("The answer has no readable field tags.");
 
-    private static MemberInfo ReadMember(AnswerReader a)
-    {
-        var address = a.Address("address");
-        var (role, tags) = address.Network.IsBackbone ? (Role.None, ImmutableArray<string>.Empty) : (a.Role("role"), a.Texts("member_tags"));
-        var (expiry, isTemporary) = (a.OptionalSeconds("expires_at"), a.Flag("temporary"));
-        return new(address, role, tags, a.Flag("task_exec"), a.Seconds("joined_at"))
-        {
-            ExpiresAt = expiry,
-            IsTemporary = isTemporary,
-            OwnExpiresAt = isTemporary ? a.OptionalSeconds("own_expires_at") ?? expiry : null,
-        };
-    }
-
-    private static MemberInfo ReadSelected(AnswerReader a, NodeSelection selection)
-    {
-        var externalId = a.OptionalText("external_id");
-        if (externalId is not null) return ReadMember(a) with { PublicKey = a.PublicKey("public_key"), ExternalId = externalId };
-        return selection == new NodeSelection()
-            ? ReadMember(a)
+    // A replica of an older release ignores the selection, and shows no external ids.
+    private static ListPage<MemberInfo> Selected(ListPage<MemberInfo> page, NodeSelection selection) =>
+        selection == new NodeSelection() || page.Items.All(node => node.ExternalId is not null)
+            ? page
             : throw new NotSupportedException("The replica has an older release that cannot select nodes.");
-    }
 }

@@ -1,3 +1,6 @@
+using Membership.Protocol.Commands;
+using static Membership.Protocol.Commands.Arguments;
+
 namespace Membership.Client;
 
 public sealed partial class MembershipClient
@@ -9,12 +12,12 @@ public sealed partial class MembershipClient
     /// <c>id_space_exhausted</c>.
     /// </returns>
     public Task<ClientOutcome<CreatedNetwork>> CreateNetworkAsync(NewNetwork network, CancellationToken cancel = default) =>
-        network is { JoinRule: JoinRule.Open, JoinToken.Length: > 0 } ? RefuseUnusedToken<CreatedNetwork>() : MutateAsync(Changes.CreateNetwork(network), cancel);
+        network is { JoinRule: JoinRule.Open, JoinToken.Length: > 0 } ? RefuseUnusedToken<CreatedNetwork>() : MutateAsync(NetworkCommands.CreateNetwork.With(Required(network)), cancel);
 
     /// <summary>Deletes a network with its members, tags and invites. Allowed for its owner and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>.</returns>
     public Task<ClientOutcome<NetworkId>> DeleteNetworkAsync(NetworkId network, CancellationToken cancel = default) =>
-        MutateAsync(Changes.DeleteNetwork(network), cancel);
+        MutateAsync(NetworkCommands.DeleteNetwork.With(network), cancel);
 
     /// <summary>
     /// Renames a network. The request also succeeds if the network already has this name. Allowed for its owner and admins, and registry admins.
@@ -24,12 +27,12 @@ public sealed partial class MembershipClient
     /// <c>name_taken</c>.
     /// </returns>
     public Task<ClientOutcome<NetworkName>> RenameNetworkAsync(NetworkId network, string name, CancellationToken cancel = default) =>
-        MutateAsync(Changes.RenameNetwork(network, name), cancel);
+        MutateAsync(NetworkCommands.RenameNetwork.With((network, Required(name))), cancel);
 
     /// <summary>Sets the enterprise flag of a network. Registry admins only.</summary>
     /// <returns>Rejected: <c>admin_required</c>, <c>network_not_found</c>, <c>cannot_disable</c>.</returns>
     public Task<ClientOutcome<NetworkEnterprise>> SetNetworkEnterpriseAsync(NetworkId network, bool enterprise, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetNetworkEnterprise(network, enterprise), cancel);
+        MutateAsync(NetworkCommands.SetNetworkEnterprise.With((network, enterprise)), cancel);
 
     /// <summary>Sets the join rule of a network. Allowed for its owner and registry admins.</summary>
     /// <param name="network">The network.</param>
@@ -40,7 +43,7 @@ public sealed partial class MembershipClient
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>token_required</c>, <c>enterprise_required</c>.
     /// </returns>
     public Task<ClientOutcome<NetworkJoinRule>> SetJoinRuleAsync(NetworkId network, JoinRule rule, string? token = null, CancellationToken cancel = default) =>
-        rule == JoinRule.Open && !string.IsNullOrEmpty(token) ? RefuseUnusedToken<NetworkJoinRule>() : MutateAsync(Changes.SetJoinRule(network, rule, token), cancel);
+        rule == JoinRule.Open && !string.IsNullOrEmpty(token) ? RefuseUnusedToken<NetworkJoinRule>() : MutateAsync(NetworkCommands.SetJoinRule.With((network, rule, token)), cancel);
 
     /// <summary>Sets or removes a network's admin token. Allowed for its owner and registry admins.</summary>
     /// <param name="network">The network.</param>
@@ -48,7 +51,7 @@ public sealed partial class MembershipClient
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>.</returns>
     public Task<ClientOutcome<NetworkId>> SetNetworkAdminTokenAsync(NetworkId network, string? token, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetNetworkAdminToken(network, token), cancel);
+        MutateAsync(NetworkCommands.SetNetworkAdminToken.With((network, token)), cancel);
 
     /// <summary>Changes the policy of an enterprise network. Allowed for its owner and admins, and registry admins.</summary>
     /// <returns>
@@ -56,7 +59,7 @@ public sealed partial class MembershipClient
     /// <c>max_members_below_count</c>.
     /// </returns>
     public Task<ClientOutcome<PolicyOfNetwork>> SetNetworkPolicyAsync(NetworkId network, PolicyChange change, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetNetworkPolicy(network, change), cancel);
+        MutateAsync(NetworkCommands.SetNetworkPolicy.With((network, Required(change))), cancel);
 
     /// <summary>Sets or removes a network's expression policy. Allowed for its owner and admins, and registry admins.</summary>
     /// <param name="network">The network.</param>
@@ -64,7 +67,7 @@ public sealed partial class MembershipClient
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>expr_policy_invalid</c>.</returns>
     public Task<ClientOutcome<ExprPolicyChange>> SetExprPolicyAsync(NetworkId network, string? document, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetExprPolicy(network, document), cancel);
+        MutateAsync(NetworkCommands.SetExprPolicy.With((network, document)), cancel);
 
     /// <summary>
     /// Replaces the pre-assigned roles of an enterprise network. Each role is assigned to the nodes with a certain external id. Registry admins only.
@@ -78,7 +81,7 @@ public sealed partial class MembershipClient
     /// </returns>
     public Task<ClientOutcome<PreAssignmentCount>> SetRbacPreassignmentsAsync(
         NetworkId network, IReadOnlyList<PreAssignment> roles, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetRbacPreassignments(network, roles), cancel);
+        MutateAsync(NetworkCommands.SetRbacPreassignments.With((network, Copy(roles))), cancel);
 
     /// <summary>
     /// Lists the networks that the caller can see, in ascending order of their ids. The first one is the backbone (network 0). Open to everyone.
@@ -110,40 +113,27 @@ public sealed partial class MembershipClient
     /// <returns>Rejected: <c>network_not_found</c>.</returns>
     public Task<ClientOutcome<NetworkInfo>> GetNetworkAsync(
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync("get_network", f => f.Write("network_id", network), options, ReadNetwork, cancel);
+        AskAsync(NetworkCommands.GetNetwork.With(network), options, cancel);
 
     /// <summary>Reads the policy of a network that the caller can see.</summary>
     /// <returns>Rejected: <c>network_not_found</c>.</returns>
     public Task<ClientOutcome<PolicyOfNetwork>> GetNetworkPolicyAsync(
-        NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) => AskAsync(
-        "get_network_policy",
-        f => f.Write("network_id", network),
-        options,
-        a => new PolicyOfNetwork(a.Network(), a.Policy()),
-        cancel);
+        NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(NetworkCommands.GetNetworkPolicy.With(network), options, cancel);
 
     /// <summary>Reads the expression policy of a network that the caller can see.</summary>
     /// <returns>Rejected: <c>network_not_found</c>.</returns>
     public Task<ClientOutcome<NetworkExprPolicy>> GetExprPolicyAsync(
-        NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) => AskAsync(
-        "get_expr_policy",
-        f => f.Write("network_id", network),
-        options,
-        a => new NetworkExprPolicy(a.Network(), a.Document("expr_policy")),
-        cancel);
+        NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(NetworkCommands.GetExprPolicy.With(network), options, cancel);
 
     /// <summary>Lists the pre-assigned roles of a network in the order of their external ids. Registry admins only.</summary>
     /// <returns>
     /// Rejected: <c>admin_required</c>, <c>network_not_found</c>, <c>answer_too_large</c> (only if <see cref="ListOptions.Limit"/> is null).
     /// </returns>
     public Task<ClientOutcome<ListPage<PreAssignment>>> GetRbacPreassignmentsAsync(
-        NetworkId network, ListOptions? options = null, CancellationToken cancel = default) => AskAsync(
-        "get_rbac_preassignments",
-        f => f.Write("network_id", network),
-        options,
-        a => new ListPage<PreAssignment>(
-            a.List("roles", role => new PreAssignment(role.Text("external_id"), role.Role("role"))), a.Next),
-        cancel);
+        NetworkId network, ListOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(NetworkCommands.GetRbacPreassignments.With(network), options, cancel);
 
     /// <summary>Enumerates the pre-assigned roles of a network. Registry admins only.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
@@ -152,17 +142,5 @@ public sealed partial class MembershipClient
         EnumerateAsync(async (page, stop) => (await GetRbacPreassignmentsAsync(network, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
     private Task<ClientOutcome<ListPage<NetworkInfo>>> ListNetworksAsync(string? name, ListOptions? options, CancellationToken cancel) =>
-        AskAsync("list_networks", f => f.Write("name", name), options, a => new ListPage<NetworkInfo>(a.List("networks", ReadNetwork), a.Next), cancel);
-
-    private static NetworkInfo ReadNetwork(AnswerReader a) => new(
-        a.Network("id"),
-        a.Text("name"),
-        a.Flag("approval") ? JoinRule.Approval : a.JoinRule("join_rule"),
-        a.Flag("enterprise"),
-        a.Seconds("created"),
-        a.OptionalUInt32("members"),
-        a.OptionalUInt32("max_members") ?? 0,
-        a.OptionalText("description") ?? "",
-        a.Rules("rules"),
-        a.Flag("has_expr_policy"));
+        AskAsync(NetworkCommands.ListNetworks.With(name), options, cancel);
 }

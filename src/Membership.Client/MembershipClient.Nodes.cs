@@ -1,4 +1,6 @@
+using Membership.Protocol.Commands;
 using Membership.Protocol.Signing;
+using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
 
@@ -16,7 +18,7 @@ public sealed partial class MembershipClient
     /// <c>key_in_use</c>, <c>too_many_nodes</c>.
     /// </returns>
     public Task<ClientOutcome<NodeRegistration>> RegisterNodeAsync(PublicKey key, string? externalId = null, CancellationToken cancel = default) =>
-        MutateAsync(Changes.RegisterNode(key, externalId), cancel);
+        MutateAsync(NodeCommands.RegisterNode.With((key, externalId)), cancel);
 
     /// <summary>Deletes a node and removes it from every network. Allowed for the node itself and registry admins.</summary>
     /// <returns>
@@ -24,7 +26,7 @@ public sealed partial class MembershipClient
     /// unknown, because its key is no longer valid.
     /// </returns>
     public Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, CancellationToken cancel = default) =>
-        MutateAsync(Changes.DeregisterNode(node), cancel);
+        MutateAsync(NodeCommands.DeregisterNode.With(node), cancel);
 
     /// <summary>Replaces a node's key. Allowed for the node itself (with its old key) and registry admins.</summary>
     /// <param name="node">The node.</param>
@@ -34,37 +36,20 @@ public sealed partial class MembershipClient
     /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>key_invalid</c>, <c>signature_invalid</c>, <c>key_in_use</c>.
     /// </returns>
     public Task<ClientOutcome<RotatedKey>> RotateNodeKeyAsync(NodeId node, NodeKey newKey, CancellationToken cancel = default) =>
-        MutateAsync(Changes.RotateNodeKey(node, newKey, _options.Cluster), cancel);
+        MutateAsync(NodeCommands.RotateNodeKey.With(NodeCommands.NewKey(node, Required(newKey), _options.Cluster)), cancel);
 
     /// <summary>Sets a node's external id, and gives the node the roles that are pre-assigned to this id. Registry admins only.</summary>
     /// <returns>Rejected: <c>admin_required</c>, <c>external_id_invalid</c>, <c>node_not_found</c>.</returns>
     public Task<ClientOutcome<NodeExternalId>> SetExternalIdAsync(NodeId node, string externalId, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetExternalId(node, externalId), cancel);
+        MutateAsync(NodeCommands.SetExternalId.With((node, Required(externalId))), cancel);
 
     /// <summary>Sets a node's task-exec flag, which tells whether the node executes tasks. Allowed for the node itself and registry admins.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>.</returns>
     public Task<ClientOutcome<NodeTaskExec>> SetTaskExecAsync(NodeId node, bool enabled, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetTaskExec(node, enabled), cancel);
+        MutateAsync(NodeCommands.SetTaskExec.With((node, enabled)), cancel);
 
     /// <summary>Reads a node. Open to everyone.</summary>
     /// <returns>Rejected: <c>node_not_found</c>.</returns>
     public Task<ClientOutcome<NodeInfo>> GetNodeAsync(NodeId node, QueryOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync("get_node", f => f.Write("node_id", node), options, ReadNode, cancel);
-
-    private static NodeInfo ReadNode(AnswerReader a) => new(
-        a.Node("node_id"),
-        a.PublicKey("public_key"),
-        a.UInt32("key_version"),
-        a.Flag("task_exec"),
-        a.Seconds("registered_at"),
-        [.. a.UInt16s("networks").Select(id => new NetworkId(id))],
-        a.OptionalText("external_id"))
-    {
-        FormerKeys = a.Document("former_keys") is null ? [] : [.. a.Texts("former_keys").Select(ReadKey)],
-        ExpiresAt = a.OptionalSeconds("expires_at"),
-        Lifetime = a.Lifetime("lifetime_s"),
-    };
-
-    private static PublicKey ReadKey(string text) =>
-        PublicKey.TryParse(text, out var key) ? key : throw new InvalidDataException("The answer has an invalid former key.");
+        AskAsync(NodeCommands.GetNode.With(node), options, cancel);
 }

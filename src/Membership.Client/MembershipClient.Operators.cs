@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Membership.Audit;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
 using Membership.Queries;
+using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
 
@@ -13,13 +15,13 @@ public sealed partial class MembershipClient
     /// <summary>Reads the status of one replica. Open to everyone.</summary>
     /// <remarks>For the status of a certain replica, use a client with only this replica in its options.</remarks>
     public Task<ClientOutcome<StatusAnswer>> GetStatusAsync(CancellationToken cancel = default) =>
-        AskAsync(_sender, Status, ReadStatus, Limit, cancel, isAboutReplica: true);
+        AskAsync(ClusterCommands.Status.With(default), options: null, cancel);
 
     /// <summary>Lists all replicas with their status: voters, readers, replicas that wait for a vote, and removed ones. Registry admins only.</summary>
     /// <remarks><see cref="ReplicaAnswer.ToleranceOf"/> computes from the answer how many more failures the cluster survives.</remarks>
     /// <returns>Rejected: <c>admin_required</c>.</returns>
     public Task<ClientOutcome<ImmutableArray<ReplicaAnswer>>> GetClusterStatusAsync(CancellationToken cancel = default) =>
-        AskAsync("cluster_status", _ => { }, options: null, a => a.List("replicas", ReadReplica), cancel);
+        AskAsync(ClusterCommands.ClusterStatus.With(default), options: null, cancel);
 
     /// <summary>Makes a running replica a voter. Registry admins only.</summary>
     /// <param name="replica">The replica's id.</param>
@@ -32,8 +34,8 @@ public sealed partial class MembershipClient
     /// <c>unavailable</c> (the answer may have been lost), send the request again. The change then continues where it stopped.
     /// </returns>
     public Task<ClientOutcome<ulong>> AddReplicaAsync(
-        string replica, string raftAddress, string peerAddress, CancellationToken cancel = default) => ChangeClusterAsync(
-        "cluster_add", f => f.Write("replica", replica).Write("raft_address", raftAddress).Write("peer_address", peerAddress), cancel);
+        string replica, string raftAddress, string peerAddress, CancellationToken cancel = default) =>
+        ChangeClusterAsync(ClusterCommands.Add.With(new(replica, raftAddress, peerAddress)), cancel);
 
     /// <summary>Lists a replica as a reader, or stores the new address of a reader. The reader can start before or after. Registry admins only.</summary>
     /// <param name="replica">The reader's id.</param>
@@ -44,7 +46,7 @@ public sealed partial class MembershipClient
     /// <c>change_in_progress</c>, and <c>unknown_command</c> until every voter has a release with readers. After <c>unavailable</c>, send the request again.
     /// </returns>
     public Task<ClientOutcome<ulong>> AddReaderAsync(string replica, string address, CancellationToken cancel = default) =>
-        ChangeClusterAsync("cluster_add_reader", f => f.Write("replica", replica).Write("peer_address", address), cancel);
+        ChangeClusterAsync(ClusterCommands.AddReader.With(new(replica, address)), cancel);
 
     /// <summary>Removes a voter or a reader from the cluster. Registry admins only.</summary>
     /// <returns>
@@ -53,7 +55,7 @@ public sealed partial class MembershipClient
     /// continues where it stopped.
     /// </returns>
     public Task<ClientOutcome<ulong>> RemoveReplicaAsync(string replica, CancellationToken cancel = default) =>
-        ChangeClusterAsync("cluster_remove", f => f.Write("replica", replica), cancel);
+        ChangeClusterAsync(ClusterCommands.Remove.With(new(replica)), cancel);
 
     /// <summary>Transfers leadership to another replica. Registry admins only.</summary>
     /// <param name="replica">The new leader. If null, any replica other than the current leader can become the leader.</param>
@@ -64,7 +66,7 @@ public sealed partial class MembershipClient
     /// no answer arrived.
     /// </returns>
     public Task<ClientOutcome<ulong>> TransferLeadershipAsync(string? replica = null, CancellationToken cancel = default) =>
-        ChangeClusterAsync("cluster_transfer", f => f.Write("replica", replica), cancel);
+        ChangeClusterAsync(ClusterCommands.Transfer.With(new(replica)), cancel);
 
     /// <summary>
     /// Sets cluster time, the time on which all replicas agree, back to the leader's clock after cluster time ran ahead. Registry admins only. This command
@@ -77,14 +79,14 @@ public sealed partial class MembershipClient
     /// <c>unknown_command</c> until every voter has a release with this command.
     /// </returns>
     public Task<ClientOutcome<TimeSpan>> CorrectClusterTimeAsync(CancellationToken cancel = default) =>
-        MutateAsync(Changes.CorrectClusterTime(), cancel);
+        MutateAsync(ClusterCommands.CorrectClusterTime.With(false), cancel);
 
     /// <summary>
     /// <c>correct_cluster_time</c> with <c>confirm</c>: confirms that the replicas' clocks are right. The cluster then removes the expired records that it has
     /// held since a long outage. They cannot return afterwards.
     /// </summary>
     /// <inheritdoc cref="CorrectClusterTimeAsync"/>
-    public Task<ClientOutcome<TimeSpan>> ConfirmClusterTimeAsync(CancellationToken cancel = default) => MutateAsync(Changes.ConfirmClusterTime(), cancel);
+    public Task<ClientOutcome<TimeSpan>> ConfirmClusterTimeAsync(CancellationToken cancel = default) => MutateAsync(ClusterCommands.CorrectClusterTime.With(true), cancel);
 
     /// <summary>Reads a piece of a snapshot. Registry admins only.</summary>
     /// <param name="index">
@@ -101,14 +103,8 @@ public sealed partial class MembershipClient
     /// </returns>
     /// <remarks>Every replica has its own snapshots, so use a client with only one replica in its options.</remarks>
     public Task<ClientOutcome<SnapshotPieceAnswer>> ReadSnapshotAsync(
-        ulong? index, ulong offset, int length, CancellationToken cancel = default) => AskAsync(
-        _sender,
-        new("snapshot_read", f => f.Write("index", index).Write("offset", offset).Write("length", (ulong)length)),
-        a => new SnapshotPieceAnswer(
-            a.Int64("index"), a.Int64("size"), a.Text("sha256"), a.Int64("offset"), a.Base64("data"), a.Flag("more")),
-        Limit,
-        cancel,
-        isAboutReplica: true);
+        ulong? index, ulong offset, int length, CancellationToken cancel = default) =>
+        AskAsync(ClusterCommands.SnapshotRead.With(new(index, offset, length)), options: null, cancel);
 
     /// <summary>Reads the audit trail. Registry admins only.</summary>
     /// <param name="filter">Selects the records; null for all.</param>
@@ -116,13 +112,8 @@ public sealed partial class MembershipClient
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>Rejected: <c>admin_required</c>, <c>audit_truncated</c>, <c>answer_too_large</c> (only if <see cref="ListOptions.Limit"/> is null).</returns>
     public Task<ClientOutcome<AuditPage>> GetAuditAsync(
-        AuditFilter? filter = null, ListOptions? options = null, CancellationToken cancel = default) => AskAsync(
-        "get_audit",
-        f => f.Write("network_id", filter?.Network).Write("node_id", filter?.Node).Write("action", filter?.Action)
-            .Write("from_revision", filter?.FromRevision),
-        options,
-        a => new AuditPage(a.List("records", ReadRecord), a.Number("oldest"), a.Next) { IsTruncated = a.Flag("truncated") },
-        cancel);
+        AuditFilter? filter = null, ListOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(HistoryCommands.GetAudit.With(filter), options, cancel);
 
     /// <summary>Enumerates the audit trail. Registry admins only.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
@@ -137,79 +128,9 @@ public sealed partial class MembershipClient
         cancel);
 
     // A change of the cluster has its own connection, because it would delay other requests on a shared one. It can last until a new replica has caught up.
-    private async Task<ClientOutcome<ulong>> ChangeClusterAsync(string type, Action<RequestWriter> write, CancellationToken cancel)
+    private async Task<ClientOutcome<ulong>> ChangeClusterAsync(Call<ulong> change, CancellationToken cancel)
     {
-        using var replicas = new ReplicaSelector(_options, _learned, ClusterChangeLimit);
-        var sender = new RequestSender(replicas, _options);
-        return await AskAsync(sender, new(type, write), a => a.Number("revision"), ClusterChangeLimit, cancel).ConfigureAwait(false);
+        using var channel = _channel.OpenAnother(ClusterChangeLimit);
+        return await AskAsync(channel, change, options: null, ClusterChangeLimit, cancel).ConfigureAwait(false);
     }
-
-    private static StatusAnswer ReadStatus(AnswerReader a) => new()
-    {
-        Cluster = a.Text("cluster"),
-        Replica = a.Text("replica"),
-        Leader = a.OptionalText("leader"),
-        Term = a.Int64("term"),
-        CommitIndex = a.Int64("commit"),
-        AppliedIndex = a.Int64("applied"),
-        Revision = a.Number("revision"),
-        Digest = a.Text("digest"),
-        Lag = a.OptionalInt64("lag") ?? 0,
-        LagMs = a.OptionalInt64("lag_ms"),
-        Version = a.UInt32("version"),
-        ClusterTime = a.OptionalInt64("cluster_time"),
-        Clock = a.OptionalInt64("clock"),
-    };
-
-    private static ReplicaAnswer ReadReplica(AnswerReader a) => new()
-    {
-        Replica = a.Text("replica"),
-        RaftAddress = a.Text("raft_address"),
-        PeerAddress = a.Text("peer_address"),
-        ClientAddress = a.OptionalText("client_address"),
-        Role = a.Text("role"),
-        IsVoter = a.Flag("voter"),
-        IsReader = a.Flag("reader"),
-        Source = a.OptionalText("source"),
-        AgeMs = a.OptionalInt64("age_ms"),
-        Progress = a.OptionalInt64("term") is null ? null : ReadProgress(a),
-        SecretId = a.OptionalText("secret_id"),
-        AdminTokens = a.OptionalText("admin_tokens"),
-        WeakTokens = (int?)a.OptionalInt64("weak_tokens"),
-        HeldVersion = (uint?)a.OptionalInt64("held_version"),
-        FoundingId = a.OptionalText("founding_id"),
-        StateBytes = a.OptionalInt64("state_bytes"),
-        StateBytesMax = a.OptionalInt64("state_bytes_max"),
-        LeaseGraceMs = a.OptionalInt64("lease_grace_ms"),
-        ExpiryHoldMs = a.OptionalInt64("expiry_hold_ms"),
-        CertificateUntil = a.OptionalInt64("certificate_until"),
-        Renewal = a.OptionalText("renewal"),
-        Health = a.Texts("health"),
-    };
-
-    private static ReplicaProgress ReadProgress(AnswerReader a) => new()
-    {
-        Term = a.Int64("term"),
-        CommitIndex = a.Int64("commit"),
-        AppliedIndex = a.Int64("applied"),
-        Lag = a.Int64("lag"),
-        Revision = a.Number("revision"),
-        Digest = a.Text("digest"),
-        SnapshotIndex = a.Int64("snapshot"),
-        Version = a.UInt32("version"),
-    };
-
-    private static AuditEntry ReadRecord(AnswerReader a) => new()
-    {
-        Number = a.Number("number"),
-        Revision = a.Number("revision"),
-        Time = a.Int64("time"),
-        Actor = a.Text("actor"),
-        ActorRole = a.Text("actor_role"),
-        RequestId = a.RequestId("request_id"),
-        Action = a.Text("action"),
-        Attributes = a.Attributes("attributes"),
-        PreviousHash = a.Hex("previous_hash"),
-        Hash = a.Hex("hash"),
-    };
 }

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
+using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
 
@@ -10,33 +12,24 @@ public sealed partial class MembershipClient
     /// Rejected: <c>condition_failed</c> with <see cref="Rejected{T}.Condition"/>, or the code of a step with <see cref="Rejected{T}.Step"/>. The code is
     /// <c>unknown_command</c> until all replicas have version 0.3.0.
     /// </returns>
-    public Task<ClientOutcome<TransactionResult>> RunTransactionAsync(Transaction transaction, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(transaction);
-        return MutateAsync(transaction.ToChange(_options.Cluster), cancel);
-    }
+    public Task<ClientOutcome<TransactionResult>> RunTransactionAsync(Transaction transaction, CancellationToken cancel = default) =>
+        MutateAsync(Required(transaction).ToCall(TransactionCommands.RunTransaction, _options.Cluster, (steps, _) => new TransactionResult(steps)), cancel);
 
     /// <summary>Returns the outcome and the events that a transaction would have now. The call changes nothing.</summary>
     /// <returns>The same codes as <see cref="RunTransactionAsync"/>. The revision is that of the state before the steps, so a condition can use it.</returns>
-    public Task<ClientOutcome<DryRunResult>> DryRunAsync(Transaction transaction, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(transaction);
-        return DryRunAsync(transaction.ToChange(_options.Cluster), (result, events) => new DryRunResult(result.Steps, events), cancel);
-    }
+    public Task<ClientOutcome<DryRunResult>> DryRunAsync(Transaction transaction, CancellationToken cancel = default) =>
+        AskAsync(Required(transaction).ToCall(TransactionCommands.DryRun, _options.Cluster, (steps, events) => new DryRunResult(steps, events)), options: null, cancel);
 
     /// <summary>Returns a client that sends every change as a dry run.</summary>
     /// <param name="report">Receives the events of each successful dry run.</param>
     internal MembershipClient WithDryRuns(Action<ImmutableArray<WatchedEvent>> report) => new(this) { ReportDryRun = report };
 
     // A single change becomes the only step of a transaction.
-    private Task<ClientOutcome<TResult>> DryRunAsync<T, TResult>(Change<T> change, Func<T, ImmutableArray<WatchedEvent>, TResult> combine, CancellationToken cancel)
-    {
-        var isTransaction = change.Command.Type == "run_transaction";
-        return AskAsync(
-            _sender,
-            change.Command with { Type = FieldNames.DryRun, Write = isTransaction ? change.Command.Write : f => f.WriteSteps([change.Command]) },
-            a => combine(isTransaction ? change.Read(a) : a.List(FieldNames.Steps, change.Read).Single(), a.List("events", ReadEvent)),
-            Limit,
-            cancel);
-    }
+    private static Call<T> DryRunOf<T>(Call<T> change, Action<ImmutableArray<WatchedEvent>> report) =>
+        TransactionCommands.DryRun.With(change.Transaction ?? new([change], [])).Select(answer =>
+        {
+            var result = change.Finish(change.Transaction is null ? answer.Steps.Single() : answer);
+            report(answer.Events);
+            return result;
+        });
 }

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Json;
 using Membership.Queries;
+using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
 
@@ -9,7 +11,7 @@ public sealed partial class MembershipClient
     /// <summary>Sets the rules for all values with one name. Registry admins only. The same declaration can be sent again, such as at each start.</summary>
     /// <returns>Rejected: <c>admin_required</c>, <c>value_name_invalid</c>, <c>value_name_in_use</c>, <c>too_many_values</c>.</returns>
     public Task<ClientOutcome<ValueDeclaration>> DeclareValueAsync(ValueDeclaration declaration, CancellationToken cancel = default) =>
-        MutateAsync(Changes.DeclareValue(declaration), cancel);
+        MutateAsync(ValueCommands.DeclareValue.With(Required(declaration)), cancel);
 
     /// <summary>Creates or replaces a value. Allowed for registry admins, and for the <see cref="ValueDeclaration.Writers"/> of the name.</summary>
     /// <param name="scope">The node, network, member or cluster. The value ends with it.</param>
@@ -21,20 +23,17 @@ public sealed partial class MembershipClient
     /// <c>value_too_large</c>, <c>value_taken</c>, <c>too_many_values</c>, <c>values_full</c>.
     /// </returns>
     public Task<ClientOutcome<ValueChange>> SetValueAsync(Scope scope, string name, ValueContent content, CancellationToken cancel = default) =>
-        MutateAsync(Changes.SetValue(scope, name, content), cancel);
+        MutateAsync(ValueCommands.SetValue.With((scope, Required(name), content)), cancel);
 
     /// <summary>Removes a value. The request also succeeds if the scope has no such value. Allowed for the callers that may set the value.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>, <c>value_name_invalid</c>.</returns>
     public Task<ClientOutcome<ValueChange>> RemoveValueAsync(Scope scope, string name, CancellationToken cancel = default) =>
-        MutateAsync(Changes.RemoveValue(scope, name), cancel);
+        MutateAsync(ValueCommands.RemoveValue.With((scope, Required(name))), cancel);
 
     /// <summary>Reads a value. Allowed for registry admins, and for the <see cref="ValueDeclaration.Readers"/> of the name.</summary>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>, <c>value_not_found</c>.</returns>
-    public Task<ClientOutcome<StoredValue>> GetValueAsync(Scope scope, string name, QueryOptions? options = null, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        return AskAsync("get_value", f => f.Write(scope).Write("name", name), options, a => ReadValue(a.Object("value")), cancel);
-    }
+    public Task<ClientOutcome<StoredValue>> GetValueAsync(Scope scope, string name, QueryOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(ValueCommands.GetValue.With((scope, Required(name))), options, cancel);
 
     /// <summary>Finds the value that has a unique name and the given content, such as the node with a host name.</summary>
     /// <param name="name">A name that is declared as <see cref="ValueDeclaration.Unique"/>.</param>
@@ -44,29 +43,13 @@ public sealed partial class MembershipClient
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>Rejected: <c>network_not_found</c>, <c>value_not_unique</c>, <c>value_not_found</c> (also for a value that the caller may not read).</returns>
     public Task<ClientOutcome<StoredValue>> FindValueAsync(
-        string name, ValueContent content, NetworkId? network = null, QueryOptions? options = null, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        return AskAsync(
-            "find_value",
-            f => f.Write("name", name).Write(content with { Kind = ValueKind.Bytes }).Write("network_id", network),
-            options,
-            a => ReadValue(a.Object("value")),
-            cancel);
-    }
+        string name, ValueContent content, NetworkId? network = null, QueryOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(ValueCommands.FindValue.With((Required(name), content, network)), options, cancel);
 
     /// <summary>Lists the values that the caller may read, ordered by network, node and name. A page can be short or empty although more pages follow.</summary>
     /// <returns>Rejected: <c>admin_required</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>.</returns>
-    public Task<ClientOutcome<ListPage<StoredValue>>> ListValuesAsync(ValueSelection selection, ListOptions? options = null, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(selection);
-        return AskAsync(
-            "list_values",
-            f => f.Write(selection.Scope).Write("name", selection.Name).Write("nested", selection.Nested),
-            options,
-            a => new ListPage<StoredValue>(a.List("values", ReadValue), a.Next),
-            cancel);
-    }
+    public Task<ClientOutcome<ListPage<StoredValue>>> ListValuesAsync(ValueSelection selection, ListOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(ValueCommands.ListValues.With(Required(selection)), options, cancel);
 
     /// <summary>Enumerates the values that the caller may read.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
@@ -76,26 +59,5 @@ public sealed partial class MembershipClient
     /// <summary>Lists the declarations of values, ordered by name. Registry admins only.</summary>
     /// <returns>Rejected: <c>admin_required</c>.</returns>
     public Task<ClientOutcome<ImmutableArray<ValueDeclaration>>> ListValueDeclarationsAsync(QueryOptions? options = null, CancellationToken cancel = default) =>
-        AskAsync("list_value_declarations", _ => { }, options, a => a.List("declarations", ReadDeclaration), cancel);
-
-    private static StoredValue ReadValue(AnswerReader a)
-    {
-        var scope = new Scope(a.OptionalNumber("network_id") is null ? null : a.Network(), a.OptionalNumber("node_id") is null ? null : a.Node("node_id"));
-
-        // The JSON value null looks like a missing field.
-        var content = a.OptionalText(ValueJson.Text) is { } text ? ValueContent.FromText(text)
-            : a.OptionalText(ValueJson.Bytes) is not null ? new(ValueKind.Bytes, a.Base64(ValueJson.Bytes))
-            : ValueContent.FromJson(a.Document(ValueJson.Json) ?? "null");
-        return new(scope, a.Text("name"), content, a.Number("revision"));
-    }
-
-    private static ValueDeclaration ReadDeclaration(AnswerReader a) => new(a.Text("name"))
-    {
-        Unique = a.Flag("unique"),
-        Readers = a.Access("readers"),
-        Writers = a.Access("writers"),
-        MaxBytes = a.UInt32("max_bytes"),
-        Quiet = a.Flag("quiet"),
-        Scopes = a.Document("scopes") is not null && ScopeKindsText.TryParse(a.Texts("scopes"), out var kinds) ? kinds : ScopeKinds.Any,
-    };
+        AskAsync(ValueCommands.ListValueDeclarations.With(default), options, cancel);
 }

@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using Membership.Protocol.Commands;
+using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
 
@@ -30,8 +32,7 @@ public sealed partial class MembershipClient
         filter ??= new();
         filter = filter with { HistoryOf = filter.HistoryOf ?? "" };
         var limit = _options.AnswerLimit + filter.Wait;
-        using var replicas = new ReplicaSelector(_options with { ConnectionsPerReplica = 1 }, _learned, limit);
-        var sender = new RequestSender(replicas, _options);
+        using var channel = _channel.OpenAnother(limit);
         FollowingAnswers? following = null;
         var client = this;
         while (true)
@@ -39,14 +40,14 @@ public sealed partial class MembershipClient
             WatchPage page;
             if (following is not null && await following.NextAsync(limit, _options.TimeProvider, cancel).ConfigureAwait(false) is { IsError: false } next)
             {
-                page = ReadWatch(new(next.Json));
+                page = (WatchPage)SendResult.Read(HistoryCommands.Watch, next).Answer!;
             }
             else
             {
                 // If the replica stopped answering, the next request goes to another replica. If the replica sent an error, it receives the next request,
                 // too, and its answer contains the reason.
-                if (following is { TimedOut: true }) replicas.MoveOnFrom(replicas.Current);
-                (page, following) = await client.BeginAsync(sender, filter, fromRevision, cancel).ConfigureAwait(false);
+                if (following is { TimedOut: true }) channel.MoveOn();
+                (page, following) = await client.BeginAsync(channel, filter, fromRevision, cancel).ConfigureAwait(false);
             }
 
             // Once it has reached the right cluster, a watch continues through a restore, which changes the id. The present state then names the new id.
@@ -54,7 +55,7 @@ public sealed partial class MembershipClient
             if (page.Cluster is { } cluster && cluster != filter.HistoryOf) filter = filter with { HistoryOf = cluster };
             if (page.OldestRevision is { } oldest)
             {
-                var present = await client.ReadPresentAsync(sender, filter, oldest, cancel).ConfigureAwait(false);
+                var present = await client.ReadPresentAsync(channel, filter, oldest, cancel).ConfigureAwait(false);
                 fromRevision = present.NextRevision;
                 yield return present with { Cluster = page.Cluster };
             }
@@ -67,24 +68,24 @@ public sealed partial class MembershipClient
     }
 
     // Returns the first page, and the object that receives the later pages. A replica of an older release sends only one page for each request.
-    private async Task<(WatchPage Page, FollowingAnswers? Following)> BeginAsync(RequestSender sender, WatchFilter filter, ulong from, CancellationToken cancel)
+    private async Task<(WatchPage Page, FollowingAnswers? Following)> BeginAsync(ICommandChannel channel, WatchFilter filter, ulong from, CancellationToken cancel)
     {
-        var command = filter.ToCommand(from, isFollowed: true);
-        var result = await sender.AskAsync(_ => Seal(command, stamp: null), Limit + filter.Wait, cancel).ConfigureAwait(false);
-        return (ToOutcome(result, ReadWatch, sent: null).Require(), result.Following);
+        var watch = filter.ToCall(from, isFollowed: true);
+        var result = await channel.AskAsync(new(watch, Identity) { Cluster = NamedCluster }, Limit + filter.Wait, cancel).ConfigureAwait(false);
+        return (ToOutcome(result, watch, sent: null).Require(), result.Following);
     }
 
-    private async Task<WatchPage> PollAsync(RequestSender sender, WatchFilter filter, ulong from, CancellationToken cancel) =>
-        (await AskAsync(sender, filter.ToCommand(from), ReadWatch, Limit + filter.Wait, cancel).ConfigureAwait(false)).Require();
+    private async Task<WatchPage> PollAsync(ICommandChannel channel, WatchFilter filter, ulong from, CancellationToken cancel) =>
+        (await AskAsync(channel, filter.ToCall(from), options: null, Limit + filter.Wait, cancel).ConfigureAwait(false)).Require();
 
-    private async Task<PresentState> ReadPresentAsync(RequestSender sender, WatchFilter filter, ulong oldest, CancellationToken cancel)
+    private async Task<PresentState> ReadPresentAsync(ICommandChannel channel, WatchFilter filter, ulong oldest, CancellationToken cancel)
     {
         using var limit = new CancellationTokenSource(Limit, _options.TimeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancel);
         var changes = new WatchFilter { Network = filter.Network, Wait = PresentStateReader.ChangesWait };
         try
         {
-            var reader = new PresentStateReader(this, filter, (from, stop) => PollAsync(sender, changes, from, stop));
+            var reader = new PresentStateReader(this, filter, (from, stop) => PollAsync(channel, changes, from, stop));
             return await reader.ReadAsync(oldest, either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
@@ -92,25 +93,4 @@ public sealed partial class MembershipClient
             throw new MembershipRequestException(Rejection.From(Code.Unavailable), requestId: null);
         }
     }
-
-    private static WatchPage ReadWatch(AnswerReader a)
-    {
-        var cluster = a.OptionalText("cluster");
-        if (a.Flag("gone")) return new([], a.Number("oldest"), a.Number("oldest")) { Cluster = cluster };
-        var events = a.List("events", ReadEvent);
-        var items = events.Select((happened, i) => happened with { NextRevision = NextAfter(happened, events.ElementAtOrDefault(i + 1)), Cluster = cluster });
-        return new([.. items], a.Number("next_revision"), null) { Cluster = cluster };
-    }
-
-    private static ulong NextAfter(WatchedEvent happened, WatchedEvent? next) =>
-        next?.Revision == happened.Revision ? happened.Revision : happened.Revision + 1;
-
-    private static WatchedEvent ReadEvent(AnswerReader a) => new(
-        a.Number("revision"),
-        a.Milliseconds("time"),
-        a.Text("actor"),
-        a.Text("actor_role"),
-        a.RequestId("request_id"),
-        a.Text("action"),
-        a.Attributes("attributes"));
 }

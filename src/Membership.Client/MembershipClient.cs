@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Frames;
 using Membership.Protocol.Requests;
+using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
 
@@ -36,14 +37,10 @@ namespace Membership.Client;
 /// </remarks>
 public sealed partial class MembershipClient : IMembership, IAsyncDisposable
 {
-    private static readonly WireCommand Status = new("status", _ => { });
-
     private readonly MembershipClientOptions _options;
-    private readonly LearnedReplicas _learned;
-    private readonly ReplicaSelector _replicas;
+    private readonly ICommandChannel _channel;
     private readonly ClientSession _session;
     private readonly ClockDoubt _clockDoubt;
-    private readonly RequestSender _sender;
     private readonly bool _ownsConnections;
 
     /// <summary>Creates a client with its own connections and session.</summary>
@@ -51,31 +48,21 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     /// <param name="identity">The credential.</param>
     /// <exception cref="ArgumentException">An option is missing or out of range.</exception>
     public MembershipClient(MembershipClientOptions options, ClientIdentity identity)
+        : this(Checked(options), Required(identity), new WireChannel(options)) => NamedCluster = options.NamesCluster ? options.Cluster : null;
+
+    private MembershipClient(MembershipClientOptions options, ClientIdentity identity, ICommandChannel channel)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        ArgumentNullException.ThrowIfNull(identity);
-        options.Check();
-        _options = options;
+        (_options, _channel, _ownsConnections) = (options, channel, true);
         Identity = Admit(identity);
         Limit = options.RequestLimit;
-        NamedCluster = options is { NamesCluster: true, InProcess: null } ? options.Cluster : null;
-        _ownsConnections = true;
-        _learned = new(options);
-        _replicas = new(options, _learned, options.AnswerLimit);
         var keepsOrder = options is { AnyOrder: false, ConnectionsPerReplica: 1 };
         _session = new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), options.OutcomesKept, keepsOrder);
         _clockDoubt = new(options.TimeProvider);
-        _sender = new(_replicas, options);
     }
 
     private MembershipClient(MembershipClient of)
     {
-        _options = of._options;
-        _learned = of._learned;
-        _replicas = of._replicas;
-        _session = of._session;
-        _clockDoubt = of._clockDoubt;
-        _sender = of._sender;
+        (_options, _channel, _session, _clockDoubt) = (of._options, of._channel, of._session, of._clockDoubt);
         Identity = of.Identity;
         Limit = of.Limit;
         NamedCluster = of.NamedCluster;
@@ -88,7 +75,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     public ClientIdentity Identity { get; private init; }
 
     /// <summary>The number of repeated attempts, by this client and all clients that share its connections.</summary>
-    public long RetryCount => _sender.RetryCount;
+    public long RetryCount => _channel.RetryCount;
 
     private TimeSpan Limit { get; init; }
 
@@ -164,8 +151,8 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         if (!id.IsOfKey) _session.Reopen(id);
         try
         {
-            var result = await _sender.SendAsync(sent.Request, mayHaveHappened: outcome is not Rejected<T>, LimitOf(sent.Request), cancel).ConfigureAwait(false);
-            return ToOutcome(result, sent.Read, sent);
+            var result = await _channel.SendAsync(sent.Request, mayHaveHappened: outcome is not Rejected<T>, LimitOf(sent.Request), cancel).ConfigureAwait(false);
+            return ToOutcome(result, sent.Call, sent);
         }
         finally
         {
@@ -176,35 +163,35 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     /// <summary>Closes the connections. Open requests end with an unknown outcome, or are rejected as unavailable.</summary>
     public ValueTask DisposeAsync()
     {
-        if (_ownsConnections) _replicas.Dispose();
+        if (_ownsConnections) _channel.Dispose();
         return ValueTask.CompletedTask;
     }
 
     /// <summary>Returns an admin's client for a replica in the same process.</summary>
-    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call, Func<string?>? outage = null) => new(
-        new() { Cluster = cluster, Replicas = [new("localhost", 1)], LearnsReplicas = false, AnyOrder = true, TimeProvider = time, InProcess = call, Outage = outage },
-        Actor.Admin());
+    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call, Func<string?>? outage = null)
+    {
+        var options = new MembershipClientOptions { Cluster = cluster, Replicas = [], AnyOrder = true, TimeProvider = time };
+        return new(options, Actor.Admin(), new LocalChannel(call, outage, options));
+    }
 
     /// <summary>Returns a client whose requests name this cluster, unless they name one already. The endpoints may belong to several clusters by mistake.</summary>
     internal MembershipClient StayAt(string cluster) => new(this) { NamedCluster = NamedCluster ?? cluster };
 
     /// <summary>Sends a change, or its dry run if this client is set to do so.</summary>
-    internal Task<ClientOutcome<T>> MutateAsync<T>(Change<T> change, CancellationToken cancel)
-    {
-        return ReportDryRun is null ? SendAsync(change, cancel) : DryRunAsync(change, Report, cancel);
+    internal Task<ClientOutcome<T>> MutateAsync<T>(Call<T> change, CancellationToken cancel) =>
+        ReportDryRun is null ? SendAsync(change, cancel) : AskAsync(DryRunOf(change, ReportDryRun), options: null, cancel);
 
-        T Report(T answer, ImmutableArray<WatchedEvent> events)
-        {
-            ReportDryRun(events);
-            return answer;
-        }
+    private static MembershipClientOptions Checked(MembershipClientOptions options)
+    {
+        Required(options).Check();
+        return options;
     }
 
-    private ClientIdentity Admit(ClientIdentity identity) => identity.Caller is null || _options.InProcess is not null
+    private ClientIdentity Admit(ClientIdentity identity) => identity.Caller is null || _channel is LocalChannel
         ? identity
         : throw new ArgumentException("A remote client needs a token or a key. An actor is valid only within the process of a replica.", nameof(identity));
 
-    private async Task<ClientOutcome<T>> SendAsync<T>(Change<T> change, CancellationToken cancel)
+    private async Task<ClientOutcome<T>> SendAsync<T>(Call<T> change, CancellationToken cancel)
     {
         var omitsTime = _clockDoubt.IsActive;
         while (true)
@@ -212,11 +199,12 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
             var stamp = await _session.BeginAsync(cancel).ConfigureAwait(false) with { OmitsTime = omitsTime };
             try
             {
-                var key = KeyedId ?? (change.Command.CreatesKey ? RequestId.ForKey(RandomNumberGenerator.GetHexString(32)) : null);
-                var request = Seal(Explain(change.Command), key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
-                var result = await _sender.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
+                var key = KeyedId ?? (change.CreatesKey ? RequestId.ForKey(RandomNumberGenerator.GetHexString(32)) : null);
+                var outgoing = new Outgoing(change, Identity) { AuditReason = AuditReason, Cluster = NamedCluster };
+                var request = _channel.Prepare(outgoing, key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
+                var result = await _channel.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
                 if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
-                    return ToOutcome(result, change.Read, new(request, change.Read));
+                    return ToOutcome(result, change, new(request, change));
 
                 // Every copy of the request was answered without an effect, so a new request is safe.
                 _clockDoubt.Begin();
@@ -230,65 +218,14 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         }
     }
 
-    private WireCommand Explain(WireCommand command) => AuditReason is null ? command : command.With(fields => fields.Write(FieldNames.AuditReason, AuditReason));
-
     // Replicas of version 0.1.0 would drop the token and leave the network open, so the client does not send such a request.
     private static Task<ClientOutcome<T>> RefuseUnusedToken<T>() => Task.FromResult<ClientOutcome<T>>(new Rejected<T>(
-        Rejection.From(Code.InvalidArgument) with { Field = FieldNames.Token, Detail = $"{MutationReaders.UnusedToken}" }, sent: null));
+        Rejection.From(Code.InvalidArgument) with { Field = Field.Token.Name, Detail = $"{NetworkCommands.UnusedToken}" }, sent: null));
 
-    private async Task<ClientOutcome<T>> AskAsync<T>(
-        RequestSender sender, WireCommand command, Func<AnswerReader, T> read, TimeSpan limit, CancellationToken cancel, bool isAboutReplica = false)
-    {
-        // Each attempt of a query is sealed again, because a signature is valid for only two minutes. Attempts may differ, because a query has no request
-        // id.
-        var result = await sender.AskAsync(link => SealQuery(command, link), limit, cancel, isAboutReplica).ConfigureAwait(false);
-        return ToOutcome(result, read, sent: null);
-    }
+    private Task<ClientOutcome<T>> AskAsync<T>(Call<T> query, QueryOptions? options, CancellationToken cancel) => AskAsync(_channel, query, options, Limit, cancel);
 
-    private Task<ClientOutcome<T>> AskAsync<T>(
-        string type, Action<RequestWriter> write, QueryOptions? options, Func<AnswerReader, T> read, CancellationToken cancel)
-    {
-        var command = new WireCommand(type, fields =>
-        {
-            write(fields);
-            options?.Write(fields);
-        }) { IsPlainQuery = type is not ("get_certificate" or "cluster_status") };
-        return AskAsync(_sender, command, read, Limit, cancel);
-    }
-
-    // Over TLS, a node signs only until the connection remembers its key. A connection remembers one node, so other nodes that share it always sign.
-    private SealedRequest SealQuery(WireCommand command, ReplicaLink link)
-    {
-        var remembered = link.Signer;
-        if (_options.Tls is null || Identity.Signer is not { } node || !command.IsPlainQuery || (remembered is not null && remembered.Signer != node))
-            return Seal(command, stamp: null);
-        var isRemembered = remembered == Identity;
-        var request = isRemembered
-            ? Seal(command.With(fields => fields.Write(FieldNames.RememberedSigner, node)), stamp: null, ClientIdentity.Anonymous)
-            : Seal(command.With(fields => fields.Write(FieldNames.RememberSigner, link.ConnectionId)), stamp: null);
-        (request.Proves, request.ReliesOnConnection) = (isRemembered ? null : Identity, isRemembered);
-        return request;
-    }
-
-    private SealedRequest Seal(WireCommand command, RequestStamp? stamp, ClientIdentity? identity = null)
-    {
-        var asking = _learned.ShouldAsk() ? command.With(fields => fields.Write(FieldNames.EndPoints, true)) : command;
-        identity ??= Identity;
-
-        // An anonymous caller may ask for the status to learn the id.
-        if (NamedCluster is not null && !identity.Signs(stamp) && !(identity == ClientIdentity.Anonymous && command.Type == Status.Type))
-            asking = asking.With(fields => fields.Write(FieldNames.Cluster, NamedCluster));
-        var request = identity.Seal(asking, stamp, _options.Cluster, _options.TimeProvider);
-        if (request.Frame.Length > Frame.AnonymousBytesMax) request.Introduction = () => Introduce(request);
-        return request;
-    }
-
-    private SealedRequest Introduce(SealedRequest request)
-    {
-        var introduction = Identity.Seal(Status, stamp: null, _options.Cluster, _options.TimeProvider);
-        introduction.BytesIntroduced = request.Frame.Length;
-        return introduction;
-    }
+    private async Task<ClientOutcome<T>> AskAsync<T>(ICommandChannel channel, Call<T> query, QueryOptions? options, TimeSpan limit, CancellationToken cancel) =>
+        ToOutcome(await channel.AskAsync(new(query, Identity) { Options = options, Cluster = NamedCluster }, limit, cancel).ConfigureAwait(false), query, sent: null);
 
     private static async IAsyncEnumerable<T> EnumerateAsync<T>(
         Func<ListOptions, CancellationToken, Task<ListPage<T>>> list,
@@ -314,21 +251,19 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         while (after is not null);
     }
 
-    private TimeSpan LimitOf(SealedRequest mutation)
+    private TimeSpan LimitOf(PreparedRequest mutation)
     {
         var limit = MembershipClientOptions.RepeatLimit;
         return Limit < limit - mutation.TransferTime ? Limit + mutation.TransferTime : limit;
     }
 
-    private TimeSpan RepeatTimeLeft(SealedRequest request) =>
+    private TimeSpan RepeatTimeLeft(PreparedRequest request) =>
         MembershipClientOptions.RepeatLimit - _options.TimeProvider.GetElapsedTime(request.SealedAt);
 
-    private static ClientOutcome<T> ToOutcome<T>(SendResult result, Func<AnswerReader, T> read, SentMutation<T>? sent) => result switch
+    private static ClientOutcome<T> ToOutcome<T>(in SendResult result, Call<T> call, SentMutation<T>? sent) => result switch
     {
-        { Success: { } success } => new Done<T>(read(new(success.Json)), success.Revision, sent) { Age = sent is null ? AgeOf(new(success.Json)) : null },
+        { Answer: { } answer } => new Done<T>(call.Finish(answer), result.Revision, sent) { Age = sent is null ? result.Age : null },
         { Rejection: { } reason } => new Rejected<T>(reason, sent),
         _ => new Unknown<T>(sent),
     };
-
-    private static TimeSpan? AgeOf(AnswerReader answer) => answer.OptionalInt64("age_ms") is { } age ? TimeSpan.FromMilliseconds(age) : null;
 }

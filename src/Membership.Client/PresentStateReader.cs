@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 
 namespace Membership.Client;
@@ -43,7 +44,7 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
                 missing ??= await BeginAsync(oldest, cancel).ConfigureAwait(false);
                 if (!await TryReadAsync(missing, cancel).ConfigureAwait(false)) missing = null;
             }
-            catch (MembershipRequestException e) when (e.Field == QueryOptions.AtRevisionField)
+            catch (MembershipRequestException e) when (e.Field == Field.AtRevision.Name)
             {
                 // The replica no longer keeps the state for this reader, or the answer is from another replica, which never had this state. So start again.
                 missing = null;

@@ -39,7 +39,7 @@ internal static class NetworkFiles
         if (list.Token != JsonTokenType.StartArray) throw file.Wrong(list, $"this must be a JSON list such as [{RoleExample}]");
         List<PreAssignment> roles = [];
         var items = new JsonArray(list);
-        while (items.TryRead(out var item)) roles.Add(ReadRole(file, file.ObjectOf(item, MutationReaders.PreAssignmentKeys, RoleExample)));
+        while (items.TryRead(out var item)) roles.Add(ReadRole(file, file.ObjectOf(item, Protocol.Commands.NetworkCommands.PreAssignmentKeys, RoleExample)));
         if (roles.Select(role => role.ExternalId).FirstOrDefault(id => id != id.Trim()) is { } spaced)
             context.Terminal.WriteError($"warning: the external id '{spaced}' begins or ends with a space, so it matches only an id with that space");
         return roles;

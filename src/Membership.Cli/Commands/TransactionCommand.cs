@@ -26,12 +26,10 @@ internal static class TransactionCommand
     {
         var file = new JsonFile(context.Get(File));
         var fields = Read(file, context.Terminal);
-        var command = new WireCommand("run_transaction", request => request
-            .WriteDocument(FieldNames.Steps, TextOf(fields[FieldNames.Steps]))
-            .WriteDocument(FieldNames.Conditions, TextOf(fields[FieldNames.Conditions])));
+        var input = new TransactionInput([], []) { StepsJson = fields[FieldNames.Steps].Raw, ConditionsJson = fields[FieldNames.Conditions] is { IsAbsent: false } some ? some.Raw : default };
         try
         {
-            var change = new Change<string?>(command, answer => answer.Document(FieldNames.Steps));
+            var change = TransactionCommands.RunTransaction.With(input).Select(answer => Encoding.UTF8.GetString(answer.Json.Raw.Span));
             await context.ShowAsync(registry.Client.MutateAsync(change, context.Cancel), steps => new() { { "steps", RawJson.Of(steps) } });
         }
         catch (MembershipRequestException e) when (FindCulprit(fields, e.Step, e.Condition) is { } culprit)

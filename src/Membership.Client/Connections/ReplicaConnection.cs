@@ -142,7 +142,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
 
     private Task<Attempt> Send(SealedRequest request, RequestDeadline deadline)
     {
-        var pending = new PendingAnswer(request.Type, request.Call) { TransferTime = request.TransferTime };
+        var pending = new PendingAnswer(request.Command.Name, request.Call) { TransferTime = request.TransferTime };
         var isOneOfSeveral = ArrivedAnswers.IsCompletingSeveral;
         bool isFirst;
         lock (_gate)

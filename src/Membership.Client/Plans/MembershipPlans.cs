@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Membership.Protocol.Commands;
 
 namespace Membership.Client;
 
@@ -19,7 +20,7 @@ public static class MembershipPlans
             {
                 return await ExportOnceAsync(membership, cluster, cancel).ConfigureAwait(false);
             }
-            catch (MembershipRequestException e) when (e.Field == QueryOptions.AtRevisionField && attempt < ExportAttemptsMax)
+            catch (MembershipRequestException e) when (e.Field == Field.AtRevision.Name && attempt < ExportAttemptsMax)
             {
                 // The replica no longer keeps the state, or the client has changed to another replica.
             }

@@ -3,8 +3,8 @@ namespace Membership.Client;
 /// <summary>The replicas that one request could not use, each with its last failure. Allocates nothing until the first failure.</summary>
 internal struct FailedReplicas(TimeProvider time)
 {
-    // A replica of a new cluster usually gets its vote within this time.
-    private static readonly TimeSpan VoteWait = TimeSpan.FromSeconds(3);
+    /// <summary>A replica of a new cluster usually gets its vote within this time.</summary>
+    public static readonly TimeSpan VoteWait = TimeSpan.FromSeconds(3);
 
     private long _since;
 

@@ -72,12 +72,6 @@ public sealed record MembershipClientOptions
     /// </summary>
     public static TimeSpan RepeatLimit => TimeSpan.FromSeconds(120);
 
-    /// <summary>Answers all requests in place of a connection; null for remote replicas.</summary>
-    internal InProcessCall? InProcess { get; init; }
-
-    /// <summary>Returns the reason why further attempts at the replica in this process are useless; null while they may succeed.</summary>
-    internal Func<string?>? Outage { get; init; }
-
     /// <summary>False when requests without a signature may go to any cluster.</summary>
     internal bool NamesCluster { get; init; } = true;
 

@@ -13,7 +13,7 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
     private volatile ReplicaConnection? _connection;
     private Task<OpenResult>? _opening;
 
-    public bool IsOpen => _connection is { IsBroken: false } || options.InProcess is not null;
+    public bool IsOpen => _connection is { IsBroken: false };
 
     /// <summary>True when the replica is known to run on this machine.</summary>
     public bool IsWithinMachine => _connection is { IsWithinMachine: true };
@@ -32,9 +32,7 @@ internal sealed class ReplicaLink(ReplicaEndPoint replica, MembershipClientOptio
 
     /// <summary>Sends a request once.</summary>
     public Task<Attempt> SendAsync(SealedRequest request, RequestDeadline deadline) =>
-        _connection is { IsBroken: false } open ? Send(open, request, deadline)
-        : options.InProcess is { } call ? call.SendAsync(request, deadline)
-        : ConnectAndSendAsync(request, deadline);
+        _connection is { IsBroken: false } open ? Send(open, request, deadline) : ConnectAndSendAsync(request, deadline);
 
     public void Dispose()
     {

@@ -32,23 +32,22 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
     /// <param name="cancel">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
     private Task<SendResult> SendAsync(
         Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel) =>
-        TraceSpan.HasListeners && options.InProcess is null
+        TraceSpan.HasListeners
             ? TraceAsync(next, turn, mayHaveHappened, limit, isAboutReplica, cancel)
             : RepeatAsync(next, turn, mayHaveHappened, limit, isAboutReplica, cancel);
 
-    // A call within the process needs no activity, because that of the replica continues the caller's.
     private async Task<SendResult> TraceAsync(
         Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
     {
         using var span = TraceSpan.Start("membership.client", ActivityKind.Client);
         var result = await RepeatAsync(Traced, turn, mayHaveHappened, limit, isAboutReplica, cancel).ConfigureAwait(false);
-        span.With("membership.code", result.Rejection?.CodeName ?? (result.Success is null ? Code.OutcomeUnknown : Code.Ok).ToName());
+        span.With("membership.code", result.Rejection?.CodeName ?? (result.Answer is null ? Code.OutcomeUnknown : Code.Ok).ToName());
         return result;
 
         SealedRequest Traced(ReplicaLink link)
         {
             var request = next(link);
-            if (span.With("membership.command", request.Type).Activity is { IdFormat: ActivityIdFormat.W3C, Id: { } id }) request.TraceBy(id);
+            if (span.With("membership.command", request.Command.Name).Activity is { IdFormat: ActivityIdFormat.W3C, Id: { } id }) request.TraceBy(id);
             return request;
         }
     }
@@ -91,13 +90,12 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
                 continue;
             }
 
-            if (attempt.Answer is { IsError: false } success) return new(success, null) { Following = attempt.Following };
+            if (attempt.Answer is { IsError: false } success) return SendResult.Read(request.Command, success) with { Following = attempt.Following };
             failures.Add(replica.Replica, attempt, deadline.IsOver);
             if (attempt.Answer is { } error)
             {
                 reason = Rejection.From(error);
-                var isTransient = reason.MayRetry || reason.Code == Code.OutcomeUnknown;
-                if (!isTransient) return Decide(reason, mayHaveHappened);
+                if (!reason.IsTransient) return SendResult.Of(reason, mayHaveHappened);
             }
             else
             {
@@ -105,15 +103,14 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             }
 
             mayHaveHappened |= reason.Code == Code.OutcomeUnknown && request.Id is not null;
-            if (options.Outage?.Invoke() is { } outage) return Decide(Rejection.From(Code.Unavailable) with { Detail = outage }, mayHaveHappened);
             if (!mayHaveHappened && failures.AreLasting(isAboutReplica ? replicas.Count : replicas.KnownCount)) break;
             if (attempts >= replicas.Count && reason.Code != Code.RateLimited) replicas.OpenFurther();
-            if (attempts >= replicas.Count || reason.Code is Code.Overloaded or Code.RateLimited) await PauseAsync(backOff.Next(), deadline.Token).ConfigureAwait(false);
+            if (attempts >= replicas.Count || reason.Code is Code.Overloaded or Code.RateLimited) await backOff.PauseAsync(deadline.Token);
             if (reason.Code != Code.RateLimited) replicas.MoveOnFrom(replica);
         }
 
         cancel.ThrowIfCancellationRequested();
-        return Decide(reason with { Failures = failures.Among(options.Replicas) }, mayHaveHappened);
+        return SendResult.Of(reason with { Failures = failures.Among(options.Replicas) }, mayHaveHappened);
     }
 
     // Returns false when a query has relied on a signer that the replica did not use. The connection may be new, and a replica of an older release then answers
@@ -128,48 +125,4 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         link.Signer = null;
         return false;
     }
-
-    // The replicas store the outcome of a mutation. After a lost answer, only the code of a stored outcome tells whether the mutation took effect. Any other
-    // code describes only the last attempt.
-    private static SendResult Decide(Rejection reason, bool mayHaveHappened)
-    {
-        if (mayHaveHappened && !reason.IsOutcome) return SendResult.Unknown;
-        return new(null, reason.Code == Code.OutcomeUnknown ? Rejection.From(Code.Unavailable) with { Failures = reason.Failures } : reason);
-    }
-
-    private async Task PauseAsync(TimeSpan pause, CancellationToken stop)
-    {
-        try
-        {
-            await Task.Delay(pause, options.TimeProvider, stop).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException)
-        {
-            // Nothing to do, because the loop checks the deadline.
-        }
-    }
-
-    /// <summary>
-    /// The pauses between attempts. Each is twice as long as the previous one, up to a maximum. Each pause is then shortened at random, by at most half.
-    /// </summary>
-    private struct BackOff(MembershipClientOptions options)
-    {
-        private TimeSpan _next = options.BackOffMin;
-
-        public TimeSpan Next()
-        {
-            var pause = _next / 2 + _next / 2 * Random.Shared.NextDouble();
-            _next = _next * 2 < options.BackOffMax ? _next * 2 : options.BackOffMax;
-            return pause;
-        }
-    }
-}
-
-/// <summary>The result of all attempts of a request: a success, a rejection, or neither when the outcome is unknown.</summary>
-internal readonly record struct SendResult(Answer? Success, Rejection? Rejection)
-{
-    /// <summary>The answers that follow the success; null for none.</summary>
-    public FollowingAnswers? Following { get; init; }
-
-    public static SendResult Unknown => default;
 }

@@ -69,15 +69,18 @@ public abstract class ClientIdentity
     /// <summary>The registered node that signs; null for other identities.</summary>
     internal NodeId? Signer { get; private init; }
 
+    /// <summary>The admin token of the registry or of a network; null for other identities.</summary>
+    internal virtual string? Token => null;
+
     /// <summary>Returns true when <see cref="Seal"/> signs a request with this stamp.</summary>
     internal virtual bool Signs(RequestStamp? stamp) => false;
 
     /// <summary>Creates the final bytes of a request, including the credential.</summary>
-    /// <param name="command">The command.</param>
+    /// <param name="request">The request.</param>
     /// <param name="stamp">The request id, and the number of the last settled request (see <see cref="ClientSession"/>); null for a query.</param>
     /// <param name="cluster">The cluster's id.</param>
     /// <param name="time">The clock for the time of issue.</param>
-    internal abstract SealedRequest Seal(WireCommand command, RequestStamp? stamp, string cluster, TimeProvider time);
+    internal abstract SealedRequest Seal(Outgoing request, RequestStamp? stamp, string cluster, TimeProvider time);
 
     private sealed class KeyIdentity(NodeId node, NodeKey key) : ClientIdentity
     {
@@ -87,13 +90,13 @@ public abstract class ClientIdentity
         internal override bool Signs(RequestStamp? stamp) => !node.IsNobody || stamp is not null;
 
         // Section 5 of the command specification describes a signed request.
-        internal override SealedRequest Seal(WireCommand command, RequestStamp? stamp, string cluster, TimeProvider time)
+        internal override SealedRequest Seal(Outgoing request, RequestStamp? stamp, string cluster, TimeProvider time)
         {
-            if (!Signs(stamp)) return Anonymous.Seal(command, stamp, cluster, time);
+            if (!Signs(stamp)) return Anonymous.Seal(request, stamp, cluster, time);
             var payload = RequestWriter.Write(
-                command,
+                request,
                 fields => fields
-                    .Write(FieldNames.Signer, node)
+                    .Write(FieldNames.Signer, node.Value)
                     .Write(FieldNames.Cluster, cluster)
                     .Write(FieldNames.RequestId, stamp?.Id.ToString())
                     .Write(FieldNames.IssuedAt, (ulong)time.GetUtcNow().ToUnixTimeSeconds())
@@ -101,25 +104,26 @@ public abstract class ClientIdentity
                 json => json.ToArray());
             var content = new ArrayBufferWriter<byte>();
             SignedEnvelope.Sign(payload, node, key).WriteTo(content);
-            return new(command.Type, stamp, content.WrittenSpan) { IsSigned = true, ShowsToken = command.ShowsKey, SealedAt = time.GetTimestamp() };
+            return new(request.Call.Definition, stamp, content.WrittenSpan) { IsSigned = true, ShowsToken = request.Call.ShowsKey, SealedAt = time.GetTimestamp() };
         }
     }
 
     private sealed class TokenIdentity(string? token, string name) : ClientIdentity
     {
+        internal override string? Token => token;
+
         public override string ToString() => name;
 
-        internal override SealedRequest Seal(WireCommand command, RequestStamp? stamp, string cluster, TimeProvider time) => RequestWriter.Write(
-            command,
+        internal override SealedRequest Seal(Outgoing request, RequestStamp? stamp, string cluster, TimeProvider time) => RequestWriter.Write(
+            request,
             fields => fields
                 .Write(FieldNames.RequestId, stamp?.Id.ToString())
                 .Write(FieldNames.Settled, stamp?.Settled?.ToString("x16", null))
                 .Write(FieldNames.IssuedAt, stamp is { OmitsTime: false } ? (ulong)time.GetUtcNow().ToUnixTimeSeconds() : null)
                 .Write(FieldNames.AdminToken, token),
-            json => new SealedRequest(command.Type, stamp, json.Span)
+            json => new SealedRequest(request.Call.Definition, stamp, json.Span)
             {
-                ShowsToken = token is not null || command.ShowsKey,
-                Caller = Caller,
+                ShowsToken = token is not null || request.Call.ShowsKey,
                 SealedAt = time.GetTimestamp(),
             });
     }

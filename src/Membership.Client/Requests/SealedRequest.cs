@@ -1,44 +1,34 @@
 using System.Text;
 using System.Text.Unicode;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 
 namespace Membership.Client;
 
 /// <summary>The final bytes of a request. All attempts of a mutation send the same bytes. Each attempt of a query has its own bytes.</summary>
-internal sealed class SealedRequest
+internal sealed class SealedRequest : PreparedRequest
 {
     // A watch has its own connection, so its answers need no number. Without a number, the replica can send the same bytes to all watchers of the same events.
     private const string Watch = "watch";
-
-    // A request is transferred four times: to the replica, from there to the leader, and from the leader to each of two followers. The time is sufficient if
-    // each transfer reaches 1 MB/s.
-    private const double SecondsPerByte = 4e-6;
-
-    // For a request up to this size, the normal time limits include the transfer.
-    private const int SmallBytesMax = 64 << 10;
 
     private static long _lastCall;
 
     private bool _isTraced;
 
-    /// <param name="type">The name of the command.</param>
+    /// <param name="command">The command.</param>
     /// <param name="stamp">The id and the turn of a mutation; null for a query.</param>
     /// <param name="content">The JSON of the request.</param>
     /// <exception cref="ArgumentException">The content is too long for a frame.</exception>
-    public SealedRequest(string type, RequestStamp? stamp, ReadOnlySpan<byte> content)
+    public SealedRequest(CommandDefinition command, RequestStamp? stamp, ReadOnlySpan<byte> content)
     {
-        Type = type;
+        Command = command;
         Id = stamp?.Id;
         Turn = stamp?.Turn;
         Call = (ulong)Interlocked.Increment(ref _lastCall);
-        Frame = type == Watch ? Protocol.Frames.Frame.Of(content, []) : FrameOf(content, Call, isInAnyOrder: stamp is { Turn: null });
+        Frame = command.Name == Watch ? Protocol.Frames.Frame.Of(content, []) : FrameOf(content, Call, isInAnyOrder: stamp is { Turn: null });
     }
 
-    /// <summary>The name of the command. The type of a successful answer is this name, followed by <c>_ok</c>.</summary>
-    public string Type { get; }
-
-    /// <summary>The request id; null for a query.</summary>
-    public RequestId? Id { get; }
+    public CommandDefinition Command { get; }
 
     /// <summary>The place of a mutation among those of its client; null for a request that needs no order.</summary>
     public SendTurn? Turn { get; }
@@ -54,15 +44,7 @@ internal sealed class SealedRequest
     /// </summary>
     public Func<SealedRequest>? Introduction { get; set; }
 
-    /// <summary>The additional time for the transfer of a large request; zero for a small one.</summary>
-    public TimeSpan TransferTime
-    {
-        get
-        {
-            var bytes = Frame.Length + BytesIntroduced;
-            return bytes > SmallBytesMax ? TimeSpan.FromSeconds(bytes * SecondsPerByte) : TimeSpan.Zero;
-        }
-    }
+    public override TimeSpan TransferTime => TimeToTransfer(Frame.Length + BytesIntroduced);
 
     /// <summary>The size of the large request that this small request introduces; 0 for other requests. Both requests have the same time limit.</summary>
     public int BytesIntroduced { get; set; }
@@ -70,20 +52,11 @@ internal sealed class SealedRequest
     /// <summary>True when the request contains a token in plain text.</summary>
     public bool ShowsToken { get; init; }
 
-    /// <summary>The caller, for a replica in the same process; null when the request shows its own credential, or none.</summary>
-    public Actor? Caller { get; init; }
-
-    /// <summary>True for a signed request. Replicas of every release reject it when it is too old.</summary>
-    public bool IsSigned { get; init; }
-
     /// <summary>The identity that the request asks the connection to remember; null for none.</summary>
     public ClientIdentity? Proves { get; set; }
 
     /// <summary>True for a query without a signature that relies on the signer that its connection remembers.</summary>
     public bool ReliesOnConnection { get; set; }
-
-    /// <summary>The time when the bytes were created, as a timestamp of the client's clock.</summary>
-    public long SealedAt { get; init; }
 
     /// <summary>Names the caller's activity in the request, outside its signature. Only the first call counts, and only if the frame stays within its limit.</summary>
     public void TraceBy(string traceParent)

@@ -1,3 +1,5 @@
+using Membership.Protocol.Commands;
+
 namespace Membership.Client;
 
 /// <summary>The outcome of a request: always a <see cref="Done{T}"/>, a <see cref="Rejected{T}"/> or an <see cref="Unknown{T}"/>.</summary>
@@ -142,4 +144,4 @@ public static class ClientOutcome
 }
 
 /// <summary>A mutation that can be repeated: its bytes, and the method that reads its answer.</summary>
-internal sealed record SentMutation<T>(SealedRequest Request, Func<AnswerReader, T> Read);
+internal sealed record SentMutation<T>(PreparedRequest Request, Call<T> Call);

@@ -2,20 +2,12 @@ using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
 using Membership.Protocol.Json;
 using Membership.Protocol.Signing;
 
 namespace Membership.Client;
-
-/// <summary>A certificate of membership, as the registry issues it.</summary>
-/// <param name="Token">The JWT.</param>
-/// <param name="ExpiresAt">The end of the certificate.</param>
-public sealed record IssuedCertificate(string Token, DateTimeOffset ExpiresAt);
-
-/// <summary>A key that verifies certificates of membership.</summary>
-/// <param name="Id">The id by which a certificate names the key.</param>
-/// <param name="Key">The Ed25519 key.</param>
-public sealed record CertificateKey(string Id, PublicKey Key);
 
 /// <summary>The content of a verified certificate of membership.</summary>
 /// <remarks>A certificate is not secret. So let its sender prove that it has the private key of <paramref name="PublicKey"/>.</remarks>
@@ -48,7 +40,7 @@ public sealed record MemberCertificate(
         try
         {
             var (head, signed) = (Decode(header), Encoding.UTF8.GetBytes($"{header}.{claims}"));
-            if (head.Text("alg") != CertificateIssuer.Algorithm || keys.FirstOrDefault(key => key.Id == head.Text("kid")) is not { } signer) return false;
+            if (Text(head, "alg") != CertificateIssuer.Algorithm || keys.FirstOrDefault(key => key.Id == Text(head, "kid")) is not { } signer) return false;
             if (Ed25519.Verify(signer.Key, signed, Base64Url.DecodeFromChars(signature)) && Read(Decode(claims)) is var read
                 && read.Address.Network == network && now < read.ExpiresAt)
             {
@@ -57,16 +49,22 @@ public sealed record MemberCertificate(
 
             return certificate is not null;
         }
-        catch (Exception e) when (e is FormatException or InvalidDataException)
+        catch (FormatException)
         {
             return false;
         }
     }
 
-    private static AnswerReader Decode(string part) =>
-        JsonObject.TryParse(Base64Url.DecodeFromChars(part), out var json) ? new(json) : throw new FormatException();
+    private static Message Decode(string part) => JsonObject.TryParse(Base64Url.DecodeFromChars(part), out var json) ? Message.Reading(json) : throw new FormatException();
 
-    private static MemberCertificate Read(AnswerReader a) => new(
-        a.Text("iss"), new(NetworkId.Parse(a.Text("aud"), null), NodeId.Parse(a.Text("sub"), null)), a.Text("network"), a.PublicKey("public_key"), a.Role("role"),
-        a.Texts("tags"), a.Number("revision"), a.Seconds("exp"));
+    private static string Text(Message claims, string name) => claims.Receive(new Field<string>(name, FieldTypes.Text, Meaning: "", Example: ""));
+
+    private static MemberCertificate Read(Message claims)
+    {
+        var read = new MemberCertificate(
+            Text(claims, "iss"), new(NetworkId.Parse(Text(claims, "aud"), null), NodeId.Parse(Text(claims, "sub"), null)), Text(claims, "network"),
+            claims.Receive(Field.PublicKey), claims.Receive(Field.Role), claims.Receive(Field.Tags), claims.Receive(Field.Revision),
+            DateTimeOffset.FromUnixTimeSeconds(claims.Read(Field.ExpiresAt, claims.Peek("exp"))));
+        return claims.Fault is null ? read : throw new FormatException();
+    }
 }

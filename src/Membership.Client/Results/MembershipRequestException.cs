@@ -87,12 +87,18 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
     /// </remarks>
     public bool IsOutcome => Code is (>= Membership.Code.NotAuthorized and < Membership.Code.NotLeader) or >= Membership.Code.ConditionFailed;
 
+    /// <summary>True when another attempt of the same request may have another answer.</summary>
+    public bool IsTransient => MayRetry || Code == Membership.Code.OutcomeUnknown;
+
     public static Rejection From(Answer answer) => new(answer.Code, answer.CodeName, answer.Field)
     {
         Detail = answer.Text(AnswerNames.Detail),
         Step = (int?)answer.Number(AnswerNames.Step),
         Condition = (int?)answer.Number(AnswerNames.Condition),
     };
+
+    public static Rejection From(ErrorAnswer error) =>
+        new(error.Code, error.Code.ToName(), error.Field) { Detail = error.Detail, Step = error.Step, Condition = error.Condition };
 
     public static Rejection From(Code code) => new(code, code.ToName(), null);
 }

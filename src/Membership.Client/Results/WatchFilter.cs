@@ -1,3 +1,5 @@
+using Membership.Protocol.Commands;
+
 namespace Membership.Client;
 
 /// <summary>Selects the events of a watch.</summary>
@@ -32,13 +34,6 @@ public sealed record WatchFilter
     /// </summary>
     public string? HistoryOf { get; init; }
 
-    internal WireCommand ToCommand(ulong fromRevision, bool isFollowed = false) => new("watch", fields => fields
-        .Write("from_revision", fromRevision)
-        .Write("network_id", Network)
-        .Write("node_id", Node)
-        .Write("actions", Actions.Count > 0 ? Actions : null)
-        .Write("max", (ulong)Max)
-        .Write("wait_ms", (ulong)Wait.TotalMilliseconds)
-        .Write("history_of", HistoryOf)
-        .Write("follow", isFollowed ? true : (bool?)null));
+    internal Call<WatchPage> ToCall(ulong fromRevision, bool isFollowed = false) => HistoryCommands.Watch.With(
+        new(fromRevision, Network, Node, [.. Actions], Max, int.CreateSaturating(Wait.TotalMilliseconds)) { HistoryOf = HistoryOf, IsFollowed = isFollowed });
 }

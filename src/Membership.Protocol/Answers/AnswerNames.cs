@@ -32,15 +32,3 @@ internal static class AnswerNames
     public const string Managed = "managed";
     public const string Index = "index";
 }
-
-/// <summary>The names of the fields of an event. They are encoded once, because a busy replica writes tens of thousands of events a second.</summary>
-internal static class EventNames
-{
-    public static readonly JsonEncodedText Revision = JsonEncodedText.Encode(AnswerNames.Revision);
-    public static readonly JsonEncodedText Time = JsonEncodedText.Encode("time");
-    public static readonly JsonEncodedText Actor = JsonEncodedText.Encode("actor");
-    public static readonly JsonEncodedText ActorRole = JsonEncodedText.Encode("actor_role");
-    public static readonly JsonEncodedText RequestId = JsonEncodedText.Encode(FieldNames.RequestId);
-    public static readonly JsonEncodedText Action = JsonEncodedText.Encode("action");
-    public static readonly JsonEncodedText Attributes = JsonEncodedText.Encode("attributes");
-}

@@ -1,6 +1,8 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Membership.Events;
+using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
 using Membership.Protocol.Frames;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
@@ -23,10 +25,10 @@ public sealed partial class AnswerWriter : IDisposable
     /// <summary>The reason in the error of a replica that does not have a vote yet.</summary>
     internal const string NoVote = "no_vote";
 
-    private readonly FrameBuffer _buffer = new();
-    private readonly Utf8JsonWriter _json;
-    private readonly JsonAttributes _attributes;
-    private readonly int _bytesMax;
+    // A typed writer has none of these.
+    private readonly FrameBuffer _buffer = null!;
+    private readonly Utf8JsonWriter _json = null!;
+    private readonly Message _message = Message.DirectAnswer;
     private byte[]? _finished;
 
     /// <summary>Creates a writer.</summary>
@@ -35,10 +37,12 @@ public sealed partial class AnswerWriter : IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(bytesMax, 1024);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(bytesMax, Frames.Frame.BytesMax);
-        _bytesMax = bytesMax;
+        _buffer = new();
         _json = new(_buffer, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
-        _attributes = new(_json);
+        _message = Message.WrittenAnswer(_json, bytesMax);
     }
+
+    private AnswerWriter(bool isTyped) => IsTyped = isTyped;
 
     /// <summary>The answer as a frame. Valid until the next answer is written.</summary>
     public ReadOnlyMemory<byte> Frame => _buffer.ToFrame();
@@ -73,12 +77,28 @@ public sealed partial class AnswerWriter : IDisposable
     internal JoinKeySecrets? JoinKeys { get; set; }
 
     /// <summary>Signs certificates of membership; null for a writer that does not belong to a registry.</summary>
-    internal CertificateIssuer? Issuer { get; init; }
+    internal CertificateIssuer? Issuer { get; set; }
 
     /// <summary><see cref="Code.Ok"/> when the current answer is a success; otherwise its error code.</summary>
     public Code Code { get; private set; }
 
-    private bool IsTooLarge => _json.BytesCommitted + _json.BytesPending > _bytesMax;
+    /// <summary>The cluster that pages of events name; null for none.</summary>
+    internal string? Cluster { get; set; }
+
+    /// <summary>True when the answer stays within the process. The writer then has no JSON, but a <see cref="Result"/> or an <see cref="Error"/>.</summary>
+    internal bool IsTyped { get; }
+
+    /// <summary>The client's value of a successful answer, if the writer is typed.</summary>
+    internal object? Result { get; private set; }
+
+    /// <summary>The revision of a successful answer.</summary>
+    internal ulong Revision { get; private set; }
+
+    /// <summary>The current answer if it is an error; otherwise null.</summary>
+    internal ErrorAnswer? Error { get; private set; }
+
+    /// <summary>Returns a writer for a caller within the process.</summary>
+    internal static AnswerWriter Typed() => new(isTyped: true);
 
     /// <summary>Writes the outcome of a mutation, and the documents of its network that the caller may see.</summary>
     /// <param name="request">The request. Its command is a <see cref="MutationCommand"/>.</param>
@@ -110,23 +130,20 @@ public sealed partial class AnswerWriter : IDisposable
             return;
         }
 
-        Begin(request, outcome.Revision);
-        command.WriteAnswer(new(_json, outcome.Results, network) { JoinKeys = JoinKeys }, outcome.Transaction);
-        End();
+        var effects = new Effects(outcome.Results, network) { JoinKeys = JoinKeys, Steps = command.AppliedSteps(outcome.Transaction, JoinKeys) };
+        End(command.Definition.SendAnswer(Begin(request, outcome.Revision), command.Mutation, effects));
     }
 
     /// <summary>Writes the answer to a successful dry run.</summary>
     /// <param name="request">The request.</param>
     /// <param name="outcome">The outcome that the transaction would have.</param>
     /// <param name="events">The events that the caller may see.</param>
-    internal void WriteDryRun(Request request, in Outcome outcome, IEnumerable<AppliedEvent> events)
+    internal void WriteDryRun(Request request, in Outcome outcome, IReadOnlyList<AppliedEvent> events)
     {
         // The answer has the revision of the state before the steps. A condition can use it.
         var command = (MutationCommand)request.Command;
-        Begin(request, outcome.Revision - (ulong)Math.Max(1, command.Steps.Count));
-        command.WriteAnswer(new(_json, outcome.Results, Network: null), outcome.Transaction);
-        WriteList("events", events, WriteEvent);
-        End();
+        var effects = new Effects(outcome.Results, Network: null) { Steps = command.AppliedSteps(outcome.Transaction, keys: null), Events = events };
+        End(command.Definition.SendAnswer(Begin(request, outcome.Revision - (ulong)Math.Max(1, command.Steps.Count)), command.Mutation, effects));
     }
 
     /// <summary>Writes an error.</summary>
@@ -134,7 +151,8 @@ public sealed partial class AnswerWriter : IDisposable
     {
         ArgumentNullException.ThrowIfNull(error);
         Clear();
-        Code = error.Code;
+        (Code, Error) = (error.Code, error);
+        if (IsTyped) return;
         _json.WriteStartObject();
         _json.WriteString(FieldNames.Type, "error");
         _json.WriteString(AnswerNames.Error, error.Text);
@@ -154,12 +172,13 @@ public sealed partial class AnswerWriter : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
+        if (IsTyped) return;
         _json.Dispose();
         _buffer.Dispose();
     }
 
     /// <summary>Returns the current answer in a new array, which this writer does not reuse.</summary>
-    internal byte[] Take() => _finished ??= Json.ToArray();
+    internal byte[] Take() => _finished ??= IsTyped ? [] : Json.ToArray();
 
     /// <summary>Sets the current answer to an earlier success, which <see cref="Take"/> of this or another writer returned.</summary>
     internal void Repeat(byte[] answer)
@@ -176,6 +195,30 @@ public sealed partial class AnswerWriter : IDisposable
         _buffer.Dispose();
     }
 
+    /// <summary>Begins a successful answer, and returns the message for its form. Afterwards, call <see cref="End"/> with the form's result.</summary>
+    internal Message Begin(Request request, ulong revision)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        Clear();
+        Revision = revision;
+        if (IsTyped) return _message;
+        _json.WriteStartObject();
+        _json.WriteString(Field.Type.Key, request.Definition.AnswerType);
+        _json.WriteNumber(Field.Revision.Key, revision);
+        if (Age is { } age) _json.WriteNumber(Field.AgeMs.Key, (long)Math.Ceiling(age.TotalMilliseconds));
+        return _message;
+    }
+
+    /// <summary>Ends the answer. Returns false when it was too large and was replaced by the error <see cref="Code.AnswerTooLarge"/>.</summary>
+    internal bool End(object result)
+    {
+        if (IsTyped) Result = result;
+        else Close();
+        if (!_message.IsTooLarge) return true;
+        WriteError(new(Code.AnswerTooLarge));
+        return false;
+    }
+
     // Only members can see the documents of a network. After the node has left or the network was deleted, the answer to a repeated request therefore has no
     // documents.
     private static NetworkVersion? FindVisibleNetwork(Command command, MembershipState present, Actor actor)
@@ -188,69 +231,20 @@ public sealed partial class AnswerWriter : IDisposable
 
     private void Clear()
     {
-        _finished = null;
-        Code = Code.Ok;
+        (_finished, Code, Error, Result) = (null, Code.Ok, null, null);
+        if (IsTyped) return;
         _json.Reset();
         _buffer.Clear();
     }
 
-    private void Begin(Request request, ulong revision)
-    {
-        ArgumentNullException.ThrowIfNull(request);
-        Clear();
-        _json.WriteStartObject();
-        _json.WriteString(FieldNames.Type, request.Type + "_ok");
-        _json.WriteNumber(AnswerNames.Revision, revision);
-        if (Age is { } age) _json.WriteNumber("age_ms", (long)Math.Ceiling(age.TotalMilliseconds));
-    }
-
-    /// <summary>Ends the answer. Returns false when it was too large and was replaced by the error <see cref="Code.AnswerTooLarge"/>.</summary>
-    private bool End()
-    {
-        Close();
-        if (!IsTooLarge) return true;
-        WriteError(new(Code.AnswerTooLarge));
-        return false;
-    }
-
     private void Close()
     {
-        if (IgnoredFields is { } ignored) _json.WriteTexts(AnswerNames.IgnoredFields, ignored);
-        if (EndPoints is { } endPoints) _json.WriteTexts(FieldNames.EndPoints, endPoints);
+        if (IgnoredFields is { } ignored) _message.Send(Field.IgnoredFields, [.. ignored]);
+        if (EndPoints is { } endPoints) _message.Send(Field.EndPoints, [.. endPoints]);
         if (ConnectionId is { } connection) _json.WriteString(FieldNames.ConnectionId, connection);
         if (RememberedSigner is { } signer) _json.WriteNumber(FieldNames.RememberedSigner, signer.Value);
         if (Call is { } call) _json.WriteNumber(FieldNames.Call, call);
         _json.WriteEndObject();
         _json.Flush();
-    }
-
-    /// <summary>Writes a list. It stops as soon as the answer is too large, because <see cref="End"/> replaces such an answer.</summary>
-    private void WriteList<T>(string name, IEnumerable<T> items, Action<T> write)
-    {
-        _json.WriteStartArray(name);
-        foreach (var item in items)
-        {
-            write(item);
-            if (IsTooLarge) break;
-        }
-
-        _json.WriteEndArray();
-    }
-
-    private void Write(string name, NetworkId network) => _json.WriteNumber(name, network.Value);
-
-    private void Write(string name, NodeId node) => _json.WriteNumber(name, node.Value);
-
-    private void WriteTarget(NetworkId network, NodeId target)
-    {
-        Write(FieldNames.NetworkId, network);
-        Write(FieldNames.Target, target);
-    }
-
-    private void WriteSeconds(string name, long unixMs) => _json.WriteNumber(name, unixMs / 1000);
-
-    private void WriteEnd(long? unixMs)
-    {
-        if (unixMs is { } end) WriteSeconds(FieldNames.ExpiresAt, end);
     }
 }

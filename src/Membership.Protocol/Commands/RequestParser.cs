@@ -4,6 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json;
 using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
 using Membership.Protocol.Json;
 using Membership.Protocol.Signing;
 
@@ -17,14 +18,13 @@ namespace Membership.Protocol.Requests;
 /// </remarks>
 public sealed class RequestParser
 {
-    // The end of the year 9999 in Unix seconds. A log entry cannot contain a later time.
-    private const ulong IssuedAtMax = 253_402_300_799;
+    // A log entry cannot contain a later time.
+    private const ulong IssuedAtMax = FieldTypes.SecondsMax;
 
     private const int SequenceDigits = 16;
 
-    private static readonly FrozenDictionary<string, CommandDefinition> Commands = ByName([.. MutationDefinitions.Rows, .. QueryDefinitions.Rows]);
-    private static readonly FrozenDictionary<string, CommandDefinition> StockCommands = ByName(
-        [.. Commands.Values, .. MutationDefinitions.StockRows, .. QueryDefinitions.StockRows]);
+    private static readonly FrozenDictionary<string, CommandDefinition> Commands = ByName(AllCommands.Rows);
+    private static readonly FrozenDictionary<string, CommandDefinition> StockCommands = ByName([.. AllCommands.Rows, .. AllCommands.StockRows]);
 
     private static readonly string[] SharedFields =
         [FieldNames.Type, FieldNames.Call, FieldNames.AnyOrder, FieldNames.TraceParent, FieldNames.EndPoints, FieldNames.Signer, FieldNames.Cluster, FieldNames.IssuedAt];
@@ -38,7 +38,7 @@ public sealed class RequestParser
     private static readonly FrozenSet<string> SentByStockClients = FrozenSet.Create(
         StringComparer.Ordinal,
         [
-            .. MutationDefinitions.StockRows.Select(row => row.Name), .. QueryDefinitions.StockRows.Select(row => row.Name),
+            .. AllCommands.StockRows.Select(row => row.Name),
             "register_node", "deregister_node", "set_external_id", "set_task_exec", "create_network", "delete_network", "rename_network", "set_network_enterprise",
             "set_join_rule", "set_network_policy", "set_expr_policy", "set_rbac_preassignments", "join_network", "leave_network", "kick_member", "promote_member",
             "demote_member", "transfer_ownership", "set_member_tags", "invite_to_network", "respond_invite", "list_networks", "list_nodes", "get_member_role",
@@ -62,15 +62,14 @@ public sealed class RequestParser
 
     private RequestParser(FrozenDictionary<string, CommandDefinition> commands, bool isLenient) => (_commands, _isLenient) = (commands, isLenient);
 
-    /// <summary>A parser of the same commands for an endpoint that stock clients do not use. See <see cref="RequestFields.IsLenient"/>.</summary>
+    /// <summary>A parser of the same commands for an endpoint that stock clients do not use. See <see cref="Message.IsLenient"/>.</summary>
     internal RequestParser Strict => field ??= new(_commands, isLenient: false);
 
     /// <summary>The names of all commands, except those that only stock clients send.</summary>
     public static IReadOnlyCollection<string> Types => Commands.Keys;
 
-    /// <summary>The schema of each command's fields, with the name of the command. The schemas come from the same methods that parse the commands.</summary>
-    internal static IEnumerable<KeyValuePair<string, FieldSchema>> Schemas =>
-        Commands.Values.OrderBy(command => command.Name, StringComparer.Ordinal).Select(command => KeyValuePair.Create(command.Name, SchemaOf(command)));
+    /// <summary>The parser of the commands of the specification.</summary>
+    internal static RequestParser Standard { get; } = new();
 
     /// <summary>Reads a request.</summary>
     /// <param name="json">
@@ -119,24 +118,38 @@ public sealed class RequestParser
     private static string? TraceParentOf(JsonObject parsed) =>
         parsed[FieldNames.TraceParent] is { Token: JsonTokenType.String, Raw.Length: < 128 } value ? value.ToText() : null;
 
-    private static RequestFields FieldsOf(JsonObject json, CommandDefinition definition, bool isLenient)
+    private static Message FieldsOf(JsonObject json, CommandDefinition definition, bool isLenient)
     {
-        var fields = new RequestFields(json) { IsLenient = isLenient && SentByStockClients.Contains(definition.Name) };
+        var fields = Message.Reading(json, isLenient && SentByStockClients.Contains(definition.Name));
 
         // These two guards have a remedy of their own.
         if (definition is MutationDefinition && json[FieldNames.DryRun] is { IsAbsent: false, Token: not JsonTokenType.False })
             fields.Refuse(new FieldProblem(FieldNames.DryRun, "is not a field: send the change as a step of the command dry_run"));
-        if (definition is not MutationDefinition<RunTransaction> && !json[FieldNames.Conditions].IsAbsent)
+        if (definition != TransactionCommands.RunTransaction && definition != TransactionCommands.DryRun && !json[FieldNames.Conditions].IsAbsent)
             fields.Refuse(new FieldProblem(FieldNames.Conditions, "is not a field of this command: send a change as a step of run_transaction"));
         fields.CheckKeys(KeysOf(definition));
         return fields;
     }
 
+    /// <summary>Returns true when a request without a signature may say when it was made.</summary>
+    /// <remarks>The correction of cluster time must work while cluster time is wrong, and a repetition of it changes nothing.</remarks>
+    internal static bool HasTimeOfIssue(Command command) => command is MutationCommand { Mutation: not CorrectClusterTime };
+
+    /// <summary>Returns the schema of a request without a signature.</summary>
+    internal static MessageSchema SchemaOf(CommandDefinition definition, SchemaCatalog? catalog = null)
+    {
+        var schema = new MessageSchema(isRequest: true, catalog);
+        var f = Message.Describing(schema);
+        var command = definition.Receive(f);
+        _ = (ReadIdentity(f), ReadIssuedAt(f, command), ReadCredentials(f), Optional(f, Field.Cluster));
+        return schema;
+    }
+
     /// <summary>Returns the keys that a request with this command can have.</summary>
     internal static KnownKeys KeysOf(CommandDefinition definition) => Keys.GetOrAdd(definition, static command =>
     {
-        var own = new FieldSchema();
-        command.Parse(own);
+        var own = new MessageSchema(isRequest: true);
+        command.Receive(Message.Describing(own));
         string[] shared = [.. SharedFields, FieldNames.RememberSigner, FieldNames.RememberedSigner, FieldNames.Conditions, FieldNames.DryRun];
 
         // Clients send the size of a page with any query whose options have one. A query with only the shared fields has nothing to restrict.
@@ -155,12 +168,12 @@ public sealed class RequestParser
         if (!TryFindCommand(parsed, out var definition, out fault)) return false;
         // Stock clients send no request id.
         var f = FieldsOf(parsed, definition, _isLenient && parsed[FieldNames.RequestId].IsAbsent);
-        var command = definition.Parse(f);
+        var command = definition.Receive(f);
         var (id, settled) = ReadIdentity(f);
         var issuedAt = id is null ? null : ReadIssuedAt(f, command);
         var (adminToken, signature) = ReadCredentials(f);
-        var cluster = f.OptionalText(FieldNames.Cluster);
-        var remembered = adminToken is null && signature is null && !f.IsAbsent(FieldNames.RememberedSigner) ? f.AnyNode(FieldNames.RememberedSigner) : (NodeId?)null;
+        var cluster = Optional(f, Field.Cluster);
+        var remembered = adminToken is null && signature is null && f.Has(Field.RememberedSigner) ? f.Receive(Field.RememberedSigner) : (NodeId?)null;
         if (HasFault(f, ref fault)) return false;
         var content = id is { IsOfKey: true }
             ? RequestContent.OfFields(parsed, AttemptFields)
@@ -168,7 +181,7 @@ public sealed class RequestParser
         request = new(definition, command, content)
         {
             Call = call,
-            WantsEndPoints = f.IsTrue(FieldNames.EndPoints),
+            WantsEndPoints = f.Peek(FieldNames.EndPoints).Token == JsonTokenType.True,
             RequestId = id,
             Settled = settled,
             IsInAnyOrder = IsInAnyOrder(parsed, call),
@@ -190,17 +203,17 @@ public sealed class RequestParser
         if (!TryFindCommand(payload, out var definition, out fault)) return false;
         var f = FieldsOf(payload, definition, isLenient: false);
         f.CheckKeys(EnvelopeKeys, outside);
-        var command = definition.Parse(f);
+        var command = definition.Receive(f);
         var claims = ReadClaims(f, command, envelope);
         var (id, settled) = ReadIdentity(f);
         if (id is null && command is MutationCommand { IsDryRun: false }) f.Refuse(FieldNames.RequestId);
-        if (!f.IsAbsent(FieldNames.AdminToken)) f.Refuse(FieldNames.AdminToken);
-        var rememberOn = f.OptionalText(FieldNames.RememberSigner);
+        if (f.Has(Field.AdminToken)) f.Refuse(FieldNames.AdminToken);
+        var rememberOn = Optional(f, Field.RememberSigner);
         if (HasFault(f, ref fault)) return false;
         request = new(definition, command, id is { IsOfKey: true } ? RequestContent.OfFields(payload, AttemptFields) : RequestContent.Signed(envelope.Payload))
         {
             Call = call,
-            WantsEndPoints = f.IsTrue(FieldNames.EndPoints),
+            WantsEndPoints = f.Peek(FieldNames.EndPoints).Token == JsonTokenType.True,
             RequestId = id,
             Settled = settled,
             IsInAnyOrder = IsInAnyOrder(outside, call),
@@ -220,35 +233,33 @@ public sealed class RequestParser
         return parsed[FieldNames.Type] is { Token: JsonTokenType.String } name && _commands.TryGetValue(name.ToText(), out definition);
     }
 
-    private static SignedClaims ReadClaims(RequestFields f, Command command, SignedEnvelope envelope)
+    private static SignedClaims ReadClaims(Message f, Command command, SignedEnvelope envelope)
     {
-        var signer = f.AnyNode(FieldNames.Signer);
+        var signer = f.Receive(Field.Signer);
         var isRegistration = command is MutationCommand { Mutation: RegisterNode };
         if (signer != envelope.KeyId || signer.IsNobody != isRegistration) f.Refuse(FieldNames.Signer);
-        var cluster = f.Text(FieldNames.Cluster);
-        var issuedAt = Math.Min(f.Number(FieldNames.IssuedAt, ulong.MaxValue), IssuedAtMax);
+        var cluster = f.Receive(Field.Cluster);
+        var issuedAt = Math.Min(f.Receive(Field.IssuedAt), IssuedAtMax);
         return new(signer, cluster, (long)issuedAt, envelope);
     }
 
-    // The correction of cluster time must work while cluster time is wrong, and a repetition of it changes nothing.
-    private static long? ReadIssuedAt(RequestFields f, Command command) =>
-        command is MutationCommand { Mutation: not CorrectClusterTime } && f.OptionalNumber(FieldNames.IssuedAt, ulong.MaxValue) is { } time
-            ? (long)Math.Min(time, IssuedAtMax)
-            : null;
+    private static long? ReadIssuedAt(Message f, Command command) =>
+        HasTimeOfIssue(command) && f.Has(Field.IssuedAt) ? (long)Math.Min(f.Receive(Field.IssuedAt), IssuedAtMax) : null;
 
-    private static (string? AdminToken, string? Signature) ReadCredentials(RequestFields f) =>
-        (f.IsAbsent(FieldNames.AdminToken) ? null : f.Token(FieldNames.AdminToken), f.OptionalText(FieldNames.Signature));
+    private static string? Optional(Message f, Field<string> field) => f.Has(field) ? f.Receive(field) : null;
 
-    private static (RequestId? Id, ulong? Settled) ReadIdentity(RequestFields f)
+    private static (string? AdminToken, string? Signature) ReadCredentials(Message f) => (Optional(f, Field.AdminToken), Optional(f, Field.Signature));
+
+    private static (RequestId? Id, ulong? Settled) ReadIdentity(Message f)
     {
         RequestId? id = null;
-        if (f.OptionalText(FieldNames.RequestId) is { } idText)
+        if (Optional(f, Field.RequestId) is { } idText)
         {
             if (!RequestId.TryParse(idText, out var parsed)) f.Refuse(FieldNames.RequestId);
             id = parsed;
         }
 
-        if (f.OptionalText(FieldNames.IdempotencyKey) is { } key)
+        if (Optional(f, Field.IdempotencyKey) is { } key)
         {
             var ofKey = RequestId.IsIdempotencyKey(key) ? RequestId.ForKey(key) : (RequestId?)null;
             if (ofKey is null || (id is not null && id != ofKey)) f.Refuse(FieldNames.IdempotencyKey);
@@ -256,7 +267,7 @@ public sealed class RequestParser
         }
 
         ulong? settled = null;
-        if (f.OptionalText(FieldNames.Settled) is { } settledText)
+        if (Optional(f, Field.Settled) is { } settledText)
         {
             // A sequence is the second half of a request id.
             var isNumber = ulong.TryParse(settledText, NumberStyles.AllowHexSpecifier, NumberFormatInfo.InvariantInfo, out var sequence);
@@ -267,21 +278,10 @@ public sealed class RequestParser
         return (id, settled);
     }
 
-    private static bool HasFault(RequestFields f, ref RequestFault fault)
+    private static bool HasFault(Message f, ref RequestFault fault)
     {
         fault = f.Fault ?? default;
         return f.Fault is not null;
-    }
-
-    private static FieldSchema SchemaOf(CommandDefinition command)
-    {
-        var fields = new FieldSchema();
-        var parsed = command.Parse(fields);
-        ReadIdentity(fields);
-        ReadIssuedAt(fields, parsed);
-        ReadCredentials(fields);
-        fields.OptionalText(FieldNames.Cluster);
-        return fields;
     }
 
     private static FrozenDictionary<string, CommandDefinition> ByName(IEnumerable<CommandDefinition> commands) =>

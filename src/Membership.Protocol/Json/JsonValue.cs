@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 
 namespace Membership.Protocol.Json;
@@ -11,6 +13,28 @@ internal readonly record struct JsonValue(JsonTokenType Token, ReadOnlyMemory<by
 {
     /// <summary>True when the field is missing or null.</summary>
     public bool IsAbsent => Token is JsonTokenType.None or JsonTokenType.Null;
+
+    /// <summary>Returns the value that a valid JSON text holds.</summary>
+    public static JsonValue Of(string json) => Of(Encoding.UTF8.GetBytes(json));
+
+    /// <summary>Returns the value that valid JSON holds.</summary>
+    public static JsonValue Of(ReadOnlyMemory<byte> json)
+    {
+        var reader = new Utf8JsonReader(json.Span);
+        reader.Read();
+        return new(reader.TokenType, json);
+    }
+
+    /// <summary>Returns the value that a function writes, with the escapes of requests and answers.</summary>
+    public static JsonValue Written<T>(T value, Action<Utf8JsonWriter, T> write)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(bytes, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping })) write(json, value);
+        return Of(bytes.WrittenMemory);
+    }
+
+    /// <summary>Returns a string with the given text.</summary>
+    public static JsonValue OfText(string text) => Written(text, static (json, text) => json.WriteStringValue(text));
 
     /// <summary>Returns the text of a string.</summary>
     public string ToText()

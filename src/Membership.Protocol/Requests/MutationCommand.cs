@@ -1,3 +1,6 @@
+using Membership.Protocol.Commands;
+using Membership.Protocol.Tokens;
+
 namespace Membership.Protocol.Requests;
 
 /// <summary>A command that changes the state.</summary>
@@ -31,6 +34,9 @@ public sealed record MutationCommand : Command
 
     /// <summary>True when the command only asks for the outcome. Its mutation must not be proposed.</summary>
     public bool IsDryRun => _definition.Name == FieldNames.DryRun;
+
+    /// <summary>The row of the command.</summary>
+    internal MutationDefinition Definition => _definition;
 
     /// <summary>The commands of a transaction's steps; empty for other mutations.</summary>
     internal IReadOnlyList<MutationCommand> Steps { get; init; } = [];
@@ -80,24 +86,17 @@ public sealed record MutationCommand : Command
     internal MutationCommand FindRejected(in Outcome outcome) =>
         outcome.Transaction?.FailedStep is { } step && Mutation is RunTransaction all && all.Steps[step].NetworkFrom is null ? Steps[step] : this;
 
-    /// <summary>Writes the fields of the answer to a successful mutation.</summary>
-    internal void WriteAnswer(MutationAnswer answer, TransactionOutcome? transaction)
+    /// <summary>Returns the steps of a successful transaction; null for another mutation.</summary>
+    internal AppliedStep[]? AppliedSteps(TransactionOutcome? transaction, JoinKeySecrets? keys)
     {
-        _definition.WriteAnswer(Mutation, answer);
-        if (Mutation is not RunTransaction { Steps: var steps } || transaction is null) return;
-
-        var earlier = new EarlierSteps(steps);
-        answer.Json.WriteStartArray(FieldNames.Steps);
+        if (Mutation is not RunTransaction { Steps: var steps } || transaction is null) return null;
+        var (earlier, applied) = (new EarlierSteps(steps), new AppliedStep[steps.Length]);
         for (var i = 0; i < steps.Length; i++)
         {
-            var (row, results) = (Steps[i]._definition, transaction.Steps[i]);
-            answer.Json.WriteStartObject();
-            answer.Json.WriteString(FieldNames.Type, row.Name + "_ok");
-            row.WriteAnswer(earlier.Resolve(steps[i]), answer with { Results = results, Network = null });
-            answer.Json.WriteEndObject();
-            earlier.Add(results);
+            applied[i] = new(Steps[i], earlier.Resolve(steps[i]), new(transaction.Steps[i], Network: null) { JoinKeys = keys });
+            earlier.Add(transaction.Steps[i]);
         }
 
-        answer.Json.WriteEndArray();
+        return applied;
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Signing;
 
 namespace Membership.Protocol.Requests;

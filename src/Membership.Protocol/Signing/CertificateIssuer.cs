@@ -5,6 +5,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Membership.Client;
 using Membership.Queries;
 
 namespace Membership.Protocol.Signing;
@@ -54,20 +55,8 @@ internal sealed class CertificateIssuer(string cluster, Func<string, byte[]> der
         return ($"{header}.{claims}.{Base64Url.EncodeToString(signature)}", end);
     }
 
-    /// <summary>Writes a public key as a JWK.</summary>
-    public void WriteKey(Utf8JsonWriter json, uint number)
-    {
-        Span<byte> key = stackalloc byte[PublicKey.Length];
-        KeyOf(number).PublicKey.CopyTo(key);
-        json.WriteStartObject();
-        json.WriteString("kty", "OKP");
-        json.WriteString("crv", "Ed25519");
-        json.WriteString("alg", Algorithm);
-        json.WriteString("use", "sig");
-        json.WriteString("kid", IdOf(number));
-        json.WriteString("x", Base64Url.EncodeToString(key));
-        json.WriteEndObject();
-    }
+    /// <summary>Returns the public key with a number.</summary>
+    public CertificateKey PublicKeyOf(uint number) => new(IdOf(number), KeyOf(number).PublicKey);
 
     private static string Encode(Action<Utf8JsonWriter> writeFields)
     {

@@ -14,6 +14,9 @@ public sealed class RequestContent
 {
     private RequestContent(IReadOnlyList<ReadOnlyMemory<byte>> parts) => Parts = parts;
 
+    /// <summary>The content of a typed request. It needs no hash, because a client within the process uses each id of its session for one request.</summary>
+    internal static RequestContent OfOneProcess { get; } = new([]);
+
     /// <summary>The parts of the content, in order.</summary>
     internal IReadOnlyList<ReadOnlyMemory<byte>> Parts { get; }
 

@@ -119,7 +119,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     }
 
     // Cluster time advances only with entries, so even a confirmed state can be behind the clock.
-    private static void Write(MembershipState state, Reading reader) => QueryDefinitions.WriteAnswer(
+    private static void Write(MembershipState state, Reading reader) => ((QueryDefinition)reader.Request.Definition).WriteAnswer(
         reader.Writer, reader.Request, new Viewer(state, reader.Actor, reader.Access).At(reader.Time.GetUtcNow().ToUnixTimeMilliseconds()));
 
     private Func<MembershipState, bool> MayRead(Query query, Actor? caller) =>

@@ -1,5 +1,6 @@
 using Membership.Client;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
 using Membership.Protocol.Tokens;
@@ -91,12 +92,7 @@ public sealed partial class RegistryHandlers
     /// Returns a client that calls this replica within the process. It acts as an admin of the registry, and <see cref="MembershipClient.As"/> takes any
     /// <see cref="Actor"/>. Its requests pass the same checks as remote ones, but have no rate limits. Concurrent changes take effect in any order.
     /// </summary>
-    public MembershipClient CreateClient() => MembershipClient.InProcess(_replica.ClusterId, _time, async (content, caller, token) =>
-    {
-        var read = ReadRequest.Of(content, Parser.Strict);
-        read.Request?.Caller = caller;
-        return (await HandleAsync(read, RequestSource.InProcess, position: null, token).ConfigureAwait(false)).Content;
-    }, () => _replica.Outage);
+    public MembershipClient CreateClient() => MembershipClient.InProcess(_replica.ClusterId, _time, HandleAsync, () => _replica.Outage);
 
     /// <summary>Returns the number of successful requests that named a network at this replica since its start. Other replicas have their own counts.</summary>
     public long CountRequests(NetworkId network) => _instruments.CountOf(network);
@@ -118,11 +114,22 @@ public sealed partial class RegistryHandlers
         HandleAsync(ReadRequest.Of(content, Parser), source, position: null, command, token);
 
     /// <summary>Answers a parsed request. If <paramref name="command"/> is given, the request must have this command.</summary>
-    internal async ValueTask<RegistryAnswer> HandleAsync(
-        ReadRequest read, RequestSource source, PipelinePosition? position, string? command, CancellationToken token)
+    internal ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, PipelinePosition? position, string? command, CancellationToken token) =>
+        RunAsync(read, source, position, command, typed: null, token);
+
+    /// <inheritdoc cref="InProcessCall"/>
+    internal ValueTask HandleAsync(LocalRequest request, AnswerWriter answer, CancellationToken token) =>
+        RunAsync(new(default, request.Valid, request.Fault, Call: null), RequestSource.InProcess, position: null, command: null, answer, token) is { IsCompletedSuccessfully: false } running
+            ? new(running.AsTask())
+            : default;
+
+    // Every request takes this path, whether its answer is JSON or typed.
+    private async ValueTask<RegistryAnswer> RunAsync(
+        ReadRequest read, RequestSource source, PipelinePosition? position, string? command, AnswerWriter? typed, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(source);
-        using var writer = new AnswerWriter { Call = read.Call, LacksVote = _lacksVote, Issuer = _issuer, IgnoredFields = read.Request?.IgnoredFields };
+        using var writer = typed ?? new();
+        (writer.Call, writer.LacksVote, writer.Issuer, writer.IgnoredFields) = (read.Call, _lacksVote, _issuer, read.Request?.IgnoredFields);
         if (read.Request is { WantsEndPoints: true }) writer.EndPoints = _replica.ClientAddresses;
         var measure = _instruments.Begin(read.Request);
         Code? code = null;

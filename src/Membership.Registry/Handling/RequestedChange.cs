@@ -14,7 +14,7 @@ internal readonly struct RequestedChange
     public RequestedChange(Request request, MutationCommand command, Actor actor, MembershipReplica replica, ClusterSecret secret)
     {
         (Request, Command, _secret) = (request, command, secret);
-        if (request.RequestId is { } id)
+        if (request.RequestId is { } id && request.Content != RequestContent.OfOneProcess)
         {
             Keyed = KeyedContent.IsKey(id) ? KeyedContent.Of(command, request.Content, secret, replica.ClusterId) : null;
             Fingerprint = Keyed is null ? secret.FingerprintOf(request.Content) : replica.KeyedProposals.FingerprintOf(Keyed);
@@ -27,7 +27,7 @@ internal readonly struct RequestedChange
 
     public MutationCommand Command { get; }
 
-    /// <summary>The fingerprint; the default value for a request without an id.</summary>
+    /// <summary>The fingerprint; the default value for a request without an id or without content.</summary>
     public Fingerprint Fingerprint { get; }
 
     /// <summary>The content of a request with an idempotency key; otherwise null.</summary>

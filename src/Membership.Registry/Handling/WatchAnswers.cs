@@ -35,8 +35,9 @@ internal sealed class WatchAnswers(MembershipReplica replica)
     {
         var page = shared.Page;
         if (page.OldestRevision is not null) return writer.WriteEvents(request, replica.Revision, new([], page.NextRevision, page.OldestRevision));
+        if (writer.IsTyped) return writer.WriteEvents(request, replica.Revision, new(page.Events, page.NextRevision));
         if (writer is not { Call: null, EndPoints: null, IgnoredFields: null })
-            return writer.WriteEvents(request, replica.Revision, shared.Text ??= AnswerWriter.ToText(page.Events), page.NextRevision, isFollowed);
+            return writer.WriteEvents(request, replica.Revision, new(page.Events, page.NextRevision) { IsFollowed = isFollowed }, shared.Text ??= AnswerWriter.ToText(page.Events));
         if ((isFollowed ? shared.FollowedAnswer : shared.Answer) is { } answer)
         {
             writer.Repeat(answer);

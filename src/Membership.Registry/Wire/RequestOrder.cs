@@ -1,3 +1,4 @@
+using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 
 namespace Membership.Registry.Wire;

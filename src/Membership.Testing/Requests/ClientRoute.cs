@@ -1,4 +1,5 @@
 using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Registry;
 using Membership.Replication;
@@ -13,40 +14,43 @@ namespace Membership.Testing.Requests;
 internal sealed class ClientRoute(Topology topology, PlannedFailures failures, Func<RegistryHandlers?> choose)
 {
     /// <summary>Makes one attempt.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> CallAsync(ReadOnlyMemory<byte> content, Actor? caller, CancellationToken token)
+    public async ValueTask CallAsync(LocalRequest request, AnswerWriter answer, CancellationToken token)
     {
         topology.ThrowIfDisposed();
-
-        // A client whose connections are closed returns the result of its last attempt.
-        ObjectDisposedException.ThrowIf(failures.TakeEnded(token), this);
-
         var changed = topology.Changed;
-        if (choose() is not { } handlers) return Refuse(token);
-        var read = ReadRequest.Of(content, handlers.Parser.Strict);
-        read.Request?.Caller = caller;
-        if (topology.HasMajority(handlers.Replica.Status.ReplicaId) || read.Request?.Command is Watch)
+        if (choose() is not { } handlers)
+        {
+            Refuse(request, answer);
+        }
+        else if (topology.HasMajority(handlers.Replica.Status.ReplicaId) || request.Valid?.Command is Watch)
         {
             // After a kill or a cut, the client gives this attempt up as it would after its time limit.
-            return (await handlers.HandleAsync(read, RequestSource.InProcess, position: null, token).AsTask().MayBeAbandoned().WaitAsync(changed).ConfigureAwait(false)).Content;
+            await handlers.HandleAsync(request, answer, token).AsTask().MayBeAbandoned().WaitAsync(changed).ConfigureAwait(false);
+            request.HasEnded = failures.TakeEnded(token);
         }
-
-        if (read.Request?.Command is MutationCommand) return Refuse(token);
-        try
+        else if (request.Valid?.Command is MutationCommand || !await TryReadAsync(handlers, request, answer).ConfigureAwait(false))
         {
-            // A query of the local state does not wait, and so succeeds despite this token.
-            return (await handlers.HandleAsync(read, RequestSource.InProcess, position: null, new(canceled: true)).ConfigureAwait(false)).Content;
-        }
-        catch (OperationCanceledException)
-        {
-            return Refuse(token);
+            Refuse(request, answer);
         }
     }
 
-    private ReadOnlyMemory<byte> Refuse(CancellationToken request)
+    private static async ValueTask<bool> TryReadAsync(RegistryHandlers handlers, LocalRequest request, AnswerWriter answer)
     {
-        failures.End(request);
-        using var writer = new AnswerWriter();
-        writer.WriteError(new(Code.Unavailable));
-        return writer.Take();
+        try
+        {
+            // A query of the local state does not wait, and so succeeds despite this token.
+            await handlers.HandleAsync(request, answer, new(canceled: true)).ConfigureAwait(false);
+            return true;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    private static void Refuse(LocalRequest request, AnswerWriter answer)
+    {
+        request.HasEnded = true;
+        answer.WriteError(new(Code.Unavailable));
     }
 }

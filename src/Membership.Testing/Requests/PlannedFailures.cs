@@ -14,9 +14,6 @@ internal sealed class PlannedFailures
 
     public void Plan(ChangeFailure failure) => _planned.Enqueue(failure);
 
-    /// <summary>Makes the present attempt of a request its last one.</summary>
-    public void End(CancellationToken request) => _ended[request] = true;
-
     /// <summary>Returns true once for a request that has had its last attempt.</summary>
     public bool TakeEnded(CancellationToken request) => _ended.TryRemove(request, out _);
 
@@ -24,7 +21,7 @@ internal sealed class PlannedFailures
     public async Task<Outcome> InterceptAsync(Mutation change, Func<Task<Outcome>> propose, CancellationToken token)
     {
         if (IsOfSubscription(change) || !_planned.TryDequeue(out var failure)) return await propose().ConfigureAwait(false);
-        End(token);
+        if (token.CanBeCanceled) _ended[token] = true;
         if (failure == ChangeFailure.AnswerLost) await propose().ConfigureAwait(false);
         return new(failure == ChangeFailure.Overloaded ? Code.Overloaded : Code.OutcomeUnknown, 0);
     }

@@ -1,118 +1,125 @@
 using System.Text.Json.Nodes;
 using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
 using Membership.Protocol.Requests;
-using static Membership.Web.OpenApi.Schema;
+using static Membership.Protocol.Forms.Schemas;
 
 namespace Membership.Web.OpenApi;
 
-/// <summary>The named schemas of the document. Each command has a request and an answer, such as <c>JoinNetworkRequest</c> and <c>JoinNetworkAnswer</c>.</summary>
+/// <summary>
+/// The named schemas of the document. Each command has a request and an answer, such as <c>JoinNetworkRequest</c> and <c>JoinNetworkAnswer</c>. A command that
+/// can be a step also has <c>JoinNetworkStep</c> and <c>JoinNetworkStepAnswer</c>.
+/// </summary>
 internal sealed class Components
 {
-    private const string InEachAnswer = "ignored_fields? endpoints? connection_id? remembered_signer? call?";
+    private static readonly string[] LinkFields = [Field.NetworkId.Name, Field.NodeId.Name, Field.Target.Name, Field.InviterId.Name, Field.NewOwnerId.Name];
+
+    private readonly SchemaCatalog _catalog = new();
 
     public Components()
     {
-        foreach (var (name, fields) in CommandDescriptions.Objects) Schemas[name] = ObjectOf(type: null, fields);
-        Schemas["NetworkId"] = Described("network_id");
-        Schemas["NetworkId"]!["example"] = 1;
-        Schemas["ReplicaRole"] = new JsonObject
+        AddSharedParts();
+        foreach (var command in AllCommands.Rows)
         {
-            ["type"] = "string",
-            ["description"] = "One of leader, follower, reader, standby, stopped, removed and unreachable.",
-            ["example"] = "leader",
-        };
-        Schemas["TagsByNode"] = Map(List(Text()));
-        Schemas["Success"] = Object([(FieldNames.Type, Text(), true), ("revision", Described("revision"), true)]);
-        Schemas["Error"] = ObjectOf("error", $"error code reason? field? step? condition? detail? request_id? leader? oldest? index? {InEachAnswer}");
-        Schemas["Signed"] = ObjectOf("signed", "payloadType payload signatures:Signature[]");
-        var parsed = RequestParser.Schemas.ToDictionary();
-        foreach (var command in CommandDescriptions.All)
-        {
-            Schemas[RequestOf(command)] = Describe(parsed[command.Name].ToJson());
-            var age = Schemas[RequestOf(command)]!["properties"]!["max_lag_ms"] is null ? "" : "age_ms?";
-            Schemas[AnswerOf(command)] = ObjectOf($"{command.Name}_ok", $"revision {command.Answer} {age} {InEachAnswer}");
+            var request = Schemas[RequestOf(command)] = RequestParser.SchemaOf(command, _catalog).ToJson();
+            var fields = WithAnswer(Typed(command.AnswerType).Add(Field.Revision, isRequired: true), command);
+            if (command is QueryDefinition) fields.Add(Field.AgeMs, isRequired: false);
+            var answer = Schemas[AnswerOf(command)] = WithFrame(fields);
 
             // A client sends next back as after, so both have one type.
-            if (Schemas[AnswerOf(command)]!["properties"] is JsonObject answer && answer.ContainsKey("next"))
-            {
-                answer["next"] = Schemas[RequestOf(command)]!["properties"]!["after"]!.DeepClone();
-                answer["next"]!["description"] = FieldDescriptions.All["next"].Meaning;
-            }
+            if (!answer["properties"]!.AsObject().ContainsKey(Field.Next.Name)) continue;
+            answer["properties"]![Field.Next.Name] = request["properties"]![Field.After.Name]!.DeepClone();
+            answer["properties"]![Field.Next.Name]!["description"] = Field.Next.Meaning;
         }
 
-        var steps = CommandDescriptions.All.Where(command => TransactionReader.StepNames.Contains(command.Name)).ToList();
-        Schemas["Step"] = OneOf(steps.Select(StepOf));
-        Schemas["StepAnswer"] = OneOf(steps.Select(step => ObjectOf($"{step.Name}_ok", step.Answer)));
+        var steps = AllCommands.Rows.Where(command => command is MutationDefinition { IsStep: true }).ToList();
+        AddUnion(TransactionCommands.Step, steps.Select(step => (step.Name, TypeName(step), StepOf(step))));
+        AddUnion(TransactionCommands.StepAnswer, steps.Select(step => (step.AnswerType, TypeName(step), WithAnswer(Typed(step.AnswerType), step).ToJson())));
     }
 
     /// <summary>The schemas by name.</summary>
-    public JsonObject Schemas { get; } = [];
+    public JsonObject Schemas => _catalog.Named;
 
-    public static string RequestOf(CommandDescription command) => $"{TypeName(command)}Request";
+    public static string RequestOf(CommandDefinition command) => $"{TypeName(command)}Request";
 
-    public static string AnswerOf(CommandDescription command) => $"{TypeName(command)}Answer";
+    public static string AnswerOf(CommandDefinition command) => $"{TypeName(command)}Answer";
 
     /// <summary>Returns an example with the required fields of an object, and with the optional fields that are named.</summary>
     public JsonObject ExampleOf(string component, params string?[] optional) => ExampleOf(Schemas[component]!, optional).AsObject();
 
-    private JsonNode ExampleOf(JsonNode schema, params string?[] optional)
+    private static string TypeName(CommandDefinition command) => string.Concat(command.Name.Split('_').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
+
+    private static MessageSchema WithAnswer(MessageSchema schema, CommandDefinition command)
     {
-        if (NameOf(schema) is { } component) return ExampleOf(Schemas[component]!);
-        if (schema["example"] is { } example) return example.DeepClone();
-        if (schema["oneOf"] is JsonArray kinds) return ExampleOf(kinds[0]!);
-        if (schema["items"] is { } item) return new JsonArray(ExampleOf(item));
-        if (schema["enum"] is JsonArray words) return words[0]!.DeepClone();
-        var names = (schema["required"]?.AsArray().Select(name => (string?)name) ?? []).Concat(optional).OfType<string>();
-        return new JsonObject(names.Select(name => KeyValuePair.Create(name, ValueOf(name, schema["properties"]![name]!))));
-
-        JsonNode? ValueOf(string name, JsonNode field) => field["description"] is null ? ExampleOf(field) : JsonNode.Parse(FieldDescriptions.All[name].Example);
-    }
-
-    private static string TypeName(CommandDescription command) => string.Concat(command.Name.Split('_').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
-
-    private static JsonObject ObjectOf(string? type, string fields)
-    {
-        var own = fields.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(field => field.TrimEnd('?').Split(':') switch
-        {
-            [var name, [.. var item, '[', ']']] => (name, List(Named(item)), !field.EndsWith('?')),
-            [var name, var component] => (name, Named(component), !field.EndsWith('?')),
-            var name => (name[0], Described(name[0]), !field.EndsWith('?')),
-        });
-        return Object(type is null ? own : own.Prepend((FieldNames.Type, Word(type), true)));
-    }
-
-    // OpenAPI 3.0 allows nothing beside a reference.
-    private static JsonObject Described(string name)
-    {
-        var schema = FieldDescriptions.All[name].Type.DeepClone().AsObject();
-        if (NameOf(schema) is null) schema["description"] = FieldDescriptions.All[name].Meaning;
+        command.ReceiveAnswer(Message.Describing(schema));
         return schema;
     }
 
-    // Adds the parts that a parser cannot report: the meanings, and the contents of documents and steps.
-    private static JsonObject Describe(JsonObject request)
+    // Each answer can have these fields.
+    private static JsonObject WithFrame(MessageSchema schema) => schema
+        .Add(Field.IgnoredFields, false).Add(Field.EndPoints, false).Add(Field.ConnectionId, false).Add(Field.RememberedSigner, false).Add(Field.Call, false).ToJson();
+
+    private JsonNode ExampleOf(JsonNode schema, params string?[] optional)
     {
-        foreach (var (name, field) in request["properties"]!.AsObject())
+        if (NameOf(schema) is { } component) return ExampleOf(Schemas[component]!);
+        if (schema["enum"] is JsonArray { Count: 1 } only) return only[0]!.DeepClone();
+        if ((string?)schema["description"] is { } meaning && _catalog.Examples.TryGetValue(meaning, out var example)) return JsonNode.Parse(example)!;
+        if (schema["oneOf"] is JsonArray kinds) return ExampleOf(kinds[0]!);
+        if (schema["items"] is { } item) return new JsonArray(ExampleOf(item));
+        var names = (schema["required"]?.AsArray().Select(name => (string?)name) ?? []).Concat(optional).OfType<string>();
+        return new JsonObject(names.Select(name => KeyValuePair.Create(name, (JsonNode?)ExampleOf(schema["properties"]![name]!))));
+    }
+
+    private MessageSchema Plain() => new(isRequest: false, _catalog);
+
+    private MessageSchema Typed(string type) => Plain().Add(new NamedField(Field.Type.Name, "The kind of this object."), Word(type), isRequired: true);
+
+    // No command declares these objects.
+    private void AddSharedParts()
+    {
+        Schemas["Rules"] = Plain()
+            .Add(Field.Links, true).Add(Field.Cycle, true).Add(Field.Prune, false).Add(Field.Fill, false).Add(Field.PruneBy, false).Add(Field.FillHow, false)
+            .Add(Field.Grace, false).ToJson();
+        Schemas[TagsByNodeType.Name] = Map(List(Text()));
+        Schemas["NetworkId"] = Number();
+        Schemas["ReplicaRole"] = Text();
+        Schemas["EarlierStep"] = Plain().Add(Field.Step, true).ToJson();
+        Schemas["Success"] = Plain().Add(Field.Type, true).Add(Field.Revision, true).ToJson();
+        Schemas["Error"] = WithFrame(Typed("error")
+            .Add(Field.Error, true).Add(Field.Code, true).Add(Field.Reason, false).Add(Field.InvalidField, false).Add(Field.Step, false).Add(Field.Condition, false)
+            .Add(Field.Detail, false).Add(Field.RequestId, false).Add(Field.Leader, false).Add(Field.Oldest, false).Add(Field.Index, false));
+        Schemas["Signature"] = Plain().Add(Field.SignatureKeyId, true).Add(Field.Sig, true).ToJson();
+        Schemas["Signed"] = Typed("signed")
+            .Add(Field.PayloadType, Field.PayloadType.Type.Describe(isRequest: true), true).Add(Field.Payload, true).Add(Field.Signatures, List(Named("Signature")), true).ToJson();
+        Schemas["Claims"] = Plain()
+            .Add(Field.Signer, true).Add(Field.Cluster, true).Add(Field.IssuedAt, true).Add(Field.RequestId, false).Add(Field.IdempotencyKey, false)
+            .Add(Field.Settled, false).ToJson();
+    }
+
+    // Generators of clients need a name for each kind, and the field that tells the kinds apart.
+    private void AddUnion(Shape union, IEnumerable<(string Type, string Prefix, JsonObject Schema)> kinds)
+    {
+        var (references, mapping) = (new List<JsonNode>(), new JsonObject());
+        foreach (var (type, prefix, schema) in kinds)
         {
-            field!["description"] = FieldDescriptions.All[name].Meaning;
-            if (name is FieldNames.Rules or FieldNames.ExprPolicy) field["oneOf"]![0] = FieldDescriptions.All[name].Type.DeepClone();
-            if (name is FieldNames.Steps) field["items"] = Named("Step");
+            Schemas[prefix + union.Name] = schema;
+            references.Add(Named(prefix + union.Name));
+            mapping[type] = (string?)references[^1]["$ref"];
         }
 
-        return request;
+        Schemas[union.Name!] = OneOf(references);
+        Schemas[union.Name!]!["discriminator"] = new JsonObject { ["propertyName"] = Field.Type.Name, ["mapping"] = mapping };
     }
 
     // A step has the fields of its command. In place of an id, it can name the earlier step that creates the node or the network.
-    private JsonObject StepOf(CommandDescription command)
+    private JsonObject StepOf(CommandDefinition command)
     {
-        var request = Schemas[RequestOf(command)]!;
-        var required = request["required"]?.AsArray().Select(name => (string?)name).ToList() ?? [];
-        var fields =
-            from field in request["properties"]!.AsObject()
-            where !TransactionReader.RequestFieldNames.Contains(field.Key) && field.Key is not (FieldNames.Settled or FieldNames.IssuedAt)
-            let schema = field.Value.DeepClone().AsObject()
-            let isId = field.Key == FieldNames.NetworkId || TransactionReader.IsNodeField(field.Key)
-            select (field.Key, isId ? OneOf(schema, Named("EarlierStep")) : schema, required.Contains(field.Key));
-        return Object(fields.Prepend((FieldNames.Type, Word(command.Name), true)));
+        var fields = new MessageSchema(isRequest: true, _catalog).Add(new NamedField(Field.Type.Name, "The kind of this object."), Word(command.Name), isRequired: true);
+        command.Receive(Message.Describing(fields));
+        var step = fields.ToJson();
+        var properties = step["properties"]!.AsObject();
+        properties.Remove(Field.AuditReason.Name);
+        foreach (var name in LinkFields.Where(properties.ContainsKey)) properties[name] = OneOf(properties[name]!.DeepClone(), Named("EarlierStep"));
+        return step;
     }
 }

@@ -2,11 +2,13 @@ using System.Buffers;
 using System.Reflection;
 using System.Text;
 using System.Text.Json.Nodes;
+using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
 using Membership.Web.Api;
 using Microsoft.AspNetCore.Http;
-using static Membership.Web.OpenApi.Schema;
+using static Membership.Protocol.Forms.Schemas;
 
 namespace Membership.Web.OpenApi;
 
@@ -50,7 +52,7 @@ internal static class OpenApiDocument
                 ["version"] = Version?.Split('+')[0] ?? "0",
             },
             ["security"] = new JsonArray(new JsonObject(), new JsonObject { ["token"] = new JsonArray() }),
-            ["paths"] = new JsonObject(CommandDescriptions.All.Select(command =>
+            ["paths"] = new JsonObject(AllCommands.Rows.Select(command =>
                 KeyValuePair.Create<string, JsonNode?>($"/{command.Name}", new JsonObject { ["post"] = Operation(command, components) }))),
             ["components"] = new JsonObject
             {
@@ -61,12 +63,12 @@ internal static class OpenApiDocument
         };
     }
 
-    private static JsonObject Operation(CommandDescription command, Components components)
+    private static JsonObject Operation(CommandDefinition command, Components components)
     {
         var (request, answer, isWatch) = (Components.RequestOf(command), Components.AnswerOf(command), command.Name == CommandEndpoint.Watch);
         var success = Content(answer, components.ExampleOf(answer, isWatch ? ["events", "next_revision"] : []));
         if (isWatch) success["text/event-stream"] = new JsonObject { ["schema"] = Text() };
-        var example = components.ExampleOf(request, command.OneOfSeveral);
+        var example = components.ExampleOf(request, command.Example?.Name);
         var body = new JsonObject
         {
             ["schema"] = new JsonObject { ["anyOf"] = new JsonArray(Named(request), Named("Signed")) },
@@ -106,8 +108,7 @@ internal static class OpenApiDocument
     {
         var (payload, signer) = (fields.DeepClone(), command == "register_node" ? 0u : 2u);
         (payload[FieldNames.Type], payload[FieldNames.Signer]) = (command, signer);
-        foreach (var claim in new[] { FieldNames.Cluster, FieldNames.IssuedAt, FieldNames.RequestId })
-            payload[claim] = JsonNode.Parse(FieldDescriptions.All[claim].Example);
+        foreach (var claim in new NamedField[] { Field.Cluster, Field.IssuedAt, Field.RequestId }) payload[claim.Name] = JsonNode.Parse(claim.Example!);
         using var key = NodeKey.FromSeed([.. Enumerable.Repeat((byte)7, NodeKey.SeedBytes)]);
         var envelope = new ArrayBufferWriter<byte>();
         SignedEnvelope.Sign(Encoding.UTF8.GetBytes(payload.ToJsonString()), new(signer), key).WriteTo(envelope);

@@ -115,11 +115,11 @@ public sealed class JoinTests
     [Fact]
     public void A_request_with_a_key_needs_the_same_protection_as_a_token()
     {
-        var command = new Transaction().JoinWithKey(Clients.Alice, "key").ToChange("alpha").Command;
+        var command = new Transaction().JoinWithKey(Clients.Alice, "key").ToCall(Protocol.Commands.TransactionCommands.RunTransaction, "alpha", (_, _) => 0);
 
         Assert.All(
             [ClientIdentity.Anonymous, ClientIdentity.Node(Clients.Alice, Clients.Key)],
-            identity => Assert.True(identity.Seal(command, stamp: null, "alpha", TimeProvider.System).ShowsToken));
+            identity => Assert.True(identity.Seal(new(command, ClientIdentity.Anonymous), stamp: null, "alpha", TimeProvider.System).ShowsToken));
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Membership.Client;
 using Membership.Protocol.Requests;
+using Membership.Registry.Tests.Client;
 using Membership.Replication;
 using Membership.Tests.Golden;
 
@@ -40,8 +41,11 @@ public sealed partial class GoldenCommandTests
 
         var (rows, types) = (new Dictionary<string, (string, string)[]>(), new HashSet<string>());
         CommandStory story = null!;
-        await using var client = MembershipClient.InProcess(CommandStory.ClusterId, time, RecordAsync);
-        story = new(client.As(ClientIdentity.AdminToken(CommandStory.AdminToken)), signs: true);
+        await using var recorder = ScriptedReplica.Start(RecordAsync);
+        await using var client = new MembershipClient(
+            Clients.Options(recorder) with { Cluster = CommandStory.ClusterId, LearnsReplicas = false, AnyOrder = true, NamesCluster = false, TimeProvider = time },
+            ClientIdentity.AdminToken(CommandStory.AdminToken));
+        story = new(client, signs: true);
         await story.ChangeAsync();
         await story.AskAsync();
         await story.OperateAsync(address.Id, address.RaftAddress, address.PeerAddress);
@@ -49,10 +53,11 @@ public sealed partial class GoldenCommandTests
         Assert.Empty(RequestParser.Types.Except(types));
         GoldenRows.Demand("commands", rows.Values.SelectMany(step => step));
 
-        async ValueTask<ReadOnlyMemory<byte>> RecordAsync(ReadOnlyMemory<byte> content, Actor? caller, CancellationToken token)
+        async Task<string> RecordAsync(ScriptedRequest received)
         {
-            var (step, request) = (story.Step, ReadRequest.Of(content, new RequestParser()).Request!);
-            var answer = (await handlers.HandleAsync(content, RequestSource.InProcess, token)).Content;
+            ReadOnlyMemory<byte> content = Encoding.UTF8.GetBytes(received.Text);
+            var (step, request) = (story.Step, received.Read());
+            var answer = (await handlers.HandleAsync(content, RequestSource.InProcess)).Content;
             types.Add(request.Type);
             rows[step] =
             [
@@ -60,7 +65,7 @@ public sealed partial class GoldenCommandTests
                 .. request.RequestId is null || WithJoinKey.Contains(step) ? [] : new[] { ($"{step} hash", secret.FingerprintOf(request.Content).ToString()) },
                 .. RowsOf($"{step} answer", JsonElement.Parse(Masked(answer)), AboutTheReplica.Contains(step)),
             ];
-            return answer;
+            return Encoding.UTF8.GetString(answer.Span);
         }
     }
 

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Json.Schema;
+using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
 using Membership.Web.OpenApi;
 
 namespace Membership.Registry.Tests.Handlers;
@@ -20,7 +22,7 @@ internal static partial class DocumentedSchemas
     /// <summary>Checks an answer. The commands of stock clients are not in the document.</summary>
     public static void CheckAnswer(string type, ReadOnlySpan<byte> answer)
     {
-        var command = CommandDescriptions.All.FirstOrDefault(known => $"{known.Name}_ok" == type);
+        var command = AllCommands.Rows.FirstOrDefault(known => known.AnswerType == type);
         if (answer.Length > AnswerBytesMax || (command is null && type != "error")) return;
         var text = System.Text.Encoding.UTF8.GetString(answer);
         var form = type + Values().Replace(text, value => value.Value[1] == '"' ? ":T" : ":N");
@@ -46,8 +48,8 @@ internal static partial class DocumentedSchemas
     {
         if (node is JsonArray items) return new JsonArray([.. items.Select(Close)]);
         if (node is not JsonObject schema) return node?.DeepClone();
-        if (Schema.NameOf(schema) is { } name) return Close(Components[name]);
-        var closed = new JsonObject(schema.Select(part => KeyValuePair.Create(part.Key, Close(part.Value))));
+        if (Schemas.NameOf(schema) is { } name) return Close(Components[name]);
+        var closed = new JsonObject(schema.Where(part => part.Key != "discriminator").Select(part => KeyValuePair.Create(part.Key, Close(part.Value))));
         if (closed.ContainsKey("properties")) closed["additionalProperties"] = false;
         return closed;
     }

@@ -9,7 +9,7 @@ public sealed class CommandOrderTests
     [Fact]
     public void Only_these_mutations_are_not_pipelined()
     {
-        var exceptions = MutationDefinitions.Rows.Where(row => row.Order != CommandOrder.Pipelined).Select(row => $"{row.Name} {row.Order}");
+        var exceptions = AllCommands.Rows.OfType<MutationDefinition>().Where(row => row.Order != CommandOrder.Pipelined).Select(row => $"{row.Name} {row.Order}");
         Assert.Equal(
             [
                 "rotate_node_key ChangesCredential",
@@ -25,5 +25,5 @@ public sealed class CommandOrderTests
     [Fact]
     public void Every_mutation_has_a_command() => Assert.Equal(
         Enum.GetValues<MutationKind>().Select(kind => kind.ToText()).Append("dry_run").Order(StringComparer.Ordinal),
-        MutationDefinitions.Rows.Select(row => row.Name).Order(StringComparer.Ordinal));
+        AllCommands.Rows.OfType<MutationDefinition>().Select(row => row.Name).Order(StringComparer.Ordinal));
 }

@@ -11,6 +11,6 @@ public sealed class SpecificationTests
     {
         var specification = File.ReadAllText(Path.Combine(SourceTree.Root, "src", "docs", "reference", "specification.md"));
         var queries = specification.Split("\n## ").Single(section => section.StartsWith("6. ", StringComparison.Ordinal));
-        Assert.All(QueryDefinitions.Rows, row => Assert.Contains($"`{row.Name}`", queries, StringComparison.Ordinal));
+        Assert.All(AllCommands.Rows.OfType<QueryDefinition>(), row => Assert.Contains($"`{row.Name}`", queries, StringComparison.Ordinal));
     }
 }

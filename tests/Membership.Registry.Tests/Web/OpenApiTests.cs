@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Tests.Requests;
@@ -48,7 +49,7 @@ public sealed class OpenApiTests(SharedReplica shared)
     public void Each_example_fits_its_schema_and_the_parser_accepts_each_request()
     {
         var document = Membership.Web.OpenApi.OpenApiDocument.Build();
-        foreach (var command in CommandDescriptions.All)
+        foreach (var command in AllCommands.Rows)
         {
             var operation = document["paths"]![$"/{command.Name}"]!["post"]!;
             var examples = operation["requestBody"]!["content"]!["application/json"]!["examples"]!;
@@ -115,14 +116,25 @@ public sealed class OpenApiTests(SharedReplica shared)
     public void The_answer_to_a_query_can_have_the_age_of_a_reader()
     {
         var schemas = Membership.Web.OpenApi.OpenApiDocument.Build()["components"]!["schemas"]!;
-        var query = CommandDescriptions.All.Single(command => command.Name == "get_node");
+        var query = AllCommands.Rows.Single(command => command.Name == "get_node");
         Assert.NotNull(schemas[Components.AnswerOf(query)]!["properties"]!["age_ms"]);
+    }
+
+    [Theory]
+    [InlineData("Step", "join_network", "JoinNetworkStep")]
+    [InlineData("StepAnswer", "create_network_ok", "CreateNetworkStepAnswer")]
+    public void Each_kind_of_step_has_a_name_and_a_discriminator(string union, string type, string name)
+    {
+        var schema = Membership.Web.OpenApi.OpenApiDocument.Build()["components"]!["schemas"]![union]!;
+        var mapping = schema["discriminator"]!["mapping"]!.AsObject();
+        Assert.Equal($"#/components/schemas/{name}", (string?)mapping[type]);
+        Assert.Equal(schema["oneOf"]!.AsArray().Select(kind => (string?)kind!["$ref"]), mapping.Select(kind => (string?)kind.Value));
     }
 
     [Fact]
     public void The_values_of_enumerations_are_listed()
     {
-        var schemas = RequestParser.Schemas.ToDictionary();
+        var schemas = AllCommands.Rows.ToDictionary(row => row.Name, row => RequestParser.SchemaOf(row));
         Assert.Equal(["open", "token", "invite", "approval"], WordsOf("create_network", "join_rule"));
         Assert.Equal(["open", "token", "invite", "approval"], WordsOf("set_join_rule", "join_rule"));
         Assert.Equal(["linearizable", "leader", "stale"], WordsOf("get_network", "consistency"));

@@ -1,0 +1,140 @@
+using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
+using Membership.Protocol.Frames;
+using Membership.Protocol.Requests;
+
+namespace Membership.Client;
+
+/// <summary>Carries calls to a replica in the same process. A request is JSON only for a signature or an idempotency key, and an answer never is.</summary>
+/// <param name="call">Makes one attempt.</param>
+/// <param name="outage">Returns the reason why further attempts are useless; null while they may succeed.</param>
+/// <param name="options">The clock and the pauses.</param>
+internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, MembershipClientOptions options) : ICommandChannel
+{
+    private readonly DeadlineQueue _deadlines = new(options.RequestLimit, options.TimeProvider);
+    private long _retryCount;
+
+    public long RetryCount => Interlocked.Read(ref _retryCount);
+
+    public PreparedRequest Prepare(in Outgoing mutation, RequestStamp stamp) => new Prepared(Make(mutation, stamp, out var bytes), bytes)
+    {
+        Id = stamp.Id,
+        IsSigned = mutation.Identity.Signs(stamp),
+        SealedAt = options.TimeProvider.GetTimestamp(),
+    };
+
+    public ValueTask<SendResult> SendAsync(PreparedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel) =>
+        RepeatAsync(((Prepared)mutation).Request, renew: null, begun: null, mayHaveHappened, limit, cancel);
+
+    public ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel)
+    {
+        var request = Make(query, stamp: null, out _);
+        var renew = query.Identity.Signs(stamp: null) ? RenewalOf(query) : null;
+        if (query.Options is not { Consistency: Consistency.Stale } || cancel.IsCancellationRequested)
+            return RepeatAsync(request, renew, begun: null, mayHaveHappened: false, limit, cancel);
+
+        // A stale read seldom waits, and a deadline would cost as much as the read. If it does wait, the replica limits the wait.
+        var answer = AnswerWriter.Typed();
+        var attempt = call(request, answer, cancel);
+        return attempt.IsCompletedSuccessfully && FinalResultOf(answer, mayHaveHappened: false) is { } result
+            ? new(result)
+            : RepeatAsync(request, renew, new(attempt.AsTask(), answer), mayHaveHappened: false, limit, cancel);
+    }
+
+    public ICommandChannel OpenAnother(TimeSpan answerLimit) => this;
+
+    public void MoveOn()
+    {
+    }
+
+    public void Dispose()
+    {
+    }
+
+    // Returns null when another attempt may succeed.
+    private static SendResult? FinalResultOf(AnswerWriter answer, bool mayHaveHappened)
+    {
+        if (answer.Error is not { } error) return new SendResult(answer.Result, answer.Revision, null) { Age = answer.Age };
+        return Rejection.From(error) is { IsTransient: false } reason ? SendResult.Of(reason, mayHaveHappened) : null;
+    }
+
+    // A signature is valid for only two minutes.
+    private Func<LocalRequest> RenewalOf(Outgoing query) => () => Make(query, stamp: null, out _);
+
+    private LocalRequest Make(in Outgoing sent, RequestStamp? stamp, out long bytes)
+    {
+        var identity = sent.Identity;
+        if (identity.Signs(stamp) || stamp is { Id.IsOfKey: true })
+        {
+            var json = identity.Seal(identity.Signs(stamp) ? sent with { Cluster = null } : sent, stamp, options.Cluster, options.TimeProvider).Frame[Frame.HeaderBytes..];
+            bytes = json.Length;
+            if (RequestParser.Standard.TryParse(json, out var parsed, out var fault)) parsed.Caller = identity.Caller;
+            return new(parsed, fault);
+        }
+
+        var message = Message.Sending(writer: null, sent.Options, sent.AuditReason);
+        var command = sent.Call.Send(message);
+        var token = identity.Token is { } shown ? message.Send(Field.AdminToken, shown) : null;
+        bytes = message.Bytes;
+        if (message.Fault is { } found) return new(null, found);
+        return new(new(sent.Call.Definition, command, RequestContent.OfOneProcess)
+        {
+            RequestId = stamp?.Id,
+            Settled = stamp?.Settled,
+            IssuedAt = stamp is { OmitsTime: false } && RequestParser.HasTimeOfIssue(command) ? options.TimeProvider.GetUtcNow().ToUnixTimeSeconds() : null,
+            AdminToken = token,
+            Cluster = sent.Cluster,
+            Caller = identity.Caller,
+        }, default);
+    }
+
+    private async ValueTask<SendResult> RepeatAsync(
+        LocalRequest request, Func<LocalRequest>? renew, BegunAttempt? begun, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel)
+    {
+        using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
+        var (reason, backOff, since) = ((Rejection?)null, new BackOff(options), 0L);
+        for (var attempts = 1; !deadline.IsOver; attempts++, begun = null)
+        {
+            if (attempts > 1) Interlocked.Increment(ref _retryCount);
+            var answer = begun?.Answer ?? AnswerWriter.Typed();
+            try
+            {
+                if (begun is null) await call(request, answer, deadline.Token).ConfigureAwait(false);
+                else await begun.Task.WaitAsync(deadline.Token).ConfigureAwait(false);
+                if (FinalResultOf(answer, mayHaveHappened) is { } result) return result;
+                reason = Rejection.From(answer.Error!);
+            }
+            catch (OperationCanceledException)
+            {
+                reason = Rejection.From(Code.OutcomeUnknown);
+            }
+            catch (ObjectDisposedException) when (attempts > 1)
+            {
+                // An exception would hide that the request may have taken effect.
+                break;
+            }
+
+            mayHaveHappened |= reason.Code == Code.OutcomeUnknown && request.Valid?.RequestId is not null;
+            if (attempts == 1) since = options.TimeProvider.GetTimestamp();
+            var lacksVote = !mayHaveHappened && options.TimeProvider.GetElapsedTime(since) >= FailedReplicas.VoteWait && answer.LacksVote?.Invoke() is true;
+            if ((outage?.Invoke() ?? (lacksVote ? "the replica has no vote yet" : null)) is { } lasting)
+                return SendResult.Of(Rejection.From(Code.Unavailable) with { Detail = lasting }, mayHaveHappened);
+            if (request.HasEnded) break;
+            await backOff.PauseAsync(deadline.Token);
+            request = renew?.Invoke() ?? request;
+        }
+
+        cancel.ThrowIfCancellationRequested();
+        return SendResult.Of(reason ?? Rejection.From(Code.Unavailable), mayHaveHappened);
+    }
+
+    private sealed record BegunAttempt(Task Task, AnswerWriter Answer);
+
+    private sealed class Prepared(LocalRequest request, long bytes) : PreparedRequest
+    {
+        public LocalRequest Request => request;
+
+        public override TimeSpan TransferTime => TimeToTransfer(bytes);
+    }
+}

@@ -1,0 +1,37 @@
+using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
+
+namespace Membership.Client;
+
+/// <summary>The result of all attempts of a request: a success, a rejection, or neither when the outcome is unknown.</summary>
+/// <param name="Answer">The value that the form of the answer has made; null without a success.</param>
+/// <param name="Revision">The revision of a success.</param>
+/// <param name="Rejection">The reason of a rejection; otherwise null.</param>
+internal readonly record struct SendResult(object? Answer, ulong Revision, Rejection? Rejection)
+{
+    /// <summary>The age of the state from which a reader has answered; null for other answers.</summary>
+    public TimeSpan? Age { get; init; }
+
+    /// <summary>The answers that follow the success; null for none.</summary>
+    public FollowingAnswers? Following { get; init; }
+
+    /// <summary>Reads a successful answer.</summary>
+    /// <exception cref="InvalidDataException">A field is missing, or has the wrong type.</exception>
+    public static SendResult Read(CommandDefinition command, Answer success)
+    {
+        var message = Message.Reading(success.Json);
+        var (answer, age) = (command.ReceiveAnswer(message), new Fields<None>(message, default).Maybe(Field.AgeMs));
+        if (message.Fault is { } fault) throw new InvalidDataException($"The answer has no readable field {fault.Field}.");
+        return new(answer, success.Revision, null) { Age = age is { } ms ? TimeSpan.FromMilliseconds(ms) : null };
+    }
+
+    /// <summary>Returns the result of a request whose last attempt has failed.</summary>
+    /// <remarks>
+    /// The replicas store the outcome of a mutation. After a lost answer, only the code of a stored outcome tells whether the mutation took effect. Any other
+    /// code describes only the last attempt.
+    /// </remarks>
+    public static SendResult Of(Rejection reason, bool mayHaveHappened) => mayHaveHappened && !reason.IsOutcome
+        ? default
+        : new(null, 0, reason.Code == Code.OutcomeUnknown ? Rejection.From(Code.Unavailable) with { Failures = reason.Failures } : reason);
+}

@@ -1,0 +1,254 @@
+using System.Collections.Immutable;
+using Membership.Client;
+using Membership.Protocol.Forms;
+using Membership.Protocol.Json;
+using Membership.Protocol.Requests;
+using Membership.Protocol.Signing;
+
+namespace Membership.Protocol.Commands;
+
+/// <summary>The fields of all requests and answers, in alphabetical order: the name, the type, the meaning and an example.</summary>
+internal static class Field
+{
+    public static readonly Field<bool> Accept = new("accept", FieldTypes.Flag, "True to accept the invite, false to decline it.", "true");
+    public static readonly Field<bool> Accepted = new("accepted", FieldTypes.Flag, "True when the node has joined.", "true");
+    public static readonly Field<string> Action = new("action", FieldTypes.Text, "The kind of event. Later releases add kinds.", Quoted("network.joined"));
+    public static readonly Field<ImmutableArray<string>> Actions = new("actions", FieldTypes.Texts, "The kinds of events to send.", """["network.joined"]""");
+    public static readonly Field<string> Actor = new("actor", FieldTypes.Text, "The caller that made the change.", Quoted("node:2"));
+    public static readonly Field<string> ActorRole = new("actor_role", FieldTypes.Text, "The right by which the caller acted.", Quoted("self"));
+    public static readonly Field<NodeAddress> Address = new("address", FieldTypes.Address, "The address of the node in the network.", Quoted("1:0001.0000.0002"));
+    public static readonly Field<string> AdminToken = new(
+        "admin_token", FieldTypes.Token, "An admin token of the registry or of the network, instead of the header.", Quoted("secret"));
+    public static readonly Field<string> AdminTokens = new("admin_tokens", FieldTypes.Text, "Equal on replicas that have the same admin tokens.", Quoted("5d0c1a7e"));
+    public static readonly Field<string> After = new("after", FieldTypes.Text, "The value of next in the previous page.", Quoted("12"));
+    public static readonly Field<long> AgeMs = new(
+        "age_ms", FieldTypes.Long, "The age of a reader's state. Only a reader's answer to a stale query and a reader's status have it.", "120");
+    public static readonly Field<string> Alg = new("alg", FieldTypes.Text, "The algorithm of the signature.", Quoted("EdDSA"));
+    public static readonly Field<ImmutableArray<ushort>> AllowedPorts = new(
+        "allowed_ports", new ListType<ushort>(new NumberType<ushort>(0, ushort.MaxValue)), "The ports that members may use. An empty list allows all.", "[22,443]");
+    public static readonly Field<long> Applied = new("applied", FieldTypes.Long, "The last applied index of the log.", "40");
+    public static readonly Field<bool> Approval = new(
+        "approval", FieldTypes.Flag, "True when the join rule is approval. The field join_rule is then invite, which earlier clients know.", "true");
+    public static readonly Field<bool> Approve = new("approve", FieldTypes.Flag, "True to approve the request, false to decline it.", "true");
+    public static readonly Field<ulong> AtRevision = new(
+        "at_revision", FieldTypes.ULong, "Gives all pages one revision: 0 for the first page, and then the revision of that page.", "12");
+    public static readonly Field<object> Attributes = new(
+        "attributes", new AttributesType(), "The details, which depend on the action.", """{"node_id":2,"network_id":1,"role":"member"}""");
+    public static readonly Field<string> AuditReason = new("audit_reason", FieldTypes.Note, "A text for the audit trail, up to 256 bytes.", Quoted("ticket 4711"));
+    public static readonly Field<ReadOnlyMemory<byte>> Bytes = new("bytes", FieldTypes.Base64, "The content as bytes, in base64.", Quoted("AQID"));
+    public static readonly Field<ulong> Call = new("call", FieldTypes.ULong, "Repeats the field call, which only clients of the wire protocol need.", "1");
+    public static readonly Field<string> Certificate = new(
+        "certificate", FieldTypes.Text, "A JWT with the claims iss, aud, sub, iat, exp, network, public_key, role, tags and revision.", Quoted("e30.e30.AQID"));
+    public static readonly Field<long> CertificateUntil = new("certificate_until", FieldTypes.Long, "The end of the certificate that expires first, in Unix ms.", "1795436000000");
+    public static readonly Field<string> Check = new(
+        "check", TextType.OneOf("exists", "absent", "unchanged", "leader"), "What must hold: exists, absent, unchanged or leader.", Quoted("exists"));
+    public static readonly Field<bool> Cleared = new("cleared", FieldTypes.Flag, "True when the policy was removed.", "true");
+    public static readonly Field<string> ClientAddress = new("client_address", FieldTypes.Text, "The address at which the replica serves clients.", Quoted("10.0.0.1:7001"));
+    public static readonly Field<long> Clock = new("clock", FieldTypes.Long, "The clock of the replica, in Unix ms.", "1763900000000");
+    public static readonly Field<string> Cluster = new("cluster", FieldTypes.Text, "The id of the cluster. Another cluster refuses a request that has it.", Quoted("ops"));
+    public static readonly Field<long> ClusterTime = new("cluster_time", FieldTypes.Long, "The time of the last applied entry, in Unix ms.", "1763900000000");
+    public static readonly Field<string> Code = new(
+        "code", FieldTypes.Text, "The kind of error. It determines the HTTP status. Later releases add codes.", Quoted("network_not_found"));
+    public static readonly Field<long> Commit = new("commit", FieldTypes.Long, "The last committed index of the log.", "40");
+    public static readonly Field<int> Condition = new("condition", FieldTypes.Int, "The failed condition of a transaction, from 0.", "0");
+    public static readonly NamedField Conditions = new("conditions", "The transaction takes effect only if all of these hold.", "[]");
+    public static readonly Field<bool> Confirm = new(
+        "confirm", FieldTypes.Flag, "True to confirm that the clocks are right. The cluster then removes the expired records that it holds.", "false");
+    public static readonly Field<string> ConnectionId = new(
+        "connection_id", FieldTypes.Text, "The id of the connection, which only clients of the wire protocol ask for.", Quoted("5d0c1a7e"));
+    public static readonly Field<string> Consistency = new(
+        "consistency", TextType.OneOf("linearizable", "leader", "stale"), "How fresh the answer must be. The default is linearizable.", Quoted("linearizable"));
+    public static readonly Field<uint> Count = new("count", FieldTypes.UInt, "The number of pre-assigned roles.", "1");
+    public static readonly Field<long> Created = new("created", FieldTypes.Seconds, "The time of creation, in Unix seconds.", "1763900000");
+    public static readonly Field<NodeId> CreatorNodeId = new("creator_node_id", FieldTypes.AnyNode, "The member that created the key.", "1");
+    public static readonly Field<string> Crv = new("crv", FieldTypes.Text, "The curve of the key.", Quoted("Ed25519"));
+    public static readonly Field<string> Cycle = new("cycle", FieldTypes.Text, "The time between two cycles, a minute or more.", Quoted("24h"));
+    public static readonly Field<ReadOnlyMemory<byte>> Data = new("data", FieldTypes.Base64, "A piece of the snapshot, in base64.", Quoted("AQID"));
+    public static readonly NamedField Declarations = new("declarations", "The rules for values.");
+    public static readonly Field<string> Description = new("description", FieldTypes.Text, "A text about the network.", Quoted("Gateways"));
+    public static readonly Field<string> Detail = new("detail", FieldTypes.Text, "A sentence about this occurrence of the error.", Quoted("no leader is known"));
+    public static readonly Field<bool> Details = new("details", FieldTypes.Flag, "For network 0: adds the key and the external id of each node.", "true");
+    public static readonly Field<string> Digest = new("digest", FieldTypes.Text, "A hash of the whole state, hexadecimal.", Quoted("9f86d081884c7d659a2feaa0c55ad015"));
+    public static readonly Field<bool> Enabled = new("enabled", FieldTypes.Flag, "The new value.", "true");
+    public static readonly Field<ImmutableArray<string>> EndPoints = new(
+        "endpoints", FieldTypes.Texts, "The addresses of the voters, which only clients of the wire protocol ask for.", """["10.0.0.1:7001"]""");
+    public static readonly Field<bool> Enterprise = new("enterprise", FieldTypes.Flag, "True when the network has roles, invites and policies.", "false");
+    public static readonly NamedField Entries = new("entries", "The newest records of the audit trail.");
+    public static readonly Field<string> Error = new("error", FieldTypes.Text, "A sentence that describes the code.", Quoted("network not found"));
+    public static readonly NamedField Events = new("events", "The events, in the order of their revisions.");
+    public static readonly Field<bool> Existing = new("existing", FieldTypes.Flag, "True when the record existed before the change.", "false");
+    public static readonly Field<long> ExpiresAt = new("expires_at", FieldTypes.Seconds, "The end, in Unix seconds. In a request, 0 means no end.", "1795436000");
+    public static readonly Field<long> ExpiresInS = new("expires_in_s", FieldTypes.Long, "The seconds until the end. 0 means no end.", "3600");
+    public static readonly Field<long> ExpiryHoldMs = new(
+        "expiry_hold_ms", FieldTypes.Long, "The remaining time for which expired records are held after a long gap in cluster time.", "3600000");
+    public static readonly Field<JsonValue> ExprPolicy = new(
+        "expr_policy", FieldTypes.Document(() => Schemas.Map(true)), "The expression policy of the network.", """{"version":1,"rules":[{"name":"all"}]}""");
+    public static readonly Field<string> ExternalId = new("external_id", FieldTypes.Text, "The name of the node in your own system, up to 256 bytes.", Quoted("alice"));
+    public static readonly Field<int> FailuresTolerated = new("failures_tolerated", FieldTypes.Int, "The number of further failures that the cluster survives.", "1");
+    public static readonly Field<string> InvalidField = new("field", FieldTypes.Text, "The invalid field.", Quoted("name"));
+    public static readonly Field<long> Fill = new("fill", FieldTypes.Long, "The number of links that a cycle adds.", "1");
+    public static readonly Field<string> FillHow = new("fill_how", FieldTypes.Text, "How a cycle chooses new links: random.", Quoted("random"));
+    public static readonly Field<bool> Follow = new("follow", FieldTypes.Flag, "True to receive a stream of pages as server-sent events.", "true");
+    public static readonly Field<ImmutableArray<PublicKey>> FormerKeys = new(
+        "former_keys", new ListType<PublicKey>(FieldTypes.Key), "The replaced keys of the node.", """["jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4="]""");
+    public static readonly Field<string> FoundingId = new("founding_id", FieldTypes.Text, "The random id of the cluster's founding.", Quoted("9c41d07be2a3f568"));
+    public static readonly Field<ulong> FromRevision = new("from_revision", FieldTypes.ULong, "The first revision to include.", "1");
+    public static readonly Field<bool> Gone = new(
+        "gone", FieldTypes.Flag, "True when the replica no longer holds the events. Read the present state, and watch from its revision.", "true");
+    public static readonly Field<string> Grace = new("grace", FieldTypes.Text, "The time for which a new link is not pruned.", Quoted("1h"));
+    public static readonly Field<bool> HasExprPolicy = new("has_expr_policy", FieldTypes.Flag, "True when the network has an expression policy.", "true");
+    public static readonly Field<ReadOnlyMemory<byte>> Hash = new("hash", FieldTypes.Hex, "The hash of this record, hexadecimal.", Quoted("9f86d081"));
+    public static readonly Field<ImmutableArray<string>> Health = new("health", FieldTypes.Texts, "The problems of the replica.", "[]");
+    public static readonly Field<int> HealthyVoters = new("healthy_voters", FieldTypes.Int, "The voters that answer, have their vote and report no problem.", "3");
+    public static readonly Field<uint> HeldVersion = new("held_version", FieldTypes.UInt, "The state version at which the replica holds the cluster.", "8");
+    public static readonly Field<string> HistoryOf = new(
+        "history_of", FieldTypes.Text, "The cluster that from_revision comes from. After a restore, the answer is gone.", Quoted("ops"));
+    public static readonly Field<NetworkId> Id = new("id", FieldTypes.Network, "The id of the network.", "1");
+    public static readonly Field<string> IdempotencyKey = new(
+        "idempotency_key", FieldTypes.Text, "Lets the client repeat a change safely for 24 hours: any text of 1 to 256 bytes. The header Idempotency-Key sets it, too.",
+        Quoted("order-7"));
+    public static readonly Field<ImmutableArray<string>> IgnoredFields = new(
+        "ignored_fields", FieldTypes.Texts, "The first unknown fields of the request. They had no effect.", """["comment"]""");
+    public static readonly Field<long> Index = new("index", FieldTypes.Long, "The log index of the snapshot.", "40");
+    public static readonly Field<NodeId> InviterId = new("inviter_id", FieldTypes.AnyNode, "The inviting node.", "1");
+    public static readonly NamedField Invites = new("invites", "The invites.");
+    public static readonly Field<ulong> IssuedAt = new("issued_at", FieldTypes.ULong, "The time at which the client made the request, in Unix seconds.", "1763900000");
+    public static readonly Field<JoinRule> JoinRule = new("join_rule", FieldTypes.JoinRule, "Who may join: open, token, invite or approval.", Quoted("open"));
+    public static readonly Field<long> JoinedAt = new("joined_at", FieldTypes.Seconds, "The time of joining, in Unix seconds.", "1763900000");
+    public static readonly Field<JsonValue> Json = new("json", new JsonType(_ => [], takesNull: true), "The content as any JSON value.", """{"zone":"eu"}""");
+    public static readonly Field<string> Key = new("key", FieldTypes.Token, "A join key, including its secret.", Quoted("mjk_1_70123_9f86d081884c7d659a2feaa0c55ad015"));
+    public static readonly Field<uint> KeyId = new("key_id", FieldTypes.UInt, "The id of the join key, or the number of the signing key.", "70123");
+    public static readonly Field<uint> KeyVersion = new("key_version", FieldTypes.UInt, "The number of the node's key, from 1.", "1");
+    public static readonly Field<string> SignatureKeyId = new("keyid", FieldTypes.Text, "The id of the signing node, in decimal.", Quoted("1001"));
+    public static readonly NamedField Keys = new("keys", "The keys.");
+    public static readonly Field<string> Kid = new("kid", FieldTypes.Text, "The id by which a certificate names the key.", Quoted("ops:0"));
+    public static readonly Field<string> Kty = new("kty", FieldTypes.Text, "The type of the key.", Quoted("OKP"));
+    public static readonly Field<string> Label = new("label", FieldTypes.Note, "A text about the key, up to 256 bytes.", Quoted("build machines"));
+    public static readonly Field<long> Lag = new("lag", FieldTypes.Long, "The committed entries that the replica has not applied.", "0");
+    public static readonly Field<long> LagMs = new("lag_ms", FieldTypes.Long, "The time since the replica was last known to be current.", "0");
+    public static readonly Field<string> Leader = new("leader", FieldTypes.Text, "The id of the leader.", Quoted("a"));
+    public static readonly Field<long> LeaseGraceMs = new("lease_grace_ms", FieldTypes.Long, "The remaining grace period of ephemeral nodes after an outage.", "86400000");
+    public static readonly Field<int> Length = new("length", new NumberType<int>(1, SnapshotRead.LengthMax), "The number of bytes to read.", "65536");
+    public static readonly Field<long> LifetimeS = new(
+        "lifetime_s", new NumberType<long>(0, uint.MaxValue), "The seconds for which a renewal keeps an ephemeral node: 30 or more. 0 makes the node permanent.", "300");
+    public static readonly Field<int> Limit = new("limit", FieldTypes.PageSize, "The largest number of items on a page.", "100");
+    public static readonly Field<long> Links = new("links", FieldTypes.Long, "The number of links of each member.", "3");
+    public static readonly Field<bool> Managed = new("managed", FieldTypes.Flag, "True when the network has rules.", "true");
+    public static readonly Field<int> Max = new("max", FieldTypes.PageSize, "The largest number of events on a page.", "100");
+    public static readonly Field<uint> MaxBytes = new("max_bytes", FieldTypes.UInt, "The size limit of a value. 0 means the default.", "256");
+    public static readonly Field<uint> MaxLagMs = new("max_lag_ms", FieldTypes.UInt, "For a stale read: the largest age of the state.", "1000");
+    public static readonly Field<uint> MaxMembers = new("max_members", FieldTypes.UInt, "The limit of members. 0 means none.", "50");
+    public static readonly Field<long> MemberLifetimeS = new(
+        "member_lifetime_s", new NumberType<long>(0, uint.MaxValue), "The seconds after which each membership by this key ends. 0 means no end.", "3600");
+    public static readonly Field<ImmutableArray<string>> MemberTags = new("member_tags", FieldTypes.Texts, "The tags of the member.", """["gateway"]""");
+    public static readonly Field<uint> Members = new("members", FieldTypes.UInt, "The number of members.", "2");
+    public static readonly Field<ulong> MinRevision = new("min_revision", FieldTypes.ULong, "The answer waits for this revision.", "12");
+    public static readonly Field<bool> More = new("more", FieldTypes.Flag, "True when more follows.", "false");
+    public static readonly Field<string> Name = new("name", FieldTypes.Text, "The name of the network or of the value.", Quoted("ops"));
+    public static readonly Field<bool> Nested = new("nested", FieldTypes.Flag, "True to include the values of the scopes within this one.", "true");
+    public static readonly Field<string> NetworkAdminToken = new(
+        "network_admin_token", FieldTypes.Token, "A token that manages only this network. An empty text removes it.", Quoted("a-long-random-text"));
+    public static readonly Field<NetworkId> NetworkId = new("network_id", FieldTypes.Network, "The id of the network. Network 0, the backbone, has all nodes.", "1");
+    public static readonly NamedField Networks = new("networks", "The networks.");
+    public static readonly Field<string> NewKeyProof = new(
+        "new_key_proof", FieldTypes.Text, "The new key's signature of rotate_node_key:CLUSTER:NODE:PUBLIC_KEY, in base64.",
+        Quoted("ixldrVor1wZYOGCy1KoATe/YeiXUMnYzbpxYqjyLcIcKZv+I2V0NgyU1erFezlJjuvd1eLZT/6eKry6N6EOhDw=="));
+    public static readonly Field<NodeId> NewOwner = new("new_owner", FieldTypes.AnyNode, "The new owner.", "2");
+    public static readonly Field<NodeId> NewOwnerId = new("new_owner_id", FieldTypes.Node, "The member that becomes the owner.", "2");
+    public static readonly Field<PageCursor> Next = new("next", FieldTypes.Cursor, "Present when another page follows. Send it as after.", Quoted("12"));
+    public static readonly Field<ulong> NextRevision = new("next_revision", FieldTypes.ULong, "The from_revision of the next request.", "13");
+    public static readonly Field<NodeId> NodeId = new("node_id", FieldTypes.AnyNode, "The id of the node. In a command that needs a role, the acting node.", "2");
+    public static readonly NamedField Nodes = new("nodes", "The members.");
+    public static readonly Field<ulong> Number = new("number", FieldTypes.ULong, "The position of the record in the audit trail.", "7");
+    public static readonly Field<long> Offset = new("offset", FieldTypes.Long, "The position in the snapshot.", "0");
+    public static readonly Field<NodeId> OldOwner = new("old_owner", FieldTypes.AnyNode, "The former owner.", "1");
+    public static readonly Field<ulong> Oldest = new("oldest", FieldTypes.ULong, "The oldest revision whose records or events the replica holds completely.", "5");
+    public static readonly Field<long> OwnExpiresAt = new(
+        "own_expires_at", FieldTypes.Seconds, "The expiry of the membership itself, in Unix seconds. Present only when its node expires earlier.", "1795436000");
+    public static readonly Field<string> Payload = new("payload", FieldTypes.Text, "The request with its claims as JSON, in base64.", Quoted("e30="));
+    public static readonly Field<string> PayloadType = new(
+        "payloadType", TextType.OneOf(SignedEnvelope.PayloadType), "The type of the payload.", Quoted(SignedEnvelope.PayloadType));
+    public static readonly Field<string> PeerAddress = new(
+        "peer_address", FieldTypes.Text, "The second address of the replica. With one address, it equals raft_address.", Quoted("10.0.0.1:7002"));
+    public static readonly Field<ReadOnlyMemory<byte>> PreviousHash = new("previous_hash", FieldTypes.Hex, "The hash of the previous record, hexadecimal.", Quoted("2c26b46b"));
+    public static readonly Field<long> Prune = new("prune", FieldTypes.Long, "The number of links that a cycle removes.", "1");
+    public static readonly Field<string> PruneBy = new("prune_by", FieldTypes.Text, "How a cycle chooses links to remove: score, age or activity.", Quoted("score"));
+    public static readonly Field<PublicKey> PublicKey = new(
+        "public_key", FieldTypes.Key, "The node's Ed25519 key: 32 bytes in base64.", Quoted("6kpsY+KcUgq+9VB7Ey7F+ZVHdq6+vnuSQh7qaRRG0iw="));
+    public static readonly Field<bool> Quiet = new("quiet", FieldTypes.Flag, "True when changes of the value cause no event, so that watchers do not see them.", "false");
+    public static readonly Field<string> RaftAddress = new("raft_address", FieldTypes.Text, "The address of the replica for other replicas.", Quoted("10.0.0.1:7002"));
+    public static readonly Field<bool> Reader = new("reader", FieldTypes.Flag, "True when the cluster lists the replica as a reader.", "true");
+    public static readonly Field<ValueAccess> Readers = new(
+        "readers", FieldTypes.Access("admins", "holder", "viewers"), "Who reads the value: admins, holder or viewers.", Quoted("admins"));
+    public static readonly Field<string> Reason = new("reason", FieldTypes.Text, "Why the replica is unavailable, such as no_vote.", Quoted("no_vote"));
+    public static readonly NamedField Records = new("records", "The records of the audit trail.");
+    public static readonly Field<long> RegisteredAt = new("registered_at", FieldTypes.Seconds, "The time of registration, in Unix seconds.", "1763900000");
+    public static readonly Field<string> RememberSigner = new("remember_signer", FieldTypes.Text, "The connection that should remember the signer.", Quoted("5d0c1a7e"));
+    public static readonly Field<NodeId> RememberedSigner = new(
+        "remembered_signer", FieldTypes.AnyNode, "The node that the connection remembers, which only clients of the wire protocol ask for.", "2");
+    public static readonly Field<string> Renewal = new("renewal", FieldTypes.Text, "Present when a certificate needs renewal: soon or urgent.", Quoted("soon"));
+    public static readonly Field<string> Replica = new("replica", FieldTypes.Text, "The id of the replica.", Quoted("a"));
+    public static readonly NamedField Replicas = new("replicas", "The replicas.");
+    public static readonly Field<string> RequestId = new(
+        "request_id", FieldTypes.Text, "Lets the client repeat a change safely: 16 hex digits that identify the client, and 16 that rise with each change.",
+        Quoted("00112233445566770000000000000001"));
+    public static readonly Field<NodeId> RequesterId = new("requester_id", FieldTypes.AnyNode, "The signing node, for a stock client of the Pilot Protocol.", "2");
+    public static readonly NamedField Requests = new("requests", "The join requests.");
+    public static readonly Field<ulong> Revision = new("revision", FieldTypes.ULong, "The revision of the state or of the record.", "12");
+    public static readonly Field<bool> Revoke = new("revoke", FieldTypes.Flag, "True to withdraw the former keys at once, which makes their certificates invalid.", "false");
+    public static readonly Field<Role> Role = new("role", FieldTypes.Role, "The role in the network: owner, admin or member.", Quoted("member"));
+    public static readonly NamedField Roles = new("roles", "The roles that nodes with these external ids get when they join.", """[{"external_id":"alice","role":"admin"}]""");
+    public static readonly Field<JsonValue> Rules = new(
+        "rules", FieldTypes.Document(() => Schemas.Named("Rules")), "The rules of a managed network.", """{"links":3,"cycle":"24h"}""");
+    public static readonly Field<ImmutableArray<string>> Scopes = new(
+        "scopes", FieldTypes.Texts, "The kinds of scope in which the value can be set: cluster, node, network or member. Empty for all.", """["node"]""");
+    public static readonly Field<string> SecretId = new("secret_id", FieldTypes.Text, "Equal on replicas that have the same secret.", Quoted("1b4f0e98"));
+    public static readonly Field<uint> SetBackS = new("set_back_s", FieldTypes.UInt, "The seconds by which cluster time went back.", "0");
+    public static readonly Field<string> Settled = new(
+        "settled", FieldTypes.Text, "The client has the answers to its changes up to this number: 16 hex digits.", Quoted("0000000000000000"));
+    public static readonly Field<string> Sha256 = new("sha256", FieldTypes.Text, "The hash of the whole snapshot, hexadecimal.", Quoted("9f86d081"));
+    public static readonly Field<string> Sig = new(
+        "sig", FieldTypes.Text, "The Ed25519 signature of the DSSE encoding of the payload, in base64.",
+        Quoted("Q4tJnXuA9LYZrA8esxPzwyjUWwa1EDbbJJDiqDimq0P3uN3tVwqAOvtYHg5JD1Xio+n63lG7Y8irqfMkurQ6Cw=="));
+    public static readonly Field<string> Signature = new("signature", FieldTypes.Text, "The signature of a stock client of the Pilot Protocol.", Quoted("AQID"));
+    public static readonly NamedField Signatures = new("signatures", "The signature of the node.");
+    public static readonly Field<NodeId> Signer = new("signer", FieldTypes.AnyNode, "The signing node. It is 0 in register_node.", "1001");
+    public static readonly Field<long> Size = new("size", FieldTypes.Long, "The size of the snapshot in bytes.", "4096");
+    public static readonly Field<long> Snapshot = new("snapshot", FieldTypes.Long, "The log index of the newest snapshot.", "0");
+    public static readonly Field<string> Source = new("source", FieldTypes.Text, "The replica from which a reader copies the log.", Quoted("b"));
+    public static readonly Field<long> StateBytes = new("state_bytes", FieldTypes.Long, "The size of the state.", "1048576");
+    public static readonly Field<long> StateBytesMax = new("state_bytes_max", FieldTypes.Long, "The size at which the state refuses to grow.", "39845888");
+    public static readonly Field<string> Status = new("status", FieldTypes.Text, "Present as already_invited when the invite existed.", Quoted("already_invited"));
+    public static readonly Field<int> Step = new("step", FieldTypes.Int, "The step of a transaction, from 0.", "0");
+    public static readonly NamedField Steps = new(
+        "steps", "The changes, which take effect in order.",
+        """[{"type":"create_network","node_id":1,"name":"ops"},{"type":"join_network","node_id":2,"network_id":{"step":0}}]""");
+    public static readonly Field<ImmutableArray<string>> Tags = new(
+        "tags", new ListType<string>(FieldTypes.Text, FieldTypes.ItemsKeptMax), "The tags of the member.", """["gateway"]""");
+    public static readonly Field<NodeId> Target = new("target_node_id", FieldTypes.AnyNode, "The node that the command is about.", "2");
+    public static readonly Field<bool> TaskExec = new("task_exec", FieldTypes.Flag, "True when the node executes tasks.", "false");
+    public static readonly Field<bool> Temporary = new("temporary", FieldTypes.Flag, "True when the membership has an end of its own.", "true");
+    public static readonly Field<long> Term = new("term", FieldTypes.Long, "The term of Raft.", "3");
+    public static readonly Field<ReadOnlyMemory<byte>> Text = new("text", FieldTypes.Utf8, "The content as a text.", Quoted("eu-west"));
+    public static readonly Field<long> Time = new("time", FieldTypes.Milliseconds, "The cluster time of the change, in Unix ms.", "1763900000000");
+    public static readonly Field<long> Timestamp = new("timestamp", FieldTypes.Seconds, "The time of the invite or of the request, in Unix seconds.", "1763900000");
+    public static readonly Field<string> Token = new("token", FieldTypes.Token, "The join token of the network.", Quoted("a-long-random-text"));
+    public static readonly Field<bool> Truncated = new("truncated", FieldTypes.Flag, "True when the request covers revisions whose records are no longer all kept.", "true");
+    public static readonly Field<string> Type = new("type", FieldTypes.Text, "The name of the command.", Quoted("join_network"));
+    public static readonly Field<bool> Unique = new(
+        "unique", FieldTypes.Flag, "True when each content occurs once. The values of members are unique within their network.", "false");
+    public static readonly Field<string> Use = new("use", FieldTypes.Text, "The purpose of the key.", Quoted("sig"));
+    public static readonly Field<uint> Used = new("used", FieldTypes.UInt, "The number of nodes that the key has admitted.", "0");
+    public static readonly Field<uint> Uses = new("uses", FieldTypes.UInt, "The number of nodes that the key admits. 0 means any number.", "1");
+    public static readonly NamedField Value = new("value", "The value.");
+    public static readonly NamedField Values = new("values", "The values.");
+    public static readonly Field<uint> Version = new("version", FieldTypes.UInt, "The state version.", "7");
+    public static readonly Field<bool> Voter = new("voter", FieldTypes.Flag, "True when the configuration names the replica.", "true");
+    public static readonly Field<int> Voters = new("voters", FieldTypes.Int, "The number of voters.", "3");
+    public static readonly Field<int> WaitMs = new("wait_ms", new NumberType<int>(0, 30_000), "The longest wait for an event.", "10000");
+    public static readonly Field<int> WeakTokens = new("weak_tokens", FieldTypes.Int, "The number of tokens that are easy to guess.", "0");
+    public static readonly Field<ValueAccess> Writers = new("writers", FieldTypes.Access("admins", "holder"), "Who writes the value: admins or holder.", Quoted("admins"));
+    public static readonly Field<PublicKey> X = new("x", FieldTypes.UrlKey, "The public key, in base64url.", Quoted("6kpsY-KcUgq-9VB7Ey7F-ZVHdq6-vnuSQh7qaRRG0iw"));
+
+    private static string Quoted(string text) => $"\"{text}\"";
+}

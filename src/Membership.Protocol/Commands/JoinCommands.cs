@@ -1,0 +1,142 @@
+using System.Collections.Immutable;
+using Membership.Client;
+using Membership.Protocol.Forms;
+using Membership.Protocol.Json;
+using Membership.Protocol.Requests;
+using Membership.Protocol.Tokens;
+using Membership.Queries;
+using static Membership.Protocol.Commands.AnswerParts;
+
+namespace Membership.Protocol.Commands;
+
+/// <summary>The commands for join keys and join requests.</summary>
+internal static class JoinCommands
+{
+    // Stands in for a hash until the mutation is completed.
+    private static readonly TokenMac Blank = new(new byte[TokenMac.Length]);
+
+    private static readonly Shape<JoinKeyAnswer, JoinKeyInfo> JoinKey = new("JoinKey", a => new(
+        a.Take(Field.KeyId, k => k.Id), a.Take(Field.Label, k => k.Label), a.Maybe(Field.CreatorNodeId, k => k.Creator), a.Time(Field.Created, k => k.CreatedAt),
+        a.MaybeTime(Field.ExpiresAt, k => k.ExpiresAt), a.Take(Field.Uses, k => k.Uses), a.Take(Field.Used, k => k.Used), a.Take(Field.Tags, k => k.Tags),
+        Lifetime(a.Take(Field.MemberLifetimeS, k => k.MemberLifetimeS, ifMissing: 0))));
+
+    private static readonly Shape<JoinRequestAnswer, JoinRequest> JoinRequest = new(
+        "JoinRequest", a => new(a.Network(r => r.Network), a.Take(Field.NodeId, r => r.Node), a.Time(Field.Timestamp, r => r.CreatedAt)));
+
+    public static readonly Change<(NetworkRef Network, NewJoinKey Key), CreateJoinKey, CreatedJoinKey> CreateJoinKey = new(
+        "create_join_key", "Generates a join key, and shows its secret once.", Credential.Any, CommandOrder.Pipelined,
+        request: f =>
+        {
+            var mutation = new CreateJoinKey(f.MutatedNetwork(i => i.Network), KeyId: 1, new(default, Blank))
+            {
+                Label = f.Maybe(Field.Label, i => i.Key.Label) ?? "",
+                Expiry = f.Expiry(i => i.Key.Expiry, isRequired: false),
+                Uses = f.Maybe(Field.Uses, i => i.Key.Uses) ?? 0,
+                Tags = f.Maybe(Field.Tags, i => i.Key.Tags.ToImmutableArray()) ?? [],
+                MemberLifetimeS = (uint)(f.Maybe(Field.MemberLifetimeS, i => Arguments.Seconds(i.Key.MemberLifetime)) ?? 0),
+                Node = f.ActingNode(),
+            };
+
+            // The answer has a secret, so the request needs the same protection as one with a token.
+            return new(mutation) { Complete = inputs => inputs.MakeJoinKey() is var (id, verifier) ? mutation with { KeyId = id, Verifier = verifier } : mutation, CarriesToken = true };
+        },
+        answer: CreatedKey)
+    {
+        CreatesKey = true,
+        Finish = (asked, key) => key with { Uses = key.Uses == 0 ? asked.Key.Uses : key.Uses, MemberLifetime = key.MemberLifetime ?? asked.Key.MemberLifetime },
+    };
+
+    public static readonly Change<(NetworkRef Network, uint KeyId), RevokeJoinKey, uint> RevokeJoinKey = new(
+        "revoke_join_key", "Removes a join key.", Credential.Any, CommandOrder.Pipelined,
+        request: f => new RevokeJoinKey(f.MutatedNetwork(i => i.Network), f.Take(Field.KeyId, i => i.KeyId), f.ActingNode()),
+        answer: a =>
+        {
+            a.Give(Field.NetworkId, x => x.Mutation.Network);
+            return a.Take(Field.KeyId, x => x.Mutation.KeyId);
+        });
+
+    public static readonly Change<(NodeId Node, string Key), JoinWithKey, Admission> JoinWithKey = new(
+        "join_with_key", "Adds a node to the network of a join key.", Credential.Any, CommandOrder.ChecksJoinToken,
+        request: f =>
+        {
+            var node = f.Node(i => i.Node);
+            if (JoinKeyText.Parse(f.Take(Field.Key, i => i.Key)) is not { } key)
+            {
+                f.Message.Refuse(new FieldProblem(Field.Key.Name, "is not a whole join key, which begins with mjk_"));
+                return new JoinWithKey(node, default, 0, Blank);
+            }
+
+            var mutation = new JoinWithKey(node, key.Network, key.Id, Blank);
+            return new(mutation) { Complete = inputs => mutation with { Proof = inputs.MakeProof(key) }, CarriesToken = true };
+        },
+        answer: a =>
+        {
+            var (expiresAt, network) = (a.NewExpiry(), a.Network(x => x.Mutation.Network));
+            return a.Of(x => new Admitted(new(x.Mutation.Network, x.Mutation.Node), x.Effects)).Admission(network) with { ExpiresAt = expiresAt };
+        })
+    {
+        ShowsKey = true,
+        NeedsNetwork = _ => true,
+    };
+
+    public static readonly Change<(NodeId Node, NetworkRef Network), RequestJoin, SentJoinRequest> RequestJoin = new(
+        "request_join", "Asks to join a network with the join rule approval.", Credential.Any, CommandOrder.Pipelined,
+        request: f => new RequestJoin(f.Node(i => i.Node), f.MutatedNetwork(i => i.Network)),
+        answer: a => new(a.Network(x => x.Mutation.Network), a.Flag(Field.Existing, x => x.Results.Flag)));
+
+    public static readonly Change<(NetworkRef Network, NodeId Target, bool Approve), DecideJoinRequest, MemberRole> DecideJoinRequest = new(
+        "decide_join_request", "Approves or declines a join request.", Credential.Any, CommandOrder.Pipelined,
+        request: f => new DecideJoinRequest(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.Take(Field.Approve, i => i.Approve), f.ActingNode()),
+        answer: a => new(
+            a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Maybe(Field.Role, x => x.Mutation.Approve ? x.Results.Role : null) ?? Role.None));
+
+    public static readonly Change<(NodeId Node, NetworkRef Network), WithdrawJoinRequest, NetworkId> WithdrawJoinRequest = new(
+        "withdraw_join_request", "Removes the join request of a node.", Credential.Any, CommandOrder.Pipelined,
+        request: f => new WithdrawJoinRequest(f.Node(i => i.Node), f.MutatedNetwork(i => i.Network)),
+        answer: a => a.Network(x => x.Mutation.Network));
+
+    public static readonly Question<NetworkId, ListJoinKeys, IReadOnlyList<JoinKeyAnswer>, ImmutableArray<JoinKeyInfo>> ListJoinKeys = new(
+        "list_join_keys", "Lists the join keys of a network, without their secrets.",
+        request: f => new(f.Take(Field.NetworkId, network => network)),
+        find: (q, s) => s.State.ListJoinKeys(q.Id),
+        answer: a =>
+        {
+            a.Give(Field.NetworkId, x => x.Network);
+            return a.List(Field.Keys, JoinKey, x => x.Value);
+        });
+
+    public static readonly Question<(NetworkId? Network, NodeId? Node), ListJoinRequests, IReadOnlyList<JoinRequestAnswer>, ImmutableArray<JoinRequest>> ListJoinRequests = new(
+        "list_join_requests", "Lists the join requests to a network, or those of a node.",
+        request: f =>
+        {
+            var query = new ListJoinRequests(f.Maybe(Field.NetworkId, i => i.Network), f.Maybe(Field.NodeId, i => i.Node));
+            if (query.Id is null == query.Node is null) f.Message.Refuse(new FieldProblem(Field.NetworkId.Name, "or node_id is required, and only one of them"));
+            return query;
+        },
+        find: (q, s) => q.Id is { } network ? s.State.ListJoinRequests(network) : s.State.ListJoinRequests(q.Node!.Value),
+        answer: a => a.List(Field.Requests, JoinRequest, x => x.Value))
+    {
+        Example = Field.NetworkId,
+    };
+
+    // The limits come from the request. Only the state knows the date of an expiry that was given in seconds.
+    private static CreatedJoinKey CreatedKey(Fields<Applied<CreateJoinKey>> a)
+    {
+        var (network, id) = (a.Network(x => x.Mutation.Network), a.Take(Field.KeyId, x => x.Results.Number));
+        var key = a.Maybe(Field.Key, x => x.Effects.JoinKeys?.Reveal(x.Mutation.Network, x.Results.Number)) ?? "";
+        a.Maybe(Field.ExpiresInS, x => x.Mutation.Expiry is { Seconds: > 0, IsDate: false } span ? span.Seconds : null);
+        var created = new CreatedJoinKey(network, id, key)
+        {
+            ExpiresAt = a.MaybeTime(Field.ExpiresAt, x => x.Mutation.Expiry switch
+            {
+                { Seconds: 0 } => null,
+                { IsDate: true } date => date.Seconds * 1000,
+                _ => x.Effects.JoinKeys?.FindExpiry(x.Mutation.Network, x.Results.Number),
+            }),
+            Uses = a.Take(Field.Uses, x => x.Mutation.Uses, ifMissing: 0u),
+            MemberLifetime = Lifetime(a.Take(Field.MemberLifetimeS, x => x.Mutation.MemberLifetimeS, ifMissing: 0)),
+        };
+        a.Give(Field.Tags, x => [.. x.Mutation.Tags.Distinct(StringComparer.Ordinal)]);
+        return created;
+    }
+}

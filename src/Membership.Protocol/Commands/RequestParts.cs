@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.Json;
+using Membership.Client;
+using Membership.Protocol.Forms;
+using Membership.Protocol.Json;
+using Membership.Protocol.Requests;
+
+namespace Membership.Protocol.Commands;
+
+/// <summary>The fields that many requests have.</summary>
+internal static class RequestParts
+{
+    private static readonly Field<NetworkRef> ChangedNetwork = Field.NetworkId.As(new NetworkRefType());
+    private static readonly Field<NodeId> SomeNode = Field.NodeId.As(FieldTypes.Node);
+    private static readonly Field<NodeId> SomeTarget = Field.Target.As(FieldTypes.Node);
+    private static readonly Field<long> ExpiryDate = Field.ExpiresAt.As(FieldTypes.Long);
+
+    /// <summary>Takes the network that a mutation changes. It must not be the backbone.</summary>
+    public static NetworkId MutatedNetwork<T>(this Fields<T> f, Func<T, NetworkRef> get) => f.Message.Mutate(f.Take(ChangedNetwork, get).Id);
+
+    /// <summary>Takes the node that a mutation is about. The id 0 is invalid.</summary>
+    public static NodeId Node<T>(this Fields<T> f, Func<T, NodeId> get) => f.Take(SomeNode, get);
+
+    /// <summary>Takes the other node that a mutation is about. The id 0 is invalid.</summary>
+    public static NodeId Target<T>(this Fields<T> f, Func<T, NodeId> get) => f.Take(SomeTarget, get);
+
+    /// <summary>Takes the node that uses its role, for a legacy signature. The id 0 counts as a missing field.</summary>
+    public static NodeId? ActingNode<T>(this Fields<T> f) => f.Maybe(Field.NodeId) is { IsNobody: false } node ? node : null;
+
+    /// <summary>Takes the node that has made the legacy signature of a query. Stock clients send it in one of two fields.</summary>
+    public static NodeId? Requester<T>(this Fields<T> f) => f.Maybe(Field.RequesterId) ?? f.Maybe(Field.NodeId);
+
+    /// <summary>Takes an optional text. An empty one counts as missing.</summary>
+    public static string? Filled<T>(this Fields<T> f, Field<string> field, Func<T, string?> get) => f.Maybe(field, get) is { Length: > 0 } text ? text : null;
+
+    /// <summary>Takes a scope. Node 0 is refused, because a missing node would name another scope.</summary>
+    public static Scope Scope<T>(this Fields<T> f, Func<T, ScopeRef> get)
+    {
+        var scope = f.Of(get);
+        return new(scope.Maybe(ChangedNetwork, s => s.Network) is { } network ? f.Message.Mutate(network.Id) : null, scope.Maybe(SomeNode, s => s.Node));
+    }
+
+    /// <summary>Takes an expiry from one of its two fields. The value 0 means none.</summary>
+    public static Expiry Expiry<T>(this Fields<T> f, Func<T, Expiry> get, bool isRequired)
+    {
+        var expiry = f.Of(get);
+        var (span, date) = (expiry.Maybe(Field.ExpiresInS, e => e.IsDate ? null : e.Seconds), expiry.Maybe(ExpiryDate, e => e.IsDate ? e.Seconds : null));
+        if (span is null ? date is null && isRequired : date is not null)
+            f.Message.Refuse(new FieldProblem(Field.ExpiresInS.Name, "or expires_at sets the end: send one of them, and 0 for no end"));
+        return new(span ?? date ?? 0, isDate: date is not null);
+    }
+
+    /// <summary>Takes the size of a page, which a client has among its options.</summary>
+    public static int? Limit<T>(this Fields<T> f) => PageOf(f.Message).Maybe(Field.Limit, page => page?.Limit);
+
+    /// <summary>Takes the position of a page, which a client has among its options.</summary>
+    public static TCursor? After<T, TCursor>(this Fields<T> f, Field<TCursor> after)
+        where TCursor : struct => SentCursor(f.Message) is { IsAbsent: false } json ? f.Message.Read(after, json) : f.Maybe(after);
+
+    /// <inheritdoc cref="After{T, TCursor}"/>
+    public static string? AfterText<T>(this Fields<T> f) => SentCursor(f.Message) is { IsAbsent: false } json ? f.Message.Read(Field.After, json) : f.Maybe(Field.After);
+
+    /// <summary>Takes the rules of a network. Invalid rules are no fault of the request, but a verdict in its mutation.</summary>
+    public static (RuleSet? Rules, Code Verdict) Rules<T>(this Fields<T> f, Func<T, RuleSet?> get)
+    {
+        var sent = f.Of(get).Maybe(Field.Rules, rules => rules is null ? null : JsonValue.Written(rules, RulesJson.Write));
+        if (DocumentOf(sent, Field.Rules, f.Message) is not { } document) return (null, Code.Ok);
+        if (document.Length <= Limits.Production.RulesBytesMax && JsonObject.TryParse(document, out var json))
+            f.Message.CheckKeys(RulesJson.Keys, json, $"{Field.Rules.Name}.");
+        return RulesJson.TryParse(document, out var rules) ? (rules, Code.Ok) : (null, Code.RulesInvalid);
+    }
+
+    /// <summary>Checks an expression policy, and copies its bytes. Stock clients may send the text <c>null</c> to remove the policy.</summary>
+    public static (ReadOnlyMemory<byte> Document, Code Verdict) ExprPolicy<T>(this Fields<T> f, JsonValue? sent, bool needsRules)
+    {
+        if (DocumentOf(sent, Field.ExprPolicy, f.Message) is not { } document || document.Span.SequenceEqual("null"u8)) return (default, Code.Ok);
+        return ExprPolicyJson.IsValid(document, needsRules) ? (document.ToArray(), Code.Ok) : (default, Code.ExprPolicyInvalid);
+    }
+
+    /// <summary>Returns a document as a client sends it. One that would make the request invalid goes within a text, so that it is rejected with the right code.</summary>
+    public static JsonValue? ToDocument(string? text) =>
+        text is null ? null : Encoding.UTF8.GetBytes(text) is var json && ValueJson.IsValid(json.AsSpan().Trim(" \t\r\n"u8)) ? JsonValue.Of(json) : JsonValue.OfText(text);
+
+    /// <summary>Reads a whole list again. A legacy signature covers it, and the mutation may have only its beginning.</summary>
+    public static ImmutableArray<TItem> Reread<T, TItem>(this Fields<T> f, NamedField list, FieldType<TItem> item) =>
+        f.Message.Receive(new Field<ImmutableArray<TItem>>(list.Name, new ListType<TItem>(item), list.Meaning, ""));
+
+    private static Fields<ListOptions?> PageOf(Message message) => new(message, message.IsWriting ? null : message.Options as ListOptions);
+
+    private static JsonValue SentCursor(Message message) => PageOf(message).Sent(page => page?.After?.Json) is { } json ? JsonValue.Of(json) : default;
+
+    // A document is an object, or a text that contains one. The text may come from a file, so white space at its ends is not part of the document.
+    private static ReadOnlyMemory<byte>? DocumentOf(JsonValue? sent, NamedField field, Message message)
+    {
+        if (sent is not { IsAbsent: false } value || value is { Token: JsonTokenType.String, Raw.Length: 2 }) return null;
+        if (value.Token == JsonTokenType.StartObject) return value.Raw;
+        if (value.Token == JsonTokenType.String) return value.ToUtf8().Trim(" \t\r\n"u8).ToArray();
+        message.Refuse(field.Name);
+        return null;
+    }
+}

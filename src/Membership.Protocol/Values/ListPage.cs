@@ -1,0 +1,33 @@
+using System.Collections.Immutable;
+
+namespace Membership.Client;
+
+/// <summary>The part of a list that a query requests, and the required consistency.</summary>
+public sealed record ListOptions : QueryOptions
+{
+    /// <summary>The maximum number of items on a page.</summary>
+    public const int LimitMax = 1000;
+
+    /// <summary>The number of items on the page, 1 to <see cref="LimitMax"/>; null for the whole list, if it fits into one answer.</summary>
+    public int? Limit { get; init; }
+
+    /// <summary>The <see cref="ListPage{T}.Next"/> of the previous page; null for the first page.</summary>
+    public PageCursor? After { get; init; }
+}
+
+/// <summary>A page of a list.</summary>
+/// <typeparam name="T">The type of the items.</typeparam>
+/// <param name="Items">The items, in the order of the list.</param>
+/// <param name="Next">The cursor for the next page; null on the last page.</param>
+public sealed record ListPage<T>(ImmutableArray<T> Items, PageCursor? Next);
+
+/// <summary>Marks the end of a page, so that a query can request the next page. A cursor is valid for the same list on any replica.</summary>
+public readonly record struct PageCursor
+{
+    internal PageCursor(string json) => Json = json;
+
+    internal string? Json { get; }
+
+    /// <summary>Returns the JSON of the cursor.</summary>
+    public override string ToString() => Json ?? "";
+}

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+
+namespace Membership.Client;
+
+/// <summary>An item of a watch: a <see cref="WatchedEvent"/>, or a <see cref="PresentState"/> when earlier events are gone.</summary>
+public abstract record WatchItem
+{
+    private protected WatchItem()
+    {
+    }
+
+    /// <summary>The revision from which to continue after an interruption, at any replica. All events before this revision have been delivered.</summary>
+    /// <remarks>
+    /// Several events can have the same revision. For each of these events except the last, the value is the revision of the event itself. So after an
+    /// interruption between these events, all of them are delivered again.
+    /// </remarks>
+    public ulong NextRevision { get; internal init; }
+
+    /// <summary>
+    /// The cluster that the revisions belong to. Store it with <see cref="NextRevision"/>, for <c>WatchFilter.HistoryOf</c>. A restored registry is
+    /// another cluster. Null with replicas of version 0.1.0.
+    /// </summary>
+    public string? Cluster { get; internal init; }
+}
+
+/// <summary>An event.</summary>
+/// <param name="Revision">The revision of the event. Several events can have the same revision.</param>
+/// <param name="Time">The cluster time.</param>
+/// <param name="Actor">The actor that made the change, such as <c>node:5</c>.</param>
+/// <param name="ActorRole">The actor's role.</param>
+/// <param name="RequestId">The id of the request that made the change; null for the removal of expired invites.</param>
+/// <param name="Action">The action, such as <c>network.joined</c>.</param>
+/// <param name="Attributes">The attributes by name. A value is a <see cref="ulong"/>, a <see cref="bool"/>, a <see cref="string"/> or a list of these.</param>
+public sealed record WatchedEvent(
+    ulong Revision,
+    DateTimeOffset Time,
+    string Actor,
+    string ActorRole,
+    RequestId? RequestId,
+    string Action,
+    IReadOnlyDictionary<string, object> Attributes) : WatchItem
+{
+    /// <summary>The network of the event; null for an event about a node only.</summary>
+    public NetworkId? Network => Attributes.GetValueOrDefault("network_id") is ulong id ? new NetworkId((ushort)id) : null;
+}
+
+/// <summary>
+/// Replaces events that the replica no longer has, or the history that a restore has discarded. This item contains the whole state at one revision, so
+/// discard what you knew before. The events after that revision follow.
+/// </summary>
+/// <param name="OldestRevision">The oldest revision whose events the replica has.</param>
+/// <param name="Revision">The revision of this state.</param>
+/// <param name="Networks">The networks that the filter selects and the client can see, in ascending order of their ids. The backbone is not included.</param>
+/// <param name="Inbox">The pending invites to <c>WatchFilter.Node</c>. Empty unless the client is this node or an admin.</param>
+public sealed record PresentState(
+    ulong OldestRevision, ulong Revision, ImmutableArray<PresentNetwork> Networks, ImmutableArray<ReceivedInvite> Inbox) : WatchItem
+{
+    /// <summary>The values of the application, if <c>WatchFilter.WithValues</c> is set. Otherwise empty.</summary>
+    public ImmutableArray<StoredValue> Values { get; init; } = [];
+}
+
+/// <summary>A network with its members and invites.</summary>
+/// <param name="Network">The network. Only admins see the number of <see cref="NetworkInfo.Members"/>.</param>
+/// <param name="Members">The members in the order in which they joined. With <c>WatchFilter.Node</c>, only this node.</param>
+/// <param name="Invites">The pending invites; empty when the client is not allowed to list them.</param>
+public sealed record PresentNetwork(NetworkInfo Network, ImmutableArray<MemberInfo> Members, ImmutableArray<NetworkInvite> Invites);
+
+/// <summary>One answer to the command <c>watch</c>.</summary>
+/// <param name="Events">The events in order, always with all events of a revision. Empty when no event happened in time.</param>
+/// <param name="NextRevision">The revision from which to continue.</param>
+/// <param name="OldestRevision">The oldest revision whose events the replica has; null unless the requested events are gone.</param>
+internal sealed record WatchPage(ImmutableArray<WatchedEvent> Events, ulong NextRevision, ulong? OldestRevision)
+{
+    /// <summary>The cluster of the replica; null when the replica does not name it.</summary>
+    public string? Cluster { get; init; }
+}
