@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using Membership.Client;
 
+#pragma warning disable RS0041 // The compiler generates these members of record structs.
+
 // The table of commands makes these values, so they live in Membership.Protocol. Programs that were compiled against 0.4.0 look for them here.
 [assembly: TypeForwardedTo(typeof(Admission))]
 [assembly: TypeForwardedTo(typeof(AuditPage))]

@@ -1,4 +1,5 @@
 using Membership.Benchmarks.Cluster;
+using Membership.Benchmarks.Embedded;
 using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.MachineLimits;
@@ -17,6 +18,7 @@ try
     return name switch
     {
         "real" => await RealBenchmark.RunAsync(Options.Parse(rest)),
+        "embedded" => await EmbeddedBenchmark.RunAsync(Options.Parse(rest)),
         "cluster" => await ClusterBenchmark.RunAsync(Options.Parse(rest)),
         "signed" => await SignedBenchmark.RunAsync(Options.Parse(rest)),
         "limits" => await LimitsBenchmark.RunAsync(Options.Parse(rest)),
@@ -56,6 +58,7 @@ static int Usage()
     Console.Error.WriteLine($"""
         usage: dotnet run -c Release --project tests/Membership.Benchmarks -- <benchmark> [options]
 
+          embedded  IMembership in hosts, compared with MembershipReplica and with etcd
           real      ratios to etcd with TLS, a credential for each client, and clients at all replicas
           cluster   throughput and latency of three or five replicas by number of clients, compared with etcd when it is installed
           peers     ratios to etcd, which must be installed

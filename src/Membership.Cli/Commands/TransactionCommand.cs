@@ -77,6 +77,4 @@ internal static class TransactionCommand
 
         return null;
     }
-
-    private static string? TextOf(JsonValue value) => value.IsAbsent ? null : Encoding.UTF8.GetString(value.Raw.Span);
 }

@@ -119,9 +119,9 @@ public sealed partial class RegistryHandlers
 
     /// <inheritdoc cref="InProcessCall"/>
     internal ValueTask HandleAsync(LocalRequest request, AnswerWriter answer, CancellationToken token) =>
-        RunAsync(new(default, request.Valid, request.Fault, Call: null), RequestSource.InProcess, position: null, command: null, answer, token) is { IsCompletedSuccessfully: false } running
-            ? new(running.AsTask())
-            : default;
+        WithoutResult(RunAsync(new(default, request.Valid, request.Fault, Call: null), RequestSource.InProcess, position: null, command: null, answer, token));
+
+    private static ValueTask WithoutResult(ValueTask<RegistryAnswer> running) => running.IsCompletedSuccessfully ? default : new(running.AsTask());
 
     // Every request takes this path, whether its answer is JSON or typed.
     private async ValueTask<RegistryAnswer> RunAsync(

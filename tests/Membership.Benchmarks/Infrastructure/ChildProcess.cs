@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Membership.Benchmarks.Infrastructure;
 
@@ -22,18 +23,30 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public int Id => _process.Id;
 
+    private static string Assembly => typeof(ChildProcess).Assembly.Location;
+
     /// <summary>Starts the process without waiting until it is ready.</summary>
     /// <param name="name">The name in messages.</param>
     /// <param name="mode">The hidden mode.</param>
     /// <param name="plan">The argument, sent as JSON.</param>
-    public static ChildProcess Start(string name, string mode, object plan)
+    /// <param name="runtimeConfig">A file from <see cref="WriteRuntimeDefaults"/>; null for the settings of this program.</param>
+    public static ChildProcess Start(string name, string mode, object plan, string? runtimeConfig = null)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!, [mode, JsonSerializer.Serialize(plan)])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
+        string[] arguments = [mode, JsonSerializer.Serialize(plan)];
+        var start = runtimeConfig is null
+            ? new ProcessStartInfo(Environment.ProcessPath!, arguments)
+            : new ProcessStartInfo("dotnet", ["exec", "--runtimeconfig", runtimeConfig, Assembly, .. arguments]);
+        (start.RedirectStandardInput, start.RedirectStandardOutput) = (true, true);
         return new(name, Process.Start(start)!);
+    }
+
+    /// <summary>Writes this program's configuration of the runtime without its settings into a folder, and returns the file.</summary>
+    public static string WriteRuntimeDefaults(string folder)
+    {
+        var (config, file) = (JsonNode.Parse(File.ReadAllText(Path.ChangeExtension(Assembly, "runtimeconfig.json")))!, Path.Combine(folder, "defaults.runtimeconfig.json"));
+        config["runtimeOptions"]!.AsObject().Remove("configProperties");
+        File.WriteAllText(file, config.ToJsonString());
+        return file;
     }
 
     /// <summary>Waits until the process reports that it is ready.</summary>

@@ -14,7 +14,7 @@ internal sealed class NodeClient : IRealClient
     private readonly NodeId _node;
     private readonly NetworkId _network;
     private readonly NodeKey _key;
-    private readonly MembershipClient _client;
+    private readonly IMembership _client;
     private bool _isMember;
 
     /// <param name="index">The number of the client. Client 0 owns all networks, so it only watches.</param>
@@ -25,8 +25,15 @@ internal sealed class NodeClient : IRealClient
         (_node, _network, _key) = (new((uint)index + 1), NetworkOf(index), KeyOf(index));
         var authorities = new X509Certificate2Collection();
         authorities.ImportFromPemFile(tls.Authority);
-        _client = new(
+        _client = new MembershipClient(
             new() { Cluster = ReplicaPlan.ClusterId, Replicas = [new("127.0.0.1", port)], Tls = new() { Authorities = authorities } }, ClientIdentity.Node(_node, _key));
+    }
+
+    /// <summary>Creates a caller within a host, which has authenticated the node.</summary>
+    public NodeClient(int index, IMembership host)
+    {
+        (_node, _network, _key) = (new((uint)index + 1), NetworkOf(index), KeyOf(index));
+        _client = host.As(Actor.ForNode(_node));
     }
 
     /// <summary>Returns the key of a client. Each process derives the same one.</summary>
@@ -57,7 +64,7 @@ internal sealed class NodeClient : IRealClient
     public async ValueTask DisposeAsync()
     {
         await _disposed.CancelAsync();
-        await _client.DisposeAsync();
+        await ((IAsyncDisposable)_client).DisposeAsync();
         _key.Dispose();
         _disposed.Dispose();
     }

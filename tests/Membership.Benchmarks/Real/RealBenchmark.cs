@@ -1,8 +1,6 @@
 using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
-using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
-using Membership.Replication.Peers;
 
 namespace Membership.Benchmarks.Real;
 
@@ -32,9 +30,7 @@ internal sealed class RealBenchmark(Options options, GroupSetup setup, RealSyste
         var folder = options.MakeFolder();
         try
         {
-            string[] names = [.. Enumerable.Range(0, options.Voters).Select(ReplicaPlan.IdOf), .. RealSystem.Indexes.Select(EtcdUser.NameOf), EtcdClient.Root];
-            DevelopmentCertificates.Write(folder.FullName, names, DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
-            var (near, results) = (new GroupSetup(new(folder.FullName)), new List<Action>());
+            var (near, results) = (RealSystem.Secure(options, folder), new List<Action>());
             if (Array.Exists(["idle", "mix", "open", "follower", "event", "echo"], options.Wants)) await RunAsync(options, near, real => real.MeasureNearAsync(results));
             if (options.Wants("distant")) await RunAsync(options, near with { RoundTrip = RoundTrip }, real => real.MeasureDistantAsync(results));
             Console.WriteLine();
@@ -64,7 +60,7 @@ internal sealed class RealBenchmark(Options options, GroupSetup setup, RealSyste
         if (options.Wants("mix") || options.Wants("open"))
         {
             var mix = await CompareAsync("mix, closed loop", new(RealOperation.Mix, Seconds));
-            results.Add(() => new Figure("real_mix_vs_etcd", "x", "3", "10").Print(mix.Ratio(run => run.PerSecond)));
+            results.Add(() => new Figure("real_mix_vs_etcd", "x", "1.6", "2.5").Print(mix.Ratio(run => run.PerSecond)));
             if (options.Wants("open"))
             {
                 var greatest = new Spread(mix.Etcd.Select(run => run.Load.PerSecond)).Median;

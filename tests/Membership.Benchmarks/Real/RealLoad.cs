@@ -41,7 +41,11 @@ internal enum SystemKind
 }
 
 /// <summary>The system that a process of clients calls.</summary>
-internal sealed record RealPlan(SystemKind Kind, int[] Ports, CertificateFolder Tls);
+internal sealed record RealPlan(SystemKind Kind, int[] Ports, CertificateFolder Tls)
+{
+    /// <summary>True when the callers at a member of etcd share one connection and one user, as the callers within a host would.</summary>
+    public bool SharesConnections { get; init; }
+}
 
 /// <summary>The hidden mode <c>real-load</c>: the same loads for the clients of all systems.</summary>
 internal sealed class RealLoad(RealPlan plan)
@@ -52,6 +56,7 @@ internal sealed class RealLoad(RealPlan plan)
     public const int Clients = 256;
 
     private readonly Dictionary<int, IRealClient> _clients = [];
+    private readonly Dictionary<int, EtcdClient> _shared = [];
 
     public static async Task<int> RunAsync(string planText)
     {
@@ -60,7 +65,8 @@ internal sealed class RealLoad(RealPlan plan)
         return 0;
     }
 
-    private static Func<ValueTask<string?>> Mix(IRealClient client, int turn) =>
+    /// <summary>Returns the next operation of a client in the mix.</summary>
+    public static Func<ValueTask<string?>> Mix(IRealClient client, int turn) =>
         () => ++turn % (MembershipCaller.ReadsPerMutation + 1) == 0 ? client.ChangeAsync() : client.ReadAsync();
 
     // The operation counts itself, so that it can leave out a part of its time.
@@ -126,6 +132,8 @@ internal sealed class RealLoad(RealPlan plan)
 
     private async Task<IRealClient> ConnectAsync(int index, int port) => plan.Kind switch
     {
+        SystemKind.Etcd when plan.SharesConnections =>
+            new EtcdUser(_shared.GetValueOrDefault(port) ?? (_shared[port] = await EtcdClient.ConnectAsync(port, plan.Tls, EtcdClient.Root)), index),
         SystemKind.Etcd => new EtcdUser(await EtcdClient.ConnectAsync(port, plan.Tls, EtcdUser.NameOf(index)), index),
         SystemKind.Echo => new EchoClient(await Echo.ConnectAsync(port, plan.Tls)),
         _ => new NodeClient(index, port, plan.Tls),

@@ -4,6 +4,7 @@ using Membership.Benchmarks.Load;
 using Membership.Benchmarks.MachineLimits;
 using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
+using Membership.Replication.Peers;
 
 namespace Membership.Benchmarks.Real;
 
@@ -22,20 +23,36 @@ internal sealed class RealSystem(IAsyncDisposable[] servers, RealPlan plan, int[
     /// <summary>The processor time of all servers since their start.</summary>
     public double CpuSeconds => processIds.Sum(id => ProcessUsage.Of(id).CpuSeconds);
 
-    public static async Task<RealSystem> StartReplicasAsync(Options options, GroupSetup setup)
+    /// <summary>Writes the certificates of all servers and clients into a folder.</summary>
+    public static GroupSetup Secure(Options options, DirectoryInfo folder)
+    {
+        string[] names = [.. Enumerable.Range(0, options.Voters).Select(ReplicaPlan.IdOf), .. Indexes.Select(EtcdUser.NameOf), EtcdClient.Root];
+        DevelopmentCertificates.Write(folder.FullName, names, DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
+        return new(new(folder.FullName));
+    }
+
+    /// <summary>Starts replicas that have the nodes of all clients.</summary>
+    public static async Task<ReplicaGroup> SeedReplicasAsync(Options options, GroupSetup setup)
     {
         var group = await ReplicaGroup.StartAsync(options, setup);
         var seed = new SeedOrder([.. Indexes.Select(PublicKeyOf)], 0, LoadedCluster.Networks);
         await group.Processes[await group.LeaderAsync()].AskAsync<bool>("seed", seed);
+        return group;
+    }
+
+    public static async Task<RealSystem> StartReplicasAsync(Options options, GroupSetup setup)
+    {
+        var group = await SeedReplicasAsync(options, setup);
         var plan = new RealPlan(SystemKind.Membership, [.. Enumerable.Range(0, group.Count).Select(group.WirePortOf)], setup.Tls!);
         return new([group], plan, [.. group.Processes.Select(process => process.Id)], group.LeaderAsync);
     }
 
-    public static async Task<RealSystem> StartEtcdAsync(Options options, GroupSetup setup)
+    public static async Task<RealSystem> StartEtcdAsync(Options options, GroupSetup setup, bool sharesConnections = false)
     {
         var group = await EtcdGroup.StartAsync(options, setup, keys: RealLoad.Clients + 1);
         using (var root = await group.ConnectAsync()) await root.RequireUsersAsync(Indexes.Select(EtcdUser.NameOf));
-        return new([group], new(SystemKind.Etcd, group.ClientPorts, setup.Tls!), group.ProcessIds, async () => Array.IndexOf(group.ClientPorts, await group.LeaderPortAsync()));
+        var plan = new RealPlan(SystemKind.Etcd, group.ClientPorts, setup.Tls!) { SharesConnections = sharesConnections };
+        return new([group], plan, group.ProcessIds, async () => Array.IndexOf(group.ClientPorts, await group.LeaderPortAsync()));
     }
 
     public static async Task<RealSystem> StartEchoAsync(Options options, GroupSetup setup)

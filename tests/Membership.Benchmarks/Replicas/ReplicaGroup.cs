@@ -16,6 +16,7 @@ internal sealed class ReplicaGroup : IAsyncDisposable
     private readonly int[] _ports;
     private readonly ChildProcess[] _processes;
     private readonly GroupSetup _setup;
+    private readonly string? _runtimeConfig;
     private readonly int[][]? _behindRelays;
     private readonly List<DelayRelay> _relays = [];
 
@@ -26,6 +27,7 @@ internal sealed class ReplicaGroup : IAsyncDisposable
         _processes = new ChildProcess[count];
         _folder = folder;
         _setup = setup;
+        _runtimeConfig = setup.HasRuntimeDefaults ? ChildProcess.WriteRuntimeDefaults(folder.FullName) : null;
         if (setup.RoundTrip == TimeSpan.Zero) return;
         _behindRelays = [.. ports[_ports.Length..].Chunk(2)];
         for (var i = 0; i < count; i++)
@@ -92,7 +94,7 @@ internal sealed class ReplicaGroup : IAsyncDisposable
     }
 
     private void Start(int index, bool bootstrap) =>
-        _processes[index] = ChildProcess.Start(ReplicaPlan.IdOf(index), ReplicaProcess.Mode, PlanOf(index, bootstrap));
+        _processes[index] = ChildProcess.Start(ReplicaPlan.IdOf(index), ReplicaProcess.Mode, PlanOf(index, bootstrap), _runtimeConfig);
 
     private ReplicaPlan PlanOf(int index, bool bootstrap) =>
         new(index, _ports, Path.Combine(_folder.FullName, ReplicaPlan.IdOf(index)), bootstrap, SnapshotBytes) { Setup = _setup, BehindRelays = _behindRelays?[index] };

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Membership.Benchmarks.Embedded;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
 using Membership.Protocol.Signing;
@@ -35,13 +36,16 @@ internal static class ReplicaProcess
         if (plan.Setup.CanBeCut) options.Peers = new() { Network = links };
         await using var replica = new MembershipReplica(options, loggers);
         await replica.StartAsync();
-        await using var server = Serve(replica, secret, plan, loggers);
+        var handlers = new RegistryHandlers(replica, new() { AdminTokens = { ReplicaPlan.AdminToken } }, secret);
+        await using var server = Serve(handlers, plan, loggers);
         await server.StartAsync();
-        var callers = new CallerPool();
+        var (callers, embedded) = (new CallerPool(), new EmbeddedCallers(replica, handlers.CreateClient()));
         await new CommandLoop()
             .On<object?>("status", _ => Task.FromResult<object>(Describe(replica)))
             .On<SeedOrder>("seed", order => SeedAsync(replica, order))
             .On<LoadOrder>("load", async order => await callers.RunAsync(order, _ => new ReplicaTarget(replica)))
+            .On<EmbeddedOrder>("embedded", async order => await embedded.RunAsync(order))
+            .On<HostMix>("mix", async order => await embedded.MixAsync(order))
             .On<string[]>("cut", others =>
             {
                 foreach (var other in others) links.Cut(other);
@@ -56,10 +60,8 @@ internal static class ReplicaProcess
         return 0;
     }
 
-    private static RegistryServer Serve(MembershipReplica replica, ClusterSecret secret, ReplicaPlan plan, ILoggerFactory loggers)
+    private static RegistryServer Serve(RegistryHandlers handlers, ReplicaPlan plan, ILoggerFactory loggers)
     {
-        var registry = new RegistryOptions();
-        registry.AdminTokens.Add(ReplicaPlan.AdminToken);
         var id = ReplicaPlan.IdOf(plan.Index);
         var wire = new WireOptions
         {
@@ -69,7 +71,7 @@ internal static class ReplicaProcess
 
         // Most benchmarks have few nodes, and each represents many.
         if (!plan.Setup.LimitsCallers) wire = wire with { NodeMutationsPerSecond = 1_000_000, NodeMutationsBurst = 10_000_000 };
-        return new(new(replica, registry, secret), wire, loggers);
+        return new(handlers, wire, loggers);
     }
 
     private static ReplicaReport Describe(MembershipReplica replica)

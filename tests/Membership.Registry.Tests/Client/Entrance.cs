@@ -21,7 +21,7 @@ internal sealed class Entrance(ServedReplica served, MembershipClient admin, Way
     public static async Task<Entrance> OpenAsync(ReplicaHost host, Way way)
     {
         var served = await ServedReplica.StartAsync(host);
-        return new(served, way == Way.Remote ? served.Admin : host.Client().Handlers.CreateClient(), way);
+        return new(served, way == Way.Remote ? served.Admin : host.Client(new() { Registration = RegistrationMode.Proof }, RegistryClient.AdminToken).Handlers.CreateClient(), way);
     }
 
     /// <summary>Returns a name that no other test uses.</summary>
