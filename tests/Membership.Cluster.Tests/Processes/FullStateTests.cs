@@ -63,7 +63,7 @@ public sealed class FullStateTests(ITestOutputHelper output) : IDisposable
     // Returns the first refusal for lack of room. Transactions go one by one, and small requests in batches.
     private static async Task<Code> FillAsync(ClusterClient client, IEnumerable<Proposal> proposals)
     {
-        foreach (var batch in proposals.Chunk(proposals.FirstOrDefault()?.Mutation is RunTransaction ? 1 : 500))
+        foreach (var batch in proposals.Chunk(proposals.FirstOrDefault()?.Mutation is RunTransaction ? 1 : 200))
         {
             var result = await client["a"].ForwardAsync([.. batch.Select(proposal => (ReadOnlyMemory<byte>)proposal.Encode())], TimeSpan.FromMinutes(1));
             Assert.Equal(ForwardVerdict.Decided, result.Verdict);

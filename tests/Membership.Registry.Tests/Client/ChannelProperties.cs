@@ -18,8 +18,8 @@ public sealed class ChannelProperties
             .OrderBy(method => method.ToString(), StringComparer.Ordinal),
     ];
 
-    // These depend on the replica's clock, or on the client's random session.
-    private static readonly string[] Unsteady = ["RequestId", "Time", "Hash", "PreviousHash", "Token", "expires_at"];
+    // These depend on the replica's clock, or on chance: sessions and the ids of join keys are random.
+    private static readonly string[] Unsteady = ["RequestId", "Time", "Hash", "PreviousHash", "Token", "expires_at", "KeyId", "key_id", "Key"];
 
     /// <summary>Each number picks a method of <see cref="IMembership"/> and its arguments, of which about every eighth is invalid.</summary>
     [Fact]
@@ -39,6 +39,7 @@ public sealed class ChannelProperties
     {
         await using var host = await ReplicaHost.StartAsync();
         await using var at = await Entrance.OpenAsync(host, way);
+        await Wait.UntilAsync(() => host.Replica.Status is var status && status.StateVersion == status.NewestStateVersion, "the state version");
         var admin = at.Admin.As(ClientIdentity.AdminToken(RegistryClient.AdminToken));
         for (var i = 0; i < 5; i++) (await admin.RegisterNodeAsync(ArgumentPicker.KeyOf(i))).Require();
         foreach (var rule in new[] { JoinRule.Open, JoinRule.Invite, JoinRule.Approval })
@@ -50,7 +51,8 @@ public sealed class ChannelProperties
             var pick = new ArgumentPicker(seed, keys, cursors);
             var (method, client) = (pick.Any(Methods), pick.Any([.. Enumerable.Repeat(admin, 20), admin.As(ClientIdentity.Anonymous), admin.As(ClientIdentity.AdminToken(new('x', 257)))]));
             if (pick.Any(true, false, false, false) && pick.Text("ticket") is { } reason) client = client.WithAuditReason(reason);
-            results.Add($"{method.Name} with seed {seed}: {await DescribeAsync(() => CallAsync(client, method, pick, seed))}");
+            if (pick.Any([true, .. new bool[9]])) client = client.WithIdempotencyKey($"{seed}");
+            results.Add($"{method.Name} with seed {seed}: {await DescribeAsync(() => CallAsync(client, method, pick))}");
         }
 
         await foreach (var item in admin.WatchAsync(0, new() { Max = 7 }))
@@ -61,14 +63,10 @@ public sealed class ChannelProperties
 
         return results;
 
-        async Task<object> CallAsync(IMembership client, MethodInfo method, ArgumentPicker pick, int seed)
+        async Task<object> CallAsync(IMembership client, MethodInfo method, ArgumentPicker pick)
         {
-            // Only an idempotency key makes the ids of new join keys equal at both replicas.
             var arguments = pick.For(method);
-            var needsKey = method.Name == nameof(IMembership.CreateJoinKeyAsync) || (arguments[0] as Transaction)?.ToCall(
-                Protocol.Commands.TransactionCommands.DryRun, "any", (_, _) => 0).CreatesKey is true;
-            if (needsKey && method.Name == nameof(IMembership.DryRunAsync)) return "random";
-            dynamic running = method.Invoke(needsKey ? client.WithIdempotencyKey($"{seed}") : client, BindingFlags.DoNotWrapExceptions, null, arguments, null)!;
+            dynamic running = method.Invoke(client, BindingFlags.DoNotWrapExceptions, null, arguments, null)!;
             object result = running is Task ? await running : await AsyncEnumerable.ToListAsync(running);
             var answer = result?.GetType().GetProperty("Answer")?.GetValue(result);
             if (answer is CreatedJoinKey key) keys.Add(key);
@@ -97,9 +95,11 @@ public sealed class ChannelProperties
     {
         null => "null",
         DateTimeOffset time => time.Ticks % TimeSpan.TicksPerSecond == 0 && time.Offset == TimeSpan.Zero ? "whole seconds" : "a fraction",
+        uint number and > 1_000 and < int.MaxValue => $"a key id of {number.GetType().Name}",
         ReadOnlyMemory<byte> bytes => Convert.ToHexString(bytes.Span),
         string or Enum or TimeSpan or PageCursor or NodeId or NetworkId or PublicKey or IConvertible => $"{value.GetType().Name} {value}",
         KeyValuePair<string, object> pair => $"{pair.Key}={Describe(pair.Key, pair.Value)}",
+        IEnumerable<JoinKeyInfo> byRandomId => string.Join(", ", byRandomId.Select(Describe).Order(StringComparer.Ordinal)),
         IEnumerable items => $"{value.GetType().Name}[{string.Join(", ", items.Cast<object>().Select(Describe))}]",
         _ => $"{value.GetType().Name}({string.Join(", ", PropertiesOf(value).Select(part => $"{part.Name}={Describe(part.Name, part.GetValue(value))}"))})",
     };
