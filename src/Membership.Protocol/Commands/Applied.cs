@@ -10,7 +10,7 @@ internal sealed record Applied<T>(T Mutation, Effects Effects)
     public Results Results => Effects.Results;
 }
 
-/// <summary>What a mutation has brought about.</summary>
+/// <summary>The effects of a mutation.</summary>
 /// <param name="Results">The results in its outcome.</param>
 /// <param name="Network">The network whose documents the answer shows; null when it shows none, or when the caller has no right to see them.</param>
 internal readonly record struct Effects(Results Results, NetworkVersion? Network)

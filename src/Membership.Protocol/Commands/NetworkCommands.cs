@@ -20,7 +20,7 @@ internal static class NetworkCommands
     /// <summary>The keys of an item of <c>set_rbac_preassignments</c>.</summary>
     internal static readonly KnownKeys PreAssignmentKeys = new([Field.ExternalId.Name, Field.Role.Name], "a pre-assigned role");
 
-    // An unknown rule or role is no fault of the request. It becomes the value 0, which the mutation rejects.
+    // An unknown rule or role becomes the value 0, which the mutation rejects.
     private static readonly Field<string> RuleText = Field.JoinRule.As(new TextType { Words = [.. Enum.GetValues<JoinRule>().Select(rule => rule.ToText())] });
     private static readonly Field<string> RoleText = Field.Role.As(FieldTypes.Text);
 

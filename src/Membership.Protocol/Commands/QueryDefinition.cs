@@ -50,7 +50,7 @@ internal abstract class QueryDefinition(string name, string summary, CommandOrde
 /// <summary>The row of one query.</summary>
 /// <typeparam name="TIn">The arguments of a client.</typeparam>
 /// <typeparam name="T">The query.</typeparam>
-/// <typeparam name="TFound">What the replica finds.</typeparam>
+/// <typeparam name="TFound">The data that the replica finds.</typeparam>
 /// <typeparam name="TOut">The result for a client.</typeparam>
 /// <param name="name">The name of the command on the wire.</param>
 /// <param name="summary">One sentence for the OpenAPI document.</param>
@@ -91,7 +91,7 @@ internal sealed class Question<TIn, T, TFound, TOut>(
     private Query Take(Fields<TIn> f) => TakeOptions(request(f), f.Message);
 }
 
-/// <summary>What a query can read.</summary>
+/// <summary>The sources of a query.</summary>
 /// <param name="State">The state, as the caller may see it.</param>
 /// <param name="Issuer">Signs certificates of membership; null outside a registry.</param>
 internal readonly record struct Lookup(Viewer State, CertificateIssuer? Issuer)
@@ -99,7 +99,7 @@ internal readonly record struct Lookup(Viewer State, CertificateIssuer? Issuer)
     public CertificateIssuer Certificates => Issuer ?? throw new InvalidOperationException("Only a registry has the keys of certificates.");
 }
 
-/// <summary>What a query has found, from which its answer is made; or else an error.</summary>
+/// <summary>The data from which the answer to a query is made, or else an error.</summary>
 internal sealed class Found<T>(T value)
     where T : class
 {

@@ -61,7 +61,7 @@ internal static class RequestParts
     /// <inheritdoc cref="After{T, TCursor}"/>
     public static string? AfterText<T>(this Fields<T> f) => SentCursor(f.Message) is { IsAbsent: false } json ? f.Message.Read(Field.After, json) : f.Maybe(Field.After);
 
-    /// <summary>Takes the rules of a network. Invalid rules are no fault of the request, but a verdict in its mutation.</summary>
+    /// <summary>Takes the rules of a network. Invalid rules become a verdict in the mutation.</summary>
     public static (RuleSet? Rules, Code Verdict) Rules<T>(this Fields<T> f, Func<T, RuleSet?> get)
     {
         var sent = f.Of(get).Maybe(Field.Rules, rules => rules is null ? null : JsonValue.Written(rules, RulesJson.Write));
@@ -78,7 +78,7 @@ internal static class RequestParts
         return ExprPolicyJson.IsValid(document, needsRules) ? (document.ToArray(), Code.Ok) : (default, Code.ExprPolicyInvalid);
     }
 
-    /// <summary>Returns a document as a client sends it. One that would make the request invalid goes within a text, so that it is rejected with the right code.</summary>
+    /// <summary>Returns a document as a client sends it. Invalid JSON goes within a text, so that the registry rejects it with the right code.</summary>
     public static JsonValue? ToDocument(string? text) =>
         text is null ? null : Encoding.UTF8.GetBytes(text) is var json && ValueJson.IsValid(json.AsSpan().Trim(" \t\r\n"u8)) ? JsonValue.Of(json) : JsonValue.OfText(text);
 

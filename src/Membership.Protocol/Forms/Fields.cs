@@ -5,7 +5,7 @@ namespace Membership.Protocol.Forms;
 /// <summary>Declares a request or an answer. It takes each field from the sender's value, and creates the receiver's value from the fields.</summary>
 /// <remarks>
 /// The same function writes JSON, reads JSON, passes a value within the process, and describes the schema: see <see cref="Message"/>. While it writes or
-/// describes, each field has a blank value, and the result is discarded. So a form must take all its fields, whatever their values are.
+/// describes, each field has a blank value, and the result is discarded. So no value may decide which fields a form takes.
 /// </remarks>
 internal delegate TTo Form<TFrom, out TTo>(Fields<TFrom> f);
 

@@ -46,7 +46,7 @@ internal sealed class MessageSchema
     public JsonObject ToJson() => Schemas.Object(_fields.Select(field => (field.Key, field.Value.Schema.DeepClone().AsObject(), field.Value.IsRequired)));
 }
 
-/// <summary>What the schemas of all commands share.</summary>
+/// <summary>The parts that the schemas of all commands share.</summary>
 internal sealed class SchemaCatalog
 {
     /// <summary>The schemas that have a name.</summary>

@@ -116,8 +116,8 @@ public sealed class MembershipReplicaOptions
     /// </summary>
     public int WatchEventsMax { get; set; } = 65_536;
 
-    /// <summary>The approximate memory for the events that are held for watchers, in bytes: 64 KiB or more.</summary>
-    public long WatchBytesMax { get; set; } = 32L << 20;
+    /// <summary>The approximate memory for the events that are held for watchers, in bytes: 64 KiB or more. A small heap lowers the default to its twelfth.</summary>
+    public long WatchBytesMax { get; set; } = long.Min(32L << 20, ProcessResources.Own.BufferBytes);
 
     /// <summary>The greatest difference between this replica's clock and those of a majority while it leads, in ms.</summary>
     /// <remarks>Source: command specification, 2.3. Only tests have a reason to change it.</remarks>
@@ -185,7 +185,7 @@ public sealed class MembershipReplicaOptions
     internal PeerOptions Peers { get; set; } = new();
 
     /// <summary>The usual size of a file of the log, in bytes. Tests use small files, because a new file is filled with zeros.</summary>
-    internal int SegmentBytes { get; set; } = LogSegment.UsualBytes;
+    internal int SegmentBytes { get; set; } = (int)long.Min(LogSegment.UsualBytes, ProcessResources.Own.LogFileBytes);
 
     /// <summary>Simulates faults of the log's disk in tests.</summary>
     internal DiskFaults? DiskFaults { get; set; }

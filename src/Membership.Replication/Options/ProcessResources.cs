@@ -14,6 +14,9 @@ internal sealed record ProcessResources(long HeapBytes, long OpenFiles)
     /// <summary>A twelfth of the heap, for one kind of buffer. Requests are copied several times on their way, and the state needs room, too.</summary>
     public long BufferBytes => Math.Max(HeapBytes / 12, 12L << 20);
 
+    /// <summary>A 48th of the heap in whole MiB, but at least 4 MiB. A burst of large changes keeps several files of the log in memory.</summary>
+    public long LogFileBytes => Math.Max(HeapBytes / 48 >> 20 << 20, 4L << 20);
+
     /// <summary>A fifth of the heap, in whole MiB. A backup or a snapshot install needs a second state, and each state has its reserve and its trails.</summary>
     public long StateBytes => Math.Clamp(HeapBytes / 5 >> 20 << 20, 1L << 20, StateLimit.Highest);
 

@@ -22,6 +22,7 @@ internal static class OpenApiDocument
 
     // The document is large and needs no credential, so all requests share its bytes.
     private static readonly Lazy<byte[]> Shared = new(() => Encoding.UTF8.GetBytes(Build().ToJsonString()));
+    private static readonly Lazy<byte[]> SharedUnsigned = new(() => Encoding.UTF8.GetBytes(Build(offersSigned: false).ToJsonString()));
 
     /// <summary>Sends the document. It waits for the client after each piece.</summary>
     /// <param name="response">The answer.</param>
@@ -29,14 +30,15 @@ internal static class OpenApiDocument
     public static async Task SendAsync(HttpResponse response, string server)
     {
         var servers = Encoding.UTF8.GetBytes($"{{\"servers\":{new JsonArray(new JsonObject { ["url"] = server }).ToJsonString()},");
-        var rest = Shared.Value.AsMemory(1);
+        var rest = (response.HttpContext.Request.Query["signed"] == "false" ? SharedUnsigned : Shared).Value.AsMemory(1);
         (response.ContentType, response.ContentLength) = ($"{Json}; charset=utf-8", servers.Length + rest.Length);
         await response.Body.WriteAsync(servers);
         for (var at = 0; at < rest.Length; at += PieceBytes) await response.Body.WriteAsync(rest.Slice(at, int.Min(PieceBytes, rest.Length - at)));
     }
 
     /// <summary>Returns the document without its server.</summary>
-    public static JsonObject Build()
+    /// <param name="offersSigned">False to give each body only the fields of its command. Some generators make a class without fields from two alternatives.</param>
+    public static JsonObject Build(bool offersSigned = true)
     {
         var components = new Components();
         return new()
@@ -53,7 +55,7 @@ internal static class OpenApiDocument
             },
             ["security"] = new JsonArray(new JsonObject(), new JsonObject { ["token"] = new JsonArray() }),
             ["paths"] = new JsonObject(AllCommands.Rows.Select(command =>
-                KeyValuePair.Create<string, JsonNode?>($"/{command.Name}", new JsonObject { ["post"] = Operation(command, components) }))),
+                KeyValuePair.Create<string, JsonNode?>($"/{command.Name}", new JsonObject { ["post"] = Operation(command, components, offersSigned) }))),
             ["components"] = new JsonObject
             {
                 ["securitySchemes"] = new JsonObject { ["token"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer" } },
@@ -63,13 +65,13 @@ internal static class OpenApiDocument
         };
     }
 
-    private static JsonObject Operation(CommandDefinition command, Components components)
+    private static JsonObject Operation(CommandDefinition command, Components components, bool offersSigned)
     {
         var (request, answer, isWatch) = (Components.RequestOf(command), Components.AnswerOf(command), command.Name == CommandEndpoint.Watch);
         var success = Content(answer, components.ExampleOf(answer, isWatch ? ["events", "next_revision"] : []));
         if (isWatch) success["text/event-stream"] = new JsonObject { ["schema"] = Text() };
         var example = components.ExampleOf(request, command.Example?.Name);
-        var body = new JsonObject
+        var body = !offersSigned ? Content(request, example)[Json]!.DeepClone() : new JsonObject
         {
             ["schema"] = new JsonObject { ["anyOf"] = new JsonArray(Named(request), Named("Signed")) },
             ["examples"] = new JsonObject

@@ -120,6 +120,16 @@ public sealed class OpenApiTests(SharedReplica shared)
         Assert.NotNull(schemas[Components.AnswerOf(query)]!["properties"]!["age_ms"]);
     }
 
+    [Fact]
+    public async Task The_document_without_signatures_has_one_schema_for_each_body()
+    {
+        await using var application = await ServedApplication.StartAsync(shared.Host, web => web.MapMembershipApi());
+        var document = JsonNode.Parse(await application.Http.GetStringAsync("/v1/openapi.json?signed=false"))!;
+        Assert.All(AllCommands.Rows, command => Assert.Equal(
+            $"#/components/schemas/{Components.RequestOf(command)}",
+            (string?)document["paths"]![$"/{command.Name}"]!["post"]!["requestBody"]!["content"]!["application/json"]!["schema"]!["$ref"]));
+    }
+
     [Theory]
     [InlineData("Step", "join_network", "JoinNetworkStep")]
     [InlineData("StepAnswer", "create_network_ok", "CreateNetworkStepAnswer")]
