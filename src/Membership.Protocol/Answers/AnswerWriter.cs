@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Membership.Events;
@@ -20,6 +21,7 @@ namespace Membership.Protocol.Answers;
 /// Source: command specification, sections 3 and 6 (success) and 7 (format). An answer that is too large for a frame becomes the error
 /// <see cref="Code.AnswerTooLarge"/>. Not thread-safe. A writer can be reused. Dispose it after use, because it rents its memory.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class AnswerWriter : IDisposable
 {
     /// <summary>The reason in the error of a replica that does not have a vote yet.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Protocol.Requests;
 
 namespace Membership.Protocol.Answers;
@@ -7,6 +8,7 @@ namespace Membership.Protocol.Answers;
 /// </summary>
 /// <param name="Code">The code.</param>
 /// <remarks>Source: command specification, sections 7 and 8.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ErrorAnswer(Code Code)
 {
     /// <summary>For <see cref="Code.InvalidArgument"/>: the name of the invalid field.</summary>

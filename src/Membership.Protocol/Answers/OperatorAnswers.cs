@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Membership.Events;
 
 namespace Membership.Protocol.Answers;
 
 /// <summary>The answer to <c>status</c>: the public status of a replica.</summary>
 /// <remarks>Source: command specification, section 6.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StatusAnswer
 {
     /// <summary>The cluster's id.</summary>
@@ -50,6 +52,7 @@ public sealed record StatusAnswer
 }
 
 /// <summary>A replica in the answer to <c>cluster_status</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReplicaAnswer
 {
     /// <summary>The replica's id.</summary>
@@ -169,6 +172,7 @@ public sealed record ReplicaProgress
 /// <param name="Offset">The position of <paramref name="Data"/> in the file.</param>
 /// <param name="Data">The requested bytes. At the end of the file there can be fewer bytes than requested, and beyond the end there are none.</param>
 /// <param name="HasMore">True when the file continues after these bytes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SnapshotPieceAnswer(long Index, long Size, string Sha256, long Offset, ReadOnlyMemory<byte> Data, bool HasMore);
 
 /// <summary>The answer to <c>watch</c>: a page of events.</summary>
@@ -178,6 +182,7 @@ public sealed record SnapshotPieceAnswer(long Index, long Size, string Sha256, l
 /// The oldest revision whose events are still available, when some of the requested events were discarded. The watcher must then read the watched records
 /// again, and continue from this revision. Null when all requested events are available.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WatchAnswer(ImmutableArray<AppliedEvent> Events, ulong NextRevision, ulong? OldestRevision = null)
 {
     /// <summary>True when the replica sends another page without waiting for another request.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json;
@@ -16,6 +17,7 @@ namespace Membership.Protocol.Requests;
 /// this order. At the end it rejects a mutation that names the backbone. Thread-safe. Invalid bytes never cause an exception. Time and memory are linear in the
 /// number of bytes.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RequestParser
 {
     // A log entry cannot contain a later time.

@@ -1,10 +1,12 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Membership.Protocol.Frames;
 
 /// <summary>Reads and writes frames. A frame consists of a length (4 bytes, big-endian) and one JSON object of that length.</summary>
 /// <remarks>Source: command specification, section 7. Thread-safe.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Frame
 {
     /// <summary>The size of the header in bytes. The header contains the length of the content.</summary>

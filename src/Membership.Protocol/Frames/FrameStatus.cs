@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Membership.Protocol.Frames;
 
 /// <summary>The result of <see cref="Frame.Read"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum FrameStatus
 {
     /// <summary>The frame is not complete yet. Read more bytes.</summary>

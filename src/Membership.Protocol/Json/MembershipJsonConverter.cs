@@ -14,19 +14,14 @@ public sealed class MembershipJsonConverter : JsonConverterFactory
 {
     private static readonly FrozenDictionary<Type, JsonConverter> Converters = new JsonConverter[]
     {
-        ValueConverters.Node,
-        ValueConverters.Network,
         ValueConverters.Code,
         ValueConverters.Role,
-        new TextConverter<PublicKey>(key => key.ToString(), PublicKey.TryParse),
-        new TextConverter<NodeAddress>(address => address.ToString(), NodeAddress.TryParse),
-        new TextConverter<RequestId>(id => id.ToString(), RequestId.TryParse),
         new TextConverter<JoinRule>(rule => rule.ToText(), JoinRuleText.TryParse),
         new OutcomeConverter(),
         new ResultsConverter(),
         new RuleSetConverter(),
         new ValueContentConverter(),
-    }.ToFrozenDictionary(converter => converter.Type!);
+    }.Concat(ValueJsonConverter.All).ToFrozenDictionary(converter => converter.Type!);
 
     /// <inheritdoc/>
     public override bool CanConvert(Type typeToConvert) => Converters.ContainsKey(typeToConvert);

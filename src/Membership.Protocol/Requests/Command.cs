@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Membership.Protocol.Signing;
 
 namespace Membership.Protocol.Requests;
 
 /// <summary>The command of a request: a <see cref="MutationCommand"/>, or a record derived from <see cref="Query"/>.</summary>
 /// <remarks>Immutable. <c>ToString</c> never shows a token.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Command
 {
     /// <summary>The credential that the command requires.</summary>
@@ -17,6 +19,7 @@ public abstract record Command
 }
 
 /// <summary>The credential that a command requires.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Credential
 {
     /// <summary>No credential. The answer to a request without a credential shows only public information.</summary>
@@ -32,6 +35,7 @@ public enum Credential
 /// <summary>The text that a legacy signature covers. Stock clients of the Pilot Protocol sign such a fixed text instead of the whole request.</summary>
 /// <param name="Signer">The node whose key verifies the signature. The node is 0 for a registration, because the request itself contains the key.</param>
 /// <param name="Text">The text.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LegacyChallenge(NodeId Signer, string Text)
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Tokens;
 
@@ -5,6 +6,7 @@ namespace Membership.Protocol.Requests;
 
 /// <summary>A command that changes the state.</summary>
 /// <remarks>The property <see cref="Mutation"/> never contains a token, and <c>ToString</c> never shows one.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MutationCommand : Command
 {
     private readonly MutationDefinition _definition;

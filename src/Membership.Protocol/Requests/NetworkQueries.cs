@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Protocol.Signing;
 using Membership.Queries;
 
@@ -7,6 +8,7 @@ namespace Membership.Protocol.Requests;
 /// <param name="Limit">The largest number of items, 1 to 1000; null for all.</param>
 /// <param name="After">The last network on the previous page; null for the first page.</param>
 /// <param name="Requester">The requester in the text of a legacy signature. It has no other effect.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ListNetworks(int? Limit, NetworkId? After, NodeId? Requester) : Query
 {
     /// <summary>The name of the only network to return; null for all networks.</summary>
@@ -19,6 +21,7 @@ public sealed record ListNetworks(int? Limit, NetworkId? After, NodeId? Requeste
 
 /// <summary>The query <c>get_network</c>.</summary>
 /// <param name="Id">The network.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GetNetwork(NetworkId Id) : Query
 {
     /// <inheritdoc/>
@@ -30,6 +33,7 @@ public sealed record GetNetwork(NetworkId Id) : Query
 /// <param name="Limit">The largest number of items, 1 to 1000; null for all.</param>
 /// <param name="After">The position at the end of the previous page; null for the first page.</param>
 /// <param name="Requester">The requester in the text of a legacy signature. It has no other effect.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ListNodes(NetworkId Id, int? Limit, MemberCursor? After, NodeId? Requester) : Query
 {
     /// <summary>Selects nodes of the backbone, and adds their keys and external ids to the answer. Null to return all nodes without these fields.</summary>
@@ -48,6 +52,7 @@ public sealed record ListNodes(NetworkId Id, int? Limit, MemberCursor? After, No
 
 /// <summary>The query <c>get_network_policy</c>.</summary>
 /// <param name="Id">The network.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GetNetworkPolicy(NetworkId Id) : Query
 {
     /// <inheritdoc/>
@@ -56,6 +61,7 @@ public sealed record GetNetworkPolicy(NetworkId Id) : Query
 
 /// <summary>The query <c>get_expr_policy</c>.</summary>
 /// <param name="Id">The network.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GetExprPolicy(NetworkId Id) : Query
 {
     /// <inheritdoc/>
@@ -66,6 +72,7 @@ public sealed record GetExprPolicy(NetworkId Id) : Query
 /// <param name="Id">The network.</param>
 /// <param name="Limit">The largest number of items, 1 to 1000; null for all.</param>
 /// <param name="After">The last external id on the previous page; null for the first page.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GetRbacPreassignments(NetworkId Id, int? Limit, string? After) : Query
 {
     /// <inheritdoc/>
@@ -78,6 +85,7 @@ public sealed record GetRbacPreassignments(NetworkId Id, int? Limit, string? Aft
 /// <summary>The query <c>get_member_role</c>.</summary>
 /// <param name="Id">The network.</param>
 /// <param name="Target">The member.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GetMemberRole(NetworkId Id, NodeId Target) : Query
 {
     /// <inheritdoc/>
@@ -89,6 +97,7 @@ public sealed record GetMemberRole(NetworkId Id, NodeId Target) : Query
 /// <param name="Target">The member; null for all members.</param>
 /// <param name="Limit">The largest number of items, 1 to 1000; null for all.</param>
 /// <param name="After">The position at the end of the previous page; null for the first page.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GetMemberTags(NetworkId Id, NodeId? Target, int? Limit, MemberCursor? After) : Query
 {
     /// <inheritdoc/>
@@ -97,12 +106,14 @@ public sealed record GetMemberTags(NetworkId Id, NodeId? Target, int? Limit, Mem
 
 /// <summary>The query <c>get_node</c>.</summary>
 /// <param name="Node">The node.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GetNode(NodeId Node) : Query;
 
 /// <summary>The query <c>poll_invites</c>.</summary>
 /// <param name="Node">The node whose invites are returned.</param>
 /// <param name="Limit">The largest number of items, 1 to 1000; null for all.</param>
 /// <param name="After">The position at the end of the previous page; null for the first page.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PollInvites(NodeId Node, int? Limit, InboxCursor? After) : Query
 {
     /// <inheritdoc/>
@@ -116,6 +127,7 @@ public sealed record PollInvites(NodeId Node, int? Limit, InboxCursor? After) : 
 /// <param name="Id">The network.</param>
 /// <param name="Limit">The largest number of items, 1 to 1000; null for all.</param>
 /// <param name="After">The last invited node on the previous page; null for the first page.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ListInvites(NetworkId Id, int? Limit, NodeId? After) : Query
 {
     /// <inheritdoc/>

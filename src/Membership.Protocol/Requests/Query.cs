@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Membership.Protocol.Requests;
 
 /// <summary>A command that only reads.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Query : Command
 {
     /// <inheritdoc/>

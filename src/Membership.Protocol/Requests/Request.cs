@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Signing;
@@ -8,6 +9,7 @@ namespace Membership.Protocol.Requests;
 /// <remarks>
 /// Immutable. The request refers to the received bytes, which must not change while the request is used. <c>ToString</c> shows no credential.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Request
 {
     internal Request(CommandDefinition definition, Command command, RequestContent content)
@@ -100,6 +102,7 @@ public sealed class Request
 /// <param name="Cluster">The cluster that the request is for. Another cluster answers <see cref="Code.WrongCluster"/>.</param>
 /// <param name="IssuedAt">The time of the signature in Unix seconds, up to the end of the year 9999.</param>
 /// <param name="Envelope">The envelope as it was received.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SignedClaims(NodeId Signer, string Cluster, long IssuedAt, SignedEnvelope Envelope);
 
 /// <summary>The reason why a request is refused before its credentials are checked.</summary>
@@ -108,6 +111,7 @@ public sealed record SignedClaims(NodeId Signer, string Cluster, long IssuedAt, 
 /// <see cref="Code.Backbone"/>.
 /// </param>
 /// <param name="Field">The name of the invalid field; null unless the code is <see cref="Code.InvalidArgument"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RequestFault(Code Code, string? Field = null)
 {
     /// <summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 
 namespace Membership.Protocol.Signing;
 
 /// <summary>Compares secrets in a time that does not depend on the position of the first difference.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConstantTime
 {
     /// <summary>

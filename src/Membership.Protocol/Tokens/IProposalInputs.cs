@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Protocol.Tokens;
 
 namespace Membership.Protocol.Requests;
@@ -9,6 +10,7 @@ namespace Membership.Protocol.Requests;
 /// <remarks>
 /// The values are read after the caller is authenticated. They are read again for each retry, because a join token may have been replaced in the meantime.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IProposalInputs
 {
     /// <summary>The cluster's id. The signature that proves a new key covers this id.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Protocol.Requests;
 
 namespace Membership.Protocol.Tokens;
@@ -7,6 +8,7 @@ namespace Membership.Protocol.Tokens;
 /// <param name="secret">The cluster's secret. The caller disposes it.</param>
 /// <param name="joinToken">Returns the verifier of a network's join token from the state; null when the network has no join token.</param>
 /// <remarks>Thread-safe if <paramref name="joinToken"/> is thread-safe.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProposalInputs(string clusterId, ClusterSecret secret, Func<NetworkId, VersionedVerifier?> joinToken)
     : IProposalInputs
 {

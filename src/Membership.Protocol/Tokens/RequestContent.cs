@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using Membership.Protocol.Json;
@@ -10,6 +11,7 @@ namespace Membership.Protocol.Requests;
 /// version 9, this last form only recognizes keys that an earlier version has stored.
 /// </summary>
 /// <remarks>Source: command specification, section 5. The object refers to the received bytes, which must not change while the object is used.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RequestContent
 {
     private RequestContent(IReadOnlyList<ReadOnlyMemory<byte>> parts) => Parts = parts;

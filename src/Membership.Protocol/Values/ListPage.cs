@@ -5,6 +5,12 @@ namespace Membership.Client;
 /// <summary>The part of a list that a query requests, and the required consistency.</summary>
 public sealed record ListOptions : QueryOptions
 {
+    /// <inheritdoc cref="QueryOptions.Stale"/>
+    public static new ListOptions Stale { get; } = new() { Consistency = QueryOptions.Stale.Consistency };
+
+    /// <inheritdoc cref="QueryOptions.NotOlderThan"/>
+    public static new ListOptions NotOlderThan(TimeSpan age) => Stale with { MaxLagMs = QueryOptions.NotOlderThan(age).MaxLagMs };
+
     /// <summary>The maximum number of items on a page.</summary>
     public const int LimitMax = 1000;
 

@@ -5,6 +5,18 @@ namespace Membership.Client;
 /// <summary>The consistency that a query requires. The default is linearizable.</summary>
 public record QueryOptions
 {
+    /// <summary>Reads the state of the replica as it is. Such a read needs no leader.</summary>
+    public static QueryOptions Stale { get; } = new() { Consistency = Consistency.Stale };
+
+    /// <summary>Reads the state of the replica, if the state has at most this age.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The age is negative, or above 49 days.</exception>
+    public static QueryOptions NotOlderThan(TimeSpan age)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(age, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(age, TimeSpan.FromMilliseconds(uint.MaxValue));
+        return new() { Consistency = Consistency.Stale, MaxLagMs = (uint)age.TotalMilliseconds };
+    }
+
     /// <summary>Default <see cref="Consistency.Linearizable"/>: the answer includes every change that was acknowledged before the query.</summary>
     public Consistency Consistency { get; init; }
 

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using Membership.Events;
 
 namespace Membership.Client;
 
@@ -42,6 +44,11 @@ public sealed record WatchedEvent(
 {
     /// <summary>The network of the event; null for an event about a node only.</summary>
     public NetworkId? Network => Attributes.GetValueOrDefault("network_id") is ulong id ? new NetworkId((ushort)id) : null;
+
+    /// <summary>The event as a record, such as <see cref="NetworkJoined"/>; null for an event that this version of the library does not know.</summary>
+    /// <remarks>The policies of a <see cref="NetworkPolicyChanged"/> contain only the fields that have changed.</remarks>
+    [JsonIgnore]
+    public Event? Event => new EventReader(Attributes).Read(Action);
 }
 
 /// <summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
 using Membership.State;
@@ -17,7 +18,7 @@ internal sealed class QuarantineFile(string file)
         if (!File.Exists(file)) return null;
         try
         {
-            var content = JsonSerializer.Deserialize<Content>(ReadText(file).Span) ?? throw new JsonException("empty");
+            var content = JsonSerializer.Deserialize(ReadText(file).Span, QuarantineJson.Default.Content) ?? throw new JsonException("empty");
             var stage = content.IsSplit ? DivergenceStage.Split : DivergenceStage.Diverged;
             return new(stage, content.Index, Parse(content.Own), Parse(content.Expected)) { Evidence = content.Evidence };
         }
@@ -40,7 +41,8 @@ internal sealed class QuarantineFile(string file)
 
     /// <summary>Returns the content of the file. The evidence folder has a file with the same content.</summary>
     public static byte[] ToBytes(ReplicaDivergence divergence) => JsonSerializer.SerializeToUtf8Bytes(new Content(
-        divergence.Index, divergence.Own.ToString(), divergence.Expected.ToString(), divergence.Stage == DivergenceStage.Split, divergence.Evidence));
+        divergence.Index, divergence.Own.ToString(), divergence.Expected.ToString(), divergence.Stage == DivergenceStage.Split, divergence.Evidence),
+        QuarantineJson.Default.Content);
 
     // The former format has no checksum.
     private static ReadOnlyMemory<byte> ReadText(string file)
@@ -51,5 +53,9 @@ internal sealed class QuarantineFile(string file)
 
     private static StateDigest Parse(string text) => new(UInt128.Parse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture));
 
-    private sealed record Content(long Index, string Own, string Expected, bool IsSplit, string? Evidence);
+    internal sealed record Content(long Index, string Own, string Expected, bool IsSplit, string? Evidence);
 }
+
+/// <summary>Reads and writes the file without reflection, which a trimmed program lacks.</summary>
+[JsonSerializable(typeof(QuarantineFile.Content))]
+internal sealed partial class QuarantineJson : JsonSerializerContext;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Membership.State;
 
 namespace Membership;
@@ -8,6 +9,7 @@ namespace Membership;
 /// The content of a log entry, for code that inspects a log without applying it. An entry contains mutations, a checkpoint, a state version or a change of a reader.
 /// </summary>
 /// <remarks>Immutable, so any thread can use it.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntryContent
 {
     /// <summary>The time of the leader's clock when the leader created the entry, in Unix ms; null unless the entry is one for mutations.</summary>
@@ -51,6 +53,7 @@ public sealed record EntryContent
 /// <param name="Proposal">
 /// The decoded mutation with its sender and request id; null when the mutation is unreadable or has an unknown kind. Such a mutation is rejected.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntryMutation(ReadOnlyMemory<byte> Encoded, Proposal? Proposal)
 {
     internal static EntryMutation Read(ReadOnlyMemory<byte> bytes, Limits limits)
@@ -65,4 +68,5 @@ public sealed record EntryMutation(ReadOnlyMemory<byte> Encoded, Proposal? Propo
 /// <summary>The digest that every replica must have at an applied index.</summary>
 /// <param name="Index">The applied index.</param>
 /// <param name="Digest">The digest of the leader's state at this index.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StateCheckpoint(long Index, StateDigest Digest);

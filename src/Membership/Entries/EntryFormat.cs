@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
 using Membership.Serialization;
 using Membership.State;
 
@@ -12,6 +13,7 @@ namespace Membership;
 /// settings <c>[5, version, founding id, limit of the state, limit of a caller]</c>.
 /// </summary>
 /// <remarks>Thread-safe, because it has no state.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryFormat
 {
     /// <summary>The newest supported format.</summary>

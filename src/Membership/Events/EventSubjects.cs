@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Membership.Events;
 
 /// <summary>The network and the nodes that an event names in its attributes.</summary>
@@ -5,6 +7,7 @@ namespace Membership.Events;
 /// <param name="Node">The affected node (<c>node_id</c> or <c>target_node_id</c>); node 0 when only the network was affected.</param>
 /// <param name="Named">Another node in the event: the creator, the inviter or the former owner. Node 0 when there is none.</param>
 /// <param name="AlsoNamed">The new owner; node 0 when there is none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct EventSubjects(NetworkId? Network, NodeId Node, NodeId Named = default, NodeId AlsoNamed = default)
 {
     /// <summary>Returns the subjects of an event.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Membership;
 
@@ -9,6 +10,7 @@ namespace Membership;
 /// </summary>
 /// <param name="Network">The network, 0 to 65535.</param>
 /// <param name="Node">The node.</param>
+[JsonConverter(typeof(ValueJsonConverter))]
 public readonly record struct NodeAddress(NetworkId Network, NodeId Node) : ISpanParsable<NodeAddress>
 {
     private const int GroupsLength = 14;

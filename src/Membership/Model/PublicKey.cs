@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 
 namespace Membership;
 
@@ -7,6 +8,7 @@ namespace Membership;
 /// The Ed25519 public key of a node: 32 bytes, compared byte by byte. The type does not verify that the bytes are a point of the curve; the replica
 /// does so before it proposes a mutation.
 /// </summary>
+[JsonConverter(typeof(ValueJsonConverter))]
 public readonly record struct PublicKey : IComparable<PublicKey>, ISpanParsable<PublicKey>
 {
     /// <summary>The length in bytes.</summary>

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace Membership;
 
@@ -12,6 +13,7 @@ namespace Membership;
 /// </summary>
 /// <param name="Client">A random number that each client instance draws once.</param>
 /// <param name="Sequence">Incremented for each new request of the client. A retry keeps its sequence.</param>
+[JsonConverter(typeof(ValueJsonConverter))]
 public readonly record struct RequestId(ulong Client, ulong Sequence) : ISpanParsable<RequestId>
 {
     internal const int TextLength = 32;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.State;
 
 namespace Membership.Queries;
@@ -5,10 +6,12 @@ namespace Membership.Queries;
 /// <summary>A current or former key of a node.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Version">The version: 1 at registration, incremented by each rotation.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct VersionedKey(PublicKey Key, uint Version);
 
 /// <summary>Reads the keys of nodes and the verifiers of tokens from a state, for authentication.</summary>
 /// <remarks>Thread-safe. A verifier reveals nothing about its token without the cluster's secret. Treat it as confidential anyway.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct CredentialRecords
 {
     private readonly MembershipState? _state;
@@ -94,6 +97,7 @@ public readonly struct CredentialRecords
 
 /// <summary>Shows which requests were already decided in a state.</summary>
 /// <remarks>The state is immutable, so any thread can use it.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct SessionRecords
 {
     private readonly MembershipState _state;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Serialization;
 
 namespace Membership;
@@ -5,6 +6,7 @@ namespace Membership;
 /// <summary>A fault that makes a request invalid in every state.</summary>
 /// <param name="Code"><see cref="Code.InvalidArgument"/> or <see cref="Code.Backbone"/>.</param>
 /// <param name="Field">The name of the field in the request.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ShapeFault(Code Code, string Field)
 {
     /// <summary>The index of the step of a transaction that has the fault; null when no step has it.</summary>

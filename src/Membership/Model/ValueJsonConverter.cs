@@ -1,0 +1,93 @@
+#pragma warning disable RS0030 // Only the application uses JSON, never the state machine.
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Membership;
+
+/// <summary>
+/// Writes ids as numbers, and keys, addresses and request ids as texts. These types name this converter, so an application does not have to. It also reads
+/// the objects that the serializer wrote for them up to release 0.4.0.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ValueJsonConverter : JsonConverterFactory
+{
+    internal static NumberConverter<NodeId> Node { get; } = new(id => id.Value, NodeId.TryParse);
+
+    internal static NumberConverter<NetworkId> Network { get; } = new(id => id.Value, NetworkId.TryParse);
+
+    internal static JsonConverter[] All { get; } =
+    [
+        Node,
+        Network,
+        new TextConverter<PublicKey>(key => key.ToString(), PublicKey.TryParse),
+        new TextConverter<NodeAddress>(
+            address => address.ToString(), NodeAddress.TryParse, json => new(Network.FromObject(Field(json, "Network")), Node.FromObject(Field(json, "Node")))),
+        new TextConverter<RequestId>(id => id.ToString(), RequestId.TryParse, json => new(Number(json, "Client"), Number(json, "Sequence"))),
+    ];
+
+    /// <inheritdoc/>
+    public override bool CanConvert(Type typeToConvert) => Array.Exists(All, converter => converter.Type == typeToConvert);
+
+    /// <inheritdoc/>
+    public override JsonConverter? CreateConverter(Type typeToConvert, JsonSerializerOptions options) => Array.Find(All, converter => converter.Type == typeToConvert);
+
+    internal static JsonElement Field(JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Object && (json.TryGetProperty(name, out var value) || json.TryGetProperty(JsonNamingPolicy.CamelCase.ConvertName(name), out value))
+            ? value
+            : throw new JsonException();
+
+    private static ulong Number(JsonElement json, string name) =>
+        Field(json, name) is { ValueKind: JsonValueKind.Number } value && value.TryGetUInt64(out var number) ? number : throw new JsonException();
+}
+
+/// <summary>Reads a value from its text.</summary>
+internal delegate bool TryReadText<T>([NotNullWhen(true)] string? text, out T value);
+
+/// <summary>Converts a value that is a string in JSON. The value can also be the name of a JSON property.</summary>
+internal sealed class TextConverter<T>(Func<T, string> toText, TryReadText<T> tryRead, Func<JsonElement, T>? fromObject = null) : JsonConverter<T>
+{
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.TokenType switch
+    {
+        JsonTokenType.String when tryRead(reader.GetString(), out var value) => value,
+        JsonTokenType.StartObject when fromObject is not null => fromObject(JsonElement.ParseValue(ref reader)),
+        _ => throw new JsonException(),
+    };
+
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(toText(value));
+
+    public override T ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        tryRead(reader.GetString(), out var value) ? value : throw new JsonException();
+
+    public override void WriteAsPropertyName(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WritePropertyName(toText(value));
+}
+
+/// <summary>
+/// Converts a value that is a number in JSON. When it is the name of a JSON property, the number is a string. When it is a value, a string is accepted only if
+/// the options allow that.
+/// </summary>
+internal sealed class NumberConverter<T>(Func<T, uint> toNumber, TryReadText<T> tryRead) : JsonConverter<T>
+{
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.TokenType switch
+    {
+        JsonTokenType.Number when reader.TryGetUInt32(out var number) => Parse(ToText(number)),
+        JsonTokenType.String when options.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) => Parse(reader.GetString()),
+        JsonTokenType.StartObject => FromObject(JsonElement.ParseValue(ref reader)),
+        _ => throw new JsonException(),
+    };
+
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteNumberValue(toNumber(value));
+
+    public override T ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => Parse(reader.GetString());
+
+    public override void WriteAsPropertyName(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
+        writer.WritePropertyName(ToText(toNumber(value)));
+
+    public T FromObject(JsonElement json) => Parse(ValueJsonConverter.Field(json, "Value").GetRawText());
+
+    private static string ToText(uint number) => number.ToString(NumberFormatInfo.InvariantInfo);
+
+    private T Parse(string? text) => tryRead(text, out var value) ? value : throw new JsonException();
+}

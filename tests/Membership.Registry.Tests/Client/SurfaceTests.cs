@@ -1,0 +1,102 @@
+using System.ComponentModel;
+using System.Reflection;
+using System.Text.Json;
+using Membership.Client;
+using Membership.Events;
+using Membership.Protocol.Requests;
+using Membership.Testing;
+
+namespace Membership.Registry.Tests.Client;
+
+/// <summary>The short forms and the aids of the public API.</summary>
+public sealed class SurfaceTests
+{
+    [Fact]
+    public void Stale_and_bounded_reads_have_short_forms()
+    {
+        Assert.Equal(new QueryOptions { Consistency = Consistency.Stale }, QueryOptions.Stale);
+        Assert.Equal(new QueryOptions { Consistency = Consistency.Stale, MaxLagMs = 1500 }, QueryOptions.NotOlderThan(TimeSpan.FromSeconds(1.5)));
+        Assert.Equal(new ListOptions { Consistency = Consistency.Stale, MaxLagMs = 1500 }, ListOptions.NotOlderThan(TimeSpan.FromSeconds(1.5)));
+        Assert.Throws<ArgumentOutOfRangeException>(() => QueryOptions.NotOlderThan(TimeSpan.FromSeconds(-1)));
+    }
+
+    [Fact]
+    public async Task A_watch_has_typed_events()
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        var node = (await cluster.AddNodeAsync()).Id;
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = node, Name = "ops" })).Require().Network;
+        var tagged = await cluster.Client.SetMemberTagsAsync(network, node, ["web"]);
+        var item = await cluster.Client.WatchAsync(Assert.IsType<Done<MemberTags>>(tagged).Revision).FirstAsync();
+        var changed = Assert.IsType<MemberTagsChanged>(Assert.IsType<WatchedEvent>(item).Event);
+        Assert.Equal((network, node, "web"), (changed.Network, changed.Target, changed.Tags.Single()));
+    }
+
+    [Fact]
+    public void A_decorator_forwards_every_call_and_stays_in_place()
+    {
+        var inner = DispatchProxy.Create<IMembership, Recorder>();
+        Assert.All(typeof(IMembership).GetMethods(), declared =>
+        {
+            var method = declared.IsGenericMethod ? declared.MakeGenericMethod(typeof(int)) : declared;
+            var arguments = method.GetParameters().Select(parameter => ExampleOf(parameter.ParameterType, parameter.Position + 1)).ToArray();
+            var result = method.Invoke(new Decorator(inner), arguments);
+            Assert.Equal(method, ((Recorder)inner).Method);
+            Assert.Equal(arguments, ((Recorder)inner).Arguments);
+            if (method.ReturnType == typeof(IMembership)) Assert.IsType<Decorator>(result);
+        });
+    }
+
+    [Fact]
+    public void Value_types_need_no_converter_and_read_their_former_objects()
+    {
+        var values = new Values(new(7), new(1), new(new(1), new(7)), new(2, 3), PublicKey.Parse("jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4="));
+        var json = JsonSerializer.Serialize(values);
+        Assert.StartsWith("""{"Node":7,"Network":1,"Address":"1:0001.0000.0007",""", json, StringComparison.Ordinal);
+        Assert.Equal(values, JsonSerializer.Deserialize<Values>(json));
+        Assert.Equal(values with { Key = null }, JsonSerializer.Deserialize<Values>("""
+            {"Node":{"Value":7,"IsNobody":false},"Network":{"value":1},"Address":{"Network":{"Value":1},"Node":{"Value":7}},"Request":{"Client":2,"Sequence":3}}
+            """));
+    }
+
+    [Fact]
+    public void Completion_hides_the_requests_of_the_protocol_and_shows_the_handlers()
+    {
+        var requests = typeof(Consistency).Assembly.GetExportedTypes().Where(type => type.Namespace == typeof(Consistency).Namespace && !type.IsNested);
+        Assert.Equal([typeof(Consistency)], requests.Where(IsShown));
+        Assert.All(typeof(RegistryHandlers).GetMethods(), method => Assert.True(IsShown(method)));
+
+        static bool IsShown(System.Reflection.MemberInfo member) => member.GetCustomAttribute<EditorBrowsableAttribute>(inherit: false) is null;
+    }
+
+    // The compiler checks these assemblies, and .ci/run runs them in a native host.
+    [Theory]
+    [InlineData(typeof(MembershipClient))]
+    [InlineData(typeof(Consistency))]
+    [InlineData(typeof(NodeId))]
+    public void The_assemblies_of_the_client_support_native_programs(Type type) => Assert.Contains(
+        type.Assembly.GetCustomAttributes<AssemblyMetadataAttribute>(), metadata => metadata is { Key: "IsAotCompatible", Value: "True" });
+
+    private static object? ExampleOf(Type type, int number) =>
+        type == typeof(NodeId) ? new NodeId((uint)number) : type == typeof(string) ? $"{number}" : type.IsValueType ? Activator.CreateInstance(type) : null;
+
+    public class Recorder : DispatchProxy
+    {
+        public MethodInfo? Method { get; private set; }
+
+        public object?[]? Arguments { get; private set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            (Method, Arguments) = (targetMethod, args);
+            return targetMethod!.ReturnType == typeof(IMembership) ? this : null;
+        }
+    }
+
+    private sealed class Decorator(IMembership inner) : ForwardingMembership(inner)
+    {
+        protected override IMembership Wrap(IMembership other) => new Decorator(other);
+    }
+
+    private sealed record Values(NodeId Node, NetworkId Network, NodeAddress Address, RequestId Request, PublicKey? Key);
+}
