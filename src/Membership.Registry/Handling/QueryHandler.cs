@@ -16,6 +16,9 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     private static readonly TimeSpan WaitStep = TimeSpan.FromMilliseconds(10);
     private readonly PinnedStates _held = new(replica, time);
 
+    // The timestamp at which the last confirmation for a bounded read began; 0 for none.
+    private long _confirmedAt;
+
     /// <summary>Writes the answer and returns the caller's identity.</summary>
     /// <exception cref="ReplicaUnavailableException">The state did not become as fresh as the request demands.</exception>
     public async ValueTask<Identity> HandleAsync(
@@ -160,7 +163,13 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         using var end = new TimeLimit(WaitMax, time, token);
         try
         {
-            if (!isFresh) await replica.ConfirmForClientAsync(end.Token).ConfigureAwait(false);
+            if (!isFresh)
+            {
+                var began = time.GetTimestamp();
+                await replica.ConfirmForClientAsync(end.Token).ConfigureAwait(false);
+                Volatile.Write(ref _confirmedAt, began);
+            }
+
             while (replica.Revision < minRevision) await time.PauseAsync(WaitStep, end.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException e) when (!token.IsCancellationRequested)
@@ -170,10 +179,11 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     }
 
     // Cluster time shows when the state was last known to be equal to the leader's state. In a cluster without changes, that may be long ago although the
-    // state is current. The method then returns false, and the caller confirms the state. The method also returns false when cluster time is far ahead of the
+    // state is current. The caller then confirms the state, and this confirmation serves later reads. The method also returns false when cluster time is far ahead of the
     // clock, because cluster time then does not show the age of the state. A reader measures the age of its state, and needs no cluster time.
     private bool IsWithinLag(uint? maxLagMs) =>
         maxLagMs is not { } max
+        || (Volatile.Read(ref _confirmedAt) is not 0 and var confirmed && time.GetElapsedTime(confirmed).TotalMilliseconds < max)
         || (replica.StateAge?.TotalMilliseconds
             ?? Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - replica.Read(0, static (state, _) => state.ClusterTime))) <= max;
 

@@ -12,9 +12,6 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
     private static readonly TimeSpan DebtWaitMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TurnWaitMax = TimeSpan.FromSeconds(5);
 
-    // About a hundred times the time in which a step is parsed.
-    private static readonly TimeSpan RefusalDelayOfStep = TimeSpan.FromMicroseconds(250);
-
     /// <summary>Returns whether the mutation may run. Always end the turn of the result.</summary>
     /// <exception cref="ReplicaUnavailableException">This replica has not applied the caller's last transaction in time.</exception>
     public ValueTask<(Code Code, WorkTurn Turn)> EnterAsync(Request request, Actor actor, WorkAccounts? accounts, CancellationToken token)
@@ -30,11 +27,9 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
         return accounts.DebtOf(actor) is var debt && debt == TimeSpan.Zero ? default : EnterInDebtAsync(debt, token);
     }
 
-    /// <summary>Delays the refusal of a long transaction. A caller that sends it again at once would otherwise keep a core busy with parsing.</summary>
+    /// <summary>Delays the refusal of a transaction. A caller that sends it again at once would otherwise keep a core busy with parsing and signatures.</summary>
     public Task DelayRefusalAsync(MutationCommand command, CancellationToken token) =>
-        command.Mutation is RunTransaction all && (all.Steps.Length + all.Conditions.Length) * RefusalDelayOfStep is { TotalMilliseconds: >= 1 } delay
-            ? time.PauseAsync(delay, token)
-            : Task.CompletedTask;
+        command.Mutation is RunTransaction ? time.PauseAsync(DebtWaitMax, token) : Task.CompletedTask;
 
     private async ValueTask<(Code, WorkTurn)> EnterInDebtAsync(TimeSpan debt, CancellationToken token) =>
         (await TryPayAsync(debt, token).ConfigureAwait(false) ? Code.Ok : Code.RateLimited, default);

@@ -100,15 +100,15 @@ public sealed record WireOptions
 
     /// <summary>
     /// The average work that a node or a network's admin token may cause in a second, over all replicas, 1 or more. A unit is one step, one changed record or
-    /// 8 KiB. Rejected transactions and dry runs count, too. Each of the <see cref="NodeMutationsPerSecond"/> above 60 adds four units.
+    /// 1 KiB. Rejected transactions and dry runs count, too. Each of the <see cref="NodeMutationsPerSecond"/> above 60 adds four units.
     /// </summary>
-    public int CallerWorkPerSecond { get; init; } = 250;
+    public int CallerWorkPerSecond { get; init; } = 125;
 
     /// <summary>
     /// The work that a node or a network's admin token may cause at once after a pause, 1 or more. Each mutation of <see cref="NodeMutationsBurst"/> above 600
     /// adds four units.
     /// </summary>
-    public int CallerWorkBurst { get; init; } = 20_000;
+    public int CallerWorkBurst { get; init; } = 40_000;
 
     /// <summary>
     /// The time after which an idle connection is closed. A connection is idle while it receives no complete frame and has no pending answer.

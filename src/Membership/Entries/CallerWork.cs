@@ -6,13 +6,16 @@ namespace Membership;
 /// <param name="Actor">The caller.</param>
 /// <param name="Units">
 /// The number of records that the mutation has added or removed, even if it was undone, and at least the number of its steps and conditions. A step with a new
-/// public key counts as 20. Each 8 KiB of the mutation and of these records add a unit.
+/// public key counts as 20. Each KiB of the mutation and of these records adds a unit. Units above 200 count twice.
 /// </param>
 /// <param name="Time">The leader's time in the entry, in Unix ms.</param>
 /// <remarks>Source: command specification, section 7.</remarks>
 public readonly record struct CallerWork(Actor Actor, int Units, long Time)
 {
-    private const int BytesOfUnit = 8 << 10;
+    private const int BytesOfUnit = 1 << 10;
+
+    // A large mutation delays all later ones, so its further units count twice.
+    private const int SmallUnitsMax = 200;
 
     // The replica that accepts the request checks each new public key.
     private const int UnitsOfNewKey = 20;
@@ -21,8 +24,11 @@ public readonly record struct CallerWork(Actor Actor, int Units, long Time)
     /// <param name="mutation">The mutation; null when it is unreadable.</param>
     /// <param name="bytes">The size of the encoded proposal.</param>
     /// <param name="edits">The edits of the mutation.</param>
-    internal static int UnitsOf(Mutation? mutation, int bytes, in EditCount edits) =>
-        Math.Max(UnitsOf(mutation), Math.Max(edits.Added, edits.Removed)) + (int)((bytes + edits.Bytes) / BytesOfUnit);
+    internal static int UnitsOf(Mutation? mutation, int bytes, in EditCount edits)
+    {
+        var units = Math.Max(UnitsOf(mutation), Math.Max(edits.Added, edits.Removed)) + (int)((bytes + edits.Bytes) / BytesOfUnit);
+        return units + Math.Max(0, units - SmallUnitsMax);
+    }
 
     private static int UnitsOf(Mutation? mutation) => mutation switch
     {

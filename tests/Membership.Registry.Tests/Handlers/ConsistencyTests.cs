@@ -30,6 +30,22 @@ public sealed class ConsistencyTests
     }
 
     [Fact]
+    public async Task A_confirmation_serves_bounded_reads_until_it_is_as_old_as_their_bound()
+    {
+        await using var host = await ReplicaHost.StartAsync();
+        var time = new FakeTimeProvider(host.Time.GetUtcNow().AddHours(1));
+        var client = host.ClientAt(time);
+        Task<Answer> ReadAsync() => client.SendAsync(Fields("list_networks", ("consistency", "stale"), ("max_lag_ms", 1_000)));
+        Ok(await ReadAsync());
+
+        await host.Replica.StopAsync();
+        time.Advance(TimeSpan.FromMilliseconds(999));
+        Ok(await ReadAsync());
+        time.Advance(TimeSpan.FromMilliseconds(1));
+        Refused(Code.Unavailable, await ReadAsync());
+    }
+
+    [Fact]
     public async Task Cluster_time_ahead_of_the_clock_does_not_prove_freshness()
     {
         await using var host = await ReplicaHost.StartAsync();

@@ -95,7 +95,7 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     public void A_raised_limit_of_nodes_raises_the_limit_of_work()
     {
         var options = new WireOptions { EndPoint = new(System.Net.IPAddress.Loopback, 0), NodeMutationsPerSecond = 1_000, NodeMutationsBurst = int.MaxValue };
-        Assert.Equal((4_010, int.MaxValue), options.GetWorkLimits());
+        Assert.Equal((3_885, int.MaxValue), options.GetWorkLimits());
     }
 
     private static async Task<Code?> SendAsync(RegistryHandlers handlers, string request, RequestSource source) =>
