@@ -29,4 +29,7 @@ internal static class StateVersions
 
     /// <summary>Adds the limit of the state's size, the writers of values, and the scopes of declarations.</summary>
     public const uint Room = 9;
+
+    /// <summary>The values of a deleted network's members keep no name in use.</summary>
+    public const uint LeftoverValues = 9;
 }

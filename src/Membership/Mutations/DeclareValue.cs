@@ -39,9 +39,12 @@ public sealed record DeclareValue(ValueDeclaration Declaration) : Mutation
         if (old == Declaration) return Code.Ok;
 
         // To build or drop the index of existing values, one entry would have to read all values.
-        if (old.Unique != Declaration.Unique && values.Names.ContainsKey(new(Declaration.Name))) return Code.ValueNameInUse;
+        var held = old.Unique != Declaration.Unique && values.Names.TryGetValue(new(Declaration.Name), out var use) ? use.Count : 0;
+        var leftovers = held > 0 && c.State.Header.StateVersion >= StateVersions.LeftoverValues ? c.State.LeftoverValues(Declaration.Name) : [];
+        if (held > leftovers.Count) return Code.ValueNameInUse;
         if (old.IsDefault && values.Declarations.Count >= c.Limits.DeclarationsMax) return Code.TooManyValues;
 
+        foreach (var (key, row) in leftovers) c.State.RemoveValue(key, row);
         c.State.PutDeclaration(Declaration);
         c.Emit(new ValueDeclared(Declaration));
         return Code.Ok;

@@ -50,6 +50,22 @@ internal sealed partial class Draft
         values.Names = use.Count == 1 ? values.Names.Remove(new(key.Name), _mark) : values.Names.Set(new(key.Name), use with { Count = use.Count - 1 }, _mark);
     }
 
+    /// <summary>Returns the values with this name that wait for their removal with the members of deleted networks.</summary>
+    public List<(ValueKey Key, ValueRow Row)> LeftoverValues(string name)
+    {
+        List<(ValueKey, ValueRow)> found = [];
+        foreach (var (deleted, _) in Tables.DeletedWithMembers)
+        {
+            var (from, to) = ValueKey.RangeWithin(deleted);
+            foreach (var (key, row) in Tables.Values.Rows.Between(from, to))
+            {
+                if (key.Name == name) found.Add((key, row));
+            }
+        }
+
+        return found;
+    }
+
     /// <summary>Appends a record to the value trail.</summary>
     /// <returns>False when the record leaves a gap.</returns>
     public bool TryAppendValueEvent(ulong number, ulong revision, ReadOnlySpan<byte> encoded)

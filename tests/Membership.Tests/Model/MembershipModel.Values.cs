@@ -23,16 +23,21 @@ internal sealed partial class MembershipModel
         if (!IsValueName(rules.Name)) return Code.ValueNameInvalid;
         if (rules.MaxBytes > Limits.ValueBytesMax) return Code.ValueTooLarge;
         var old = RulesOf(rules.Name);
-        if (old.Unique != rules.Unique && Values.Any(value => value.Name == rules.Name)) return Code.ValueNameInUse;
+        if (old.Unique != rules.Unique && Values.Any(value => value.Name == rules.Name && (Version < 9 || Absence(value.Scope) == Code.Ok))) return Code.ValueNameInUse;
         var isDefault = rules == new ValueDeclaration(rules.Name);
         if (!isDefault && Declarations.Count(other => other.Name != rules.Name) >= Limits.DeclarationsMax) return Code.TooManyValues;
 
         if (old == rules) return Code.Ok;
+        if (old.Unique != rules.Unique) Values.RemoveAll(value => value.Name == rules.Name);
         Declarations.Remove(old);
         if (!isDefault) Declarations.Add(rules);
-        Own(
-            "value.declared", ("name", rules.Name), ("unique", rules.Unique), ("readers", rules.Readers.ToText()), ("writers", rules.Writers.ToText()),
-            ("max_bytes", rules.MaxBytes), ("quiet", rules.Quiet));
+        List<(string, object)> attributes =
+        [
+            ("name", rules.Name), ("unique", rules.Unique), ("readers", rules.Readers.ToText()), ("writers", rules.Writers.ToText()),
+            ("max_bytes", rules.MaxBytes), ("quiet", rules.Quiet),
+        ];
+        if (rules.Scopes != ScopeKinds.Any) attributes.Add(("scopes", rules.Scopes.ToTexts()));
+        Own("value.declared", [.. attributes]);
         return Code.Ok;
     }
 
@@ -40,6 +45,7 @@ internal sealed partial class MembershipModel
     {
         if (WriterGate(m.Scope, m.Name) is not Code.Ok and var refusal) return refusal;
         var (rules, (kind, bytes)) = (RulesOf(m.Name), m.Content);
+        if (rules.Scopes != ScopeKinds.Any && !rules.Scopes.HasFlag(KindOf(m.Scope))) return Code.NotAuthorized;
         if (bytes.Length > (rules.MaxBytes == 0 ? Limits.ValueBytesMax : rules.MaxBytes)) return Code.ValueTooLarge;
         if (rules.Unique && bytes.Length > Limits.UniqueValueBytesMax) return Code.ValueTooLarge;
         if (!Enum.IsDefined(kind) || (kind == ValueKind.Text && !Utf8.IsValid(bytes.Span))) return Code.ValueInvalid;
@@ -101,6 +107,14 @@ internal sealed partial class MembershipModel
     /// <summary>I13: the values of members are compared within their network, and all other values with each other.</summary>
     private static bool Collide(StoredValue one, StoredValue other) =>
         one.Name == other.Name && one.Content.Bytes.Span.SequenceEqual(other.Content.Bytes.Span) && Circle(one.Scope) == Circle(other.Scope);
+
+    private static ScopeKinds KindOf(Scope scope) => scope switch
+    {
+        (null, null) => ScopeKinds.Cluster,
+        (null, _) => ScopeKinds.Node,
+        (_, null) => ScopeKinds.Network,
+        _ => ScopeKinds.Member,
+    };
 
     private static NetworkId? Circle(Scope scope) => scope.Node is null ? null : scope.Network;
 
