@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Membership.State;
-using Move = System.Func<Membership.Testing.FsCheck.CommandGenerator, FsCheck.Gen<Membership.Testing.FsCheck.Command>>;
+using static Membership.Testing.FsCheck.Generators;
 
 namespace Membership.Testing.FsCheck;
 
@@ -9,9 +9,15 @@ namespace Membership.Testing.FsCheck;
 /// The histories of each subject. A history begins with a few nodes, networks and invites. FsCheck generates each further command from the state after
 /// the earlier commands. Most commands fit that state, and the others are rejected. After a failure, FsCheck shrinks the history to a few commands.
 /// </summary>
-/// <remarks>A history can have an older state version, as a cluster of an earlier release has. Transactions and values need the newest one.</remarks>
+/// <remarks>
+/// Every mutation occurs in each subject, and the subjects differ in the mutations that they prefer. A history can have an older state version, as a cluster
+/// of an earlier release has. It then has only the commands of that version.
+/// </remarks>
 public static class Histories
 {
+    // Many of these ends come within one history.
+    private static readonly uint[] ShortLifetimes = [0, 0, 1, 4, 20, 20, 40, 120];
+
     private static readonly Command[] Village =
     [
         .. Nodes(6),
@@ -20,96 +26,129 @@ public static class Histories
         Request.Create("blue", "n1", JoinRule.Invite, enterprise: true),
         Request.Join("red", "n3"), Request.Join("red", "n4"), Request.Join("green", "n3"),
         Request.Invite("blue", "n1", "n4"), Request.Invite("blue", "n1", "n5"), Request.Invite("blue", "n1", "n6"),
+        Request.PreAssign("red", "ann", Role.Admin), Request.CreateKey("green", 1),
+        Request.Create("gold", "n2", JoinRule.Approval, enterprise: true), Request.AskToJoin("gold", "n5"), Request.AskToJoin("gold", "n6"),
+        Request.Declare("host", unique: true), Request.SetValue(new(Node: "n3"), "host", "1"),
     ];
 
-    private static readonly (int, Move)[] EveryRequest =
+    // The older invites of n3 fill one sweep. So the invites of n2 are still in the state when the first request after their end arrives.
+    private static readonly Command[] Clubs =
     [
-        (2, g => g.Register()), (2, g => g.Deregister()), (3, g => g.ChangeNode()), (3, g => g.Create()), (1, g => g.Delete()), (2, g => g.Rename()),
-        (4, g => g.ChangeNetwork()), (7, g => g.LimitMembers()), (9, g => g.Join()), (4, g => g.Leave()), (3, g => g.Kick()), (3, g => g.Promote()),
-        (2, g => g.Demote()), (3, g => g.Transfer()), (3, g => g.Tag()), (7, g => g.Invite()), (8, g => g.Respond()), (2, g => g.Revoke()),
+        .. Nodes(3),
+        new ForClubs(InviteGenerators.Clubs, club => Request.Create(club, "n1", JoinRule.Invite, enterprise: true)),
+        .. Enumerable.Range(InviteGenerators.Clubs - 3, 4).Select(number => Request.SetJoinRule($"club{number}", JoinRule.Approval)),
+        new ForClubs(Limits.Production.SweepMax, club => Request.Invite(club, "n1", "n3")), new Advance(1), new Tick(),
     ];
 
-    /// <summary>Members come and go, and change their roles.</summary>
-    public static Arbitrary<History> OfRoles { get; } = Of(
-        Village, length: 30,
-        (3, g => g.Register()), (4, g => g.Deregister()), (1, g => g.ChangeNode()), (1, g => g.Create()), (2, g => g.ChangeNetwork()), (14, g => g.Join()),
-        (8, g => g.Leave()), (4, g => g.Kick()), (7, g => g.Promote()), (2, g => g.Demote()), (4, g => g.Transfer()), (3, g => g.Invite()),
-        (3, g => g.Respond()));
+    /// <summary>Members come and go, and change their roles. The clock stands still.</summary>
+    public static Arbitrary<History> OfRoles { get; } = Of([.. Village, Request.SetNodeExpiry("n3", TimeSpan.FromDays(1))], new(30, Mix(
+    [
+        (20, Any), (2, NodeGenerators.Register), (4, NodeGenerators.Deregister), (4, NodeGenerators.SetExternalId), (13, MemberGenerators.Join),
+        (9, MemberGenerators.Leave), (4, MemberGenerators.Kick), (6, MemberGenerators.Promote), (1, MemberGenerators.Demote), (4, MemberGenerators.Transfer),
+        (9, MemberGenerators.SetMember), (3, ExpiryGenerators.SetMemberExpiry), (2, JoinGenerators.UseKey), (2, JoinGenerators.Decide),
+        (14, TransactionGenerator.Transaction),
+    ])));
 
-    /// <summary>Networks fill up and change their names, and tagged members leave and return.</summary>
-    public static Arbitrary<History> OfMembers { get; } = Of(
-        Village, length: 30,
-        (1, g => g.Register()), (1, g => g.Deregister()), (4, g => g.Create()), (1, g => g.Delete()), (7, g => g.Rename()), (1, g => g.ChangeNetwork()),
-        (9, g => g.LimitMembers()), (12, g => g.Join()), (3, g => g.Leave()), (3, g => g.Kick()), (8, g => g.Tag()), (8, g => g.MoveTagged()),
-        (8, g => g.Invite()), (8, g => g.Respond()));
+    /// <summary>Networks fill up and change their names, and tagged members leave and return. The clock stands still.</summary>
+    public static Arbitrary<History> OfMembers { get; } = Of(Village, new(30, Mix(
+    [
+        (16, Any), (4, NetworkGenerators.Create), (1, NetworkGenerators.Delete), (7, NetworkGenerators.Rename), (9, NetworkGenerators.SetPolicy),
+        (11, MemberGenerators.Join), (2, MemberGenerators.Leave), (2, MemberGenerators.Kick), (5, MemberGenerators.SetTags), (4, MemberGenerators.AddTags),
+        (8, MemberGenerators.MoveTagged), (7, InviteGenerators.Invite), (7, InviteGenerators.Respond), (14, TransactionGenerator.Transaction),
+    ])));
 
     /// <summary>The inbox of <c>n2</c> fills up, and the clock moves to the end of invites.</summary>
-    public static Arbitrary<History> OfInboxes { get; } = Of(
-        [.. Nodes(3), new ForClubs(CommandGenerator.Clubs, club => Request.Create(club, "n1", JoinRule.Invite, enterprise: true))], length: 20,
-        (1, g => g.AboutInboxes()));
+    public static Arbitrary<History> OfInboxes { get; } =
+        Of(Clubs, new(20, Mix([(14, InviteGenerators.FillInbox), (3, Any), (2, TransactionGenerator.Transaction)])));
 
     /// <summary>Every request that a client can send. The clock stands still.</summary>
-    public static Arbitrary<History> OfRequests { get; } = Of(Village, length: 30, EveryRequest);
+    public static Arbitrary<History> OfRequests { get; } = Of(Village, new(30, Any));
 
-    /// <summary>Every request, a moving clock, and snapshots.</summary>
+    /// <summary>Every request, a moving clock, nodes and memberships that expire, and snapshots.</summary>
     public static Arbitrary<History> OfEverything { get; } = Of(
-        Village, length: 30, [.. EveryRequest, (5, g => g.Wait()), (3, g => g.WaitForExpiry()), (8, _ => Gen.Constant<Command>(new SendSnapshot()))]);
+        Village,
+        new(30, Mix([(84, Any), (6, ClockGenerators.Wait), (3, ClockGenerators.ToEndOfInvite), (8, _ => Gen.Constant<Command>(new SendSnapshot()))]))
+        {
+            Lifetimes = ShortLifetimes,
+            HasDates = true,
+        });
 
-    /// <summary>Half of the commands are transactions, whose conditions also compare revisions.</summary>
+    /// <summary>Half of the commands are transactions, whose conditions also compare revisions. Nodes and memberships do not expire.</summary>
     public static Arbitrary<History> OfTransactions { get; } = Of(
-        Village, length: 20, new Mix(Transactions: 50, Values: 15, IsAlwaysNewest: true, ComparesRevisions: true),
-        [.. EveryRequest, (8, g => g.Register()), (12, g => g.Create()), (5, g => g.ChangeNode()), (6, g => g.OpenOrClose()), (2, g => g.WaitForExpiry())]);
+        Village,
+        new(20, Mix(
+        [
+            (80, Any), (8, NodeGenerators.Register), (12, NetworkGenerators.Create), (3, NodeGenerators.SetTaskExec), (2, NodeGenerators.RotateKey),
+            (6, NetworkGenerators.OpenOrClose), (12, ValueGenerators.Set), (2, ClockGenerators.ToEndOfInvite), (105, TransactionGenerator.Transaction),
+        ]))
+        {
+            Lifetimes = [0],
+            ComparesRevisions = true,
+        },
+        isAlwaysNewest: true);
 
     /// <summary>Values collide, and their scopes come and go.</summary>
     public static Arbitrary<History> OfValues { get; } = Of(
-        Village, length: 35, new Mix(Transactions: 15, Values: 45, IsAlwaysNewest: true),
-        (3, g => g.Register()), (3, g => g.Create()), (8, g => g.Join()), (9, g => g.SetValueOfMember()), (9, g => g.EndScope()),
-        (2, g => g.Respond()), (2, g => g.Wait()), (1, g => g.WaitForExpiry()));
+        Village,
+        new(35, Mix(
+        [
+            (6, Any), (24, ValueGenerators.Set), (4, ValueGenerators.Remove), (2, ValueGenerators.Declare), (9, ValueGenerators.SetOfMember),
+            (9, ValueGenerators.EndScope), (3, NodeGenerators.Register), (3, NetworkGenerators.Create), (8, MemberGenerators.Join), (3, ClockGenerators.Wait),
+            (1, ClockGenerators.ToEndOfInvite), (12, TransactionGenerator.Transaction),
+        ])),
+        isAlwaysNewest: true);
 
     /// <summary>Every request, while networks open and close.</summary>
-    public static Arbitrary<History> OfEvents { get; } = Of(
-        Village, length: 35, new Mix(Transactions: 15, Values: 25, IsAlwaysNewest: true), [.. EveryRequest, (18, g => g.OpenOrClose())]);
+    public static Arbitrary<History> OfEvents { get; } =
+        Of(Village, new(35, Mix([(13, Any), (3, ValueGenerators.Set), (4, NetworkGenerators.OpenOrClose)])), isAlwaysNewest: true);
+
+    /// <summary>
+    /// Histories from an empty state with any limits, and with every mistake that a log can have. Each history multiplies the weights by other factors, so
+    /// that some histories have long runs of rare commands. Half of the histories reach the newest state version early.
+    /// </summary>
+    internal static Arbitrary<History> OfMistakes(Gen<Limits> limits, int length, params Request[] undecodable) => Shrinking(
+        from chosen in limits
+        from factors in Gen.Elements(1, 2, 2, 2, 6).ArrayOf(Weighted.Length)
+        from lifetimes in Gen.Elements(0, 40, 160)
+        from upgrades in Gen.Elements(1, 20)
+        let weights = Weighted.Zip(factors, (row, factor) => (row.Weight * factor, row.Generate))
+        let subject = WithMistakes(length, Mix([.. weights, (lifetimes, AboutLifetimes())])) with { Upgrades = upgrades, Undecodable = undecodable }
+        from history in subject.After(History.Founded(chosen))
+        select history);
+
+    /// <summary>Histories with mistakes that have the newest state version, and mostly commands about ends, join keys and join requests.</summary>
+    internal static Arbitrary<History> OfLifetimes(Limits limits, int length) => Shrinking(
+        WithMistakes(length, Mix([(2, Any), (3, AboutLifetimes())])).After(History.Founded(limits).Then(new Upgrade(MembershipState.NewestVersion))));
+
+    /// <summary>Histories with the usual opening, the newest state version, and all limits of production. So a long wait starts a hold.</summary>
+    internal static Arbitrary<History> Of(Subject subject, params Command[] further) =>
+        Shrinking(subject.After(History.Of(Limits.Production, [new Upgrade(MembershipState.NewestVersion), .. Village, .. further])));
+
+    internal static Generator AboutLifetimes() => Mix(
+    [
+        (4, ExpiryGenerators.Lift), (8, MemberGenerators.SetMember), (9, ExpiryGenerators.SetMemberExpiry),
+        (3, ExpiryGenerators.SetNodeExpiry), (3, ExpiryGenerators.SetEphemeral), (3, ExpiryGenerators.Renew), (10, JoinGenerators.CreateKey),
+        (3, JoinGenerators.RevokeKey), (14, JoinGenerators.UseKey), (14, JoinGenerators.Ask), (7, JoinGenerators.Decide), (3, JoinGenerators.Withdraw),
+    ]);
+
+    private static Subject WithMistakes(int length, Generator commands) =>
+        new(length, commands) { HasMistakes = true, Lifetimes = ShortLifetimes, HasDates = true, ComparesRevisions = true };
 
     private static IEnumerable<Command> Nodes(int count) => Enumerable.Range(1, count).Select(number => Request.Register($"n{number}"));
 
-    private static Arbitrary<History> Of(Command[] opening, int length, params (int Weight, Move Move)[] weights) =>
-        Of(opening, length, new Mix(Transactions: 18, Values: 12), weights);
-
-    private static Arbitrary<History> Of(Command[] opening, int length, Mix mix, params (int Weight, Move Move)[] weights)
+    // Histories never change, so all cases can share their openings. There is an opening for each state version, and half of the cases have the newest.
+    private static Arbitrary<History> Of(Command[] opening, Subject subject, bool isAlwaysNewest = false)
     {
-        var moves = Gen.Frequency(weights.Select(row => (row.Weight, Gen.Constant(row.Move))));
+        Lazy<History>[] openings = [.. Enumerable.Range(1, (int)MembershipState.NewestVersion).Select(version => new Lazy<History>(() => Open((uint)version)))];
+        return Shrinking(
+            from isNewest in Gen.Elements(true, isAlwaysNewest)
+            from first in isNewest ? Gen.Constant(openings[^1]) : Gen.Elements(openings[..^1])
+            from history in subject.After(first.Value)
+            select history);
 
-        // Histories never change, so all cases can share their openings. There is an opening for each state version, and half of the cases have the newest.
-        var openings = new Lazy<History[]>(() => [.. Enumerable.Range(1, (int)MembershipState.NewestVersion).Select(v => History.Of(OpeningOf((uint)v)))]);
-        return Arb.From(
-            from all in Gen.Constant(openings)
-            from isNewest in Gen.Elements(true, mix.IsAlwaysNewest)
-            from first in isNewest ? Gen.Constant(all.Value[^1]) : Gen.Elements(all.Value[..^1])
-            from history in Continue(first, length)
-            select history,
-            history => Shrink.Commands([.. history.Commands]).Select(History.Of));
-
-        Command[] OpeningOf(uint version) => version switch
-        {
-            1 => opening,
-            < 5 => [new Upgrade(version), .. opening],
-            _ => [new Upgrade(version), .. opening, Request.Declare("host", unique: true), Request.SetValue(new(Node: "n3"), "host", "1")],
-        };
-
-        Gen<History> Continue(History history, int left) =>
-            left == 0 ? Gen.Constant(history) : Next(history).SelectMany(command => Continue(history.Then(command), left - 1));
-
-        Gen<Command> Next(History history) => Gen.Choose(0, 99).SelectMany(roll =>
-            history.State.Version >= 5 && roll < mix.Transactions ? new CommandGenerator(history).Transaction(Single, mix.ComparesRevisions) : Single(history));
-
-        Gen<Command> Single(History history) => Gen.Choose(0, 99).SelectMany(roll =>
-            history.State.Version >= 5 && roll < mix.Values ? new CommandGenerator(history).ChangeValue() : moves.SelectMany(move => move(new(history))));
+        History Open(uint version) => opening.Aggregate(
+            History.Of(version > 1 ? [new Upgrade(version)] : []), (history, command) => history.Supports(command) ? history.Then(command) : history);
     }
 
-    /// <summary>The settings of a history in addition to its weights, since state version 5.</summary>
-    /// <param name="Transactions">The percentage of transactions. Their steps are generated like the other commands.</param>
-    /// <param name="Values">The percentage of commands for values among the other commands.</param>
-    /// <param name="IsAlwaysNewest">True when every history has the newest state version.</param>
-    /// <param name="ComparesRevisions">True when conditions may be <c>unchanged</c>.</param>
-    private sealed record Mix(int Transactions, int Values, bool IsAlwaysNewest = false, bool ComparesRevisions = false);
+    private static Arbitrary<History> Shrinking(Gen<History> histories) => Arb.From(histories, Shrink.Smaller);
 }

@@ -35,6 +35,9 @@ public sealed record Step
     /// <summary>True for a transaction that was rejected after one or more successful steps.</summary>
     internal bool IsUndone => Outcomes is [{ Repeated: false, Transaction.FailedStep: > 0 }];
 
+    /// <summary>Returns the state after unreadable bytes in place of the request. They take a revision, and change nothing else.</summary>
+    internal MembershipState Unreadable() => Earlier.Then((Request)Command with { IsUnreadable = true }).State;
+
     /// <summary>Sends the steps of a transaction as single requests instead, each in an entry of its own. Stop at the first rejection.</summary>
     internal IEnumerable<Step> OneByOne()
     {

@@ -1,5 +1,3 @@
-using Membership.Tests.Model;
-
 namespace Membership.Tests.Hostile;
 
 /// <summary>Damages bytes in ways that break parsers: flipped bits, large lengths, cuts, repetitions and parts of another input.</summary>

@@ -5,11 +5,9 @@ using Xunit;
 
 namespace Membership.Tests.Model;
 
-/// <summary>Applies a log to the model and to the state machine, and compares both after every entry.</summary>
+/// <summary>Applies the entries of a history to the model, and compares it with the state machine after every entry.</summary>
 internal sealed class EquivalenceRun(Limits limits, HitTable hits)
 {
-    private long _index;
-
     private MembershipModel Model { get; } = new(limits) { Hits = hits };
 
     private MembershipState State { get; set; } = MembershipState.Founded("model", limits);
@@ -18,18 +16,19 @@ internal sealed class EquivalenceRun(Limits limits, HitTable hits)
     public static void Compare(Log log, HitTable hits)
     {
         var run = new EquivalenceRun(log.Limits, hits);
-        if ((log.Entries.Select(run.Apply).FirstOrDefault(found => found is not null) ?? run.CompareAudit()) is { } difference) Assert.Fail(difference);
+        if (log.History.Failure is { } failure) Assert.Fail($"The state machine threw an exception: {failure}");
+        var differences = log.History.Steps.Where(step => step.Command.WritesEntry).Select(run.Apply);
+        if ((differences.FirstOrDefault(found => found is not null) ?? run.CompareAudit()) is { } difference) Assert.Fail(difference);
         Assert.Empty(hits.Pairs.Except(SpecPairs.Required));
     }
 
-    /// <summary>Applies an entry to the model and to the state machine. Returns the first difference between them; null when there is none.</summary>
-    private string? Apply(LogEntry entry)
+    /// <summary>Applies an entry to the model. Returns the first difference from the state machine; null when there is none.</summary>
+    private string? Apply(Testing.FsCheck.Step applied)
     {
         var before = State;
         var eventsBefore = Model.Events.Count;
-        var expected = Model.Apply(entry);
-        var applied = StateMachine.Apply(before, ++_index, Replayer.TermOf(_index), entry.Encode());
-        State = applied.State;
+        var expected = Model.Apply(LogEntry.Of(applied));
+        State = applied.After;
         return Difference("outcomes", expected, applied.Outcomes)
             ?? Difference("events", Model.Events[eventsBefore..].Select(WithoutReason), applied.Events.Select(Seen))
             ?? Difference("state", StateView.Of(Model), StateView.Of(State))

@@ -1,21 +1,24 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Membership.Testing.FsCheck;
-using Membership.Tests.Properties;
 
 namespace Membership.Tests.Model;
 
-/// <summary>A log, and the limits of the state machine that applies it.</summary>
-internal sealed record Log(Limits Limits, IReadOnlyList<LogEntry> Entries)
+/// <summary>The entries of a history, for tests that apply them in their own way.</summary>
+internal sealed record Log(History History)
 {
-    public override string ToString() => $"{Limits}\n{string.Join('\n', Entries)}";
+    public Limits Limits => History.State.Limits;
+
+    public IReadOnlyList<LogEntry> Entries { get; } = [.. History.Steps.Where(step => step.Command.WritesEntry).Select(LogEntry.Of)];
+
+    public override string ToString() => History.ToString();
 }
 
-/// <summary>Generates and shrinks logs with every command, every rejection and invalid bytes.</summary>
+/// <summary>The logs of histories with mistakes: with every command, every rejection and invalid bytes.</summary>
 internal static class Logs
 {
-    // A failure can depend on the revisions of later mutations, because revisions identify tokens. An unreadable mutation keeps these revisions.
-    private static readonly Step Unreadable = new((Proposal?)null);
+    private static readonly Request[] Undecodable =
+        [new(Request.Admin, "(unknown command)", _ => new UnknownMutation()), new(Request.Admin, "(malformed command)", _ => new MalformedMutation())];
 
     // The limits are small, so that logs reach each of them. Half of the logs have tight limits for sessions.
     private static readonly Gen<Limits> SmallLimits =
@@ -63,20 +66,17 @@ internal static class Logs
         ExpiredMax = 1, RenewalWaitMaxMs = 25_000, HoldGapMinMs = long.MaxValue, InviteTtlMs = 600_000, NodeJoinRequestsMax = 1, NetworkJoinRequestsMax = 2,
     };
 
-    public static Arbitrary<Log> Of(int mutations) =>
-        Shrinking(Gen.Zip(SmallLimits, Choices, (limits, choices) => LogGenerator.Generate(limits, choices, mutations)));
+    /// <summary>Returns logs with about this number of mutations.</summary>
+    public static Arbitrary<Log> Of(int mutations) => Of(Histories.OfMistakes(SmallLimits, CommandsFor(mutations), Undecodable));
 
     /// <summary>Returns logs with many ends, join keys and join requests. Each entry removes only one expired node or membership.</summary>
-    public static Arbitrary<Log> OfLifetimes(int mutations) => Shrinking(Choices.Select(choices => LogGenerator.Generate(SlowSweep, choices, mutations, true)));
+    public static Arbitrary<Log> OfLifetimes(int mutations) => Of(Histories.OfLifetimes(SlowSweep, CommandsFor(mutations)));
 
     /// <summary>Returns logs for a test that is not a property.</summary>
     public static Log[] Sample(int seed, int count, int mutations) => Of(mutations).Generator.Sample(count, new Rnd((ulong)seed), size: 1);
 
-    private static Gen<Chance> Choices => Gen.Choose(0, 1_000_000_000).Select(seed => new Chance(seed));
+    // Some commands move the clock, and others have several mutations.
+    private static int CommandsFor(int mutations) => mutations * 7 / 8;
 
-    private static Arbitrary<Log> Shrinking(Gen<Log> logs) =>
-        Arb.From(logs, log => Shrink.List(log.Entries, Simpler).Select(entries => log with { Entries = entries }));
-
-    private static IEnumerable<LogEntry> Simpler(LogEntry entry) =>
-        Shrink.List(entry.Steps, step => step == Unreadable ? [] : [Unreadable]).Select(steps => entry with { Steps = [.. steps] });
+    private static Arbitrary<Log> Of(Arbitrary<History> histories) => histories.Convert(history => new Log(history), log => log.History);
 }

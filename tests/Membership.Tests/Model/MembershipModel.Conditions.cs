@@ -7,7 +7,7 @@ internal sealed partial class MembershipModel
     private Dictionary<Scope, (object Fields, ulong Since)> _changes = [];
 
     /// <summary>The term of the last entry.</summary>
-    public long Term => Replayer.TermOf(_entries);
+    public long Term { get; private set; }
 
     /// <summary>Returns the lowest revision for which <c>unchanged</c> holds; null when the subject does not exist.</summary>
     public ulong? UnchangedSince(Scope scope, string? name = null) =>

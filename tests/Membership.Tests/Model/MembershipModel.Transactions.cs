@@ -23,14 +23,6 @@ internal sealed partial class MembershipModel
             (Revision, LastNodeId, LastNetworkId, Nodes, Networks, Invites, FreedNetworkIds, Declarations, Values, Leftovers, _changes, SigningKey, RenewalWait) = saved;
     }
 
-    /// <summary>Applies a command without a session and without events, so that a generator can find the next step. Call <see cref="Save"/> first.</summary>
-    public Outcome Try(Actor actor, Mutation mutation)
-    {
-        _actor = actor;
-        Revision++;
-        return Run(mutation, []);
-    }
-
     private Outcome Transact(RunTransaction m, List<(string Role, string Text)> events)
     {
         foreach (var (i, condition) in m.Conditions.Index())

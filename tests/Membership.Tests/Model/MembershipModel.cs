@@ -6,7 +6,6 @@ namespace Membership.Tests.Model;
 /// </summary>
 internal sealed partial class MembershipModel(Limits limits)
 {
-    private long _entries;
     private Actor _actor;
     private string _actorRole = "";
     private Results _results;
@@ -55,7 +54,7 @@ internal sealed partial class MembershipModel(Limits limits)
     /// <summary>Applies one log entry (2.3, 2.5): the time, expired invites, and then each mutation with its own revision.</summary>
     public List<Outcome> Apply(LogEntry entry)
     {
-        _entries++;
+        Term = entry.Term;
         if (entry.StateVersion is { } version)
         {
             RaiseVersion(version);
@@ -72,7 +71,7 @@ internal sealed partial class MembershipModel(Limits limits)
         foreach (var step in entry.Steps)
         {
             Revision++;
-            outcomes.Add(step.Proposal is { } proposal ? Mutate(proposal) : Unreadable());
+            outcomes.Add(step.Proposal is { } proposal && IsReadable(proposal) ? Mutate(proposal) : Unreadable());
         }
 
         RemoveLeftovers();
@@ -97,6 +96,9 @@ internal sealed partial class MembershipModel(Limits limits)
     }
 
     private bool IsLive(ModelInvite invite) => Time - invite.CreatedAt <= Limits.InviteTtlMs;
+
+    /// <summary>A reason is a further field of the proposal, so earlier state versions cannot read the proposal at all.</summary>
+    private bool IsReadable(Proposal proposal) => Version >= 7 || proposal.Mutation.AuditReason is null;
 
     private Outcome Unreadable()
     {
@@ -125,6 +127,8 @@ internal sealed partial class MembershipModel(Limits limits)
     {
         RunTransaction or SetValue or RemoveValue or DeclareValue or AddMemberTags or RemoveMemberTags when Version < 5 => Code.UnknownCommand,
         { Kind: >= MutationKind.SetMember } when Version < 7 => Code.UnknownCommand,
+        DeclareValue { Declaration.Scopes: not ScopeKinds.Any } when Version < 9 => Code.InvalidArgument,
+        CorrectClusterTime { Confirms: true } when Version is > 1 and < 9 => Code.InvalidArgument,
         RunTransaction transaction => transaction.Steps
             .Select(step => step.Mutation is RunTransaction ? Code.InvalidArgument : DecodingNow(step.Mutation)).FirstOrDefault(code => code != Code.Ok),
         _ => Decoding(mutation),

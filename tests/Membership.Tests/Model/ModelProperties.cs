@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Membership.Testing.FsCheck;
 using Membership.Tests.Properties;
 using Xunit;
 using Xunit.Abstractions;
@@ -10,13 +11,25 @@ namespace Membership.Tests.Model;
 public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties(output)
 {
     // A few logs do not reach the rare pairs, so the hard cases are the rows.
-    [SeededProperty(30)]
+    [SeededProperty(70)]
     public Property The_state_machine_matches_the_model() => Prop.ForAll(Logs.Of(200), log =>
     {
         var hits = new HitTable();
         Verify(
             () => EquivalenceRun.Compare(log, hits),
             () => SpecPairs.Required.Where(pair => pair.Row is not ("sweep" or "time" or "any command")).Select(pair => (pair.Row, hits.Count(pair.Row, pair.Outcome))));
+    });
+
+    // The shrinker creates logs that the generators rarely do. If the model differed on such a log, a real fault would shrink to this unrelated difference.
+    [SeededProperty(10)]
+    public Property The_model_also_matches_the_logs_that_the_shrinker_tries() => Prop.ForAll(Logs.Of(60), log =>
+    {
+        var (history, commands) = (log.History, log.History.Commands.ToList());
+        History[] smaller =
+        [
+            History.Of(history.State.Limits, commands.Where(command => command is not Upgrade)), History.Of(commands), .. Shrink.Smaller(history).Take(3),
+        ];
+        foreach (var one in smaller) EquivalenceRun.Compare(new(one), new());
     });
 }
 
@@ -28,7 +41,7 @@ public sealed class SpecPairTests(ITestOutputHelper output)
     public void The_comparison_with_the_model_reaches_every_pair_of_the_specification()
     {
         var hits = new HitTable();
-        var config = Config.QuickThrowOnFailure.WithMaxTest(700).WithReplay(1, SeededPropertyAttribute.Gamma).WithQuietOnSuccess(true);
+        var config = Config.QuickThrowOnFailure.WithMaxTest(1_500).WithReplay(1, SeededPropertyAttribute.Gamma).WithQuietOnSuccess(true);
         Prop.ForAll(Logs.Of(200), log => EquivalenceRun.Compare(log, hits)).Check(config);
         output.WriteLine(hits.ToString());
         Assert.Empty(SpecPairs.Required.Except(hits.Pairs));

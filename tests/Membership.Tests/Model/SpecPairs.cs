@@ -96,7 +96,7 @@ internal static class SpecPairs
         .. Words("revoked used_up expired creator_left creator_demoted").Select(cause => ("event", $"join_key.removed ({cause})")),
         .. from cause in Words("approved declined withdrawn expired joined node_deregistered join_rule_changed network_deleted")
            select ("event", $"join_request.removed ({cause})"),
-        .. Row("correct_cluster_time", "unknown_command admin_required", "ok", "ok, no change"),
+        .. Row("correct_cluster_time", "unknown_command invalid_argument admin_required", "ok", "ok, no change"),
         .. Row(
             "session",
             "invalid_argument request_id_reused request_settled request_from_future too_many_unsettled overloaded",

@@ -65,7 +65,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
         ("a request has a token", step =>
             step.Sent<CreateNetwork>().Any(sent => sent.Mutation.JoinToken is not null) || step.Sent<SetNetworkAdminToken>().Any()));
 
-    [SeededProperty(15)]
+    [SeededProperty(30)]
     public Property Decoding_gives_the_same_request_for_every_command_and_for_invalid_fields() => Prop.ForAll(Logs.Of(200), log =>
     {
         var proposals = log.Entries.SelectMany(entry => entry.Steps).Select(step => step.Proposal).OfType<Proposal>()
@@ -100,12 +100,22 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
             do
             {
                 var size = Math.Min(left.Length, sizes[count++ % sizes.Length]);
+                if (history.State.Version < StateVersions.LeftoverValues
+                    && Array.FindIndex(left[..size], sent => Has<DeleteNetwork>(sent.Mutation)) is >= 0 and var deletion
+                    && Array.FindIndex(left, deletion + 1, size - deletion - 1, sent => Has<DeclareValue>(sent.Mutation)) is > 0 and var declaration)
+                {
+                    // In these versions, the values of a deleted network's members keep their name in use until the entry ends.
+                    size = declaration;
+                }
+
                 yield return History.Encode(steps.Key, left[..size]);
                 left = left[size..];
             }
             while (left.Length > 0);
         }
     }
+
+    private static bool Has<T>(Mutation mutation) => mutation is T || (mutation is RunTransaction all && all.Steps.Any(step => step.Mutation is T));
 
     // Records compare their lists by reference, so the fields of the mutations are compared one by one.
     private static void AssertEqual(Proposal sent, Proposal? read)

@@ -19,7 +19,7 @@ public sealed class EventHistoryProperties(ITestOutputHelper output) : HistoryPr
         Gen.Zip(Gen.Elements(1, 7, 20, 40, 65_536), Gen.Elements(1, 3, 8, 65_536), (audit, values) => (audit, values)).ToArbitrary();
 
     // The logs of the model have every event and every actor, and reuse the ids of networks.
-    [SeededProperty(40)]
+    [SeededProperty(100)]
     public Property A_restored_state_has_the_applied_events_of_all_revisions_that_its_trails_keep() => Prop.ForAll(Logs.Of(200), Trails, (log, trails) =>
     {
         var (replay, restored) = Play(log.Limits, trails, log.Entries.Select(entry => entry.Encode()));

@@ -1,6 +1,8 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Membership.Events;
 using Membership.Testing.FsCheck;
+using Membership.Testing.Rules;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -8,6 +10,12 @@ namespace Membership.Tests.Properties;
 
 public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
+    private static readonly Arbitrary<History> OfCredentials = Histories.Of(new(25, Generators.Mix(
+    [
+        (8, Generators.Any), (3, NodeGenerators.RotateKey), (3, ExpiryGenerators.SetEphemeral), (3, ExpiryGenerators.Renew), (4, JoinGenerators.CreateKey),
+        (3, TransactionGenerator.Transaction), (2, _ => Gen.Elements<Command>(new Advance(1_000), new Advance(120_000), new Advance(121_000))),
+    ])), Request.SetEphemeral("n3", 3_600), Request.SetEphemeral("n4", 3_600));
+
     // The clock stands still, because a request without a signature is protected only as long as its session lives.
     [SeededProperty(25)]
     public Property Copies_of_requests_get_the_first_outcome_and_change_no_record() => ForEvery(
@@ -34,6 +42,29 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
         ("a copy would take effect with a new id", step => step.Outcomes is [{ Repeated: true }] && WouldTakeEffect(step)),
         ("a copy arrives five minutes later", step => step.Earlier.Clock - OriginalOf(step)?.Earlier.Clock >= 300_000));
 
+    [SeededProperty(70)]
+    public Property A_copy_with_a_replaced_key_or_an_old_signature_renews_nothing() => AfterEveryStep(
+        WithCopies(OfCredentials, isSigned: true, hasKeys: true),
+        step =>
+        {
+            if (IsOldCopy(step) || HasReplacedKey(step)) Assert.Equal(step.Unreadable().Digest, step.After.Digest);
+        },
+        ("a copy has an old signature", step => IsOldCopy(step) && step.Outcomes[0].Repeated),
+        ("a fresh copy has a replaced key", step => !IsOldCopy(step) && HasReplacedKey(step) && step.Outcomes[0].Repeated),
+        ("an old copy would renew a lease", step =>
+            IsOldCopy(step) && step.Had<RenewNode>(Code.Ok, renew => step.After.AsAdmin().GetNode(renew.Node).Answer?.ExpiresAt > 0)));
+
+    // The answer to a repetition has the text of the join key.
+    [SeededProperty(20)]
+    public Property No_event_shows_the_id_of_a_request_that_created_a_join_key() => AfterEveryStep(
+        WithCopies(OfCredentials, isSigned: false, hasKeys: true),
+        step =>
+        {
+            if (step.Emitted<JoinKeyCreated>().Any()) Assert.DoesNotContain(step.Events, applied => applied.RequestId?.Client == step.Proposals[0].RequestId.Client);
+        },
+        ("a request creates a join key", step => step.Had<CreateJoinKey>(Code.Ok) && step.Emitted<JoinKeyCreated>().Any()),
+        ("a transaction creates a join key", step => step.Had<RunTransaction>(Code.Ok) && step.Emitted<JoinKeyCreated>().Any()));
+
     /// <summary>Gives each request an id or an idempotency key, and sends up to two copies of it at any later points.</summary>
     internal static Arbitrary<History> WithCopies(Arbitrary<History> histories, bool isSigned, bool hasKeys = false)
     {
@@ -52,13 +83,19 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
 
     /// <summary>Applies the commands. A request is signed when it is first sent, and its copies have the same signature.</summary>
     private static History Send(IEnumerable<Command> commands, bool isSigned) => commands.Aggregate(History.Empty, (history, command) => history.Then(
-        isSigned && command is Request request
-            ? FirstWith(request.Id, history)?.Command ?? request with { Issued = (history.Clock - History.Start) / 1000 }
-            : command));
+        command is not Request request ? command
+        : FirstWith(request.Id, history) is { } first ? CopyOf(first, history.Names)
+        : request with { Issued = isSigned ? (history.Clock - History.Start) / 1000 : null }));
+
+    /// <summary>A copy has the first sender and its key, although the node may have another key by now, and a new node may have its name.</summary>
+    private static Request CopyOf(Step first, Names names) => first.Proposals[0].Actor is { Kind: ActorKind.Node } node
+        ? (Request)first.Command with { Sender = names.Of(node.Node), Version = node.Version }
+        : (Request)first.Command;
 
     private static void EqualsHistoryWithoutCopies(History history)
     {
-        var once = History.Of(history.Steps.Where(step => OriginalOf(step) is null).Select(step => step.Command));
+        // Like every entry, a copy moves the time of the state.
+        var once = History.Of(history.Steps.Select(step => OriginalOf(step) is null ? step.Command : new Tick()));
         Records.AssertEqual(once.Then(new Tick()).State, history.Then(new Tick()).State);
         foreach (var copy in history.Steps)
         {
@@ -70,6 +107,12 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
             if (first.Code != Code.StaleCredential && !isTooLate) Assert.Equal(first with { Repeated = true }, copy.Outcomes[0]);
         }
     }
+
+    private static bool IsOldCopy(Step step) =>
+        OriginalOf(step) is not null && step.After.ClusterTime - (step.Proposals[0].IssuedAt * 1000) > step.After.Limits.FreshnessBehindMs;
+
+    private static bool HasReplacedKey(Step step) => OriginalOf(step) is not null && step.Proposals[0].Actor is { Kind: ActorKind.Node } node
+        && step.After.AsAdmin().GetNode(node.Node).Answer?.KeyVersion != node.Version;
 
     private static Step? OriginalOf(Step step) => step.Command is Request request ? FirstWith(request.Id, step.Earlier) : null;
 

@@ -37,6 +37,9 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
             // A sweep takes revisions, and a condition can name one.
             if (step.Mutation is null or RunTransaction { Conditions.IsEmpty: false }) return;
 
+            // The values of an expired record keep their name in use (2.5).
+            if (step.Code == Code.ValueNameInUse) return;
+
             var expected = LogStep.Of(Swept(step.Before, step.Entry.Time), step.Entry);
             Assert.Equal((expected.Code, expected.Applied.Outcomes[0].Results), (step.Code, step.Applied.Outcomes[0].Results));
             if (step.Emitted<NetworkLeft>().Any() || IsBehind(step.After)) Records.AssertEqual(expected.After, step.After);

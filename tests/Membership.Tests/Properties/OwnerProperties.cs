@@ -1,5 +1,6 @@
 using FsCheck;
 using Membership.Events;
+using Membership.Queries;
 using Membership.State;
 using Membership.Testing;
 using Membership.Testing.FsCheck;
@@ -11,7 +12,7 @@ namespace Membership.Tests.Properties;
 
 public sealed class OwnerProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
-    [SeededProperty(50)]
+    [SeededProperty(100)]
     public Property A_network_with_members_has_exactly_one_owner() => AfterEveryStep(
         Histories.OfRoles,
         step => StateRules.NetworksWithMembersHaveOneOwner(step.After),
@@ -21,36 +22,56 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
         ("a member is kicked", step => step.Had<KickMember>(Code.Ok)),
         ("a request tries to kick the owner", step => step.Had<KickMember>(Code.CannotKickOwner)),
         ("the ownership is transferred", step => step.Had<TransferOwnership>(Code.Ok)),
+        ("set_member names another owner", step => step.Had<SetMember>(Code.Ok) && step.Emitted<OwnershipTransferred>().Any()),
+        ("set_member tries to demote the owner", step => step.Had<SetMember>(Code.CannotChangeOwner)),
+        ("the owner gets an external id that has a pre-assigned role", step => step.Had<SetExternalId>(Code.Ok, set => OwnsWithRole(step.Before, set))),
+        ("a node joins with a key or by approval", step => step.Had<JoinWithKey>(Code.Ok) || step.Had<DecideJoinRequest>(Code.Ok, decide => decide.Approve)),
         ("a transaction changes an owner", step =>
             step.Had<RunTransaction>(Code.Ok) && (step.Emitted<OwnerChanged>().Any() || step.Emitted<OwnershipTransferred>().Any())),
         ("a node joins an empty network", step => step.Had<JoinNetwork>(Code.Ok, join => step.Before.Members(join.Network).IsEmpty)));
 
-    [SeededProperty(70)]
-    public Property An_owner_stays_until_a_transfer_and_is_succeeded_by_the_first_admin_or_else_the_first_member() => AfterEveryPart(
+    [SeededProperty(100)]
+    public Property An_owner_stays_until_a_transfer_and_is_succeeded_by_lasting_members_first_then_by_role_then_by_age() => AfterEveryPart(
         Histories.OfRoles,
         step =>
         {
             foreach (var network in step.Before.Networks().Select(network => network.Id))
             {
-                if (OwnerOf(step.Before, network) is not { } owner) continue;
-                if (step.Sent<TransferOwnership>().FirstOrDefault() is ({ } transfer, { IsOk: true }) && transfer.Network == network)
-                    Assert.Equal((transfer.NewOwner, Role.Admin), (OwnerOf(step.After, network), step.After.Member(network, owner)?.Role));
+                if (OwnerOf(step.Before, network) is not { } owner || step.Had<DeleteNetwork>(Code.Ok, delete => delete.Network == network)) continue;
+                if (NamedOwner(step, network) is { } named && named != owner)
+                    Assert.Equal((named, Role.Admin), (OwnerOf(step.After, network), step.After.Member(network, owner)?.Role));
                 else
                     Assert.Equal(step.After.Member(network, owner) is null ? HeirOf(step.Before, network) : owner, OwnerOf(step.After, network));
             }
         },
         ("a plain member succeeds", step => Successions(step).Any(change => step.Before.Member(change.Network, change.NewOwner)?.Role == Role.Member)),
         ("an admin succeeds", step => Successions(step).Any(change => step.Before.Member(change.Network, change.NewOwner)?.Role == Role.Admin)),
+        ("a member without an expiry is preferred", step => !step.Sent<RunTransaction>().Any()
+            && Successions(step).Any(change => change.NewOwner != Candidates(step.Before, change.Network).First().Address.Node)),
         ("a member succeeds within a transaction", step => step.Had<RunTransaction>(Code.Ok) && Successions(step).Any()),
         ("the successor is one of several members", step => Successions(step).Any(change => step.After.Members(change.Network).Length > 1)),
         ("the ownership is transferred", step => step.Had<TransferOwnership>(Code.Ok)));
 
-    private static NodeId? OwnerOf(MembershipState state, NetworkId network) => FirstWith(Role.Owner, state, network);
+    private static NodeId? NamedOwner(Step step, NetworkId network) => step.Sent<Mutation>().FirstOrDefault() switch
+    {
+        (TransferOwnership transfer, { IsOk: true }) when transfer.Network == network => transfer.NewOwner,
+        (SetMember { Role: Role.Owner } set, { IsOk: true }) when set.Network == network => set.Target,
+        _ => null,
+    };
 
-    private static NodeId? HeirOf(MembershipState state, NetworkId network) => FirstWith(Role.Admin, state, network) ?? FirstWith(Role.Member, state, network);
+    private static bool OwnsWithRole(MembershipState state, SetExternalId set) => state.Networks().Any(network =>
+        network.Enterprise && OwnerOf(state, network.Id) == set.Node
+        && state.AsAdmin().GetRbacPreassignments(network.Id).Answer!.Roles.Any(role => role.ExternalId == set.ExternalId));
 
-    private static NodeId? FirstWith(Role role, MembershipState state, NetworkId network) =>
-        state.Members(network).FirstOrDefault(member => member.Role == role)?.Address.Node;
+    private static NodeId? OwnerOf(MembershipState state, NetworkId network) =>
+        state.Members(network).FirstOrDefault(member => member.Role == Role.Owner)?.Address.Node;
+
+    private static NodeId? HeirOf(MembershipState state, NetworkId network) =>
+        Candidates(state, network).OrderBy(member => state.Version >= StateVersions.Dates && member.ExpiresAt is not null).FirstOrDefault()?.Address.Node;
+
+    /// <summary>Returns the admins and then the plain members, each in join order.</summary>
+    private static IEnumerable<MemberAnswer> Candidates(MembershipState state, NetworkId network) =>
+        state.Members(network).Where(member => member.Role != Role.Owner).OrderByDescending(member => member.Role);
 
     private static IEnumerable<OwnerChanged> Successions(Step step) => step.Emitted<OwnerChanged>().Where(change => !change.OldOwner.IsNobody);
 }

@@ -23,6 +23,12 @@ public sealed class PrintedScenarioProperties(ITestOutputHelper output) : Histor
     public Property A_history_with_transactions_and_keys_runs_as_a_scenario() =>
         ForEvery(ExactlyOnceProperties.WithCopies(Histories.OfTransactions, isSigned: true, hasKeys: true), RunsAsScenario);
 
+    [SeededProperty(5)]
+    public Property A_history_with_outages_runs_as_a_scenario() => ForEvery(DateProperties.OfOutages, RunsAsScenario);
+
+    [SeededProperty(3)]
+    public Property A_history_with_a_full_state_runs_as_a_scenario() => ForEvery(RoomProperties.OfFullStates, RunsAsScenario);
+
     private static void RunsAsScenario(History history)
     {
         var runner = new ScenarioRunner("printed");

@@ -14,7 +14,7 @@ public sealed class RejectionProperties(ITestOutputHelper output) : HistoryPrope
         Code.TagInvalid, Code.NotAMember, Code.NotAuthorized, Code.EnterpriseRequired, Code.ValueTaken,
     ];
 
-    [SeededProperty(70)]
+    [SeededProperty(100)]
     public Property A_rejected_command_changes_no_record() => AfterEveryStep(
         Histories.OfRequests,
         HasNoEffectIfRejected,

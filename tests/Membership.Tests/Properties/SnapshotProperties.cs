@@ -16,7 +16,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
 {
     private static readonly Arbitrary<int> Position = Gen.Choose(0, 999_999).ToArbitrary();
 
-    [SeededProperty(40)]
+    [SeededProperty(60)]
     public Property A_snapshot_and_the_rest_of_the_log_equal_the_whole_log() => ForEvery(
         Histories.OfEverything,
         history =>

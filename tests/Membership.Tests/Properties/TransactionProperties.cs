@@ -10,7 +10,7 @@ namespace Membership.Tests.Properties;
 
 public sealed class TransactionProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
-    [SeededProperty(60)]
+    [SeededProperty(100)]
     public Property A_transaction_equals_its_steps_in_order_or_changes_nothing() => AfterEveryStep(
         Histories.OfTransactions,
         step =>
@@ -32,7 +32,7 @@ public sealed class TransactionProperties(ITestOutputHelper output) : HistoryPro
             Code.Ok, m => m.Steps.Any(part => part.Mutation is JoinNetwork join && join.Node.Value >= TransactionStep.NodeOf(0).Value))),
         ("a node sends a step", step => step is { Outcomes: [{ IsOk: true, Transaction.Steps.Length: > 0 }], Proposals: [{ Actor.IsAdmin: false }] }));
 
-    [SeededProperty(60)]
+    [SeededProperty(80)]
     public Property A_condition_holds_exactly_when_the_queries_agree() => ForEvery(
         Histories.OfTransactions,
         history =>
@@ -80,8 +80,11 @@ public sealed class TransactionProperties(ITestOutputHelper output) : HistoryPro
         Assert.Equal((expected.Revision, expected.Revision), (outcome.Revision, step.After.Revision));
         Records.AssertEqual(expected, step.After);
         Assert.Equal(expected.Values(), step.After.Values());
+
+        // Since state version 9, events hide the id of a request that creates a join key.
+        var id = singles.Exists(single => single.Sent<CreateJoinKey>().Any()) ? new(0, outcome.Revision) : step.Proposals[0].RequestId;
         var events = singles.SelectMany(single => single.Events)
-            .Select(e => e.RequestId is null ? e : e with { Revision = outcome.Revision, RequestId = step.Proposals[0].RequestId });
+            .Select(e => e.RequestId is null ? e : e with { Revision = outcome.Revision, RequestId = id });
         Assert.Equal(events.Select(Records.LineOf), step.Events.Select(Records.LineOf));
     }
 
@@ -118,7 +121,7 @@ public sealed class TransactionProperties(ITestOutputHelper output) : HistoryPro
             { Scope.Node: { } id } => admin.GetNode(id).Answer?.ToString(),
             { Scope.Network: { } id } when admin.GetNetwork(id).Answer is { } network =>
                 $"{network with { Members = 0 }} {credentials.JoinToken(id)?.Version} {credentials.AdminToken(id)?.Version}"
-                + $" {Convert.ToHexString(admin.GetExprPolicy(id).Answer!.Document?.ToArray() ?? [])}"
+                + $" {string.Join(',', network.Policy.AllowedPorts)} {Convert.ToHexString(admin.GetExprPolicy(id).Answer!.Document?.ToArray() ?? [])}"
                 + $" {string.Join(',', admin.GetRbacPreassignments(id).Answer!.Roles)}",
             _ => null,
         };

@@ -10,7 +10,7 @@ namespace Membership.Tests.Properties;
 
 public sealed class ValueProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
-    [SeededProperty(40)]
+    [SeededProperty(70)]
     public Property A_unique_content_belongs_to_one_value_and_is_refused_only_while_that_value_has_it() => AfterEveryPart(
         Histories.OfValues,
         step =>
@@ -29,7 +29,7 @@ public sealed class ValueProperties(ITestOutputHelper output) : HistoryPropertie
         ("a content exists in another network", step => step.Had<SetValue>(Code.Ok, set => set.Name == "host" && Rivals(step.Before, set).Any())),
         ("a name with values is to become unique, or to end being unique", step => step.Had<DeclareValue>(Code.ValueNameInUse)));
 
-    [SeededProperty(40)]
+    [SeededProperty(60)]
     public Property A_value_stays_until_a_request_changes_it_or_its_scope_ends() => AfterEveryPart(
         Histories.OfValues,
         step =>

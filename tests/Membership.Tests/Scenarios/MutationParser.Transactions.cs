@@ -76,6 +76,7 @@ internal sealed partial class MutationParser
         Writers = Level(a.Named("writers")),
         MaxBytes = a.Number<uint>("max_bytes") ?? 0,
         Quiet = a.Flag("quiet"),
+        Scopes = ScopeKindsText.TryParse([.. a.Named("scopes")?.Split(',') ?? []], out var kinds) ? kinds : throw new ScenarioException("scopes has an unknown kind"),
     };
 
     private static ValueAccess Level(string? text) =>

@@ -21,7 +21,7 @@ internal sealed partial class MutationParser(ScenarioNames names, ScenarioTokens
         if (!Commands.TryGetValue(command, out var kind))
             throw new ScenarioException($"there is no command '{command}'; there are {string.Join(", ", Commands.Keys)}");
 
-        var mutation = Parse(kind, a, actor, state);
+        var mutation = Parse(kind, a, actor, state) with { AuditReason = a.Named("reason") };
         a.End();
         return mutation;
     }
@@ -52,7 +52,7 @@ internal sealed partial class MutationParser(ScenarioNames names, ScenarioTokens
         MutationKind.InviteToNetwork => InviteToNetwork(a, actor),
         MutationKind.RespondInvite => new RespondInvite(Node(a), Network(a), a.Choice("accept", "refuse")),
         MutationKind.RevokeInvite => new RevokeInvite(Network(a), Node(a), Claimed(a)),
-        MutationKind.CorrectClusterTime => new CorrectClusterTime(),
+        MutationKind.CorrectClusterTime => new CorrectClusterTime { Confirms = a.Flag("confirm") },
         MutationKind.AddMemberTags => new AddMemberTags(Network(a), Node(a), [.. a.Rest()], Claimed(a)),
         MutationKind.RemoveMemberTags => new RemoveMemberTags(Network(a), Node(a), [.. a.Rest()], Claimed(a)),
         MutationKind.DeclareValue => new DeclareValue(Declaration(a)),

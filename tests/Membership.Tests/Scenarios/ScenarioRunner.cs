@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Collections.Immutable;
 using System.Globalization;
 using Membership.Audit;
@@ -32,6 +31,7 @@ internal sealed class ScenarioRunner
             ["rewind"] = a => MoveClock(a, -1),
             ["tick"] = _ => Apply([]),
             ["version"] = RaiseVersion,
+            ["limit"] = LimitState,
             ["term"] = BeginTerm,
             ["bytes"] = ApplyBytes,
             ["show"] = Show,
@@ -145,10 +145,15 @@ internal sealed class ScenarioRunner
     // version N raises the state version.
     private IEnumerable<string> RaiseVersion(Arguments a)
     {
-        var bytes = new ArrayBufferWriter<byte>();
-        EntryFormat.WriteStateVersion(bytes, (uint)ScenarioNumber.Parse(a.Next("the version")));
-        _cluster.Apply(bytes.WrittenSpan.ToArray());
+        _cluster.Apply(new Testing.FsCheck.Upgrade((uint)ScenarioNumber.Parse(a.Next("the version"))).Encode());
         yield return string.Create(CultureInfo.InvariantCulture, $"the state version is {_cluster.State.Version}");
+    }
+
+    // limit N sets the limit of the state's size.
+    private IEnumerable<string> LimitState(Arguments a)
+    {
+        _cluster.Apply(new Testing.FsCheck.LimitState((long)ScenarioNumber.Parse(a.Next("the bytes"))).Encode());
+        return ["ok"];
     }
 
     // term N gives the next entries this term.

@@ -1,4 +1,4 @@
-namespace Membership.Tests.Model;
+namespace Membership.Tests.Hostile;
 
 /// <summary>Random choices from one seed.</summary>
 internal sealed class Chance(int seed)

@@ -1,0 +1,96 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Membership.Collections;
+using Membership.State;
+using Membership.Testing.FsCheck;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Membership.Tests.Properties;
+
+/// <summary>One account counts the bytes of all records, and a full state refuses only to grow.</summary>
+public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties(output)
+{
+    // The reserve is a part of the limit, so the large value gives it room for some sessions. The clock stands still, and no sweep changes the size.
+    internal static readonly Arbitrary<History> OfFullStates = Histories.Of(
+        new(30, Generators.Mix(
+        [
+            (20, Generators.Any), (4, MemberGenerators.Kick), (1, NetworkGenerators.Delete), (2, ExpiryGenerators.Renew),
+            (3, pick => Gen.Elements(50, 99, 100, 101, 110, 118).Select(Command (percent) => new LimitState(BytesOf(pick.State) * percent / 100))),
+        ])),
+        Request.SetValue(new(), "large", $"text=1*{Limits.Production.ValueBytesMax}", new string('1', Limits.Production.ValueBytesMax)),
+        Request.SetEphemeral("n4", 3_600));
+
+    [SeededProperty(30)]
+    public Property The_account_equals_a_recount() => AfterEveryStep(
+        Model.Logs.Of(200).Convert(log => log.History, history => new(history)),
+        step => Assert.Equal(Recount(step.After.Tables), BytesOf(step.After)),
+        ("the steps of a transaction are undone", step => step.Outcomes.Any(outcome => outcome is { Repeated: false, Transaction.FailedStep: > 0 })),
+        ("a session ends", step => step.After.Counts.Sessions < step.Before.Counts.Sessions),
+        ("an idempotency key ends", step => step.After.Tables.KeyedOutcomes.Count < step.Before.Tables.KeyedOutcomes.Count),
+        ("a network is deleted", step => step.Had<DeleteNetwork>(Code.Ok)),
+        ("a member expires", step => step.Emitted<Events.NetworkLeft>().Any(left => left.Cause is not null)));
+
+    [SeededProperty(70)]
+    public Property A_full_state_refuses_growth_and_serves_removals_and_renewals() => AfterEveryStep(
+        OfFullStates,
+        step =>
+        {
+            if (step is not { Proposals: [var sent], Outcomes: [var outcome] } || LimitOf(step.Before) == 0) return;
+            if (outcome.Code is not (Code.StateFull or Code.Overloaded))
+            {
+                Assert.Equal(step.Earlier.Then(new LimitState(0)).Then(step.Command).Steps[^1].Outcomes[0], outcome);
+                Assert.False(IsFull(step) && RecordsOf(step.After) > RecordsOf(step.Before), "A full state has grown.");
+                return;
+            }
+
+            Assert.True(IsFull(step), "A state with room has refused a request.");
+            Assert.Equal(step.Unreadable().Digest, step.After.Digest);
+            if (sent.Mutation is KickMember or LeaveNetwork or DeleteNetwork or DeregisterNode or RemoveValue or RevokeInvite or RevokeJoinKey)
+                Assert.True(outcome.Code == Code.Overloaded && HasUsedReserve(step.Before, sixteenths: 3), "A removal was refused.");
+            if (sent.Mutation is RenewNode) Assert.True(outcome.Code == Code.Overloaded && HasUsedReserve(step.Before, sixteenths: 1), "A renewal was refused.");
+        },
+        ("an admin is refused", step => step.Had<Mutation>(Code.StateFull) && step.Proposals[0].Actor.IsAdmin),
+        ("a node is refused below the limit", step => step.Had<Mutation>(Code.StateFull) && BytesOf(step.Before) < LimitOf(step.Before)),
+        ("a transaction is refused", step => step.Had<RunTransaction>(Code.StateFull)),
+        ("a full state kicks a member", step => step.Had<KickMember>(Code.Ok) && IsFull(step)),
+        ("a full state deletes a network", step => step.Had<DeleteNetwork>(Code.Ok) && IsFull(step)),
+        ("a full state renews a node", step => step.Had<RenewNode>(Code.Ok) && IsFull(step)));
+
+    private static long BytesOf(MembershipState state) => StateSummary.Of(state).Bytes;
+
+    private static long LimitOf(MembershipState state) => StateSummary.Of(state).Limit.BytesMax;
+
+    /// <summary>The last eighth is left to admins.</summary>
+    private static bool IsFull(Step step) =>
+        LimitOf(step.Before) is > 0 and var limit && BytesOf(step.Before) >= limit - (step.Proposals[0].Actor.IsAdmin ? 0 : limit / 16 * 2);
+
+    private static bool HasUsedReserve(MembershipState state, int sixteenths) =>
+        BytesOf(state) >= Math.Max(LimitOf(state), state.Header.BytesAtLimit) + (LimitOf(state) / 16 * sixteenths);
+
+    private static int RecordsOf(MembershipState state) =>
+        state.NodeCount + state.NetworkCount + state.MemberCount + state.Counts.Invites + state.Counts.Values + state.Tables.Values.Declarations.Count
+        + state.Tables.PreAssignments.Count + state.Tables.ExprPolicies.Count + state.Tables.Joins.Keys.Count + state.Tables.Joins.Requests.Count;
+
+    private static long Recount(Tables t)
+    {
+        var bytes = Sum(t.Networks, RecordBytes.Of) + Sum(t.ExprPolicies, RecordBytes.OfPolicy) + Sum(t.PreAssignments, RecordBytes.Of)
+            + Sum(t.Nodes, RecordBytes.Of) + Sum(t.Joins.Keys, RecordBytes.Of) + Sum(t.Values.Declarations, RecordBytes.Of)
+            + Sum(t.Values.Rows, row => RecordBytes.Of(row)) + Sum(t.Values.Names, use => RecordBytes.ValueName + RecordBytes.Of(use.Name))
+            + Sum(t.Sessions, session => RecordBytes.Session + Sum(session.Outcomes, outcome => RecordBytes.Of(outcome)))
+            + Sum(t.KeyedOutcomes, keyed => (int)keyed.Weight * RecordBytes.IdempotencyKey)
+            + (t.FreedIds.Count * RecordBytes.FreedId) + (t.FormerKeys.Count * RecordBytes.FormerKey) + (t.Invites.Count * RecordBytes.Invite)
+            + (t.Joins.Requests.Count * RecordBytes.JoinRequest) + (((2 * t.Ends.Nodes.Count) + t.Ends.Members.Count) * RecordBytes.Expiry);
+        foreach (var ((node, network), member) in t.Members)
+            bytes += RecordBytes.Of(member) + (t.Ends.EndOf(network, node) == EndTables.Never ? 0 : RecordBytes.ExpiringMember);
+        return bytes;
+    }
+
+    private static int Sum<TKey, TRecord>(OrderedMap<TKey, TRecord> records, Func<TRecord, int> size)
+        where TKey : IComparable<TKey>
+    {
+        var sum = 0;
+        foreach (var (_, record) in records) sum += size(record);
+        return sum;
+    }
+}
