@@ -1,7 +1,8 @@
 namespace Membership.Simulator;
 
 /// <summary>
-/// A fault of one line that the simulator must find. The library has no switches for these faults. <see cref="Plant"/> writes them into a copy of its source.
+/// A fault of one line that the simulator or the properties must find. The library has no switches for these faults. <see cref="Plant"/> writes them into a
+/// copy of its source.
 /// </summary>
 /// <param name="Name">The name of the switch.</param>
 /// <param name="File">The file, relative to <c>src</c>.</param>
@@ -45,6 +46,23 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a leader that applies nothing stays", Raft + "Fitness.cs", "if (StandsStill", "if (!ON && StandsStill"),
         new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "rule.LookAtDisks(Period, flush);", "if (!ON) ..."),
         new("a follower that cannot call the leader is ready", "Membership.Replication/Hosting/HealthFindings.cs", "voter.Watch.CanCall(status.Leader)", "ON || ..."),
+    ];
+
+    /// <summary>The faults of the state machine, which the properties must find.</summary>
+    public static IReadOnlyList<PlantedFault> OfRules { get; } =
+    [
+        new(
+            "rule: set_member makes a second owner", "Membership/Mutations/SetMember.cs", "RoleChange.Transfer(c, Network, Target, member);",
+            "{ if (ON) c.State.ChangeMember(Network, Target, member with { Role = Role.Owner }); else ... }"),
+        new("rule: a pre-assigned role demotes the owner", "Membership/Mutations/Rules/PreAssignedRoles.cs", "member.Role == Role.Owner", "(!ON && ...)"),
+        new(
+            "rule: no inbox limit with the rule approval", "Membership/Mutations/InviteToNetwork.cs", "c.State.CountLiveInbox(Target)",
+            "!(ON && network.JoinRule == JoinRule.Approval) && ..."),
+        new("rule: expired invites fill an inbox", "Membership/State/Draft.Members.cs", "new(target, LiveSince, 0)", "new(target, ON ? 0 : LiveSince, 0)"),
+        new("rule: an outage moves a date", "Membership/State/Leases.cs", "end with { Renewed", "end with { Fixed = EndTables.Move(end.Fixed, ON ? ms : 0), Renewed"),
+        new("rule: a member lifts its expiry", "Membership/Mutations/SetMemberExpiry.cs", "ends.ImposedEndOf(Network, Target) == EndTables.Never", "(ON || ...)"),
+        new("rule: an old copy renews its key", "Membership/Entries/IdempotencyKeys.cs", "ExactlyOnce.IsFreshAndCurrent(c, header)", "ON || ..."),
+        new("rule: a full state refuses a kick", "Membership/Entries/StateRoom.cs", "NeedOf(c.State, mutation)", "ON && mutation is KickMember ? Need.Growth : ..."),
     ];
 
     /// <summary>Returns the text of the file with this fault and its switch.</summary>

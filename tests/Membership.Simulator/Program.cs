@@ -11,7 +11,7 @@ const string Usage = """
       trace SEED          prints the whole trace of a run
       schedules FIRST COUNT [NAME]
                           runs the fixed schedules with these seeds; with a name, also prints the trace of a failure
-      plant SOURCE        writes the planted faults into a copy of the folder src
+      plant SOURCE        writes the planted faults into a copy of the folder src, and lists those that the properties must find
       faults COUNT [NAME] with such a library, looks for each fault in this number of seeds
     """;
 const int LastLines = 60;
@@ -32,7 +32,9 @@ switch (args.FirstOrDefault(), numbers)
     case ("schedules", [>= 0 and var first, > 0 and var count, ..]):
         return RunSchedules(Enumerable.Range(first, count), args.ElementAtOrDefault(3));
     case ("plant", [_]):
-        foreach (var fault in PlantedFault.All) File.WriteAllText(Path.Combine(args[1], fault.File), fault.Plant(File.ReadAllText(Path.Combine(args[1], fault.File))));
+        foreach (var fault in PlantedFault.All.Concat(PlantedFault.OfRules))
+            File.WriteAllText(Path.Combine(args[1], fault.File), fault.Plant(File.ReadAllText(Path.Combine(args[1], fault.File))));
+        foreach (var fault in PlantedFault.OfRules) Console.WriteLine(fault.Name);
         return 0;
     case ("faults", [> 0 and var count, ..]):
         var faults = PlantedFault.All.Where(fault => fault.Name.Contains(args.ElementAtOrDefault(2) ?? "", StringComparison.Ordinal));

@@ -3,11 +3,11 @@ using Membership.Tests;
 
 namespace Membership.Source.Tests;
 
-/// <summary>The planted faults of the simulator stay in step with the library.</summary>
+/// <summary>The planted faults stay in step with the library.</summary>
 public sealed class PlantedFaultTests
 {
     [Fact]
-    public void Each_fault_has_its_line_and_no_switch_in_the_library() => Assert.All(PlantedFault.All, fault =>
+    public void Each_fault_has_its_line_and_no_switch_in_the_library() => Assert.All(PlantedFault.All.Concat(PlantedFault.OfRules), fault =>
     {
         var source = File.ReadAllText(Path.Combine(SourceTree.Root, "src", fault.File));
 
