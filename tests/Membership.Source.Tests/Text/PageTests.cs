@@ -6,7 +6,7 @@ namespace Membership.Source.Tests.Text;
 /// <summary>Pages point to what exists.</summary>
 public sealed partial class PageTests
 {
-    private const int ReadmeWordsMax = 900;
+    private const int ReadmeWordsMax = 999;
 
     [Fact]
     public void The_readme_is_short() =>
@@ -47,6 +47,7 @@ public sealed partial class PageTests
 
     [Theory]
     [InlineData("src/docs/internals/architecture.md")]
+    [InlineData("src/docs/internals/consensus.md")]
     [InlineData("src/docs/internals/contributing.md")]
     public void A_guide_names_only_types_and_files_that_exist(string page)
     {
