@@ -11,6 +11,9 @@ namespace Membership.Protocol.Answers;
 /// <remarks>Immutable and thread-safe. The object holds a copy of the received bytes.</remarks>
 public sealed class Answer
 {
+    /// <summary>The reason in the error of a replica that does not have a vote yet.</summary>
+    internal const string NoVote = "no_vote";
+
     private StrongBox<JsonElement>? _fields;
 
     private Answer(JsonObject json, string type)
@@ -57,7 +60,7 @@ public sealed class Answer
         Membership.RequestId.TryParse(Text(FieldNames.RequestId), out var id) ? id : null;
 
     /// <summary>True when the replica does not serve clients yet, because it does not have a vote.</summary>
-    internal bool LacksVote => Text(AnswerNames.Reason) == AnswerWriter.NoVote;
+    internal bool LacksVote => Text(AnswerNames.Reason) == NoVote;
 
     /// <summary>The endpoints of all replicas; null when the answer does not contain them.</summary>
     internal IEnumerable<string>? EndPoints => Json[FieldNames.EndPoints] is { Token: JsonTokenType.StartArray } list

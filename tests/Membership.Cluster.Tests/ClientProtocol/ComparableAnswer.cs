@@ -30,10 +30,13 @@ internal sealed class ComparableAnswer(uint lastNode, int lastNetwork, ulong las
 
     public string Of(JsonElement answer) => Of("", JsonNode.Parse(answer.GetRawText()))!.ToJsonString();
 
+    // In an event, the field networks is a count. Elsewhere it is a list of ids.
+    private static string KindOf(KeyValuePair<string, JsonNode?> field) => field is { Key: "networks", Value: JsonValue } ? "count" : field.Key;
+
     private JsonNode? Of(string name, JsonNode? value) => value switch
     {
         _ when Varying.Contains(name) => "*",
-        JsonObject fields => new JsonObject(fields.Select(field => KeyValuePair.Create(NameOf(field.Key), Of(field.Key, field.Value)))),
+        JsonObject fields => new JsonObject(fields.Select(field => KeyValuePair.Create(NameOf(field.Key), Of(KindOf(field), field.Value)))),
         JsonArray items => new JsonArray([.. items.Select(item => Of(name, item))]),
         JsonValue number when number.GetValueKind() == JsonValueKind.Number => Of(name, number.GetValue<long>()),
         _ => value?.DeepClone(),

@@ -24,9 +24,6 @@ namespace Membership.Protocol.Answers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class AnswerWriter : IDisposable
 {
-    /// <summary>The reason in the error of a replica that does not have a vote yet.</summary>
-    internal const string NoVote = "no_vote";
-
     // A typed writer has none of these.
     private readonly FrameBuffer _buffer = null!;
     private readonly Utf8JsonWriter _json = null!;
@@ -159,7 +156,7 @@ public sealed partial class AnswerWriter : IDisposable
         _json.WriteString(FieldNames.Type, "error");
         _json.WriteString(AnswerNames.Error, error.Text);
         _json.WriteString(AnswerNames.Code, error.Code.ToName());
-        if (error.Code == Code.Unavailable && LacksVote?.Invoke() is true) _json.WriteString(AnswerNames.Reason, NoVote);
+        if (error.Code == Code.Unavailable && LacksVote?.Invoke() is true) _json.WriteString(AnswerNames.Reason, Answer.NoVote);
         if (error.Field is { } field) _json.WriteString(AnswerNames.Field, field);
         if (error.Step is { } step) _json.WriteNumber(AnswerNames.Step, step);
         if (error.Condition is { } condition) _json.WriteNumber(AnswerNames.Condition, condition);
