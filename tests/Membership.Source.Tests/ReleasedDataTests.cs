@@ -12,6 +12,9 @@ public sealed class ReleasedDataTests
         ["0.4.0/folders.tar.br"] = "fb600df0be8d15b519038a4315f0ec7a8eb96a1a089af5ef630a56c9813d8fee",
         ["0.4.0/peer-calls.txt"] = "3815d79c5d021a980183a572b7faecfdec57245459fe23efaa020588da8405b3",
         ["0.4.0/proposal-hashes.txt"] = "fbfe419d0b6337c2b18698bf7845bc20b7e9cdacb16524f73ddbfde3a1e97855",
+        ["0.5.0/commands.txt"] = "8cacb983ea42f570f563f2354ebc3d1244bf33edd945141123b220e64b55ee3b",
+        ["0.5.0/folders.tar.br"] = "6cbc516b966c64d37ced5125a78087ba2792918ab21b70f2cdc46b2cc966f0d1",
+        ["0.5.0/peer-calls.txt"] = "e603302dc78c227b0ead76bd5525e6efc3fad7cf1edb07da2b569b83d0941962",
     };
 
     [Fact]

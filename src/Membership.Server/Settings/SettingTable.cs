@@ -34,7 +34,7 @@ internal static class SettingTable
         new("snapshot-bytes", "N", "the size of the log after which a snapshot is taken (default 67108864)", "Membership:SnapshotBytes"),
         new("state-bytes", "N", "the size at which the state refuses to grow (default: a fifth of the heap)", "Membership:StateBytesMax"),
         new("caller-bytes", "N", "the size of the values that one node or network token may set (default: at most 16 MiB)", "Membership:CallerBytesMax"),
-        new("hold-state-version", "N", "keeps the state version from rising above N; 8 allows a return to 0.4.0", "Membership:HoldStateVersion"),
+        new("hold-state-version", "N", "keeps the state version from rising above N; 9 allows a return to 0.5.0, and 8 to 0.4.0", "Membership:HoldStateVersion"),
         new(
             "tls-certificate", "FILE", "this replica's certificate (PEM) for other replicas, with any intermediate certificates",
             "Membership:Tls:CertificateFile"),
