@@ -35,23 +35,26 @@ public sealed record MemberCertificate(
         string? token, IEnumerable<CertificateKey> keys, NetworkId network, DateTimeOffset now, [NotNullWhen(true)] out MemberCertificate? certificate)
     {
         ArgumentNullException.ThrowIfNull(keys);
-        certificate = null;
-        if (token is not { Length: <= TokenLengthMax } || token.Split('.') is not [var header, var claims, var signature]) return false;
+        certificate = Verify(token, keys, out _) is { } read && read.Address.Network == network && now < read.ExpiresAt ? read : null;
+        return certificate is not null;
+    }
+
+    /// <summary>Returns the content of a token that one of the keys has signed; otherwise null. The caller checks the network and the expiry.</summary>
+    internal static MemberCertificate? Verify(string? token, IEnumerable<CertificateKey> keys, out bool isKeyUnknown)
+    {
+        isKeyUnknown = false;
+        if (token is not { Length: <= TokenLengthMax } || token.Split('.') is not [var header, var claims, var signature]) return null;
         try
         {
             var (head, signed) = (Decode(header), Encoding.UTF8.GetBytes($"{header}.{claims}"));
-            if (Text(head, "alg") != CertificateIssuer.Algorithm || keys.FirstOrDefault(key => key.Id == Text(head, "kid")) is not { } signer) return false;
-            if (Ed25519.Verify(signer.Key, signed, Base64Url.DecodeFromChars(signature)) && Read(Decode(claims)) is var read
-                && read.Address.Network == network && now < read.ExpiresAt)
-            {
-                certificate = read;
-            }
-
-            return certificate is not null;
+            if (Text(head, "alg") != CertificateIssuer.Algorithm) return null;
+            var signer = keys.FirstOrDefault(key => key.Id == Text(head, "kid"));
+            isKeyUnknown = signer is null;
+            return signer is not null && Ed25519.Verify(signer.Key, signed, Base64Url.DecodeFromChars(signature)) ? Read(Decode(claims)) : null;
         }
         catch (FormatException)
         {
-            return false;
+            return null;
         }
     }
 

@@ -1,0 +1,46 @@
+using System.Buffers;
+using System.Security.Cryptography;
+using Membership.Client;
+using Microsoft.AspNetCore.Http;
+
+namespace Membership.Web.Authentication;
+
+/// <summary>Compares the body of a request with its <c>Content-Digest</c> (RFC 9530).</summary>
+internal static class BodyDigest
+{
+    private const int ChunkBytes = 16 << 10;
+
+    /// <summary>Returns the reason to refuse the body; null when it matches. The route can read the body again, from memory or from a temporary file.</summary>
+    public static async Task<Refusal?> CheckAsync(HttpRequest request, int bytesMax)
+    {
+        if (request.ContentLength > bytesMax) return TooLarge(bytesMax);
+        var digests = StructuredFields.Parse(request.Headers[SignatureBase.DigestHeader]);
+        var (name, algorithm) = digests.ContainsKey("sha-512") ? ("sha-512", HashAlgorithmName.SHA512) : ("sha-256", HashAlgorithmName.SHA256);
+        using var hash = IncrementalHash.CreateHash(algorithm);
+        using var chunk = MemoryPool<byte>.Shared.Rent(ChunkBytes);
+        request.EnableBuffering();
+        request.Body.Position = 0;
+        var length = 0L;
+        try
+        {
+            while (length <= bytesMax && await request.Body.ReadAsync(chunk.Memory, request.HttpContext.RequestAborted) is > 0 and var read)
+            {
+                hash.AppendData(chunk.Memory.Span[..read]);
+                length += read;
+            }
+        }
+        catch (BadHttpRequestException e)
+        {
+            return new(e.StatusCode == StatusCodes.Status413PayloadTooLarge ? Code.InvalidFrame : Code.SignatureInvalid, e.Message);
+        }
+
+        request.Body.Position = 0;
+        if (length > bytesMax) return TooLarge(bytesMax);
+        if (length == 0 && !request.Headers.ContainsKey(SignatureBase.DigestHeader)) return null;
+        if (StructuredFields.BytesOf(digests.GetValueOrDefault(name)) is not { } stated)
+            return new(Code.SignatureInvalid, "A body needs a signed Content-Digest with sha-256 or sha-512.");
+        return stated.AsSpan().SequenceEqual(hash.GetHashAndReset()) ? null : new(Code.SignatureInvalid, "The body does not match its Content-Digest.");
+    }
+
+    private static Refusal TooLarge(int bytesMax) => new(Code.InvalidFrame, $"The body of a signed request has at most {bytesMax} bytes.");
+}

@@ -1,0 +1,55 @@
+using System.Security.Claims;
+using System.Security.Cryptography;
+using System.Text.Encodings.Web;
+using Membership.Client;
+using Membership.Queries;
+using Membership.Replication;
+using Membership.Web.Http;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Membership.Web.Authentication;
+
+/// <summary>Accepts the current key of a node. The sessions of the state machine detect a replay at any replica.</summary>
+internal sealed class NodeSignatureHandler(
+    IOptionsMonitor<NodeSignatureOptions> options, ILoggerFactory loggers, UrlEncoder encoder, MembershipReplica replica, HttpAdmission admission)
+    : SignedRequestHandler<NodeSignatureOptions>(options, loggers, encoder)
+{
+    // The signatures of one second share a session, which ends by itself after they have expired.
+    private const ulong FirstSession = 0x9421UL << 48;
+
+    private static readonly Refusal Unknown = new(Code.UnknownSigner, "The key is not the current key of a node. It may be replaced, or its node may have expired.");
+    private static readonly Refusal Unavailable = new(Code.Unavailable, "The registry cannot check the request now. Send it again with a new signature.");
+
+    protected override string Header => SignatureBase.InputHeader;
+
+    protected override async Task<Refusal?> IdentifyAsync(PublicKey key, ClaimsIdentity identity)
+    {
+        if (!replica.IsStarted) return Unavailable;
+        var read = await replica.TryReadAsync((key, Now: TimeProvider.GetUtcNow().ToUnixTimeMilliseconds()), static (state, of) =>
+            new Viewer(state, Actor.Admin()).At(of.Now).GetNode(new CredentialRecords(state).FindNode(of.key) ?? NodeId.Nobody), Context.RequestAborted);
+        if (read.Answer is not { } node) return read.Code == Code.Unavailable ? Unavailable : Unknown;
+        NodeClaims.Add(identity, node);
+        return null;
+    }
+
+    protected override async Task<Refusal?> UseOnceAsync(SignatureUse use, ClaimsPrincipal caller)
+    {
+        var (actor, id) = (caller.GetActor(), new RequestId(FirstSession + (ulong)use.Created, (ulong)(use.Id >> 65)));
+
+        // A known replay adds nothing to the log, and does not count towards the rate of its node.
+        if (replica.Read((actor, id), static (state, of) => new SessionRecords(state).IsDecided(of.actor, of.id))) return Refusal.Replay;
+        if (!admission.Limits.Rate.TryTake(actor.Node, RequestOrigin.AddressOf(Context))) return new(Code.RateLimited, "The node sends too many requests.");
+
+        // Each copy of the request has another fingerprint. So only the first copy succeeds, even if its replica must propose it twice.
+        var proposal = new Proposal(id, Fingerprint.FromBytes(RandomNumberGenerator.GetBytes(Fingerprint.Length)), actor, new RenewNode(actor.Node)) { IssuedAt = use.Created };
+        return (await replica.OpenLane().ProposeAsync(proposal, Context.RequestAborted)).Code switch
+        {
+            Code.Ok => null,
+            Code.RequestIdReused => Refusal.Replay,
+            Code.StaleCredential or Code.NodeNotFound => Unknown,
+            var code when code is Code.RequestExpired or Code.RequestFromFuture or Code.TooManyUnsettled or Code.TooManySessions or Code.StateFull => new(code, code.ToText()),
+            _ => Unavailable,
+        };
+    }
+}

@@ -1,0 +1,102 @@
+using System.Buffers.Binary;
+using System.Security.Claims;
+using System.Security.Cryptography;
+using System.Text.Encodings.Web;
+using Membership.Client;
+using Membership.Protocol.Signing;
+using Membership.Web.Http;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Membership.Web.Authentication;
+
+/// <summary>Checks a signed request: its signature, then its signer, then its body, and last that it is not a replay. So a stranger's body is never read.</summary>
+internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions> options, ILoggerFactory loggers, UrlEncoder encoder)
+    : AuthenticationHandler<TOptions>(options, loggers, encoder)
+    where TOptions : SignedRequestOptions, new()
+{
+    private Refusal? _refusal;
+
+    /// <summary>The header that shows that a request is meant for this scheme.</summary>
+    protected abstract string Header { get; }
+
+    /// <summary>Finds the node that has the key, and adds its claims. Returns the reason to refuse it; null for none.</summary>
+    protected abstract Task<Refusal?> IdentifyAsync(PublicKey key, ClaimsIdentity identity);
+
+    /// <summary>Records the use of a signature. Returns the reason to refuse it; null for its first use.</summary>
+    protected abstract Task<Refusal?> UseOnceAsync(SignatureUse use, ClaimsPrincipal caller);
+
+    protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
+    {
+        if (!Request.Headers.ContainsKey(Header)) return AuthenticateResult.NoResult();
+        var identity = new ClaimsIdentity(Scheme.Name, ClaimTypes.NameIdentifier, roleType: null);
+        _refusal = await CheckAsync(identity);
+        if (_refusal is not null) return AuthenticateResult.Fail(_refusal.Detail);
+        HttpAdmission.SetAuthenticated(Context);
+        return AuthenticateResult.Success(new(new(identity), Scheme.Name));
+    }
+
+    // The answer to a request without a signature has no body, so that the challenge of another scheme can follow.
+    protected override async Task HandleChallengeAsync(AuthenticationProperties properties)
+    {
+        await HandleAuthenticateOnceSafeAsync();
+        if (Response.HasStarted) return;
+        Response.StatusCode = _refusal?.Status ?? StatusCodes.Status401Unauthorized;
+        if (Response.StatusCode == StatusCodes.Status401Unauthorized) Response.Headers.Append("WWW-Authenticate", Scheme.Name);
+        if (_refusal is not null) await new Problem(_refusal.Code.ToName(), _refusal.Status, _refusal.Detail).ExecuteAsync(Context);
+    }
+
+    private async Task<Refusal?> CheckAsync(ClaimsIdentity identity)
+    {
+        if (MessageSignature.ReadAll(Request).FirstOrDefault(found => found.Key is not null) is not { Key: { } key } signature || signature.TimeOf("created") is not { } created)
+            return new(Code.SignatureInvalid, "The request needs Signature and Signature-Input, with created, and with the node's public key in base64 as keyid.");
+        if (CheckParameters(signature, created) is { } unfit) return unfit;
+        if (signature.BaseOf(Request) is not { } signed || !Ed25519.Verify(key, signed, signature.Bytes))
+            return new(Code.SignatureInvalid, "The signature does not match the request. A proxy must keep the host and the path.");
+        if ((await IdentifyAsync(key, identity) ?? await BodyDigest.CheckAsync(Request, Options.BodyBytesMax)) is { } refusal) return refusal;
+
+        // The body may have taken a long time.
+        if (CheckParameters(signature, created) is { } late) return late;
+        if (Options.AllowReplayedReads && (HttpMethods.IsGet(Request.Method) || HttpMethods.IsHead(Request.Method))) return null;
+        return await UseOnceAsync(new(BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(signed)), created), new(identity));
+    }
+
+    private Refusal? CheckParameters(MessageSignature signature, long created)
+    {
+        var now = TimeProvider.GetUtcNow().ToUnixTimeSeconds();
+        if (signature.Parameters.GetValueOrDefault("alg") is not (null or "\"ed25519\"")) return new(Code.SignatureInvalid, "The algorithm must be ed25519.");
+        if (signature.FindUncovered(Request) is { } component) return new(Code.SignatureInvalid, $"The signature must cover {component}.");
+        if (!IsForThisService()) return new(Code.SignatureInvalid, $"The request is for the host '{Request.Host}', which is not in the option Hosts of this service.");
+        if (created > now + SignatureUse.AheadMaxS) return new(Code.RequestFromFuture, "The signature is from the future. Check the clocks.");
+        return created < now - SignatureUse.AgeMaxS || (signature.Parameters.ContainsKey("expires") && !(now <= signature.TimeOf("expires")))
+            ? new(Code.RequestExpired, "The signature has expired. Sign the request again, and check the clocks.")
+            : null;
+    }
+
+    private bool IsForThisService() => Request.Host.HasValue && (Options.Hosts.Count == 0
+        ? RequestOrigin.NamesLoopback(Request)
+        : Options.Hosts.Intersect([Request.Host.Host, $"{Request.Host.Host}:{Request.Host.Port ?? (Request.IsHttps ? 443 : 80)}"], StringComparer.OrdinalIgnoreCase).Any());
+}
+
+/// <summary>A valid signature.</summary>
+/// <param name="Id">A hash of all that was signed, including the key.</param>
+/// <param name="Created">The time of the signature in Unix seconds.</param>
+internal readonly record struct SignatureUse(UInt128 Id, long Created)
+{
+    /// <summary>The greatest age of a signature, as for the registry's own requests.</summary>
+    public const int AgeMaxS = 120;
+
+    /// <summary>The time by which the signer's clock may be ahead.</summary>
+    public const int AheadMaxS = 60;
+}
+
+/// <summary>The reason why a request is not authenticated.</summary>
+internal sealed record Refusal(Code Code, string Detail)
+{
+    public static Refusal Replay { get; } = new(Code.RequestIdReused, "The signature was used before. Sign each attempt again, with a new nonce.");
+
+    /// <summary>401, unless the same credential can succeed later or with a smaller body.</summary>
+    public int Status => Code.ToHttpStatus() is var status and (413 or 429 or >= 500) ? status : StatusCodes.Status401Unauthorized;
+}

@@ -1,0 +1,19 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Membership.Web.Http;
+
+/// <summary>A rejection as problem details (RFC 9457). The application's <see cref="IProblemDetailsService"/> writes them, if it has one.</summary>
+internal sealed class Problem(string? code, int status, string detail) : IResult
+{
+    /// <summary>Members in addition to the code. Those without a value are omitted.</summary>
+    public (string Name, object? Value)[] Members { get; init; } = [];
+
+    public Task ExecuteAsync(HttpContext httpContext)
+    {
+        var details = new ProblemDetails { Status = status, Detail = detail };
+        foreach (var (name, value) in Members.Prepend(("code", code)).Where(member => member.Item2 is not null)) details.Extensions[name] = value;
+        if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable) httpContext.Response.Headers.RetryAfter = "1";
+        return TypedResults.Problem(details).ExecuteAsync(httpContext);
+    }
+}

@@ -1,0 +1,40 @@
+using Membership;
+using Membership.Client;
+using Membership.Web;
+using Membership.Web.Http;
+using Microsoft.AspNetCore.Http;
+
+namespace Microsoft.AspNetCore.Builder;
+
+/// <summary>Conventions for the application's own routes, or for groups of them.</summary>
+public static class MembershipRouteConventions
+{
+    /// <summary>Admits only the members of the network whose id is the route parameter <c>network</c>. See <see cref="MemberRequirement"/> for other policies.</summary>
+    /// <param name="routes">The routes.</param>
+    /// <param name="role">The lowest role that is enough.</param>
+    /// <param name="tag">A tag that the member must have; null for none.</param>
+    /// <returns>The routes.</returns>
+    public static TBuilder RequireMember<TBuilder>(this TBuilder routes, Role role = Role.Member, string? tag = null)
+        where TBuilder : IEndpointConventionBuilder =>
+        routes.RequireAuthorization(policy => policy.AddRequirements(new MemberRequirement { Role = role, Tag = tag }));
+
+    /// <summary>
+    /// Answers a <see cref="MembershipRequestException"/> with problem details (RFC 9457), so that the routes can call <see cref="ClientOutcome{T}.Require"/>.
+    /// The details have the status of the code, the member <c>code</c>, and <c>field</c>, <c>step</c> and <c>condition</c> where they apply.
+    /// </summary>
+    /// <param name="routes">The routes.</param>
+    /// <returns>The routes.</returns>
+    public static TBuilder WithMembershipProblems<TBuilder>(this TBuilder routes)
+        where TBuilder : IEndpointConventionBuilder => routes.AddEndpointFilter(async (context, next) =>
+    {
+        try
+        {
+            return await next(context);
+        }
+        catch (MembershipRequestException e) when (!context.HttpContext.Response.HasStarted)
+        {
+            // The message of the exception can have the addresses of replicas.
+            return new Problem(e.CodeName, e.Code.ToHttpStatus(), e.Code?.ToText() ?? "rejected") { Members = [("field", e.Field), ("step", e.Step), ("condition", e.Condition)] };
+        }
+    });
+}
