@@ -23,10 +23,7 @@ internal sealed class StockRegistrationHandler(MembershipReplica replica, Authen
         Request request, MutationCommand command, RequestSource source, PipelinePosition? position, AnswerWriter writer, CancellationToken token)
     {
         var code = authenticator.CheckRequiredCredential(request, source);
-
-        // No signature can fit a malformed key, so the key is the cause.
-        if (code == Code.SignatureRequired && ((RegisterNode)command.Mutation).PublicKey == default) code = Code.KeyInvalid;
-        if (code is not (Code.TlsRequired or Code.KeyInvalid))
+        if (code != Code.TlsRequired)
         {
             // The key may be new in the state, or part of an earlier request of the connection.
             if (position is not null) await position.WaitForEarlierAsync().ConfigureAwait(false);
@@ -40,7 +37,10 @@ internal sealed class StockRegistrationHandler(MembershipReplica replica, Authen
         }
 
         if (code == Code.Ok) return await mutations.HandleAsync(request, command, source, position, writer, token).ConfigureAwait(false);
-        writer.WriteError(new(code));
+
+        // Stock clients look for the word "invalid" in the answer to a malformed key.
+        var isMalformed = code == Code.SignatureRequired && ((RegisterNode)command.Mutation).PublicKey == default;
+        writer.WriteError(new(code) { Detail = isMalformed ? Code.KeyInvalid.ToText() : null });
         return Identity.Nobody;
     }
 

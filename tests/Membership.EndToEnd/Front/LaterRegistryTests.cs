@@ -16,7 +16,7 @@ public sealed class LaterRegistryTests
         using var client = scene.Connect();
         using var lost = NodeKey.Create(new byte[NodeKey.SeedBytes]);
         using var next = NodeKey.Create(new byte[NodeKey.SeedBytes]);
-        Assert.Equal("key_invalid", $"{(await RegisterAsync("no key"))["code"]}");
+        Assert.Contains("invalid", $"{(await RegisterAsync("no key"))["error"]}", StringComparison.Ordinal);
         var node = new NodeId((await RegisterAsync($"{lost.PublicKey}"))["node_id"]!.GetValue<uint>());
         var ops = (await scene.Cluster.CreateNetworkAsync(new() { Creator = node, Name = "ops" })).Require().Network;
         await scene.AgreeAsync($"ops: {node} member");

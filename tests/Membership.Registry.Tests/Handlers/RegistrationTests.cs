@@ -100,6 +100,13 @@ public sealed class RegistrationTests(SharedReplica shared)
     }
 
     [Fact]
+    public async Task An_unsigned_malformed_key_keeps_its_code_and_is_called_invalid()
+    {
+        var answer = await _stock.SendAsync(Fields("register", ("public_key", "no key")));
+        Assert.Equal((Code.SignatureRequired, "signature required: public key invalid"), (answer.Code, answer.Fields.GetProperty("error").GetString()));
+    }
+
+    [Fact]
     public async Task Only_a_present_key_is_known()
     {
         var node = await _admins.RegisterAsync();
