@@ -17,6 +17,7 @@ internal static class CommandList
         .. NodeCommands.All,
         .. ExpiryCommands.All,
         .. CertificateCommands.All,
+        .. SecretCommands.All,
         .. PlanCommands.All,
         .. ValueCommands.All,
         TransactionCommand.Create(),

@@ -80,8 +80,19 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
             yield return new("all_voters", Cluster, tolerance.HealthyVoters < tolerance.Voters ? $"{tolerance}" : null) { IsAdvice = true };
 
         // The comparison leaves out replicas that do not respond or have an older release, because they report no value.
-        yield return new("same_secret", Cluster, DifferenceOf(replicas, replica => replica.SecretId));
-        yield return new("same_admin_tokens", Cluster, DifferenceOf(replicas, replica => replica.AdminTokens));
+        var used = replicas.Select(replica => replica.SecretId).OfType<string>().ToHashSet();
+        yield return new("same_secret", Cluster, DifferenceOf(replicas, replica => replica.SecretId))
+        {
+            // During a replacement, each replica accepts the secrets of all others.
+            IsAdvice = replicas.All(replica => replica.SecretId is null || used.All(id => id == replica.SecretId || id == replica.OtherSecretId)),
+        };
+        var withTwo = replicas.Where(replica => replica.OtherSecretId is not null).Select(replica => replica.Replica).ToList();
+        if (withTwo.Count > 0)
+            yield return new("one_secret", Cluster, $"two secrets are valid at {string.Join(" and ", withTwo)}, complete the replacement") { IsAdvice = true };
+
+        // The hash of the admin tokens depends on the secret.
+        var ofTokens = replicas.GroupBy(replica => withTwo.Count > 0 ? replica.SecretId : null).Select(same => DifferenceOf(same, replica => replica.AdminTokens));
+        yield return new("same_admin_tokens", Cluster, ofTokens.FirstOrDefault(problem => problem is not null));
 
         var weak = replicas.Max(replica => replica.WeakTokens);
         yield return new("strong_tokens", Cluster, weak > 0 ? $"{weak} tokens are easy to guess, 'openssl rand -base64 24' creates better ones" : null)

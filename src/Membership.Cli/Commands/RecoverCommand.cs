@@ -100,7 +100,7 @@ internal static class RecoverCommand
             ];
         }
 
-        var secret = cluster.SecretId is null ? "" : $" --secret-file FILE{(RestoreAdvice.HasOtherSecret(founded.State, cluster) ? " --new-secret" : "")}";
+        var secret = cluster.SecretId is null ? "" : $" --secret-file FILE{(NeededSecret.Of(founded.State).IsForeignTo(cluster) ? " --new-secret" : "")}";
         return
         [
             .. others.Select(other => $"membership snapshot restore {founded.Snapshot} --data FOLDER-OF-{other} --cluster-id {cluster.ClusterId} "

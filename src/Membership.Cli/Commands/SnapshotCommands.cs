@@ -7,6 +7,7 @@ using Membership.Client;
 using Membership.Protocol.Requests;
 using Membership.Replication;
 using Membership.Replication.Offline;
+using Membership.Replication.Storage;
 using Membership.Snapshots;
 using Membership.State;
 
@@ -46,9 +47,10 @@ internal static class SnapshotCommands
             async context =>
             {
                 var backup = await ReadAsync(context);
+                var needed = NeededSecret.Of(backup.State);
                 context.Show(new Fields { { "file", backup.Path }, { "size", backup.Bytes }, { "sha256", backup.Sha256 } }
                     .With(StateFields.Of(backup.State))
-                    .With(new() { { "records", backup.Header.RecordCount }, { "secret", Describe(NeededSecret.Of(backup.State)) } })
+                    .With(new() { { "records", backup.Header.RecordCount }, { "secret", Describe(needed) }, { "secrets", needed.IdStarts } })
                     .With(StateFields.CountsOf(backup.State)));
             }),
 
@@ -58,6 +60,14 @@ internal static class SnapshotCommands
                 CommonOptions.Yes],
             RestoreAsync),
     ];
+
+    /// <summary>Downloads a state that has every change that was acknowledged before the call.</summary>
+    public static async Task<MembershipState> ReadStateAsync(CommandContext context, RegistryConnection registry)
+    {
+        await using var file = PrivateFiles.OpenTemporary();
+        var revision = await registry.ReadRevisionAsync(context.Cancel, Consistency.Linearizable);
+        return (await context.Terminal.WithProgressAsync("reading", progress => SaveFromAnyAsync(registry, file, revision, progress, context.Cancel))).State;
+    }
 
     private static Task<Backup> ReadAsync(CommandContext context) =>
         context.ReadAsync("reading", _ => OfflineCommand.ReadBackup(context.Get(OfflineCommand.Backup)));
@@ -116,8 +126,11 @@ internal static class SnapshotCommands
 
     private static async Task RestoreAsync(CommandContext context)
     {
-        var cluster = new NewCluster(
-            context.Get(NewClusterOptions.ClusterId)!, context.Get(ReplicaId)!, context.Get(Replicas)!, ReadSecretId(context.Get(SecretFile)));
+        using var secret = context.Get(SecretFile) is { } file ? NewClusterOptions.LoadSecret(file) : null;
+        var cluster = new NewCluster(context.Get(NewClusterOptions.ClusterId)!, context.Get(ReplicaId)!, context.Get(Replicas)!, secret?.Id)
+        {
+            OtherSecretId = secret?.Other?.Id,
+        };
         var backup = await ReadAsync(context);
         if (backup.Header.ClusterId == cluster.ClusterId)
         {
@@ -131,8 +144,11 @@ internal static class SnapshotCommands
             var folder = context.Get(NewClusterOptions.Data)!;
             var options = NewClusterOptions.RestoreOptionsOf(context);
             var restored = await context.Terminal.WithProgressAsync("restoring", _ => Restore.IntoAsync(backup, folder, cluster, options, context.Cancel));
-            if (NeededSecret.Of(backup.State) is { Tokens: > 0 } secret && !options.IsSecretNew && (secret.IdStart is null || cluster.SecretId is null))
+            var needed = NeededSecret.Of(backup.State);
+            if (needed.Tokens > 0 && !options.IsSecretNew && (needed.IdStart is null || secret is null))
                 context.Terminal.WriteError("warning: the secret was not checked, try a join token of a network after the start");
+            foreach (var missing in needed.IdStarts.Where(start => !options.IsSecretNew && cluster.Lacks(start)))
+                context.Terminal.WriteError($"warning: the tokens of the secret {missing}… are invalid, 'membership secret tokens' lists them after the start");
             context.Show(NewClusterOptions.FieldsOf(restored).With(RestoreAdvice.Of(backup.State, cluster)));
         }
         catch (ArgumentException e)
@@ -142,13 +158,6 @@ internal static class SnapshotCommands
     }
 
     private static string Describe(NeededSecret secret) => secret.IdStart ?? (secret.Tokens == 0 ? "any" : "unknown");
-
-    private static string? ReadSecretId(string? file)
-    {
-        if (file is null) return null;
-        using var secret = NewClusterOptions.LoadSecret(file);
-        return secret.Id;
-    }
 
     private sealed record SavedSnapshot(ReplicaEndPoint EndPoint, string Sha256, MembershipState State);
 }

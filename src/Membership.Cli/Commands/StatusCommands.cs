@@ -133,6 +133,7 @@ internal static class StatusCommands
         { "state_bytes", replica.StateBytes },
         { "state_bytes_max", replica.StateBytesMax },
         { "secret_id", replica.SecretId },
+        { "other_secret_id", replica.OtherSecretId },
         { "admin_tokens", replica.AdminTokens },
         { "weak_tokens", replica.WeakTokens },
         { "certificate_until", replica.CertificateUntil },

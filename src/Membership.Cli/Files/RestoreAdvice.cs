@@ -1,5 +1,4 @@
 using Membership.Cli.Output;
-using Membership.Queries;
 using Membership.Replication.Offline;
 using Membership.State;
 
@@ -21,27 +20,13 @@ internal static class RestoreAdvice
         };
     }
 
-    /// <summary>Returns true when all tokens and join keys of the state need another secret than that of the new cluster.</summary>
-    public static bool HasOtherSecret(MembershipState state, NewCluster cluster) =>
-        cluster.SecretId is { } secret && NeededSecret.Of(state) is { IdStart: not null } needed && !needed.Accepts(secret);
-
     private static IEnumerable<string> Revived(MembershipState state, NewCluster cluster)
     {
         yield return $"all changes after revision {state.Revision} ({Timestamp.OfMilliseconds(state.ClusterTime)}) are undone, so repeat those that ended access";
         yield return "kicked and demoted members have their roles again: check them with 'membership export'";
         yield return "deregistered nodes, replaced node keys, replaced tokens of networks and revoked invites are valid again";
-        if (HasOtherSecret(state, cluster)) yield break;
-        var viewer = new Viewer(state, Actor.Admin());
-        for (var page = viewer.ListNetworks(); ; page = viewer.ListNetworks(after: page.Next))
-        {
-            foreach (var network in page.Items)
-            {
-                foreach (var key in viewer.ListJoinKeys(network.Id).Answer ?? [])
-                    yield return $"join key {key.Id} of {network.Name} may have been revoked or used up: 'membership join-key revoke {network.Id} {key.Id}'";
-            }
-
-            if (page.Next is null) yield break;
-        }
+        foreach (var key in StoredToken.AllOf(state).Where(token => token.KeyId is not null && !cluster.Lacks(token.Verifier.Salt.SecretIdStart())))
+            yield return $"join key {key.KeyId} of {key.NetworkName} may have been revoked or used up: 'membership join-key revoke {key.Network} {key.KeyId}'";
     }
 
     private static string[] ForPeers(string former, string cluster) =>

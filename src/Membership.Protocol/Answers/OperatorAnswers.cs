@@ -91,6 +91,9 @@ public sealed record ReplicaAnswer
     /// <summary>The id of the cluster secret; null when the replica has no secret, or runs an older release that does not report the id.</summary>
     public string? SecretId { get; init; }
 
+    /// <summary>The id of the second secret, which the replica accepts while the secret is replaced; null when there is none.</summary>
+    public string? OtherSecretId { get; init; }
+
     /// <summary>
     /// A hash of the admin tokens that the replica accepts. Replicas that accept the same tokens have the same hash. Null when the replica does not report
     /// it.

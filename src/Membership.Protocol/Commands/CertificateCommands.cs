@@ -41,7 +41,7 @@ internal static class CertificateCommands
     public static readonly Question<None, GetCertificateKeys, IReadOnlyList<CertificateKey>, ImmutableArray<CertificateKey>> GetCertificateKeys = new(
         "get_certificate_keys", "Returns the keys that verify certificates, as a JWKS.",
         request: _ => new(),
-        find: (_, s) => new([.. s.State.ListSigningKeys().Select(s.Certificates.PublicKeyOf)]),
+        find: (_, s) => new(s.Certificates.PublicKeysOf(s.State.ListSigningKeys())),
         answer: a => a.List(Field.Keys, Jwk, x => x.Value));
 
     private static Found<FoundCertificate> Issue(GetCertificate q, Lookup s)

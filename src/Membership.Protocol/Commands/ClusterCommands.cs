@@ -24,6 +24,7 @@ internal static class ClusterCommands
         AgeMs = a.Maybe(Field.AgeMs, r => r.AgeMs),
         Progress = a.Group<ReplicaProgress, ReplicaProgress>(Field.Term, r => r.Progress, Progress),
         SecretId = a.Maybe(Field.SecretId, r => r.SecretId),
+        OtherSecretId = a.Maybe(Field.OtherSecretId, r => r.OtherSecretId),
         AdminTokens = a.Maybe(Field.AdminTokens, r => r.AdminTokens),
         WeakTokens = a.Maybe(Field.WeakTokens, r => r.WeakTokens),
         HeldVersion = a.Maybe(Field.HeldVersion, r => r.HeldVersion),

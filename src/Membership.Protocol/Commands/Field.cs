@@ -202,6 +202,7 @@ internal static class Field
         "rules", FieldTypes.Document(() => Schemas.Named("Rules")), "The rules of a managed network.", """{"links":3,"cycle":"24h"}""");
     public static readonly Field<ImmutableArray<string>> Scopes = new(
         "scopes", FieldTypes.Texts, "The kinds of scope in which the value can be set: cluster, node, network or member. Empty for all.", """["node"]""");
+    public static readonly Field<string> OtherSecretId = new("other_secret_id", FieldTypes.Text, "The second secret during a replacement.", Quoted("60303ae2"));
     public static readonly Field<string> SecretId = new("secret_id", FieldTypes.Text, "Equal on replicas that have the same secret.", Quoted("1b4f0e98"));
     public static readonly Field<uint> SetBackS = new("set_back_s", FieldTypes.UInt, "The seconds by which cluster time went back.", "0");
     public static readonly Field<string> Settled = new(

@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Membership.Client;
+using Membership.Protocol.Tokens;
 using Membership.Queries;
 
 namespace Membership.Protocol.Signing;
@@ -13,15 +14,15 @@ namespace Membership.Protocol.Signing;
 /// <summary>Signs certificates of membership, which are JWTs with EdDSA (RFC 7519 and RFC 8037).</summary>
 /// <remarks>The state has only the number of the signing key. Every replica derives the key from the cluster's secret. Thread-safe.</remarks>
 /// <param name="cluster">The cluster's id.</param>
-/// <param name="derive">Returns 32 secret bytes for a purpose.</param>
+/// <param name="secret">The cluster's secret.</param>
 /// <param name="lifetime">The longest lifetime of a certificate.</param>
 /// <param name="time">The clock.</param>
-internal sealed class CertificateIssuer(string cluster, Func<string, byte[]> derive, TimeSpan lifetime, TimeProvider time)
+internal sealed class CertificateIssuer(string cluster, ClusterSecret secret, TimeSpan lifetime, TimeProvider time)
 {
     /// <summary>The value of <c>alg</c>.</summary>
     public const string Algorithm = "EdDSA";
 
-    private readonly ConcurrentDictionary<uint, NodeKey> _keys = [];
+    private readonly ConcurrentDictionary<(ClusterSecret Secret, uint Number), NodeKey> _keys = [];
 
     /// <summary>Returns a certificate and its end in Unix seconds; null when the membership ends before the next second.</summary>
     public (string Certificate, long ExpiresAt)? Issue(CertifiedMember certified, ulong revision)
@@ -34,7 +35,7 @@ internal sealed class CertificateIssuer(string cluster, Func<string, byte[]> der
         {
             json.WriteString("alg", Algorithm);
             json.WriteString("typ", "JWT");
-            json.WriteString("kid", IdOf(certified.SigningKey));
+            json.WriteString("kid", IdOf(secret, certified.SigningKey));
         });
         var claims = Encode(json =>
         {
@@ -51,12 +52,17 @@ internal sealed class CertificateIssuer(string cluster, Func<string, byte[]> der
             json.WriteEndArray();
             json.WriteNumber("revision", revision);
         });
-        var signature = KeyOf(certified.SigningKey).Sign(Encoding.ASCII.GetBytes($"{header}.{claims}"));
+        var signature = KeyOf(secret, certified.SigningKey).Sign(Encoding.ASCII.GetBytes($"{header}.{claims}"));
         return ($"{header}.{claims}.{Base64Url.EncodeToString(signature)}", end);
     }
 
-    /// <summary>Returns the public key with a number.</summary>
-    public CertificateKey PublicKeyOf(uint number) => new(IdOf(number), KeyOf(number).PublicKey);
+    /// <summary>Returns the public keys with these numbers. While the secret is replaced, the keys of the other secret follow.</summary>
+    public IReadOnlyList<CertificateKey> PublicKeysOf(IReadOnlyList<uint> numbers) =>
+    [
+        .. from source in new[] { secret, secret.Other }.OfType<ClusterSecret>()
+           from number in numbers
+           select new CertificateKey(IdOf(source, number), KeyOf(source, number).PublicKey),
+    ];
 
     private static string Encode(Action<Utf8JsonWriter> writeFields)
     {
@@ -71,13 +77,15 @@ internal sealed class CertificateIssuer(string cluster, Func<string, byte[]> der
         return Base64Url.EncodeToString(bytes.WrittenSpan);
     }
 
-    private string IdOf(uint number) => string.Create(CultureInfo.InvariantCulture, $"{cluster}:{number}");
+    // Verifiers cache keys by their ids, so the keys of a later secret need other ids.
+    private string IdOf(ClusterSecret source, uint number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{cluster}:{number}{(source.Generation == 0 ? "" : $":{source.Id[..8]}")}");
 
-    private NodeKey KeyOf(uint number) => _keys.GetOrAdd(number, DeriveKey);
+    private NodeKey KeyOf(ClusterSecret source, uint number) => _keys.GetOrAdd((source, number), DeriveKey);
 
-    private NodeKey DeriveKey(uint number)
+    private NodeKey DeriveKey((ClusterSecret Secret, uint Number) name)
     {
-        var seed = derive($"signing key {IdOf(number)}");
+        var seed = name.Secret.Derive($"signing key {IdOf(name.Secret, name.Number)}");
         var key = NodeKey.FromSeed(seed);
         CryptographicOperations.ZeroMemory(seed);
         return key;

@@ -28,6 +28,9 @@ public sealed class ClusterSecret : IDisposable
     // The salt of a weak token ends with these four bytes. The state therefore reveals which tokens are weak, but nothing else about them.
     private const uint WeakMark = 0x7765616b;
 
+    // Two secrets in base64, with their line ends.
+    private const int FileBytesMax = 4 * Bytes;
+
     private static readonly Blake2bMac LongMac = new(Bytes, TokenMac.Length);
     private static readonly Blake2bMac ShortMac = new(Bytes, Fingerprint.Length);
     private readonly Key _longKey;
@@ -42,24 +45,37 @@ public sealed class ClusterSecret : IDisposable
         _longKey = Key.Import(LongMac, secret, KeyBlobFormat.RawSymmetricKey);
         _shortKey = Key.Import(ShortMac, secret, KeyBlobFormat.RawSymmetricKey);
         Id = Convert.ToHexStringLower(ShortMac.Mac(_shortKey, "membership cluster secret"u8));
+        Generation = secret.StartsWith(SuccessorMark) ? BinaryPrimitives.ReadUInt16BigEndian(secret[SuccessorMark.Length..]) : 0;
     }
 
     /// <summary>Identifies the secret without revealing it: 32 hex digits.</summary>
     public string Id { get; }
 
-    /// <summary>Reads the secret from a file that holds exactly 32 bytes, as they are or in base64.</summary>
+    /// <summary>The second secret during a replacement, whose own <c>Other</c> is this one; otherwise null. It is accepted, but not used for anything new.</summary>
+    internal ClusterSecret? Other { get; private set; }
+
+    /// <summary>The number of secrets that came before this one. It orders two secrets, and tells whether signing keys need a name of their own.</summary>
+    internal int Generation { get; }
+
+    // A secret that replaces another one begins with these bytes ("rotated+" in base64) and its generation. The other 24 bytes are random.
+    private static ReadOnlySpan<byte> SuccessorMark => [0xae, 0x8b, 0x5a, 0xb5, 0xe7, 0x7e];
+
+    /// <summary>
+    /// Reads the secret from a file that holds exactly 32 bytes, as they are or in base64. While the secret is replaced, the file has two lines in base64: the
+    /// secret in use, and another one that is accepted.
+    /// </summary>
     /// <exception cref="InvalidDataException">The file has another content.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">The process has no permission to read the file.</exception>
     public static ClusterSecret Load(string path)
     {
-        Span<byte> bytes = stackalloc byte[2 * Bytes];
+        Span<byte> bytes = stackalloc byte[FileBytesMax];
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
         try
         {
             var length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
             return (length == Bytes ? new ClusterSecret(bytes[..Bytes]) : length < bytes.Length ? FromBase64(bytes[..length]) : null)
-                ?? throw new InvalidDataException($"{path} does not hold a cluster secret: exactly {Bytes} bytes.");
+                ?? throw new InvalidDataException($"{path} does not hold a cluster secret: exactly {Bytes} bytes, or the two lines of 'membership secret add'.");
         }
         finally
         {
@@ -88,7 +104,7 @@ public sealed class ClusterSecret : IDisposable
     public bool Verify(TokenVerifier verifier, string token)
     {
         ArgumentNullException.ThrowIfNull(token);
-        return MacOf(verifier.Salt, token) == verifier.Mac & token.Length > 0;
+        return MacFor(verifier, token) == verifier.Mac & token.Length > 0;
     }
 
     /// <summary>
@@ -100,7 +116,7 @@ public sealed class ClusterSecret : IDisposable
     /// <summary>Returns the proof that the log entry of a joining node contains in place of its token.</summary>
     /// <param name="token">The token that the node sends.</param>
     /// <param name="present">The network's present verifier. The proof uses its salt, and contains its version.</param>
-    public TokenProof MakeProof(string token, VersionedVerifier present) => new(present.Version, MacOf(present.Verifier.Salt, token));
+    public TokenProof MakeProof(string token, VersionedVerifier present) => new(present.Version, MacFor(present.Verifier, token));
 
     /// <summary>
     /// Returns a hash that identifies the content of a request. The hash is the same on every replica. It does not change when the client repeats the request
@@ -142,15 +158,39 @@ public sealed class ClusterSecret : IDisposable
     {
         _longKey.Dispose();
         _shortKey.Dispose();
+        Other?._longKey.Dispose();
+        Other?._shortKey.Dispose();
     }
 
-    /// <summary>Decodes a secret, and wipes its text. Returns null when the text is not 32 bytes in base64.</summary>
+    /// <summary>Decodes one secret, or two of different generations, and wipes the text. Returns null for any other text.</summary>
     internal static ClusterSecret? FromBase64(Span<byte> text)
     {
-        var secret = Base64.DecodeFromUtf8InPlace(text, out var length) == OperationStatus.Done && length == Bytes ? new ClusterSecret(text[..Bytes]) : null;
-        CryptographicOperations.ZeroMemory(text);
-        return secret;
+        // The padding ends the first secret.
+        var end = text.IndexOf((byte)'=') + 1;
+        if (text[end..].Trim(" \t\r\n"u8).IsEmpty) return Decode(text);
+        var (first, second) = (Decode(text[..end]), Decode(text[end..]));
+        if (first is not null && second is not null && first.Generation != second.Generation)
+        {
+            (first.Other, second.Other) = (second, first);
+            return first;
+        }
+
+        first?.Dispose();
+        second?.Dispose();
+        return null;
     }
+
+    /// <summary>Returns the bytes of a random secret that can replace this one.</summary>
+    internal byte[] MakeSuccessor()
+    {
+        var bytes = RandomNumberGenerator.GetBytes(Bytes);
+        SuccessorMark.CopyTo(bytes);
+        BinaryPrimitives.WriteUInt16BigEndian(bytes.AsSpan(SuccessorMark.Length), checked((ushort)(Generation + 1)));
+        return bytes;
+    }
+
+    /// <summary>Returns true when the verifier names this secret. A verifier of version 0.1.0 names none.</summary>
+    internal bool HasMade(TokenVerifier verifier) => verifier.Salt.SecretIdStart() is { } start && Id.StartsWith(start, StringComparison.Ordinal);
 
     /// <summary>Returns the verifier of a join key. A secret of 128 random bits needs no random salt, so a proof does not depend on the state.</summary>
     internal TokenVerifier MakeKeyVerifier(uint keyId, string keySecret)
@@ -161,8 +201,26 @@ public sealed class ClusterSecret : IDisposable
         return MakeVerifier(keySecret, Salt.FromBytes(salt));
     }
 
+    /// <summary>Returns the proof of a join key. The key's verifier in the state tells which of two secrets the key needs.</summary>
+    internal TokenMac MakeKeyProof(JoinKeyText key, TokenVerifier? stored) =>
+        (stored is { } verifier && Other?.HasMade(verifier) is true ? Other : this).MakeKeyVerifier(key.Id, key.Secret).Mac;
+
     /// <summary>Returns 32 secret bytes for a purpose. They are the same on every replica.</summary>
     internal byte[] Derive(string purpose) => LongMac.Mac(_longKey, Encoding.UTF8.GetBytes($"membership {purpose}"));
+
+    private static ClusterSecret? Decode(Span<byte> text)
+    {
+        var secret = Base64.DecodeFromUtf8InPlace(text, out var length) == OperationStatus.Done && length == Bytes ? new ClusterSecret(text[..Bytes]) : null;
+        CryptographicOperations.ZeroMemory(text);
+        return secret;
+    }
+
+    // Both secrets are tried, because a verifier of version 0.1.0 does not name its secret.
+    private TokenMac MacFor(TokenVerifier verifier, string token)
+    {
+        var own = MacOf(verifier.Salt, token);
+        return Other?.MacOf(verifier.Salt, token) is { } other && other == verifier.Mac ? other : own;
+    }
 
     // A restore finds out by this mark whether it was given the right secret.
     private void Mark(Span<byte> salt)

@@ -12,6 +12,9 @@ namespace Membership.Protocol.Tokens;
 public sealed class ProposalInputs(string clusterId, ClusterSecret secret, Func<NetworkId, VersionedVerifier?> joinToken)
     : IProposalInputs
 {
+    /// <summary>Returns the verifier of a join key from the state. Without it, only the join keys of the secret in use are valid during a replacement.</summary>
+    public Func<NetworkId, uint, TokenVerifier?>? FindJoinKey { get; init; }
+
     /// <inheritdoc/>
     public string ClusterId => clusterId;
 
@@ -25,5 +28,5 @@ public sealed class ProposalInputs(string clusterId, ClusterSecret secret, Func<
     /// <inheritdoc/>
     public TokenProof? MakeProofFor(TokenVerifier verifier, string token) => secret.MakeProof(token, new(TokenProof.OfEarlierStep, verifier));
 
-    TokenMac IProposalInputs.MakeProof(JoinKeyText key) => secret.MakeKeyVerifier(key.Id, key.Secret).Mac;
+    TokenMac IProposalInputs.MakeProof(JoinKeyText key) => secret.MakeKeyProof(key, FindJoinKey?.Invoke(key.Network, key.Id));
 }

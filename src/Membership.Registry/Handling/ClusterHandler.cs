@@ -101,6 +101,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
             Version = report.StateVersion,
         },
         SecretId = report.SecretId,
+        OtherSecretId = report.OtherSecretId,
         AdminTokens = report.AdminTokens,
         WeakTokens = report.WeakTokens,
         HeldVersion = report.HeldStateVersion,

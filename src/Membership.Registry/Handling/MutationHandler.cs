@@ -88,6 +88,14 @@ internal sealed class MutationHandler(
                 actor = identity.Actor ?? actor;
             }
 
+            // The first attempt may have reached a replica that used the other secret, which gives the request another fingerprint and other join keys.
+            if (outcome.Code == Code.RequestIdReused && secret.Other is { } other)
+            {
+                if (actor.IsAdmin && request.AdminToken is { } shown) actor = Actor.Admin(other.AdminTokenId(shown));
+                change = new(request, command, actor, replica, other);
+                outcome = await ProposeAsync(change, actor, lane, token).ConfigureAwait(false);
+            }
+
             if (checksToken && (outcome.Code != Code.JoinTokenInvalid || outcome.Repeated)) limits.JoinTokenAttempts.GiveBack(actor.Node);
             source.History?.RecordChange(outcome.Revision);
             var isRejected = outcome is { Code: Code.Overloaded or Code.Unavailable or Code.OutcomeUnknown, Revision: 0 };
@@ -203,5 +211,12 @@ internal sealed class StateInputs(Func<CredentialRecords> records, ClusterSecret
 
     (uint Id, TokenVerifier Verifier) IProposalInputs.MakeJoinKey() => keys!.Create();
 
-    TokenMac IProposalInputs.MakeProof(JoinKeyText key) => secret.MakeKeyVerifier(key.Id, key.Secret).Mac;
+    TokenMac IProposalInputs.MakeProof(JoinKeyText key)
+    {
+        // With one secret, the proof does not depend on the state.
+        if (secret.Other is null) return secret.MakeKeyProof(key, stored: null);
+        var stored = records().JoinKey(key.Network, key.Id);
+        HasInvalidToken |= stored is null;
+        return secret.MakeKeyProof(key, stored);
+    }
 }

@@ -60,7 +60,7 @@ public sealed partial class RegistryHandlers
         _time = time ??= TimeProvider.System;
         _instruments = new(replica, time);
         _refusals = new(LogThrottle.ConnectionPause, time);
-        _issuer = new(replica.ClusterId, secret.Derive, options.MemberCertificateLifetime, time);
+        _issuer = new(replica.ClusterId, secret, options.MemberCertificateLifetime, time);
         _lacksVote = () => replica.WaitsForVote;
         Parser = new(options.StockWords);
         var tokens = new AdminTokens(options, secret, time, _logger);

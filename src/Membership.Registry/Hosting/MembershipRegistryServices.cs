@@ -103,7 +103,9 @@ public static class MembershipRegistryServices
         {
             try
             {
-                options.SecretId ??= provider.GetRequiredService<ClusterSecret>().Id;
+                var secret = provider.GetRequiredService<ClusterSecret>();
+                options.SecretId ??= secret.Id;
+                options.AcceptOtherOf(secret);
             }
             catch (OptionsValidationException e)
             {

@@ -96,6 +96,7 @@ internal sealed class OwnStatus(CommonParts common, IRoleParts role)
             LeaseGraceMs = state.LeaseGraceMs,
             ExpiryHoldMs = state.ExpiryHoldMs,
             SecretId = context.Options.SecretId,
+            OtherSecretId = context.Options.OtherSecretId,
             PeerKeyId = peers.Self.Proof?.KeyId,
             AdminTokens = accepted?.AdminTokens,
             WeakTokens = accepted?.WeakTokens,

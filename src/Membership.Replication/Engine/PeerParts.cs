@@ -21,7 +21,7 @@ internal sealed class PeerParts
         var (options, time, store) = (context.Options, context.Time, files.Store);
         Self = new(options.ClusterId, options.ReplicaId, files.Folder.Meta?.Incarnation ?? FolderMeta.NewIncarnation())
         {
-            Proof = options.PeerKey.IsEmpty ? null : new(options.PeerKey, () => store.Summary.Version >= PeerProof.SinceStateVersion),
+            Proof = options.PeerKey.IsEmpty ? null : new(options.PeerKey, () => store.Summary.Version >= PeerProof.SinceStateVersion, options.OtherPeerKey),
             Founding = new(() => store.Summary.FoundingId),
         };
         Directory = new(options.Self, options.Replicas, files.Folder.ReplicasFile, context.Logger, time);

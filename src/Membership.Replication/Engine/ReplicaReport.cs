@@ -67,6 +67,9 @@ public sealed record ReplicaReport
     /// <summary>The name of the replica's cluster secret; null when the replica has no secret or does not report the name.</summary>
     public string? SecretId { get; init; }
 
+    /// <summary>The id of the second secret, which the replica accepts while the secret is replaced; null when there is none.</summary>
+    public string? OtherSecretId { get; init; }
+
     /// <summary>A text that is equal for replicas with the same admin tokens. Null when the replica does not report it.</summary>
     public string? AdminTokens { get; init; }
 
@@ -174,6 +177,7 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             SnapshotTime = answered.SnapshotTime,
             StateVersion = answered.StateVersion,
             SecretId = answered.SecretId,
+            OtherSecretId = answered.OtherSecretId,
             AdminTokens = answered.AdminTokens,
             WeakTokens = answered.WeakTokens,
             HeldStateVersion = answered.HeldStateVersion,

@@ -45,8 +45,8 @@ internal sealed class RequestParts
         var transfer = new LeadershipTransfer(cluster, raft.Elections, raft.Fitness, log, Leadership, channels, directory, options, time, logger);
         var readers = new ReaderChanges(cluster, store, directory, own, Reads, options.Limits, time, logger);
         Changes = new(
-            cluster, storage.Configuration, directory, channels, log, transfer, readers, options.SecretId, RequireOwnEntry, CountWarmupRounds,
-            () => store.Summary.Version, time, logger, lifetime.Closing);
+            cluster, storage.Configuration, directory, channels, log, transfer, readers, (options.SecretId, options.OtherSecretId), RequireOwnEntry,
+            CountWarmupRounds, () => store.Summary.Version, time, logger, lifetime.Closing);
         ChangeRouter = new(Changes, cluster, channels, leaderId, options.RequestLimit, time, stopped);
     }
 

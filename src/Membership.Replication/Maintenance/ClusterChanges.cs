@@ -22,7 +22,7 @@ internal sealed class ClusterChanges(
     DurableLog log,
     LeadershipTransfer transfer,
     ReaderChanges readers,
-    string? secretId,
+    (string? Id, string? OtherId) secret,
     Action requireOwnEntry,
     Func<int> catchUpRounds,
     Func<uint> stateVersion,
@@ -273,7 +273,7 @@ internal sealed class ClusterChanges(
                     Code.ReplicaNotReady, $"'{replicaId}' listens for Raft at {self.RaftEndPoint}, not at {replica.RaftEndPoint}.");
             var status = await peer.GetStatusAsync(token).ConfigureAwait(false);
             if (status.IsReader) throw new ClusterChangeException(Code.ReplicaNotReady, $"'{replicaId}' runs as a reader, so it cannot get a vote.");
-            if (secretId is not null && status.SecretId is { } theirs && theirs != secretId)
+            if (secret.Id is not null && status.SecretId is { } theirs && theirs != secret.Id && (status.OtherSecretId, theirs) != secret)
                 throw new ClusterChangeException(
                     Code.ReplicaNotReady, $"'{replicaId}' has another cluster secret. Start it with the secret file of the others.");
             if (!status.IsClosed && !VoterCounts.AreSafe(voters, status.NewestStateVersion))

@@ -18,11 +18,14 @@ public sealed class NeededSecret
     public int Tokens { get; }
 
     /// <summary>The first 8 hex digits of the id of the secret that most tokens need; null without tokens, and when all tokens are from version 0.1.0.</summary>
-    public string? IdStart => _tokensBySecret.OrderByDescending(secret => secret.Value).Select(secret => secret.Key).FirstOrDefault();
+    public string? IdStart => IdStarts is [var first, ..] ? first : null;
+
+    /// <summary>The first 8 hex digits of the id of each secret that a token names, beginning with <see cref="IdStart"/>.</summary>
+    public IReadOnlyList<string> IdStarts => [.. _tokensBySecret.OrderByDescending(secret => secret.Value).Select(secret => secret.Key)];
 
     /// <summary>Examines a state.</summary>
     public static NeededSecret Of(MembershipState state) => new(state);
 
-    /// <summary>Returns true when a token names this secret. After a change of the secret, a state has tokens of several secrets.</summary>
-    internal bool Accepts(string secretId) => _tokensBySecret.Keys.Any(start => secretId.StartsWith(start, StringComparison.Ordinal));
+    /// <summary>Returns true when tokens name secrets, and the cluster lacks all of these.</summary>
+    internal bool IsForeignTo(NewCluster cluster) => _tokensBySecret.Count > 0 && _tokensBySecret.Keys.All(cluster.Lacks);
 }

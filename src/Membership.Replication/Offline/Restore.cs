@@ -57,6 +57,13 @@ public static class Restore
 /// <param name="SecretId">The id of the cluster secret that the tokens in the state were created with; null when there is none.</param>
 public sealed record NewCluster(string ClusterId, string ReplicaId, IReadOnlyList<ReplicaAddress> Replicas, string? SecretId)
 {
+    /// <summary>The id of the second secret while the secret is replaced; otherwise null.</summary>
+    internal string? OtherSecretId { get; init; }
+
+    /// <summary>Returns true when the secrets of the cluster are known, and none has an id with this start.</summary>
+    internal bool Lacks(string? idStart) =>
+        SecretId is not null && idStart is not null && !new[] { SecretId, OtherSecretId }.Any(id => id?.StartsWith(idStart, StringComparison.Ordinal) is true);
+
     /// <summary>Returns the validated options of the replica.</summary>
     /// <exception cref="ArgumentException">A value is invalid.</exception>
     internal MembershipReplicaOptions ToOptions(string folder)

@@ -33,8 +33,8 @@ public sealed record RestoreOptions
     /// <exception cref="OfflineException">The tokens of the state need another secret.</exception>
     internal MembershipState Prepare(MembershipState state, NewCluster cluster)
     {
-        if (!IsSecretNew && cluster.SecretId is { } given && NeededSecret.Of(state) is { IdStart: { } needed } secret && !secret.Accepts(given))
-            throw new OfflineException(OfflineProblem.OtherSecret, $"The tokens of the state need the secret {needed}…, but the new cluster has {given}.");
+        if (!IsSecretNew && NeededSecret.Of(state) is var needed && needed.IsForeignTo(cluster))
+            throw new OfflineException(OfflineProblem.OtherSecret, $"The tokens of the state need the secret {needed.IdStart}…, but the new cluster has {cluster.SecretId}.");
 
         var isComplete = IsComplete(state, cluster.ClusterId);
         return state.WithSkippedIds(SkippedNodeIds ?? (isComplete ? 0 : UsuallySkippedNodeIds), SkippedNetworkIds ?? (isComplete ? default : UsuallySkippedNetworkIds));

@@ -53,7 +53,7 @@ public sealed class MembershipReplicaOptions
     public IList<string> ReaderSources { get; } = [];
 
     /// <summary>
-    /// A name for the cluster secret that reveals nothing about it; null for none. It cannot change during the life of the data folder.
+    /// A name for the cluster secret that reveals nothing about it; null for none. The data folder refuses another secret, except during a replacement.
     /// </summary>
     public string? SecretId { get; set; }
 
@@ -228,6 +228,12 @@ public sealed class MembershipReplicaOptions
     /// <summary>The address to listen at for Raft.</summary>
     internal IPEndPoint RaftListen => RaftListenEndPoint ?? (HasOneAddress ? PeerListenEndPoint : null) ?? ListenAt(Self.RaftEndPoint)!;
 
+    /// <summary>The id of the second secret while the secret is replaced; otherwise null.</summary>
+    internal string? OtherSecretId { get; set; }
+
+    /// <summary>The peer key of the second secret while the secret is replaced; otherwise empty.</summary>
+    internal ReadOnlyMemory<byte> OtherPeerKey { get; set; }
+
     /// <summary>The address to listen at for the peer channel.</summary>
     internal IPEndPoint PeerListen => HasOneAddress ? RaftListen : PeerListenEndPoint ?? ListenAt(Self.PeerEndPoint)!;
 
@@ -246,13 +252,30 @@ public sealed class MembershipReplicaOptions
     /// <summary>The longest time for which a stopping leader tries to hand leadership over.</summary>
     internal TimeSpan HandOverLimit => TimeSpan.FromMilliseconds(HandOverLimitMs ?? ElectionTimeoutMaxMs);
 
+    /// <summary>Sets <see cref="SecretId"/> and <see cref="PeerKey"/>. While the secret is replaced, the replica also accepts the second secret.</summary>
+    /// <param name="secret">The cluster's secret, which the caller disposes.</param>
+    public void UseSecret(Protocol.Tokens.ClusterSecret secret)
+    {
+        ArgumentNullException.ThrowIfNull(secret);
+        (SecretId, PeerKey) = (secret.Id, secret.MakePeerKey());
+        AcceptOtherOf(secret);
+    }
+
+    /// <summary>Accepts the second secret wherever the options use the first one.</summary>
+    internal void AcceptOtherOf(Protocol.Tokens.ClusterSecret secret)
+    {
+        if (secret.Other is not { } other) return;
+        if (SecretId == secret.Id) OtherSecretId = other.Id;
+        if (PeerKey.Span.SequenceEqual(secret.MakePeerKey())) OtherPeerKey = other.MakePeerKey();
+    }
+
     /// <summary>Returns the address to listen at for one of this replica's own addresses; null for a name other than <c>localhost</c>.</summary>
     internal static IPEndPoint? ListenAt(EndPoint own) =>
         own is DnsEndPoint name && name.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase) ? new(IPAddress.Loopback, name.Port) : own as IPEndPoint;
 
     /// <summary>Locks the data folder and checks that it belongs to this replica.</summary>
     /// <inheritdoc cref="Storage.DataFolder.Open" path="/exception"/>
-    internal DataFolder OpenFolder() => Storage.DataFolder.Open(DataFolder, ClusterId, ReplicaId, SecretId, Reader);
+    internal DataFolder OpenFolder() => Storage.DataFolder.Open(DataFolder, ClusterId, ReplicaId, SecretId, OtherSecretId, Reader);
 
     /// <summary>Checks the range of every option, and checks that the options fit together.</summary>
     /// <exception cref="ArgumentException">At least one option is wrong. The message names each wrong option with its value and the allowed

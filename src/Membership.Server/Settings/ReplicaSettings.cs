@@ -43,8 +43,8 @@ internal static class ReplicaSettings
         options.Bootstrap = IsOn(settings, "bootstrap");
         options.Reader = IsOn(settings, "reader");
         foreach (var source in settings["reader-sources"]?.Split(',', StringSplitOptions.TrimEntries) ?? []) options.ReaderSources.Add(source);
-        options.SecretId = secret?.Id;
-        options.PeerKey = secret?.MakePeerKey();
+        (options.SecretId, options.PeerKey) = (null, default);
+        if (secret is not null) options.UseSecret(secret);
         options.Tls = tls ?? TlsFiles.ReadPeers(settings);
         foreach (var replica in ParseReplicas(Require(settings, "replicas"))) options.Replicas.Add(replica);
         if (settings["listen"] is { } listen) options.RaftListenEndPoint = ParseListen("listen", listen);

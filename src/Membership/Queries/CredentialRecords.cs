@@ -46,6 +46,10 @@ public readonly struct CredentialRecords
     /// <summary>Returns the verifier of a network's admin token; null when there is none.</summary>
     public VersionedVerifier? AdminToken(NetworkId network) => Read(network, static (state, id) => Find(state, id)?.AdminToken);
 
+    /// <summary>Returns the verifier of a join key; null when there is none.</summary>
+    public TokenVerifier? JoinKey(NetworkId network, uint id) =>
+        Read(new JoinKeyName(network, id), static (state, name) => state.Tables.Joins.Keys.TryGetValue(name, out var key) ? key.Verifier : (TokenVerifier?)null);
+
     /// <summary>Returns the network with this name; null when it does not exist.</summary>
     public NetworkId? FindNetwork(string name) =>
         Read(name, static (state, name) => state.Tables.NetworkNames.TryGetValue(new(name), out var id) ? id : (NetworkId?)null);

@@ -52,6 +52,19 @@ public sealed class FoundingTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_replica_that_has_switched_the_secret_is_added_by_a_leader_that_has_not()
+    {
+        await using var group = new ReplicaGroup(output, 1);
+        group.Configure = options => (options.SecretId, options.OtherSecretId) = options.ReplicaId == "r2" ? ("new", "former") : ("former", "new");
+        var leader = await group.StartAsync("r1");
+        var address = group.NewReplica("r2", group.AddressOf("r1"));
+        await group.StartAsync("r2", bootstrap: false);
+        await leader.AddReplicaAsync(address);
+        Assert.True((await leader.RegisterAsync()).IsOk);
+        await group.AgreeAsync(1);
+    }
+
+    [Fact]
     public async Task A_replica_with_another_secret_is_not_added()
     {
         await using var group = new ReplicaGroup(output, 1);

@@ -57,6 +57,22 @@ public sealed class HealthCheckTests
         Assert.All(HealthCheck.OfCluster([a with { SecretId = "1", AdminTokens = "x", WeakTokens = 1 }, b, c]), check => Assert.True(check.IsOk));
     }
 
+    [Theory]
+    [InlineData("new", true)]
+    [InlineData(null, false)]
+    public void Two_secrets_in_use_are_healthy_only_if_each_replica_accepts_both(string? otherOfA, bool isHealthy)
+    {
+        HealthCheck[] checks =
+        [
+            .. HealthCheck.OfCluster([
+                Replica("a", "leader") with { SecretId = "former", OtherSecretId = otherOfA, AdminTokens = "x" },
+                Replica("b", "follower") with { SecretId = "new", OtherSecretId = "former", AdminTokens = "y" },
+            ]),
+        ];
+        Assert.Equal(["same_secret", "one_secret"], checks.Where(check => check.Problem is not null).Select(check => check.Name));
+        Assert.Equal(isHealthy, checks.All(check => check.IsOk));
+    }
+
     [Fact]
     public void Expiring_certificate_is_advice_first_and_then_a_problem()
     {

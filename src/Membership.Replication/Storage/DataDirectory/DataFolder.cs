@@ -57,7 +57,7 @@ internal sealed class DataFolder : IDisposable
 
     /// <summary>Creates the folder if necessary, locks it, and checks its owner.</summary>
     /// <exception cref="DataFolderException">The folder is in use, damaged, or belongs to another replica.</exception>
-    public static DataFolder Open(string path, string clusterId, string replicaId, string? secretId, bool isReader)
+    public static DataFolder Open(string path, string clusterId, string replicaId, string? secretId, string? otherSecretId, bool isReader)
     {
         var layout = new DataFolderLayout(System.IO.Path.GetFullPath(path));
         var folder = new DataFolder(layout, Lock(layout));
@@ -65,7 +65,8 @@ internal sealed class DataFolder : IDisposable
         {
             folder.CheckFinished();
             folder.Meta = folder.ReadMeta();
-            var takesSecret = secretId is not null && (folder.Meta is { SecretId: null } || folder.HasNeverVoted);
+            var takesSecret = secretId is not null && folder.Meta is { } found
+                && (found.SecretId is null || found.SecretId == otherSecretId || folder.HasNeverVoted);
             if (takesSecret) folder.Meta = folder.Meta! with { SecretId = secretId };
             if (folder.Meta is { } meta) Check(meta, clusterId, replicaId, secretId, layout.Path);
             else folder.CheckEmpty();
@@ -168,8 +169,8 @@ internal sealed class DataFolder : IDisposable
             throw new DataFolderException(
                 DataFolderProblem.OtherSecret,
                 path,
-                $"it was created with the cluster secret '{meta.SecretId}', but the replica has {(secretId is null ? "none" : $"'{secretId}'")}. "
-                + "Start it with the former secret file. To change the secret, restore a backup with --new-secret.");
+                $"it was last used with the cluster secret '{meta.SecretId}', but the replica has {(secretId is null ? "none" : $"'{secretId}'")}. "
+                + "Start it with the former secret file. To change the secret, begin with 'membership secret add'.");
         }
     }
 

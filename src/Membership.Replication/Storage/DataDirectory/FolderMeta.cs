@@ -11,7 +11,7 @@ namespace Membership.Replication.Storage;
 /// <param name="ClusterId">The id of the cluster.</param>
 /// <param name="ReplicaId">The id of the replica.</param>
 /// <param name="Incarnation">A random number, drawn for each new folder. It distinguishes a replica from an earlier one with the same id.</param>
-/// <param name="SecretId">The id of the cluster secret that the state was created with; null when there is none.</param>
+/// <param name="SecretId">The id of the cluster secret that the replica last used; null when there is none.</param>
 /// <param name="Founders">The addresses of the first voters as <c>host:port</c>, if the folder was created for a new cluster; otherwise null.</param>
 /// <param name="FoundedWith">The incarnations of the other replicas with which this one created the cluster; null when there are none.</param>
 internal sealed record FolderMeta(

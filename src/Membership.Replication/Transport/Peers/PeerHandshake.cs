@@ -26,10 +26,18 @@ internal static class PeerHandshake
         {
             return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken).ConfigureAwait(false);
         }
-        catch (IOException) when (self.Proof?.IsFor(peer.ReplicaId) != hadProof)
+        catch (IOException first) when (self.Proof?.IsFor(peer.ReplicaId) != hadProof)
         {
-            // An older release refuses the proof, but accepts a connection without it.
-            return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                // An older release refuses the proof, but accepts a connection without it.
+                return await OpenOnceAsync(peer, protocol, self, tls, options, time, cancellationToken).ConfigureAwait(false);
+            }
+            catch (IOException) when (first is PreambleException)
+            {
+                // Only the first attempt has found the cause, such as another secret.
+                throw new PreambleException(first.Message);
+            }
         }
     }
 

@@ -46,7 +46,8 @@ internal sealed record PeerIdentity
 /// </remarks>
 /// <param name="key">The shared key.</param>
 /// <param name="isRequired">Returns true when every voter supports the proof.</param>
-internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired)
+/// <param name="otherKey">A second key that the other end may prove while the secret is replaced; empty for none.</param>
+internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired, ReadOnlyMemory<byte> otherKey = default)
 {
     /// <summary>The number of random bytes that each end sends.</summary>
     public const int NonceBytes = 16;
@@ -77,8 +78,8 @@ internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired)
         var answer = new byte[NonceBytes + SHA256.HashSizeInBytes];
         await stream.ReadExactlyAsync(answer, token).ConfigureAwait(false);
         var theirs = answer.AsMemory(0, NonceBytes);
-        Check(answer.AsSpan(NonceBytes), Hash('a', nonce, theirs, self, peer), peer);
-        await stream.WriteAsync(Hash('c', nonce, theirs, self, peer), token).ConfigureAwait(false);
+        Check(answer.AsSpan(NonceBytes), Message('a', nonce, theirs, self, peer), peer);
+        await stream.WriteAsync(Hash(key, Message('c', nonce, theirs, self, peer)), token).ConfigureAwait(false);
         await stream.FlushAsync(token).ConfigureAwait(false);
     }
 
@@ -87,19 +88,22 @@ internal sealed class PeerProof(ReadOnlyMemory<byte> key, Func<bool> isRequired)
     public async ValueTask AcceptAsync(Stream stream, ReadOnlyMemory<byte> nonce, PeerIdentity self, PeerIdentity peer, CancellationToken token)
     {
         var own = RandomNumberGenerator.GetBytes(NonceBytes);
-        await stream.WriteAsync((byte[])[.. own, .. Hash('a', nonce, own, peer, self)], token).ConfigureAwait(false);
+        await stream.WriteAsync((byte[])[.. own, .. Hash(key, Message('a', nonce, own, peer, self))], token).ConfigureAwait(false);
         await stream.FlushAsync(token).ConfigureAwait(false);
         var hash = new byte[SHA256.HashSizeInBytes];
         await stream.ReadExactlyAsync(hash, token).ConfigureAwait(false);
-        Check(hash, Hash('c', nonce, own, peer, self), peer);
+        Check(hash, Message('c', nonce, own, peer, self), peer);
     }
 
-    private static void Check(ReadOnlySpan<byte> given, ReadOnlySpan<byte> expected, PeerIdentity peer)
+    private void Check(ReadOnlySpan<byte> given, byte[] message, PeerIdentity peer)
     {
-        if (!CryptographicOperations.FixedTimeEquals(given, expected))
+        if (CryptographicOperations.FixedTimeEquals(given, Hash(key, message))) return;
+        if (otherKey.IsEmpty || !CryptographicOperations.FixedTimeEquals(given, Hash(otherKey, message)))
             throw new PreambleException($"{peer} and this replica have different keys: give all replicas the same cluster secret");
     }
 
-    private byte[] Hash(char end, ReadOnlyMemory<byte> ofConnecting, ReadOnlyMemory<byte> ofAccepting, PeerIdentity connecting, PeerIdentity accepting) =>
-        HMACSHA256.HashData(key.Span, [.. ofConnecting.Span, .. ofAccepting.Span, .. Encoding.ASCII.GetBytes($"{end} {connecting} {accepting}")]);
+    private static byte[] Hash(ReadOnlyMemory<byte> key, byte[] message) => HMACSHA256.HashData(key.Span, message);
+
+    private static byte[] Message(char end, ReadOnlyMemory<byte> ofConnecting, ReadOnlyMemory<byte> ofAccepting, PeerIdentity connecting, PeerIdentity accepting) =>
+        [.. ofConnecting.Span, .. ofAccepting.Span, .. Encoding.ASCII.GetBytes($"{end} {connecting} {accepting}")];
 }

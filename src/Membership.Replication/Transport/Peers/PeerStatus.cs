@@ -93,6 +93,9 @@ internal sealed record PeerStatus
     /// <summary>The id of the cluster secret; null when there is none, or when not reported.</summary>
     public string? SecretId { get; init; }
 
+    /// <summary>The id of the second secret, which the replica accepts while the secret is replaced; null when there is none.</summary>
+    public string? OtherSecretId { get; init; }
+
     /// <summary>The value of <see cref="PeerProof.KeyId"/>; null when there is none, or when not reported.</summary>
     public string? PeerKeyId { get; init; }
 
@@ -193,6 +196,7 @@ internal sealed record PeerStatus
         .With("LeaseGraceMs", I64, s => s.LeaseGraceMs, (s, value) => s with { LeaseGraceMs = value })
         .With("ExpiryHoldMs", I64, s => s.ExpiryHoldMs, (s, value) => s with { ExpiryHoldMs = value })
         .With("HasUnusableCertificate", Flag, s => s.HasUnusableCertificate, (s, value) => s with { HasUnusableCertificate = value })
+        .With("OtherSecretId", OptionalText, s => s.OtherSecretId, (s, value) => s with { OtherSecretId = value })
         .Build(s => s.ReplicaId.Length > 0 ? null : "a status without a replica id");
 }
 
