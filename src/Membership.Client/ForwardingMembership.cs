@@ -250,6 +250,22 @@ public abstract class ForwardingMembership(IMembership inner) : IMembership
         Inner.DryRunAsync(transaction, cancel);
 
     /// <inheritdoc/>
+    public virtual Task<ClientOutcome<ImmutableArray<Peer>>> GetPeersAsync(PeerSelection selection, QueryOptions? options = null, CancellationToken cancel = default) =>
+        Inner.GetPeersAsync(selection, options, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<ListPage<Peer>>> ListPeersAsync(PeerSelection selection, ListOptions? options = null, CancellationToken cancel = default) =>
+        Inner.ListPeersAsync(selection, options, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<bool>> ArePeersAsync(NodeId node, NodeId other, QueryOptions? options = null, CancellationToken cancel = default) =>
+        Inner.ArePeersAsync(node, other, options, cancel);
+
+    /// <inheritdoc/>
+    public virtual IAsyncEnumerable<PeerUpdate> WatchPeersAsync(PeerSelection selection, string? cursor = null, CancellationToken cancel = default) =>
+        Inner.WatchPeersAsync(selection, cursor, cancel);
+
+    /// <inheritdoc/>
     public virtual IAsyncEnumerable<WatchItem> WatchAsync(ulong fromRevision, WatchFilter? filter = null, CancellationToken cancel = default) =>
         Inner.WatchAsync(fromRevision, filter, cancel);
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Membership.Queries;
 
 namespace Membership.Client;
 
@@ -75,6 +76,22 @@ public partial interface IMembership
 
     /// <inheritdoc cref="MembershipClient.GetCertificateKeysAsync"/>
     Task<ClientOutcome<ImmutableArray<CertificateKey>>> GetCertificateKeysAsync(QueryOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.GetPeersAsync"/>
+    Task<ClientOutcome<ImmutableArray<Peer>>> GetPeersAsync(PeerSelection selection, QueryOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.ListPeersAsync"/>
+    Task<ClientOutcome<ListPage<Peer>>> ListPeersAsync(PeerSelection selection, ListOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.ArePeersAsync"/>
+    Task<ClientOutcome<bool>> ArePeersAsync(NodeId node, NodeId other, QueryOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.WatchPeersAsync"/>
+    IAsyncEnumerable<PeerUpdate> WatchPeersAsync(PeerSelection selection, string? cursor = null, CancellationToken cancel = default) =>
         throw new NotSupportedException();
 
     /// <inheritdoc cref="MembershipClient.GetStatusAsync"/>

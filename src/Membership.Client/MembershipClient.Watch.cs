@@ -31,24 +31,13 @@ public sealed partial class MembershipClient
     {
         filter ??= new();
         filter = filter with { HistoryOf = filter.HistoryOf ?? "" };
-        var limit = _options.AnswerLimit + filter.Wait;
-        using var channel = _channel.OpenAnother(limit);
+        using var channel = _channel.OpenAnother(_options.AnswerLimit + filter.Wait);
         FollowingAnswers? following = null;
         var client = this;
         while (true)
         {
-            WatchPage page;
-            if (following is not null && await following.NextAsync(limit, _options.TimeProvider, cancel).ConfigureAwait(false) is { IsError: false } next)
-            {
-                page = (WatchPage)SendResult.Read(HistoryCommands.Watch, next).Answer!;
-            }
-            else
-            {
-                // If the replica stopped answering, the next request goes to another replica. If the replica sent an error, it receives the next request,
-                // too, and its answer contains the reason.
-                if (following is { TimedOut: true }) channel.MoveOn();
-                (page, following) = await client.BeginAsync(channel, filter, fromRevision, cancel).ConfigureAwait(false);
-            }
+            var page = await NextPageAsync<WatchPage>(channel, following, HistoryCommands.Watch, filter.Wait, cancel).ConfigureAwait(false);
+            if (page is null) (page, following) = await client.BeginAsync(channel, filter.ToCall(fromRevision, isFollowed: true), filter.Wait, cancel).ConfigureAwait(false);
 
             // Once it has reached the right cluster, a watch continues through a restore, which changes the id. The present state then names the new id.
             if (client.NamedCluster is not null) client = new(this) { NamedCluster = null };
@@ -68,11 +57,22 @@ public sealed partial class MembershipClient
     }
 
     // Returns the first page, and the object that receives the later pages. A replica of an older release sends only one page for each request.
-    private async Task<(WatchPage Page, FollowingAnswers? Following)> BeginAsync(ICommandChannel channel, WatchFilter filter, ulong from, CancellationToken cancel)
+    private async Task<(T Page, FollowingAnswers? Following)> BeginAsync<T>(ICommandChannel channel, Call<T> watch, TimeSpan wait, CancellationToken cancel)
     {
-        var watch = filter.ToCall(from, isFollowed: true);
-        var result = await channel.AskAsync(new(watch, Identity) { Cluster = NamedCluster }, Limit + filter.Wait, cancel).ConfigureAwait(false);
+        var result = await channel.AskAsync(new(watch, Identity) { Cluster = NamedCluster }, Limit + wait, cancel).ConfigureAwait(false);
         return (ToOutcome(result, watch, sent: null).Require(), result.Following);
+    }
+
+    // Returns null when the next page needs a request. If the replica stopped answering, that request goes to another replica. If the replica sent an error,
+    // it receives the request, too, and its answer contains the reason.
+    private async ValueTask<T?> NextPageAsync<T>(ICommandChannel channel, FollowingAnswers? following, CommandDefinition watch, TimeSpan wait, CancellationToken cancel)
+        where T : class
+    {
+        if (following is null) return null;
+        if (await following.NextAsync(_options.AnswerLimit + wait, _options.TimeProvider, cancel).ConfigureAwait(false) is { IsError: false } next)
+            return (T)SendResult.Read(watch, next).Answer!;
+        if (following.TimedOut) channel.MoveOn();
+        return null;
     }
 
     private async Task<WatchPage> PollAsync(ICommandChannel channel, WatchFilter filter, ulong from, CancellationToken cancel) =>

@@ -57,6 +57,9 @@ public sealed partial class MembershipReplica
     /// <summary>The keys and tokens of the present <see cref="State"/>.</summary>
     internal CredentialRecords Credentials => new(Serving.Store);
 
+    /// <summary>The latest events.</summary>
+    internal EventRing Events => Engine.Events;
+
     /// <summary>Proposes changes with an idempotency key.</summary>
     internal KeyedProposals KeyedProposals => Engine.Proposals.Checks.Keyed;
 

@@ -44,7 +44,7 @@ internal static class ValueGenerators
         from isLoud in Mostly
         from scopes in Prefer(75, [ScopeKinds.Any], () => Gen.Choose(1, (int)ScopeKinds.All).Select(kinds => (ScopeKinds)kinds))
         from request in pick.OrMistake(Gen.Constant(Request.Declare(name, unique, !isLoud, scopes)), 65, () =>
-            from readers in Gen.Elements(ValueAccess.Admins, ValueAccess.Holder, ValueAccess.Viewers)
+            from readers in Gen.Elements(ValueAccess.Admins, ValueAccess.Holder, ValueAccess.Viewers, ValueAccess.Peers)
             from writers in Prefer(95, [ValueAccess.Admins, ValueAccess.Holder], () => Gen.Constant(ValueAccess.Viewers))
             from max in Prefer<uint>(30, [1, 4, 16, 17, uint.MaxValue], () => Gen.Constant(0u))
             from isDefault in Chance(20)

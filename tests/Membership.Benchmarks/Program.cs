@@ -32,6 +32,7 @@ try
         "micro" => MicroBenchmarks.Run(Options.Parse(rest)),
         "restart" => await RestartBenchmark.RunAsync(Options.Parse(rest)),
         "watch" => await WatchBenchmark.RunAsync(Options.Parse(rest)),
+        "streams" => await PeerStreamsBenchmark.RunAsync(Options.Parse(rest)),
         "start" => await StartBenchmark.RunAsync(Options.Parse(rest)),
         "failover" => await FailoverBenchmark.RunAsync(Options.Parse(rest)),
         "picture" => ThroughputChart.Run(rest),
@@ -74,6 +75,7 @@ static int Usage()
           restart   the time until a killed replica with a million memberships serves again, compared with etcd
           failover  the time without acknowledgements after the loss of the leader
           watch     mutations per second with 5 000 watchers, and the recovery of a watcher that fell behind
+          streams   the cost, the latency and the memory of 5 000 streams of peers
           start     the time of one call of the command-line tool, compared with etcdctl
           picture   FILE.json OUT.svg: a chart of the results of `cluster --json FILE.json`
 

@@ -89,7 +89,7 @@ internal sealed class ClientSession(
                 : await AskOldAsync(type, request, cancel);
         }
 
-        if (parsed?.Type == "watch") return ErrorFrame.Write(Code.UnknownCommand, "watch cannot be used here: connect to a replica");
+        if (parsed?.Type is "watch" or "watch_peers") return ErrorFrame.Write(Code.UnknownCommand, "watch cannot be used here: connect to a replica");
         var isChange = parsed?.Command is MutationCommand;
         (NetworkId Network, NodeId Node)? joining = (parsed?.Command as MutationCommand)?.Mutation switch
         {

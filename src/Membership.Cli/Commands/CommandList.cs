@@ -18,6 +18,7 @@ internal static class CommandList
         .. ExpiryCommands.All,
         .. CertificateCommands.All,
         .. SecretCommands.All,
+        .. PeerCommands.All,
         .. PlanCommands.All,
         .. ValueCommands.All,
         TransactionCommand.Create(),

@@ -22,7 +22,7 @@ internal static class ValueCommands
     private static readonly Option<bool> Nested = new("--nested") { Description = "include the members of the network, or everything in the cluster" };
     private static readonly Option<bool> Unique = new("--unique") { Description = "no two values with this name may be equal" };
     private static readonly Option<bool> Quiet = new("--quiet") { Description = "changes yield no events" };
-    private static readonly Option<ValueAccess> Readers = Access("--readers", "who may read; default admins", ValueAccess.Viewers);
+    private static readonly Option<ValueAccess> Readers = Access("--readers", "who may read; default admins", ValueAccess.Peers);
     private static readonly Option<ValueAccess> Writers = Access("--writers", "who may set and remove; default admins", ValueAccess.Holder);
 
     private static readonly Option<uint> MaxBytes = new("--max-bytes")
@@ -130,7 +130,7 @@ internal static class ValueCommands
 
     private static Fields ToFields(ValueChange change) => new() { { "name", change.Name }, { "existing", change.Existing } };
 
-    private static Fields ToFields(StoredValue value) => new()
+    internal static Fields ToFields(StoredValue value) => new()
     {
         { "network_id", value.Scope.Network },
         { "node_id", value.Scope.Node },

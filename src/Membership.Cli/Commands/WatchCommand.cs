@@ -27,7 +27,7 @@ internal static class WatchCommand
         HelpName = "ACTION",
     };
 
-    private static readonly Option<ulong?> Count = new("--count")
+    public static readonly Option<ulong?> Count = new("--count")
     {
         Description = "stop after this number of lines",
         HelpName = "N",
@@ -35,19 +35,18 @@ internal static class WatchCommand
     };
 
     public static ToolCommand Create() => new RegistryCommand(
-        "watch", "Prints events as they happen, one per line, until Ctrl-C or --count.", [From, HistoryOf, Network, About, Actions, Count], RunAsync);
+        "watch", "Prints events as they happen, one per line, until Ctrl-C or --count.", [From, HistoryOf, Network, About, Actions, Count],
+        (context, registry) => PrintAsync(context, ReadAsync(context, registry), ToText));
 
-    private static async Task RunAsync(CommandContext context, RegistryConnection registry)
+    /// <summary>Prints the items of a stream until Ctrl-C or <see cref="Count"/>.</summary>
+    public static async Task PrintAsync(CommandContext context, IAsyncEnumerable<Fields> items, Func<Fields, string> toText)
     {
-        var filter = new WatchFilter { Network = context.Get(Network), Node = context.Get(About), Actions = context.Get(Actions) ?? [] };
-        filter = filter with { HistoryOf = context.Get(HistoryOf) };
         var left = context.Get(Count) ?? ulong.MaxValue;
         try
         {
-            var from = context.Get(From) ?? await registry.ReadRevisionAsync(context.Cancel) + 1;
-            await foreach (var item in registry.Client.WatchAsync(from, filter, context.Cancel))
+            await foreach (var item in items)
             {
-                context.ShowLine(ToFields(item), ToText);
+                context.ShowLine(item, toText);
                 if (--left == 0) return;
             }
         }
@@ -55,6 +54,13 @@ internal static class WatchCommand
         {
             // Ctrl-C is the normal end of a watch.
         }
+    }
+
+    private static async IAsyncEnumerable<Fields> ReadAsync(CommandContext context, RegistryConnection registry)
+    {
+        var filter = new WatchFilter { Network = context.Get(Network), Node = context.Get(About), Actions = context.Get(Actions) ?? [] };
+        var from = context.Get(From) ?? await registry.ReadRevisionAsync(context.Cancel) + 1;
+        await foreach (var item in registry.Client.WatchAsync(from, filter with { HistoryOf = context.Get(HistoryOf) }, context.Cancel)) yield return ToFields(item);
     }
 
     private static string ToText(Fields item) => item["type"] is Present

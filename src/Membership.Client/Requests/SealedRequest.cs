@@ -8,9 +8,6 @@ namespace Membership.Client;
 /// <summary>The final bytes of a request. All attempts of a mutation send the same bytes. Each attempt of a query has its own bytes.</summary>
 internal sealed class SealedRequest : PreparedRequest
 {
-    // A watch has its own connection, so its answers need no number. Without a number, the replica can send the same bytes to all watchers of the same events.
-    private const string Watch = "watch";
-
     private static long _lastCall;
 
     private bool _isTraced;
@@ -25,7 +22,9 @@ internal sealed class SealedRequest : PreparedRequest
         Id = stamp?.Id;
         Turn = stamp?.Turn;
         Call = (ulong)Interlocked.Increment(ref _lastCall);
-        Frame = command.Name == Watch ? Protocol.Frames.Frame.Of(content, []) : FrameOf(content, Call, isInAnyOrder: stamp is { Turn: null });
+
+        // A watch has its own connection, so its answers need no number. Without one, the replica can send the same bytes to all watchers of the same events.
+        Frame = command.Order == CommandOrder.Waiting ? Protocol.Frames.Frame.Of(content, []) : FrameOf(content, Call, isInAnyOrder: stamp is { Turn: null });
     }
 
     public CommandDefinition Command { get; }

@@ -68,7 +68,7 @@ public sealed class Answer
         : null;
 
     /// <summary>True when the replica sends another page of a watch without waiting for another request.</summary>
-    internal bool IsFollowed => Type == "watch_ok" && Flag(AnswerNames.More);
+    internal bool IsFollowed => Type is "watch_ok" or "watch_peers_ok" && Flag(AnswerNames.More);
 
     /// <summary>The revision of the state, for a success; 0 for an error.</summary>
     public ulong Revision => Number(AnswerNames.Revision) ?? 0;
@@ -80,7 +80,7 @@ public sealed class Answer
     public static bool TryParse(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out Answer? answer)
     {
         answer = null;
-        if (!JsonObject.TryParse(json.ToArray(), out var strict) || strict[FieldNames.Type] is not { Token: JsonTokenType.String } type) return false;
+        if (!JsonObject.TryParse(json.ToArray(), out var strict, JsonObject.AnswerLevelsMax) || strict[FieldNames.Type] is not { Token: JsonTokenType.String } type) return false;
         answer = new(strict, type.ToText());
         return true;
     }

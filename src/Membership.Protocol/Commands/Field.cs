@@ -30,6 +30,7 @@ internal static class Field
     public static readonly Field<bool> Approval = new(
         "approval", FieldTypes.Flag, "True when the join rule is approval. The field join_rule is then invite, which earlier clients know.", "true");
     public static readonly Field<bool> Approve = new("approve", FieldTypes.Flag, "True to approve the request, false to decline it.", "true");
+    public static readonly Field<bool> ArePeers = new("are_peers", FieldTypes.Flag, "True when the nodes share a network other than the backbone.", "true");
     public static readonly Field<ulong> AtRevision = new(
         "at_revision", FieldTypes.ULong, "Gives all pages one revision: 0 for the first page, and then the revision of that page.", "12");
     public static readonly Field<object> Attributes = new(
@@ -62,6 +63,8 @@ internal static class Field
     public static readonly Field<long> Created = new("created", FieldTypes.Seconds, "The time of creation, in Unix seconds.", "1763900000");
     public static readonly Field<NodeId> CreatorNodeId = new("creator_node_id", FieldTypes.AnyNode, "The member that created the key.", "1");
     public static readonly Field<string> Crv = new("crv", FieldTypes.Text, "The curve of the key.", Quoted("Ed25519"));
+    public static readonly Field<string> Cursor = new(
+        "cursor", FieldTypes.Text, "The position in a stream of peers. Send that of the last page to continue.", Quoted("AAAAAAAAAA1dDBp-n4bQgQAAAZqwpQsAAAABmrClCwAAAAAA"));
     public static readonly Field<string> Cycle = new("cycle", FieldTypes.Text, "The time between two cycles, a minute or more.", Quoted("24h"));
     public static readonly Field<ReadOnlyMemory<byte>> Data = new("data", FieldTypes.Base64, "A piece of the snapshot, in base64.", Quoted("AQID"));
     public static readonly NamedField Declarations = new("declarations", "The rules for values.");
@@ -165,11 +168,15 @@ internal static class Field
     public static readonly Field<ulong> Oldest = new("oldest", FieldTypes.ULong, "The oldest revision whose records or events the replica holds completely.", "5");
     public static readonly Field<long> OwnExpiresAt = new(
         "own_expires_at", FieldTypes.Seconds, "The expiry of the membership itself, in Unix seconds. Present only when its node expires earlier.", "1795436000");
+    public static readonly Field<bool> Partial = new("partial", FieldTypes.Flag, "True when the list continues on the next page.", "false");
     public static readonly Field<string> Payload = new("payload", FieldTypes.Text, "The request with its claims as JSON, in base64.", Quoted("e30="));
     public static readonly Field<string> PayloadType = new(
         "payloadType", TextType.OneOf(SignedEnvelope.PayloadType), "The type of the payload.", Quoted(SignedEnvelope.PayloadType));
     public static readonly Field<string> PeerAddress = new(
         "peer_address", FieldTypes.Text, "The second address of the replica. With one address, it equals raft_address.", Quoted("10.0.0.1:7002"));
+    public static readonly NamedField Peers = new("peers", "The peers, ordered by id.");
+    public static readonly Field<bool> PeersRead = new(
+        "peers_read", FieldTypes.Flag, "True when the readers are peers. The field readers is then holder, which earlier clients know.", "true");
     public static readonly Field<ReadOnlyMemory<byte>> PreviousHash = new("previous_hash", FieldTypes.Hex, "The hash of the previous record, hexadecimal.", Quoted("2c26b46b"));
     public static readonly Field<long> Prune = new("prune", FieldTypes.Long, "The number of links that a cycle removes.", "1");
     public static readonly Field<string> PruneBy = new("prune_by", FieldTypes.Text, "How a cycle chooses links to remove: score, age or activity.", Quoted("score"));
@@ -179,13 +186,14 @@ internal static class Field
     public static readonly Field<string> RaftAddress = new("raft_address", FieldTypes.Text, "The address of the replica for other replicas.", Quoted("10.0.0.1:7002"));
     public static readonly Field<bool> Reader = new("reader", FieldTypes.Flag, "True when the cluster lists the replica as a reader.", "true");
     public static readonly Field<ValueAccess> Readers = new(
-        "readers", FieldTypes.Access("admins", "holder", "viewers"), "Who reads the value: admins, holder or viewers.", Quoted("admins"));
+        "readers", FieldTypes.Access("admins", "holder", "viewers", "peers"), "Who reads the value: admins, holder, peers or viewers.", Quoted("admins"));
     public static readonly Field<string> Reason = new("reason", FieldTypes.Text, "Why the replica is unavailable, such as no_vote.", Quoted("no_vote"));
     public static readonly NamedField Records = new("records", "The records of the audit trail.");
     public static readonly Field<long> RegisteredAt = new("registered_at", FieldTypes.Seconds, "The time of registration, in Unix seconds.", "1763900000");
     public static readonly Field<string> RememberSigner = new("remember_signer", FieldTypes.Text, "The connection that should remember the signer.", Quoted("5d0c1a7e"));
     public static readonly Field<NodeId> RememberedSigner = new(
         "remembered_signer", FieldTypes.AnyNode, "The node that the connection remembers, which only clients of the wire protocol ask for.", "2");
+    public static readonly Field<ImmutableArray<NodeId>> Removed = new("removed", new ListType<NodeId>(FieldTypes.AnyNode), "The nodes that are no longer peers.", "[3]");
     public static readonly Field<string> Renewal = new("renewal", FieldTypes.Text, "Present when a certificate needs renewal: soon or urgent.", Quoted("soon"));
     public static readonly Field<string> Replica = new("replica", FieldTypes.Text, "The id of the replica.", Quoted("a"));
     public static readonly NamedField Replicas = new("replicas", "The replicas.");
@@ -194,6 +202,7 @@ internal static class Field
         Quoted("00112233445566770000000000000001"));
     public static readonly Field<NodeId> RequesterId = new("requester_id", FieldTypes.AnyNode, "The signing node, for a stock client of the Pilot Protocol.", "2");
     public static readonly NamedField Requests = new("requests", "The join requests.");
+    public static readonly Field<bool> Reset = new("reset", FieldTypes.Flag, "True when the page begins a new list, which replaces the former one.", "true");
     public static readonly Field<ulong> Revision = new("revision", FieldTypes.ULong, "The revision of the state or of the record.", "12");
     public static readonly Field<bool> Revoke = new("revoke", FieldTypes.Flag, "True to withdraw the former keys at once, which makes their certificates invalid.", "false");
     public static readonly Field<Role> Role = new("role", FieldTypes.Role, "The role in the network: owner, admin or member.", Quoted("member"));
@@ -242,7 +251,10 @@ internal static class Field
     public static readonly Field<uint> Used = new("used", FieldTypes.UInt, "The number of nodes that the key has admitted.", "0");
     public static readonly Field<uint> Uses = new("uses", FieldTypes.UInt, "The number of nodes that the key admits. 0 means any number.", "1");
     public static readonly NamedField Value = new("value", "The value.");
+    public static readonly Field<ImmutableArray<string>> ValueNames = new(
+        "value_names", new ListType<string>(FieldTypes.Text, FieldTypes.ItemsKeptMax), "Up to 16 names of values to include.", """["endpoint"]""");
     public static readonly NamedField Values = new("values", "The values.");
+    public static readonly Field<bool> ValuesTruncated = new("values_truncated", FieldTypes.Flag, "True when the values beyond 160 KiB are missing.", "false");
     public static readonly Field<uint> Version = new("version", FieldTypes.UInt, "The state version.", "7");
     public static readonly Field<bool> Voter = new("voter", FieldTypes.Flag, "True when the configuration names the replica.", "true");
     public static readonly Field<int> Voters = new("voters", FieldTypes.Int, "The number of voters.", "3");

@@ -20,7 +20,7 @@ internal static class ValueCommands
     private static readonly Field<ScopeKinds> KnownScopes = Field.Scopes.As(FieldTypes.Texts.Map<ScopeKinds>(kinds => kinds.ToTexts(), ScopeKindsText.TryParse));
     private static readonly Field<ValueCursor> AfterValue = Field.After.As(FieldTypes.Text.Map<ValueCursor>(TextOf, TryParse));
 
-    private static readonly Shape<StoredValue, StoredValue> Value = new("Value", a => new(
+    internal static readonly Shape<StoredValue, StoredValue> Value = new("Value", a => new(
         new(a.Maybe(Field.NetworkId, v => v.Scope.Network), a.Maybe(Field.NodeId, v => v.Scope.Node)), a.Take(Field.Name, v => v.Name),
         Content(a.Of(v => v.Content), takesJson: true, isRequest: false), a.Take(Field.Revision, v => v.Revision)));
 
@@ -28,7 +28,7 @@ internal static class ValueCommands
     private static readonly Shape<ValueDeclaration, ValueDeclaration> Declaration = new("ValueDeclaration", a => new(a.Take(Field.Name, d => d.Name))
     {
         Unique = a.Flag(Field.Unique, d => d.Unique),
-        Readers = a.Take(Field.Readers, d => d.Readers),
+        Readers = Readers(a.Of(d => d.Readers)),
         Writers = a.Take(Field.Writers, d => d.Writers),
         MaxBytes = a.Take(Field.MaxBytes, d => d.MaxBytes),
         Quiet = a.Flag(Field.Quiet, d => d.Quiet),
@@ -93,6 +93,13 @@ internal static class ValueCommands
         request: _ => new(),
         find: (_, s) => s.State.ListValueDeclarations(),
         answer: a => a.List(Field.Declarations, Declaration, x => x.Value));
+
+    // Earlier clients refuse a level that they do not know.
+    private static ValueAccess Readers(Fields<ValueAccess> a)
+    {
+        var known = a.Take(Field.Readers, level => level == ValueAccess.Peers ? ValueAccess.Holder : level);
+        return a.IfTrue(Field.PeersRead, level => level == ValueAccess.Peers) ? ValueAccess.Peers : known;
+    }
 
     // A value has exactly one of the fields for its content.
     private static ValueContent Content(Fields<ValueContent> f, bool takesJson, bool isRequest)

@@ -20,6 +20,9 @@ internal sealed class JsonObject
     /// <summary>The largest number of nested objects and lists, including the outermost object.</summary>
     public const int LevelsMax = 32;
 
+    /// <summary>The same for an answer, in which the value of a peer lies deeper than any value of a request.</summary>
+    public const int AnswerLevelsMax = LevelsMax + 1;
+
     private const int FieldsFirst = 8;
     private const int FieldsComparedMax = 16;
 
@@ -45,7 +48,7 @@ internal sealed class JsonObject
     /// <summary>Reads an object.</summary>
     /// <param name="json">The object as UTF-8.</param>
     /// <param name="parsed">The object; null when the method returns false.</param>
-    /// <param name="levelsMax">The largest number of levels, at most <see cref="LevelsMax"/>.</param>
+    /// <param name="levelsMax">The largest number of levels, at most <see cref="AnswerLevelsMax"/>.</param>
     /// <returns>False when the bytes are not a valid object.</returns>
     public static bool TryParse(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out JsonObject? parsed, int levelsMax = LevelsMax)
     {
@@ -174,7 +177,7 @@ internal struct NestedKeys
     private void Begin(int level)
     {
         _seen ??= [];
-        _objectOnLevel ??= new int[JsonObject.LevelsMax + 1];
+        _objectOnLevel ??= new int[JsonObject.AnswerLevelsMax + 1];
         _objectOnLevel[level] = ++_objects;
     }
 }

@@ -30,6 +30,7 @@ public sealed partial class RegistryHandlers
     private readonly QueryHandler _queries;
     private readonly OperatorHandler _operators;
     private readonly WatchHandler _watches;
+    private readonly PeerWatchHandler _peers;
     private readonly RequestInstruments _instruments;
     private readonly CertificateIssuer _issuer;
     private readonly Func<bool> _lacksVote;
@@ -70,6 +71,7 @@ public sealed partial class RegistryHandlers
         _mutations = new(replica, options, secret, _authenticator, new(replica, options, _queries, time), time);
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
+        _peers = new(replica, _queries, _authenticator, time);
         _watches = new(replica, options, _queries, _authenticator, time);
     }
 
@@ -185,6 +187,7 @@ public sealed partial class RegistryHandlers
         {
             MutationCommand command => _mutations.HandleAsync(request, command, source, position, writer, token),
             Protocol.Requests.Watch watch => _watches.HandleAsync(request, watch, CountPages(watch, source), writer, token),
+            WatchPeers watch => _peers.HandleAsync(request, watch, source, writer, token),
             Query query and (GetStatus or OperatorCommand) => _operators.HandleAsync(request, query, source, writer, token),
             Query query => _queries.HandleAsync(request, query, source, writer, token),
             _ => new(Refuse(writer, Code.UnknownCommand)),

@@ -18,8 +18,8 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
 {
     private static readonly TimeSpan WaitStep = TimeSpan.FromMilliseconds(1);
 
-    // The minimum wait for events before the replica sends a further page without events. It limits the rate of such pages.
-    private const int FollowedWaitMinMs = 1_000;
+    /// <summary>The minimum wait for events before the replica sends a further page without events. It limits the rate of such pages.</summary>
+    public const int FollowedWaitMinMs = 1_000;
 
     private readonly WatchAnswers _answers = new(replica);
     private string? _cluster;

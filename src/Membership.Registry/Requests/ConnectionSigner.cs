@@ -13,7 +13,7 @@ internal sealed class ConnectionSigner
     private volatile StrongBox<Actor>? _node;
 
     /// <summary>Returns true for the queries that a remembered signer may ask. A certificate is a credential, so its request needs a signature.</summary>
-    public static bool Covers(Command command) => command is Query and not (Protocol.Requests.Watch or GetStatus or OperatorCommand or GetCertificate);
+    public static bool Covers(Command command) => command is Query and not (Protocol.Requests.Watch or WatchPeers or GetStatus or OperatorCommand or GetCertificate);
 
     /// <summary>
     /// Remembers a node if its valid signature covers the id of this connection. Otherwise the answer reports that id. So a recorded request proves nothing on

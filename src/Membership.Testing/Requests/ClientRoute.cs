@@ -22,7 +22,7 @@ internal sealed class ClientRoute(Topology topology, PlannedFailures failures, F
         {
             Refuse(request, answer);
         }
-        else if (topology.HasMajority(handlers.Replica.Status.ReplicaId) || request.Valid?.Command is Watch)
+        else if (topology.HasMajority(handlers.Replica.Status.ReplicaId) || request.Valid?.Command is Watch or WatchPeers)
         {
             // After a kill or a cut, the client gives this attempt up as it would after its time limit.
             await handlers.HandleAsync(request, answer, token).AsTask().MayBeAbandoned().WaitAsync(changed).ConfigureAwait(false);

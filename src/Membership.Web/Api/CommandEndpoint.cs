@@ -19,14 +19,14 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     /// <summary>The route parameter with the name of the command.</summary>
     public const string Command = "command";
 
-    /// <summary>The command that waits for events. It can have several answers.</summary>
-    public const string Watch = "watch";
-
     private readonly Lazy<RegistryHandlers> _handlers = new(services.GetRequiredService<RegistryHandlers>);
     private readonly HttpAdmission _admission = new(services);
     private readonly CancellationToken _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
 
     private ClientLimits Limits => _admission.Limits;
+
+    /// <summary>Returns true for the commands that wait for changes. They can have several answers.</summary>
+    public static bool IsWatch(string command) => command is "watch" or "watch_peers";
 
     public Task AnswerAsync(HttpContext context) => _admission.ServeAsync(context, ServeAsync);
 
@@ -43,7 +43,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         var command = (string)context.GetRouteValue(Command)!;
 
         // A watch waits for a long time, so it must end when the application stops.
-        using var ends = command == Watch ? CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _stopping) : null;
+        using var ends = IsWatch(command) ? CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _stopping) : null;
         var token = ends?.Token ?? context.RequestAborted;
         var connection = HttpConnectionState.Of(context);
         var history = new ConnectionHistory { ValidToken = connection.ValidToken };
@@ -109,7 +109,13 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         await WriteEventAsync(context, page);
     }
 
-    // Sends a page as one server-sent event. Its data is one line.
-    private static ValueTask WriteEventAsync(HttpContext context, ReadOnlyMemory<byte> page) =>
-        context.Response.Body.WriteAsync((byte[])[.. EventIds.LineOf(page.Span), .. "data: "u8, .. page.Span, .. "\n\n"u8], context.RequestAborted);
+    // Sends a page as one server-sent event. Its data is one line, although a JSON value of a peer may have line breaks as white space.
+    private static ValueTask WriteEventAsync(HttpContext context, ReadOnlyMemory<byte> page)
+    {
+        byte[] sent = [.. EventIds.LineOf(page.Span), .. "data: "u8, .. page.Span, .. "\n\n"u8];
+        var data = sent.AsSpan(^(page.Length + 2)..^2);
+        data.Replace((byte)'\n', (byte)' ');
+        data.Replace((byte)'\r', (byte)' ');
+        return context.Response.Body.WriteAsync(sent, context.RequestAborted);
+    }
 }

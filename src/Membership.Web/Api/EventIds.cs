@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Membership.Web.Api;
 
-/// <summary>The ids of server-sent events. An id has the cluster and the next revision, such as <c>ops:13</c>.</summary>
+/// <summary>The ids of server-sent events. An id has the cluster and the next revision, such as <c>ops:13</c>. For peers, it is the cursor.</summary>
 internal static class EventIds
 {
     /// <summary>The header with which a client continues a stream.</summary>
@@ -14,6 +14,14 @@ internal static class EventIds
     /// <remarks>Thousands of watchers receive the same page, so the method does not parse it. The cluster precedes the events, and the revision follows them.</remarks>
     public static byte[] LineOf(ReadOnlySpan<byte> page)
     {
+        if (page.StartsWith("{\"type\":\"watch_peers_ok\""u8))
+        {
+            // The cursor follows the values of the peers, which may have the same key.
+            var cursorKey = "\"cursor\":\""u8;
+            var cursor = page[(page.LastIndexOf(cursorKey) + cursorKey.Length)..];
+            return [.. "id: "u8, .. cursor[..cursor.IndexOf((byte)'"')], (byte)'\n'];
+        }
+
         ReadOnlySpan<byte> clusterKey = "\"cluster\":\""u8, revisionKey = "\"next_revision\":"u8;
         if (page.IndexOf(clusterKey) is not (>= 0 and var first) || page.LastIndexOf(revisionKey) is not (>= 0 and var last)) return [];
         ReadOnlySpan<byte> cluster = page[(first + clusterKey.Length)..], revision = page[(last + revisionKey.Length)..];
@@ -24,7 +32,9 @@ internal static class EventIds
     /// <remarks>A signature does not cover the header, so the header cannot move a watch before its <c>from_revision</c>.</remarks>
     public static bool TryResume(HttpRequest http, Request? request)
     {
-        if (request?.Command is not Watch watch || http.Headers[Header].ToString() is not { Length: > 0 } id) return true;
+        if (request?.Command is not (Watch or WatchPeers) || http.Headers[Header].ToString() is not { Length: > 0 } id) return true;
+        if (request.Command is WatchPeers peers) request.Command = peers with { Cursor = id };
+        if (request.Command is not Watch watch) return true;
         if (id.Split(':') is not [{ Length: > 0 } cluster, var number] || !ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var next))
             return false;
         request.Command = watch with { FromRevision = ulong.Max(watch.FromRevision, next), HistoryOf = cluster };

@@ -67,8 +67,8 @@ internal static class OpenApiDocument
 
     private static JsonObject Operation(CommandDefinition command, Components components, bool offersSigned)
     {
-        var (request, answer, isWatch) = (Components.RequestOf(command), Components.AnswerOf(command), command.Name == CommandEndpoint.Watch);
-        var success = Content(answer, components.ExampleOf(answer, isWatch ? ["events", "next_revision"] : []));
+        var (request, answer, isWatch) = (Components.RequestOf(command), Components.AnswerOf(command), CommandEndpoint.IsWatch(command.Name));
+        var success = Content(answer, components.ExampleOf(answer, command.Name == "watch" ? ["events", "next_revision"] : []));
         if (isWatch) success["text/event-stream"] = new JsonObject { ["schema"] = Text() };
         var example = components.ExampleOf(request, command.Example?.Name);
         var body = !offersSigned ? Content(request, example)[Json]!.DeepClone() : new JsonObject
@@ -96,7 +96,7 @@ internal static class OpenApiDocument
             {
                 ["200"] = new JsonObject
                 {
-                    ["description"] = isWatch ? "A page of events. With follow, each page is a server-sent event." : "Done.",
+                    ["description"] = isWatch ? "A page. With follow, each page is a server-sent event." : "Done.",
                     ["content"] = success,
                 },
                 ["4XX"] = new JsonObject { ["$ref"] = "#/components/responses/Error" },

@@ -30,6 +30,9 @@ internal static class StateVersions
     /// <summary>Adds the limit of the state's size, the writers of values, and the scopes of declarations.</summary>
     public const uint Room = 9;
 
+    /// <summary>Adds the access level <see cref="ValueAccess.Peers"/>.</summary>
+    public const uint Peers = 10;
+
     /// <summary>The values of a deleted network's members keep no name in use.</summary>
     public const uint LeftoverValues = 9;
 }

@@ -32,7 +32,7 @@ public sealed record ValueDeclaration(string Name)
     });
 }
 
-/// <summary>The callers that may read or write a value. Each level includes the earlier ones. Entries and snapshots store the numbers.</summary>
+/// <summary>The callers that may read or write a value. Each level includes the admins, and the last two the holder. Entries and snapshots store the numbers.</summary>
 public enum ValueAccess : byte
 {
     /// <summary>The admins of the registry.</summary>
@@ -43,17 +43,21 @@ public enum ValueAccess : byte
 
     /// <summary>For a value of a network or a member, the callers that may see the network. For other values, every caller.</summary>
     Viewers = 2,
+
+    /// <summary>For a node's value, the nodes that share a network with it. For a value of a network or a member, the members. Since state version 10.</summary>
+    Peers = 3,
 }
 
 /// <summary>The texts of <see cref="ValueAccess"/>.</summary>
 public static class ValueAccessText
 {
-    /// <summary>Returns <c>admins</c>, <c>holder</c> or <c>viewers</c>.</summary>
+    /// <summary>Returns <c>admins</c>, <c>holder</c>, <c>viewers</c> or <c>peers</c>.</summary>
     public static string ToText(this ValueAccess access) => access switch
     {
         ValueAccess.Admins => "admins",
         ValueAccess.Holder => "holder",
         ValueAccess.Viewers => "viewers",
+        ValueAccess.Peers => "peers",
         _ => "",
     };
 
@@ -65,6 +69,7 @@ public static class ValueAccessText
         {
             "holder" => ValueAccess.Holder,
             "viewers" => ValueAccess.Viewers,
+            "peers" => ValueAccess.Peers,
             _ => ValueAccess.Admins,
         };
         return text == access.ToText();

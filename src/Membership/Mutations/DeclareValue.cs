@@ -16,13 +16,14 @@ public sealed record DeclareValue(ValueDeclaration Declaration) : Mutation
     internal override ShapeFault? CheckShape() => Declaration switch
     {
         null or { Name: null } => new(Code.InvalidArgument, "name"),
-        { Readers: > ValueAccess.Viewers } => new(Code.InvalidArgument, "readers"),
+        { Readers: > ValueAccess.Peers } => new(Code.InvalidArgument, "readers"),
         { Writers: > ValueAccess.Holder } => new(Code.InvalidArgument, "writers"),
         { Scopes: > ScopeKinds.All } => new(Code.InvalidArgument, "scopes"),
         _ => null,
     };
 
-    internal override uint FieldsSinceVersion => Declaration?.Scopes > ScopeKinds.Any ? StateVersions.Room : 0;
+    internal override uint FieldsSinceVersion =>
+        Declaration?.Readers == ValueAccess.Peers ? StateVersions.Peers : Declaration?.Scopes > ScopeKinds.Any ? StateVersions.Room : 0;
 
     internal override void WriteFields(ref FieldWriter w) => FieldFormats.Write(ref w, Declaration);
 

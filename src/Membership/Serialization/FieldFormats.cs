@@ -78,7 +78,8 @@ internal static class FieldFormats
             Quiet = r.ReadBoolean(),
             Scopes = hasScopes ? (ScopeKinds)r.ReadByte() : ScopeKinds.Any,
         };
-        return declaration is { Readers: <= ValueAccess.Viewers, Writers: <= ValueAccess.Holder, Scopes: <= ScopeKinds.All }
+        var readersMax = r.StateVersion < StateVersions.Peers ? ValueAccess.Viewers : ValueAccess.Peers;
+        return declaration is { Writers: <= ValueAccess.Holder, Scopes: <= ScopeKinds.All } && declaration.Readers <= readersMax
             ? declaration
             : throw new FormatViolationException("access");
     }

@@ -24,6 +24,7 @@ internal static class Access
         if (actor is { IsAdmin: true }) return true;
         if (level is null or ValueAccess.Admins) return false;
         if (actor is { } known && IsHolder(tables, known, scope)) return true;
+        if (level == ValueAccess.Peers) return actor is { Kind: ActorKind.Node } peer && IsPeer(tables, peer.Node, scope);
         return level == ValueAccess.Viewers
             && (scope.Network is not { } id || isDirectoryOpen || (tables.Networks.TryGetValue(id, out var network) && MaySee(tables, actor, network)));
     }
@@ -36,6 +37,10 @@ internal static class Access
         { Node: { } node } => tables.HasNode(node) ? Code.Ok : Code.NodeNotFound,
         _ => Code.Ok,
     };
+
+    private static bool IsPeer(in Tables tables, NodeId node, Scope scope) => scope.Network is { } network
+        ? tables.Networks.ContainsKey(network) && tables.HasMember(network, node)
+        : scope.Node is { } holder && tables.ShareNetwork(node, holder);
 
     private static bool IsHolder(in Tables tables, Actor actor, Scope scope)
     {

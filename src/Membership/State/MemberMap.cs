@@ -54,6 +54,17 @@ internal readonly struct MemberMap
         foreach (var (key, _) in _rows.Between(from, to)) yield return key.Network;
     }
 
+    /// <summary>Returns the networks that two nodes have in common, in ascending order. The work follows the node with fewer networks.</summary>
+    public IEnumerable<NetworkId> NetworksOfBoth(NodeId one, NodeId other)
+    {
+        var ((from, to), (otherFrom, otherTo)) = (Ranges.OfNode(one), Ranges.OfNode(other));
+        if (_rows.CountBetween(from, to) > _rows.CountBetween(otherFrom, otherTo)) (from, to, other) = (otherFrom, otherTo, one);
+        foreach (var (key, _) in _rows.Between(from, to))
+        {
+            if (Contains(key.Network, other)) yield return key.Network;
+        }
+    }
+
     /// <summary>Enumerates all members in ascending order.</summary>
     public IEnumerator<KeyValuePair<NodeNetworkKey, Member>> GetEnumerator()
     {

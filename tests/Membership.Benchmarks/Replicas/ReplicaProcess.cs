@@ -42,6 +42,7 @@ internal static class ReplicaProcess
         var (callers, embedded) = (new CallerPool(), new EmbeddedCallers(replica, handlers.CreateClient()));
         await new CommandLoop()
             .On<object?>("status", _ => Task.FromResult<object>(Describe(replica)))
+            .On<object?>("heap", _ => Task.FromResult<object>(GC.GetTotalMemory(forceFullCollection: true)))
             .On<SeedOrder>("seed", order => SeedAsync(replica, order))
             .On<LoadOrder>("load", async order => await callers.RunAsync(order, _ => new ReplicaTarget(replica)))
             .On<EmbeddedOrder>("embedded", async order => await embedded.RunAsync(order))

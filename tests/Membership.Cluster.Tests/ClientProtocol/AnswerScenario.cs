@@ -173,6 +173,9 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
         yield return client.Signed(_stranger, "renew_node", ("node_id", _stranger.Id));
         yield return Admin("rotate_signing_key", ("revoke", true));
         yield return Admin("get_certificate_keys");
+        yield return client.Signed(_stranger, "list_peers", ("node_id", _stranger.Id));
+        yield return Admin("are_peers", ("node_id", _stranger.Id), ("target_node_id", _owner.Id));
+        yield return Admin("watch_peers", ("node_id", 0));
         yield return client.Signed(_stranger, "get_certificate", ("network_id", _open), ("node_id", _stranger.Id));
         yield return client.Signed(_stranger, "leave_network", ("node_id", _stranger.Id), ("network_id", _open));
         yield return client.Signed(_stranger, "get_certificate", ("network_id", _open), ("node_id", _stranger.Id));

@@ -19,7 +19,7 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
     private const string Policy = """{ "version":1, "rules":[ 7 ] }""";
 
     // Other tests cover these commands, because they concern the whole cluster.
-    private static readonly string[] Elsewhere = ["watch", "cluster_status", "cluster_add", "cluster_add_reader", "cluster_remove", "cluster_transfer"];
+    private static readonly string[] Elsewhere = ["watch", "watch_peers", "cluster_status", "cluster_add", "cluster_add_reader", "cluster_remove", "cluster_transfer"];
 
     private static readonly string[] TagsAB = ["a", "b"];
     private static readonly int[] Ports = [22, 443];
@@ -243,6 +243,10 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
         await AdminAsync("set_node_expiry", """ "node_id":3 """, ("node_id", 3), ("expires_at", 0));
         await SignedAsync(carol, "set_node_ephemeral", """ "node_id":3,"expires_at":"*" """, ("node_id", 3), ("lifetime_s", 3600));
         await SignedAsync(carol, "renew_node", """ "node_id":3,"expires_at":"*" """, ("node_id", 3));
+
+        await SignedAsync(carol, "are_peers", """ "node_id":3,"target_node_id":1,"are_peers":true """, ("node_id", 3), ("target_node_id", 1));
+        const string Peer = """{"node_id":1,"public_key":"*","networks":[{"network_id":1,"role":"owner","tags":[]}],"values":[]}""";
+        await SignedAsync(carol, "list_peers", $""" "peers":[{Peer}],"next":1 """, ("node_id", 3), ("network_id", 1), ("limit", 1));
 
         static string Key(int number) => $$"""{"kty":"OKP","crv":"Ed25519","alg":"EdDSA","use":"sig","kid":"alpha:{{number}}","x":"*"}""";
         await AdminAsync("rotate_signing_key", """ "key_id":1 """);

@@ -109,6 +109,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
         nameof(Condition) => Any(Condition.Exists(Membership.Scope.Of(Node())), Condition.Absent(Membership.Scope.Of(Network()), "one"), Condition.UnchangedSince(Any(1ul, 999ul), Scope())),
         nameof(NodeSelection) => new NodeSelection(Any(null, (PublicKey?)Any(NodeKeys).PublicKey), Text(null, "one")),
         nameof(ValueSelection) => new ValueSelection(Scope()) { Name = Text(null, "one"), Nested = Any(true, false) },
+        nameof(PeerSelection) => new PeerSelection(Node()) { Network = Any(null, (NetworkId?)Network()), Values = [Text("one")!, "two"] },
         nameof(AuditFilter) => Any(null, new AuditFilter { Network = Any(null, (NetworkId?)Network()), Action = Text(null, "network.joined") }),
         nameof(ValueContent) => new ValueContent(Word<ValueKind>(), Usually(Encoding.UTF8.GetBytes(Any(Documents)), [0xff], new byte[5 << 20])),
         nameof(PolicyChange) => new PolicyChange { MaxMembers = Any<uint?>(null, 9, uint.MaxValue), AllowedPorts = Any<uint[]?>(null, [22, 22], [70_000]), Description = Text("one") },

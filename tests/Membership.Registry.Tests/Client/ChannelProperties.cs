@@ -15,6 +15,7 @@ public sealed class ChannelProperties
     [
         .. typeof(IMembership).GetMethods().Where(method => method.Name.EndsWith("Async", StringComparison.Ordinal))
             .Where(method => method.Name is not (nameof(IMembership.GetStatusAsync) or nameof(IMembership.RepeatAsync) or nameof(IMembership.WatchAsync)))
+            .Where(method => method.Name is not nameof(IMembership.WatchPeersAsync))
             .OrderBy(method => method.ToString(), StringComparer.Ordinal),
     ];
 

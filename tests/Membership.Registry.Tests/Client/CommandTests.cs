@@ -226,6 +226,9 @@ public sealed class CommandTests
         await client.ListJoinRequestsAsync(ops);
         await client.GetCertificateAsync(ops, Bob);
         await client.GetCertificateKeysAsync();
+        await client.ListPeersAsync(new(Bob) { Network = ops, Values = ["host"] });
+        await client.ArePeersAsync(Bob, Clients.Alice);
+        await Assert.ThrowsAsync<MembershipRequestException>(async () => await client.WatchPeersAsync(new(Bob)).FirstAsync());
     }
 
     private static async Task CallAllAsync(MembershipClient client)

@@ -78,6 +78,10 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await AskAsync("get_audit", c => c.GetAuditAsync(new() { Network = Garden, Node = Bob, Action = "network.joined", FromRevision = 3 }));
         await AskAsync("dry_run", c => c.WithIdempotencyKey("dry").DryRunAsync(new Transaction().Require(Condition.Exists(Plain)).RenameNetwork(Plain, "dry")));
         await AskAsync("get_network.unknown", c => c.GetNetworkAsync(new(99)), Code.NetworkNotFound);
+        await AskAsync("list_peers", c => As(c, Bob).ListPeersAsync(new(Bob) { Network = Garden, Values = ["host"] }));
+        await AskAsync("are_peers", c => c.ArePeersAsync(Alice, Bob));
+        Step = "watch_peers";
+        await admin.WatchPeersAsync(new(Bob) { Values = ["note"] }).FirstAsync();
         Step = "watch";
         await admin.WatchAsync(1, new() { Network = Garden, Node = Bob, Actions = ["network.joined"], Max = 1 }).FirstAsync();
     }

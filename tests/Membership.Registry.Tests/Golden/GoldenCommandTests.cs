@@ -21,7 +21,7 @@ public sealed partial class GoldenCommandTests
 
     // The same holds for members that depend on the duration of the test, or on chance.
     private static readonly string[] Unsteady =
-        ["created", "registered_at", "joined_at", "timestamp", "time", "expires_at", "hash", "previous_hash", "certificate", "request_id", "age_ms"];
+        ["created", "registered_at", "joined_at", "timestamp", "time", "expires_at", "hash", "previous_hash", "certificate", "request_id", "age_ms", "cursor"];
 
     // These requests name a join key, whose id is random. ArchivedKeyTests covers their hashes.
     private static readonly string[] WithJoinKey = ["revoke_join_key", "join_with_key"];

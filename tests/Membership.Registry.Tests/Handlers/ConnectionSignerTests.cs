@@ -52,6 +52,7 @@ public sealed class ConnectionSignerTests(SharedReplica shared)
     [InlineData("leave_network")]
     [InlineData("get_certificate")]
     [InlineData("watch")]
+    [InlineData("watch_peers")]
     [InlineData("status")]
     public async Task Other_commands_need_a_signature(string type)
     {

@@ -68,6 +68,9 @@ public sealed class CredentialTableTests
         find_value              value_not_unique   value_not_unique
         list_values             ok                 ok
         list_value_declarations admin_required     admin_required
+        list_peers              signature_required not_authorized
+        are_peers               signature_required not_authorized
+        watch_peers             signature_required not_authorized
         list_networks           ok                 ok
         get_network             network_not_found  network_not_found
         list_nodes              network_not_found  network_not_found
@@ -132,7 +135,7 @@ public sealed class CredentialTableTests
             foreach (var (kind, code) in Wrong.Where(wrong => isSigned || wrong.Key.EndsWith("token", StringComparison.Ordinal)))
                 Assert.Equal((command, kind, code.ToName()), (command, kind, await AskAsync(kind)));
 
-            var mayRead = command is "dry_run" or "status" or "watch" or "cluster_status" or "snapshot_read"
+            var mayRead = command is "dry_run" or "status" or "watch" or "cluster_status" or "snapshot_read" or "are_peers" or "watch_peers"
                 || command.Split('_')[0] is "get" or "list" or "find" or "poll";
             var (asReader, isRefused) = (await client.SendAsync(WithToken(ReadOnlyToken)), !mayRead || command == "get_certificate");
             Assert.Equal((command, isRefused), (command, asReader.Code == Code.ReadOnly));
@@ -200,6 +203,7 @@ public sealed class CredentialTableTests
             };
         }
 
+        if (command == "watch_peers") request["wait_ms"] = 0;
         return request;
     }
 

@@ -171,6 +171,34 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Peers_are_a_stream_whose_events_no_value_can_break()
+    {
+        var owner = await _client.RegisterAsync();
+        var member = await _client.JoinAsync(await _client.CreateAsync(owner));
+        Ok(await _client.AdminAsync("declare_value", ("name", "lines"), ("readers", "peers")));
+        var body = $$"""{"node_id":{{owner.Id}},"value_names":["lines"],"follow":true}""";
+        var first = await ReadFirstAsync(lastId: null);
+        var set = $$$"""{"node_id":{{{member.Id}}},"name":"lines","json":{"cursor":"a",{{{"\r\n\n"}}}"b":1}}""";
+        Ok(await AskAsync("set_value", set, HttpStatusCode.OK, AdminToken));
+
+        var second = await ReadFirstAsync(first.EventId);
+
+        Assert.True(Answer.TryParse(Encoding.UTF8.GetBytes(second.Data), out var page));
+        Assert.Equal((false, page.Text("cursor")), (page.Flag("reset"), second.EventId));
+        Assert.Equal(1, page.Fields.GetProperty("peers")[0].GetProperty("values")[0].GetProperty("json").GetProperty("b").GetInt32());
+        Assert.Equal("cursor", (await AskAsync("watch_peers", body, HttpStatusCode.BadRequest, AdminToken, ("Last-Event-ID", "seven"))).Field);
+        Assert.Equal("consistency", (await AskAsync("watch_peers", """{"node_id":1,"consistency":"stale"}""", HttpStatusCode.BadRequest, AdminToken)).Field);
+
+        async Task<SseItem<string>> ReadFirstAsync(string? lastId)
+        {
+            using var request = Request("watch_peers", body, AdminToken);
+            if (lastId is not null) request.Headers.Add("Last-Event-ID", lastId);
+            using var answer = await _application.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            return await SseParser.Create(await answer.Content.ReadAsStreamAsync()).EnumerateAsync().FirstAsync();
+        }
+    }
+
+    [Fact]
     public async Task Events_are_one_page_or_a_stream()
     {
         var network = await _client.CreateAsync(await _client.RegisterAsync());

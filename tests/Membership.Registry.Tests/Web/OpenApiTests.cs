@@ -101,6 +101,8 @@ public sealed class OpenApiTests(SharedReplica shared)
         foreach (var command in new[] { "get_value", "list_values", "list_value_declarations", "remove_value" })
             Ok(await client.AdminAsync(command, network, ("name", "described")));
         Ok(await client.AdminAsync("watch", network, ("from_revision", made.Revision - 2), ("max", 100), ("wait_ms", 0)));
+        foreach (var command in new[] { "list_peers", "watch_peers" }) Ok(await client.AdminAsync(command, ("node_id", guest.Id)));
+        Ok(await client.AdminAsync("are_peers", ("node_id", guest.Id), ("target_node_id", owner.Id)));
         Ok(await client.AdminAsync("snapshot_read", ("offset", 0), ("length", 16)));
         Ok(await client.AdminAsync("cluster_transfer", ("replica", self)));
         var replica = Ok(await client.AdminAsync("cluster_status")).Fields.GetProperty("replicas")[0];

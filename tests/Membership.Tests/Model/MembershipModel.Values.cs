@@ -93,7 +93,12 @@ internal sealed partial class MembershipModel
     private bool HasLevel(ValueAccess level, Scope scope) =>
         IsAdmin
         || (level >= ValueAccess.Holder && IsHolder(scope))
+        || (level == ValueAccess.Peers && IsPeer(scope))
         || (level == ValueAccess.Viewers && (scope.Network is not { } network || IsViewer(network)));
+
+    private bool IsPeer(Scope scope) => scope.Network is { } network
+        ? ActorAsMember(network) is not null
+        : scope.Node is { } node && _actor.Kind == ActorKind.Node && Networks.Exists(one => one.Member(node.Value) is not null && one.Member(_actor.Id) is not null);
 
     private bool IsHolder(Scope scope) =>
         (scope.Node is { } node && _actor.Is(node))

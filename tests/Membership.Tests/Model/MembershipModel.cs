@@ -128,6 +128,7 @@ internal sealed partial class MembershipModel(Limits limits)
         RunTransaction or SetValue or RemoveValue or DeclareValue or AddMemberTags or RemoveMemberTags when Version < 5 => Code.UnknownCommand,
         { Kind: >= MutationKind.SetMember } when Version < 7 => Code.UnknownCommand,
         DeclareValue { Declaration.Scopes: not ScopeKinds.Any } when Version < 9 => Code.InvalidArgument,
+        DeclareValue { Declaration.Readers: ValueAccess.Peers } when Version < 10 => Code.InvalidArgument,
         CorrectClusterTime { Confirms: true } when Version is > 1 and < 9 => Code.InvalidArgument,
         RunTransaction transaction => transaction.Steps
             .Select(step => step.Mutation is RunTransaction ? Code.InvalidArgument : DecodingNow(step.Mutation)).FirstOrDefault(code => code != Code.Ok),

@@ -31,7 +31,7 @@ public sealed class ShapeTests
         ["node_id of a value"] = new SetValue(default(NodeId), "a", default),
         ["name of no declaration"] = new DeclareValue(null!),
         ["name of a declaration"] = new DeclareValue(new(null!)),
-        ["readers"] = new DeclareValue(new("a") { Readers = (ValueAccess)3 }),
+        ["readers"] = new DeclareValue(new("a") { Readers = (ValueAccess)4 }),
         ["writers"] = new DeclareValue(new("a") { Writers = ValueAccess.Viewers }),
         ["token beside the rule open"] = Create with { JoinToken = GoldenValues.Verifier(1) },
         ["type of no mutation"] = null!,

@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using Membership.Client;
+using Membership.Protocol.Forms;
+using Membership.Protocol.Json;
+using Membership.Protocol.Requests;
+using Membership.Queries;
+using static Membership.Protocol.Commands.AnswerParts;
+
+namespace Membership.Protocol.Commands;
+
+/// <summary>The commands for the peers of a node.</summary>
+internal static class PeerCommands
+{
+    private static readonly Field<NodeId> AfterNode = Field.After.As(FieldTypes.AnyNode);
+
+    private static readonly Shape<SharedNetwork, SharedNetwork> Shared = new("SharedNetwork", a => new(
+        a.Network(n => n.Network), a.Take(Field.Role, n => n.Role), a.Take(Field.Tags, n => n.Tags)));
+
+    private static readonly Shape<Peer, Peer> Peer = new("Peer", a => new(
+        a.Take(Field.NodeId, p => p.Node), a.Take(Field.PublicKey, p => p.PublicKey), a.List(Field.Networks, Shared, p => p.Networks),
+        a.List(Field.Values, ValueCommands.Value, p => p.Values))
+    {
+        IsTruncated = a.IfTrue(Field.ValuesTruncated, p => p.IsTruncated),
+    });
+
+    public static readonly Question<PeerSelection, ListPeers, Page<Peer, NodeId>, ListPage<Peer>> ListPeers = new(
+        "list_peers", "Lists the nodes that share a network with a node.",
+        request: f => new(Selection(f), f.Limit(), f.After(AfterNode)),
+        find: (q, s) => s.State.ListPeers(q.Selection, q.Limit, q.After),
+        answer: a => new(a.List(Field.Peers, Peer, x => x.Value.Items), a.Maybe(Field.Next, x => Cursor(x.Value.Next?.Value))));
+
+    public static readonly Question<(NodeId Node, NodeId Other), ArePeers, PeersAnswer, bool> ArePeers = new(
+        "are_peers", "Finds out whether two nodes share a network.",
+        request: f => new(f.Take(Field.NodeId, i => i.Node), f.Take(Field.Target, i => i.Other)),
+        find: (q, s) => s.State.ArePeers(q.Node, q.Other),
+        answer: a =>
+        {
+            a.Give(Field.NodeId, x => x.Value.Node);
+            a.Give(Field.Target, x => x.Value.Other);
+            return a.Take(Field.ArePeers, x => x.Value.ArePeers);
+        });
+
+    public static readonly Question<WatchPeers, WatchPeers, FoundPeers, PeerUpdate> WatchPeers = new(
+        "watch_peers", "Returns the peers of a node, and then waits for their changes.",
+        request: f => new(
+            Selection(f.Of(w => w.Selection)), f.Filled(Field.Cursor, w => w.Cursor), f.Maybe(Field.WaitMs, w => w.WaitMs) ?? Requests.WatchPeers.UsualWaitMs,
+            f.IfTrue(Field.Follow, w => w.IsFollowed)),
+        find: null,
+        answer: a =>
+        {
+            var page = a.Of(x => x.Value.Page);
+            var (isReset, isPartial) = (page.IfTrue(Field.Reset, p => p.IsReset), page.IfTrue(Field.Partial, p => p.IsPartial));
+            var update = new PeerUpdate(
+                a.Revision(), isReset, page.List(Field.Peers, Peer, p => p.Peers), page.Take(Field.Removed, p => p.Removed), page.Take(Field.Cursor, p => p.Cursor.ToString()));
+            a.IfTrue(Field.More, x => x.Value.IsFollowed);
+            return update with { IsPartial = isPartial };
+        },
+        CommandOrder.Waiting)
+    {
+        IsPlain = false,
+    };
+
+    private static PeerSelection Selection(Fields<PeerSelection> f)
+    {
+        var (node, network) = (f.Take(Field.NodeId, s => s.Node), f.Maybe(Field.NetworkId, s => s.Network));
+        var names = f.Maybe(Field.ValueNames, s => s.Values.IsEmpty ? default(ImmutableArray<string>?) : s.Values) ?? [];
+        if (names.Length > PeerSelection.ValuesMax || !names.All(NameRules.IsValueName))
+            f.Message.Refuse(new FieldProblem(Field.ValueNames.Name, "must be at most 16 valid names of values"));
+        return new(node) { Network = network, Values = names };
+    }
+}
+
+/// <summary>A page of a stream of peers, and whether the replica sends another one without a request.</summary>
+internal sealed record FoundPeers(PeerPage Page, bool IsFollowed);

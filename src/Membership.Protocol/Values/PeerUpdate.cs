@@ -1,0 +1,23 @@
+using System.Collections.Immutable;
+using Membership.Queries;
+
+namespace Membership.Client;
+
+/// <summary>An item of a stream of peers. After it, the consumer's list is that of a query at <paramref name="Revision"/>.</summary>
+/// <param name="Revision">The revision of the list. An expiry can change the list without a new revision.</param>
+/// <param name="IsReset">True when <paramref name="Peers"/> is the whole list, and replaces the former one.</param>
+/// <param name="Peers">The peers to add or to replace, ordered by id. A peer may be unchanged.</param>
+/// <param name="Removed">The nodes that are no longer peers. The list may lack a node that was a peer only between two items.</param>
+/// <param name="Cursor">Continues the stream after this item, at any replica.</param>
+public sealed record PeerUpdate(ulong Revision, bool IsReset, ImmutableArray<Peer> Peers, ImmutableArray<NodeId> Removed, string Cursor)
+{
+    /// <summary>True for a page after which the list continues. The client merges such pages.</summary>
+    internal bool IsPartial { get; init; }
+
+    /// <summary>Returns the list after this item.</summary>
+    public ImmutableSortedDictionary<NodeId, Peer> ApplyTo(ImmutableSortedDictionary<NodeId, Peer> list)
+    {
+        ArgumentNullException.ThrowIfNull(list);
+        return (IsReset ? list.Clear() : list.RemoveRange(Removed)).SetItems(Peers.Select(peer => KeyValuePair.Create(peer.Node, peer)));
+    }
+}

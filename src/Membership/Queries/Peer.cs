@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+
+namespace Membership.Queries;
+
+/// <summary>Selects the peers of a node: the other nodes that share a network with it. The backbone does not count.</summary>
+/// <param name="Node">The node.</param>
+public sealed record PeerSelection(NodeId Node)
+{
+    /// <summary>The largest number of names in <see cref="Values"/>.</summary>
+    internal const int ValuesMax = 16;
+
+    /// <summary>Selects the peers in this network, of which the node must be a member; null for all its networks.</summary>
+    public NetworkId? Network { get; init; }
+
+    /// <summary>Up to 16 names of values to include. A peer has only the values that <see cref="Node"/> may read, even when an admin asks.</summary>
+    public ImmutableArray<string> Values { get; init => field = value.IsDefault ? [] : value; } = [];
+}
+
+/// <summary>A node that shares a network with another node. Two peers are equal when their contents are.</summary>
+/// <param name="Node">The peer.</param>
+/// <param name="PublicKey">Its current key.</param>
+/// <param name="Networks">Its memberships of the shared networks, in ascending order.</param>
+/// <param name="Values">The selected values of the node and of these memberships, ordered by network and name.</param>
+public sealed record Peer(NodeId Node, PublicKey PublicKey, ImmutableArray<SharedNetwork> Networks, ImmutableArray<StoredValue> Values)
+{
+    /// <summary>True when values are missing, because those of the peer have more than 160 KiB together.</summary>
+    public bool IsTruncated { get; init; }
+
+    /// <summary>Returns the content of a value of the node, or with <paramref name="network"/> of its membership; null when there is none.</summary>
+    public ValueContent? ValueOf(string name, NetworkId? network = null) =>
+        Values.FirstOrDefault(value => value.Name == name && value.Scope.Network == network)?.Content;
+
+    /// <inheritdoc/>
+    public bool Equals(Peer? other) => other is not null && (Node, PublicKey, IsTruncated) == (other.Node, other.PublicKey, other.IsTruncated)
+        && Networks.SequenceEqual(other.Networks) && Values.SequenceEqual(other.Values);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Node.GetHashCode();
+}
+
+/// <summary>A peer's membership of a shared network.</summary>
+/// <param name="Network">The network.</param>
+/// <param name="Role">The peer's role.</param>
+/// <param name="Tags">The peer's tags.</param>
+public sealed record SharedNetwork(NetworkId Network, Role Role, ImmutableArray<string> Tags)
+{
+    /// <inheritdoc/>
+    public bool Equals(SharedNetwork? other) => other is not null && (Network, Role) == (other.Network, other.Role) && Tags.SequenceEqual(other.Tags);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Network.GetHashCode();
+}

@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using Membership.State;
+
+namespace Membership.Queries;
+
+/// <summary>The peers of one node in one state, as that node may see them.</summary>
+internal sealed class PeerView(MembershipState state, PeerSelection selection)
+{
+    /// <summary>The size at which a page ends. With one further peer, a page fits into a frame even when JSON escapes every byte.</summary>
+    public const int PageBytes = 256 * 1024;
+
+    private const int PageItemsMax = 1_000;
+
+    // Without this limit, one peer could make a page too large for all other members.
+    private const int ValueBytesMax = 160 * 1024;
+    private const int RecordBytes = 64;
+
+    public MembershipState State => state;
+
+    public PeerSelection Selection => selection;
+
+    /// <summary>The selected networks of the node, in ascending order.</summary>
+    public ImmutableArray<NetworkId> Networks { get; } =
+    [
+        .. (selection.Network is { } only ? [only] : state.Tables.Members.NetworksOf(selection.Node))
+            .Where(network => state.Tables.Networks.ContainsKey(network) && state.Tables.HasMember(network, selection.Node)),
+    ];
+
+    /// <summary>Estimates the size of a peer.</summary>
+    public static int BytesOf(Peer? peer) =>
+        RecordBytes + (peer is null ? 0 : peer.Networks.Sum(shared => RecordBytes + shared.Tags.Sum(tag => tag.Length)) + peer.Values.Sum(BytesOf));
+
+    /// <summary>Returns the selected networks in which another node has a membership, even an expired one.</summary>
+    public IEnumerable<NetworkId> NetworksWith(NodeId other) =>
+        other == selection.Node ? []
+        : Networks is [var only] ? (state.Tables.Members.Contains(only, other) ? [only] : [])
+        : state.Tables.Members.NetworksOfBoth(selection.Node, other).Where(network => Networks.BinarySearch(network) >= 0);
+
+    /// <summary>Returns a peer; null for any other node.</summary>
+    public Peer? Find(NodeId id)
+    {
+        var networks = ImmutableArray.CreateBuilder<SharedNetwork>(1);
+        foreach (var network in NetworksWith(id))
+        {
+            if (state.Tables.TryGetMember(network, id, out var member)) networks.Add(new(network, member.Role, member.Tags));
+        }
+
+        if (networks.Count == 0 || !state.Tables.TryGetNode(id, out var node)) return null;
+        var (values, bytes) = (ImmutableArray.CreateBuilder<StoredValue>(0), 0);
+        for (var i = -1; i < networks.Count && bytes <= ValueBytesMax && !selection.Values.IsEmpty; i++)
+        {
+            var scope = i < 0 ? Scope.Of(id) : Scope.Of(networks[i].Network, id);
+            var (from, to) = ValueKey.RangeOf(scope);
+            foreach (var (key, row) in state.Tables.Values.Rows.Between(from, to))
+            {
+                if (!Shows(scope, key.Name)) continue;
+                var value = new StoredValue(scope, key.Name, row.Content, row.Revision);
+                if ((bytes += BytesOf(value)) <= ValueBytesMax) values.Add(value);
+            }
+        }
+
+        return new(id, node.PublicKey, networks.DrainToImmutable(), values.DrainToImmutable()) { IsTruncated = bytes > ValueBytesMax };
+    }
+
+    /// <summary>Returns true when a value is selected, and the node may read it.</summary>
+    public bool Shows(Scope scope, string name) =>
+        selection.Values.Contains(name) && Access.Grants(state.Tables, Actor.ForNode(selection.Node), scope, state.Tables.Values.DeclarationOf(name)?.Readers);
+
+    /// <summary>Returns the peers after an id, in ascending order. The page has at least one peer, if there is one.</summary>
+    public Page<Peer, NodeId> List(NodeId after, int? limit, int bytes = PageBytes)
+    {
+        var max = Math.Clamp(limit ?? PageItemsMax, 1, PageItemsMax);
+        var peers = ImmutableArray.CreateBuilder<Peer>();
+        foreach (var id in FirstAfter(after, max + 1))
+        {
+            if (peers.Count == max || (bytes <= 0 && peers.Count > 0)) return new(peers.ToImmutable(), peers[^1].Node);
+            peers.Add(Find(id)!);
+            bytes -= BytesOf(peers[^1]);
+        }
+
+        return new(peers.DrainToImmutable(), null);
+    }
+
+    private static int BytesOf(StoredValue value) => RecordBytes + value.Name.Length + value.Content.Bytes.Length;
+
+    // No index orders the members of a network by id, so the method reads all of them. Most of them cost only two comparisons.
+    private SortedSet<NodeId> FirstAfter(NodeId after, int count)
+    {
+        var (first, bound) = (new SortedSet<NodeId>(), new NodeId(uint.MaxValue));
+        foreach (var network in Networks)
+        {
+            var (from, to) = Ranges.ByJoin(network);
+            foreach (var (_, id) in state.Tables.MembersByJoin.Between(from, to))
+            {
+                if (id <= after || id >= bound || id == selection.Node || state.Tables.Ends.IsExpired(network, id)) continue;
+                if (first.Add(id) && first.Count > count) first.Remove(bound = first.Max);
+            }
+        }
+
+        return first;
+    }
+}

@@ -1,0 +1,83 @@
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Text;
+using Membership.Benchmarks.Replicas;
+
+namespace Membership.Benchmarks.Watch;
+
+/// <summary>Follows the peers of one node over TCP, and notes when each revision arrives. It parses no peers, because it shares the replicas' processors.</summary>
+internal sealed class BarePeerStream : IDisposable
+{
+    /// <summary>The name of the value that each stream selects.</summary>
+    public const string Value = "endpoint";
+
+    private const int HeaderBytes = 4;
+    private const int EdgeBytes = 96;
+
+    private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+    private readonly TaskCompletionSource _listed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly List<(ulong Revision, long At)> _arrivals = [];
+    private Task _reading = Task.CompletedTask;
+
+    /// <summary>The number of lists, including the first one.</summary>
+    public int Lists { get; private set; }
+
+    /// <summary>Returns when the first list has arrived.</summary>
+    public async Task OpenAsync(int port, NodeId node)
+    {
+        await _socket.ConnectAsync(ReplicaPlan.Loopback(port));
+        var content = $$"""{"type":"watch_peers","node_id":{{node}},"value_names":["{{Value}}"],"follow":true,"admin_token":"{{ReplicaPlan.AdminToken}}"}""";
+        var frame = new byte[HeaderBytes + content.Length];
+        BinaryPrimitives.WriteInt32BigEndian(frame, content.Length);
+        Encoding.UTF8.GetBytes(content, frame.AsSpan(HeaderBytes));
+        await _socket.SendAsync(frame);
+        await await Task.WhenAny(_listed.Task, _reading = ReadAsync());
+    }
+
+    /// <summary>Throws when the stream has ended.</summary>
+    public void Check()
+    {
+        if (_reading.IsCompleted) _reading.GetAwaiter().GetResult();
+    }
+
+    /// <summary>Returns the timestamp of the first page with this revision or a later one; null before that page.</summary>
+    public long? ArrivalOf(ulong revision)
+    {
+        Check();
+        lock (_arrivals)
+        {
+            var place = ~_arrivals.BinarySearch((revision, 0));
+            return place < _arrivals.Count ? _arrivals[place].At : null;
+        }
+    }
+
+    public void Dispose() => _socket.Dispose();
+
+    private async Task ReadAsync()
+    {
+        await using var stream = new BufferedStream(new NetworkStream(_socket), 8 << 10);
+        var header = new byte[HeaderBytes];
+        while (true)
+        {
+            await stream.ReadExactlyAsync(header);
+            var length = BinaryPrimitives.ReadInt32BigEndian(header);
+            var content = System.Buffers.ArrayPool<byte>.Shared.Rent(length);
+            await stream.ReadExactlyAsync(content.AsMemory(0, length));
+            Take(content.AsSpan(0, length));
+            System.Buffers.ArrayPool<byte>.Shared.Return(content);
+        }
+    }
+
+    private void Take(ReadOnlySpan<byte> content)
+    {
+        ReadOnlySpan<byte> start = content[..Math.Min(content.Length, EdgeBytes)], name = "\"revision\":"u8;
+        if (!content.EndsWith("\"more\":true}"u8) || !Utf8Parser.TryParse(start[(start.IndexOf(name) + name.Length)..], out ulong revision, out _))
+            throw new InvalidOperationException(Encoding.UTF8.GetString(start));
+        if (start.IndexOf("\"reset\":true"u8) > 0) Lists++;
+        if (start.IndexOf("\"partial\":true"u8) > 0) return;
+        lock (_arrivals) _arrivals.Add((revision, Stopwatch.GetTimestamp()));
+        _listed.TrySetResult();
+    }
+}

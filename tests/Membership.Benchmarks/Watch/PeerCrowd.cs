@@ -1,0 +1,114 @@
+using System.Diagnostics;
+using System.Globalization;
+using Membership.Benchmarks.Infrastructure;
+using Membership.Benchmarks.Reporting;
+using Membership.Client;
+using Membership.Protocol.Signing;
+
+namespace Membership.Benchmarks.Watch;
+
+/// <summary>Networks whose members each follow their peers. The streams are spread over the replicas.</summary>
+/// <param name="ports">The ports at which the replicas serve clients.</param>
+/// <param name="leaderPort">The port that receives the changes.</param>
+internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
+{
+    private const int NodesInTransaction = 50;
+    private const int OpenedAtOnce = 6;
+
+    private readonly MembershipClient _admin = WatchProcess.Connect(leaderPort);
+    private readonly List<List<NodeId>> _networks = [];
+    private readonly Dictionary<NodeId, BarePeerStream> _streams = [];
+    private int _changes;
+
+    /// <summary>The number of lists that streams have received after their first one.</summary>
+    public int NewLists => _streams.Values.Sum(stream => stream.Lists - 1);
+
+    public async Task AddNetworksAsync(int count, int size)
+    {
+        (await _admin.DeclareValueAsync(new(BarePeerStream.Value) { Readers = ValueAccess.Peers })).Require();
+        for (var left = count; left > 0; left--)
+        {
+            List<NodeId> members = [(await _admin.RegisterNodeAsync(NewKey())).Require().Node];
+            var network = (await _admin.CreateNetworkAsync(new() { Creator = members[0], Name = $"mesh-{_networks.Count}" })).Require().Network;
+            foreach (var part in Enumerable.Range(1, size - 1).Chunk(NodesInTransaction))
+            {
+                var transaction = new Transaction();
+                foreach (var node in part.Select(_ => transaction.RegisterNode(NewKey()))) transaction.JoinNetwork(node, network).SetValue(node, BarePeerStream.Value, "192.0.2.1:1");
+                (await _admin.RunTransactionAsync(transaction)).Require();
+            }
+
+            _networks.Add(await _admin.EnumerateNodesAsync(network).Select(member => member.Address.Node).ToListAsync());
+        }
+    }
+
+    /// <summary>Opens the missing streams, and returns when each has its list.</summary>
+    public Task OpenAsync() => Parallel.ForEachAsync(
+        _networks.SelectMany(members => members).Where(node => !_streams.ContainsKey(node) && _streams.TryAdd(node, new())).ToList(),
+        new ParallelOptions { MaxDegreeOfParallelism = OpenedAtOnce },
+        async (node, _) => await _streams[node].OpenAsync(ports[node.Value % ports.Length], node));
+
+    /// <summary>Closes the streams. Throws when one of them has ended earlier.</summary>
+    public void Close()
+    {
+        foreach (var stream in _streams.Values)
+        {
+            stream.Check();
+            stream.Dispose();
+        }
+
+        _streams.Clear();
+    }
+
+    /// <summary>Sets values of random members at a fixed rate. Returns the milliseconds from each acknowledgement to the last affected stream.</summary>
+    public async Task<Spread> ChangeAsync(int perSecond, TimeSpan length)
+    {
+        var sent = new List<Task<Change>>();
+        await Task.Factory.StartNew(
+            () =>
+            {
+                var start = Stopwatch.GetTimestamp();
+                for (var i = 0; i < perSecond * length.TotalSeconds; i++)
+                {
+                    PreciseSleep.Until(start + i * Stopwatch.Frequency / perSecond);
+                    sent.Add(SendAsync(_networks[Random.Shared.Next(_networks.Count)]));
+                }
+            },
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var delays = new List<double>();
+        foreach (var change in await Task.WhenAll(sent))
+        {
+            var last = change.At;
+            foreach (var stream in change.Members.Where(member => member != change.Node).Select(member => _streams[member]))
+            {
+                while (stream.ArrivalOf(change.Revision) is null) await Task.Delay(10);
+                last = Math.Max(last, stream.ArrivalOf(change.Revision)!.Value);
+            }
+
+            delays.Add(Stopwatch.GetElapsedTime(change.At, last).TotalMilliseconds);
+        }
+
+        return new(delays);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        foreach (var stream in _streams.Values) stream.Dispose();
+        return _admin.DisposeAsync();
+    }
+
+    private static PublicKey NewKey()
+    {
+        using var key = NodeKey.Create(stackalloc byte[NodeKey.SeedBytes]);
+        return key.PublicKey;
+    }
+
+    private async Task<Change> SendAsync(List<NodeId> members)
+    {
+        var node = members[Random.Shared.Next(members.Count)];
+        var outcome = await _admin.SetValueAsync(node, BarePeerStream.Value, string.Create(CultureInfo.InvariantCulture, $"192.0.2.2:{++_changes}"));
+        outcome.Require();
+        return new(members, node, outcome.Revision, Stopwatch.GetTimestamp());
+    }
+
+    private sealed record Change(List<NodeId> Members, NodeId Node, ulong Revision, long At);
+}

@@ -1,0 +1,110 @@
+using System.Diagnostics;
+using Membership.Benchmarks.Infrastructure;
+using Membership.Benchmarks.Load;
+using Membership.Benchmarks.Replicas;
+using Membership.Benchmarks.Reporting;
+
+namespace Membership.Benchmarks.Watch;
+
+/// <summary>Measures 5 000 streams of peers: their cost for other changes, their latency and their memory.</summary>
+internal static class PeerStreamsBenchmark
+{
+    private const int Streams = 5_000;
+    private const int NetworkSize = 50;
+    private const int Callers = 256;
+    private const int Rate = 100;
+
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(25);
+
+    // Each stream gets an empty page within this time, so a run includes that cost.
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(10);
+
+    public static async Task<int> RunAsync(Options options)
+    {
+        if (options.Wants("unrelated")) await MeasureUnrelatedAsync(options);
+        if (options.Wants("related")) await MeasureRelatedAsync(options);
+        if (options.Wants("large")) await MeasureLargeAsync(options);
+        return 0;
+    }
+
+    // Each run with streams is compared with the runs before and after it.
+    private static async Task MeasureUnrelatedAsync(Options options)
+    {
+        await using var cluster = await LoadedCluster.StartAsync(options);
+        await using var crowd = new PeerCrowd(cluster.WirePorts, await cluster.LeaderPortAsync());
+        await crowd.AddNetworksAsync(Streams / NetworkSize, NetworkSize);
+        await RunAsync(WarmUp);
+        var (shares, before) = (new List<double>(), await RunAsync(Round));
+        for (var round = 0; round < options.Rounds(full: 5, quick: 2); round++)
+        {
+            await crowd.OpenAsync();
+            var (with, lists) = (await RunAsync(Round), crowd.NewLists);
+            crowd.Close();
+            var after = await RunAsync(Round);
+            Console.WriteLine($"changes a second: {before:N0} before, {with:N0} with streams, {after:N0} after; {lists} new lists");
+            shares.Add(2 * with / (before + after));
+            before = after;
+        }
+
+        new Figure("peer_streams_share", "x", "0.7", "0.9").Print(new Spread(shares));
+
+        async Task<double> RunAsync(TimeSpan length) => (await cluster.RunAsync(Operation.Mutations, Callers, length, isThroughWire: true)).Load.PerSecond;
+    }
+
+    private static async Task MeasureRelatedAsync(Options options)
+    {
+        await using var replicas = await ReplicaGroup.StartAsync(options);
+        await using var crowd = await CrowdAtAsync(replicas);
+        await crowd.AddNetworksAsync(Streams / NetworkSize / 10, NetworkSize);
+        await crowd.OpenAsync();
+        await crowd.ChangeAsync(Rate, WarmUp);
+        var few = await MeasureAsync(Streams / 10);
+
+        await crowd.AddNetworksAsync(Streams / NetworkSize * 9 / 10, NetworkSize);
+        var heap = await HeapBytesAsync(replicas);
+        await crowd.OpenAsync();
+        new Figure("peer_stream_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / (Streams * 9 / 10));
+        var many = await MeasureAsync(Streams);
+
+        new Figure("peer_streams_p99", "ms", "<=100", "<=50").Print(many.P99);
+        new Figure("peer_streams_tenfold_latency", "x", "<=2", "<=1.2").Print(many.Median.Median / few.Median.Median);
+        new Figure("peer_streams_tenfold_cpu", "x", "<=2", "<=1.2").Print(many.Cpu.Median / few.Cpu.Median);
+
+        async Task<(Spread Median, Spread P99, Spread Cpu)> MeasureAsync(int streams)
+        {
+            var rounds = new List<(Spread Delays, double CpuMs)>();
+            for (var round = 0; round < options.Rounds(full: 5, quick: 2); round++)
+            {
+                var before = CpuSeconds();
+                rounds.Add((await crowd.ChangeAsync(Rate, Round), 1000 * (CpuSeconds() - before) / (Rate * Round.TotalSeconds)));
+            }
+
+            Spread median = new(rounds.Select(one => one.Delays.Median)), p99 = new(rounds.Select(one => one.Delays.Percentile(99))), cpu = new(rounds.Select(one => one.CpuMs));
+            Console.WriteLine($"{streams} streams, ms for a change: median {median.ToText("0.0")}, p99 {p99.ToText("0.0")}, CPU of the replicas {cpu.ToText("0.0")}");
+            return (median, p99, cpu);
+        }
+
+        double CpuSeconds() => replicas.Processes.Sum(process => process.Usage().CpuSeconds);
+    }
+
+    private static async Task MeasureLargeAsync(Options options)
+    {
+        await using var replicas = await ReplicaGroup.StartAsync(options);
+        await using var crowd = await CrowdAtAsync(replicas);
+        await crowd.AddNetworksAsync(1, Streams);
+        var (heap, start) = (await HeapBytesAsync(replicas), Stopwatch.GetTimestamp());
+        await crowd.OpenAsync();
+        new Figure("peer_large_lists", "s").Print(Stopwatch.GetElapsedTime(start).TotalSeconds);
+        new Figure("peer_large_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / Streams);
+        foreach (var rate in new[] { 1, Rate })
+        {
+            var delays = await crowd.ChangeAsync(rate, Round);
+            Console.WriteLine($"one network, {rate} changes a second: {delays.ToText()} ms to the last peer; {crowd.NewLists} new lists");
+        }
+    }
+
+    private static async Task<PeerCrowd> CrowdAtAsync(ReplicaGroup replicas) =>
+        new([.. Enumerable.Range(0, replicas.Count).Select(replicas.WirePortOf)], replicas.WirePortOf(await replicas.LeaderAsync()));
+
+    private static async Task<long> HeapBytesAsync(ReplicaGroup replicas) => (await Task.WhenAll(replicas.Processes.Select(process => process.AskAsync<long>("heap")))).Sum();
+}

@@ -1,0 +1,95 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Membership.Client;
+using Membership.Queries;
+using Membership.State;
+using Membership.Testing;
+using Membership.Testing.FsCheck;
+
+namespace Membership.Registry.Tests.TestClusters;
+
+/// <summary>Lists of peers at every replica follow a generated history, while replicas are killed, cut off and sent snapshots.</summary>
+public sealed class PeerClusterProperties
+{
+    // The opening of a history registers these nodes first.
+    private const int Nodes = 6;
+
+    [Fact]
+    public void A_kept_list_equals_a_fresh_query() => Check.One(
+        Config.QuickThrowOnFailure.WithMaxTest(Math.Max(2, Seed.Cases / 20 ?? 0)).WithReplay((ulong)Seed.Value, 0x9E3779B97F4A7C15).WithQuietOnSuccess(true),
+        Prop.ForAll(
+            Gen.OneOf(Histories.OfRequests.Generator, Histories.OfRoles.Generator, Histories.OfValues.Generator)
+                .Where(history => history.State.Version == MembershipState.NewestVersion).ToArbitrary(),
+            history => Task.Run(() => FollowAsync(history)).GetAwaiter().GetResult()));
+
+    private static async Task FollowAsync(History history)
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = options => options.CheckpointEntries = 4 });
+        var requests = history.Steps.SelectMany(step => step.Proposals).Where(sent => sent.Mutation is not DeclareValue { Declaration.Quiet: true }).ToList();
+        var lists = new List<(PeerSelection Selection, PeerList List)>();
+        try
+        {
+            await SendAsync(requests.Take(Nodes));
+            var reader = await cluster.AddReaderAsync();
+            foreach (var client in cluster.Replicas.Append(reader).Select(replica => replica.Client).Append(cluster.Client))
+            {
+                foreach (var selection in Enumerable.Range(1, Nodes).Select(node => new PeerSelection(new((uint)node)) { Values = ["host", "note"] }))
+                    lists.Add((selection, await PeerList.StartAsync(client, selection)));
+            }
+
+            var parts = requests.Skip(Nodes).Chunk((requests.Count - Nodes + 3) / 4).ToList();
+            foreach (var request in parts[0]) await CompareAfterAsync([request]);
+
+            var killed = cluster.Leader;
+            await killed.KillAsync();
+            await SendAsync(parts[1]);
+            await killed.RestartAsync();
+            await CompareAfterAsync([]);
+
+            var behind = cluster.Followers[0];
+            var replacements = behind.Replica.StateReplacements;
+            await behind.CutOffAsync();
+            await SendAsync(parts[2]);
+            await Wait.ForAsync(() => LeaveBehindAsync(cluster, behind), count => count > replacements, "the installation of a snapshot");
+            await CompareAfterAsync([]);
+            foreach (var request in parts[3]) await CompareAfterAsync([request]);
+        }
+        finally
+        {
+            foreach (var (_, list) in lists) await list.DisposeAsync();
+        }
+
+        async Task SendAsync(IEnumerable<Proposal> some)
+        {
+            foreach (var request in some) await cluster.Leader.Replica.ProposeAsync(request.Mutation, request.Actor);
+        }
+
+        async Task CompareAfterAsync(Proposal[] some)
+        {
+            await SendAsync(some);
+            foreach (var (selection, list) in lists)
+            {
+                var fresh = await cluster.Client.GetPeersAsync(selection);
+                var expected = fresh.Code == Code.NodeNotFound ? [] : fresh.Require();
+                await Wait.UntilAsync(() => list.Current.Values.SequenceEqual(expected) || HasMetQuietValue(list), $"the peers of node {selection.Node}");
+            }
+        }
+
+        // A transaction can make a name quiet.
+        static bool HasMetQuietValue(PeerList list) => list.Failure is MembershipRequestException { Field: "value_names" };
+    }
+
+    // The leader sends a snapshot instead of more than 4 MiB of entries, once the replicas have compared that state.
+    private static async Task<int> LeaveBehindAsync(MembershipTestCluster cluster, TestReplica follower)
+    {
+        await follower.CutOffAsync();
+        for (var i = 0; i < 96; i++)
+        {
+            await cluster.Client.SetValueAsync(Scope.Cluster, "filler", new string((char)('A' + i % 2), 65_536));
+            if (i == 72) await cluster.Leader.Replica.ReadSnapshotAsync(index: null, offset: 0, length: 1);
+        }
+
+        await cluster.HealAsync();
+        return follower.Replica.StateReplacements;
+    }
+}

@@ -1,0 +1,146 @@
+using System.Collections.Immutable;
+using FsCheck;
+using FsCheck.Fluent;
+using Membership.Events;
+using Membership.Queries;
+using Membership.State;
+using Membership.Testing.FsCheck;
+using Membership.Testing.Rules;
+using Membership.Tests.Model;
+using Xunit;
+using Xunit.Abstractions;
+using Step = Membership.Testing.FsCheck.Step;
+
+namespace Membership.Tests.Properties;
+
+/// <summary>Each node follows its peers through a history. The expected lists come from the queries for members, nodes and values.</summary>
+public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties(output)
+{
+    private static readonly ImmutableArray<string> Names = ["host", "note"];
+
+    private static readonly Arbitrary<History> OfPeers = Histories.Of(
+        new(40, Generators.Mix(
+        [
+            (30, Generators.Any), (8, MemberGenerators.Join), (3, MemberGenerators.Kick), (3, MemberGenerators.Promote), (3, NodeGenerators.RotateKey),
+            (1, NetworkGenerators.Delete), (8, ValueGenerators.Set), (4, ValueGenerators.SetOfMember), (2, ValueGenerators.Remove),
+            (6, ExpiryGenerators.SetMemberExpiry), (2, ExpiryGenerators.SetNodeExpiry), (6, ClockGenerators.Drift), (8, TransactionGenerator.Transaction),
+        ]))
+        {
+            Lifetimes = [0, 1, 4, 20, 40],
+            HasDates = true,
+        },
+        Request.Declare(new ValueDeclaration("host") { Unique = true, Readers = ValueAccess.Peers, Writers = ValueAccess.Holder }),
+        Request.Declare(new ValueDeclaration("note") { Readers = ValueAccess.Holder }));
+
+    [SeededProperty(40)]
+    public Property A_list_and_its_stream_equal_a_fresh_query() => ForEvery(
+        OfPeers,
+        Follow,
+        ("a member is kicked", step => step.Had<KickMember>(Code.Ok)),
+        ("a key is rotated", step => step.Had<RotateNodeKey>(Code.Ok)),
+        ("a network is deleted", step => step.Had<DeleteNetwork>(Code.Ok)),
+        ("a transaction changes several members", step => step.Had<RunTransaction>(Code.Ok) && step.Events.Count(e => PeerStream.Follows(e.Event)) > 1),
+        ("only the clock hides a member", step => step.After.AsOf(ClockOf(step)).Tables.Ends.FixedNow > step.After.ClusterTime));
+
+    [SeededProperty(40)]
+    public Property They_stay_equal_through_outages_and_leaps_of_the_clock() => ForEvery(
+        DateProperties.OfOutages, Follow, ("a member is hidden without an event", step => step.After.MemberCount < step.Before.MemberCount && step.Events.IsEmpty));
+
+    [SeededProperty(15)]
+    public Property They_stay_equal_with_mistakes_small_limits_and_earlier_state_versions() =>
+        ForEvery(Arb.From(Gen.OneOf(Logs.Of(100).Generator, Logs.OfLifetimes(100).Generator).Select(log => log.History), Shrink.Smaller), Follow);
+
+    [SeededProperty(10)]
+    public Property After_a_restore_a_cursor_gets_a_new_list() => ForEvery(OfPeers, history =>
+    {
+        foreach (var node in history.State.Nodes())
+        {
+            PeerPage Read(MembershipState state, PeerCursor? cursor) => state.AsAdmin().ViewPeers(new(node)).Answer!.Continue(cursor, _ => []);
+            Assert.True(Read(history.State.WithClusterId("restored"), Read(history.State, cursor: null).Cursor).IsReset);
+        }
+    });
+
+    private static long ClockOf(Step step) => step.Earlier.Clock + ((step.Command as Advance)?.Ms ?? 0);
+
+    private static void Follow(History history)
+    {
+        var (consumers, events) = (new Dictionary<NodeId, Consumer[]>(), new List<AppliedEvent>());
+        foreach (var (number, step) in history.Steps.Index())
+        {
+            events.AddRange(step.Events);
+            var clock = ClockOf(step);
+            var admin = step.After.AsAdmin().At(clock);
+            var lists = step.After.Nodes().Where(node => admin.GetNode(node).IsOk).ToDictionary(node => node, node => Expected(step.After.AsOf(clock), node));
+            foreach (var (node, peers) in lists)
+            {
+                foreach (var other in lists.Keys)
+                {
+                    var isPeer = peers.Exists(peer => peer.Node == other);
+                    Assert.Equal((isPeer, isPeer), (admin.ArePeers(node, other).Answer!.ArePeers, lists[other].Exists(peer => peer.Node == node)));
+                }
+
+                var selection = new PeerSelection(node) { Values = Names };
+                Assert.Equal(peers, admin.ListPeers(selection).Answer!.Items);
+
+                // One consumer is prompt. One is slow. One gets a single small page in each step, so the state changes between the pages of its list.
+                if (!consumers.TryGetValue(node, out var three)) consumers[node] = three = [new(), new(), new()];
+                var view = new Viewer(step.After, Actor.ForNode(node)).At(clock).ViewPeers(selection).Answer!;
+                three[0].Read(view, events, PeerView.PageBytes, peers);
+                if (number % 4 == node.Value % 4) three[1].Read(view, events, PeerView.PageBytes, peers);
+                three[2].Read(view, events, bytes: 300, peers);
+            }
+
+            // A removal may name only a node that has been a peer. A member can come and go within one entry.
+            foreach (var (node, all) in consumers)
+            {
+                var met = Expected(step.After, node).Select(peer => peer.Node).Concat(step.Emitted<NetworkJoined>().Select(joined => joined.Node));
+                all[0].Met.UnionWith(met);
+                Assert.Subset(all[0].Met, all.SelectMany(consumer => consumer.Removed).ToHashSet());
+            }
+        }
+    }
+
+    private static List<Peer> Expected(MembershipState state, NodeId node)
+    {
+        var (admin, own) = (state.AsAdmin(), new Viewer(state, Actor.ForNode(node)));
+        return
+        [
+            .. from network in admin.GetNode(node).Answer?.Networks ?? []
+               from member in state.Members(network)
+               where member.Address.Node != node
+               group new SharedNetwork(network, member.Role, member.Tags) by member.Address.Node into peer
+               orderby peer.Key
+               let scopes = peer.Select(shared => Scope.Of(shared.Network, peer.Key)).Prepend(peer.Key)
+               let values = scopes.SelectMany(_ => Names, (scope, name) => own.GetValue(scope, name).Answer).OfType<StoredValue>()
+               select new Peer(peer.Key, admin.GetNode(peer.Key).Answer!.PublicKey, [.. peer], [.. values]),
+        ];
+    }
+
+    private sealed class Consumer
+    {
+        private readonly SortedDictionary<NodeId, Peer> _list = [];
+        private string? _cursor;
+
+        public HashSet<NodeId> Met { get; } = [];
+
+        public HashSet<NodeId> Removed { get; } = [];
+
+        public void Read(PeerView view, List<AppliedEvent> events, int bytes, List<Peer> expected)
+        {
+            // The replica refuses the stream.
+            if (view.SelectsQuietValue()) return;
+            PeerCursor? cursor = _cursor is not null && PeerCursor.TryParse(_cursor, out var parsed) ? parsed : null;
+            var page = view.Continue(cursor, from => events.Where(applied => applied.Revision >= from), bytes);
+            Assert.Subset(expected.ToHashSet(), page.Peers.ToHashSet());
+            _cursor = page.Cursor.ToString();
+            if (page.IsReset) _list.Clear();
+            Removed.UnionWith(page.Removed);
+            foreach (var node in page.Removed) _list.Remove(node);
+            foreach (var peer in page.Peers) _list[peer.Node] = peer;
+            if (page.IsPartial) return;
+
+            Assert.Equal(expected, _list.Values);
+            Assert.True(view.Continue(page.Cursor, _ => [], bytes).IsEmpty, "The stream does not come to rest.");
+        }
+    }
+}
