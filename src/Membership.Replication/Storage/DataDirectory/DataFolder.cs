@@ -170,7 +170,7 @@ internal sealed class DataFolder : IDisposable
                 DataFolderProblem.OtherSecret,
                 path,
                 $"it was last used with the cluster secret '{meta.SecretId}', but the replica has {(secretId is null ? "none" : $"'{secretId}'")}. "
-                + "Start it with the former secret file. To change the secret, begin with 'membership secret add'.");
+                + "Start it with a file that has its last secret. To change the secret, begin with 'membership secret add'.");
         }
     }
 
