@@ -10,7 +10,8 @@ namespace Membership.Registry.Throttling;
 /// </remarks>
 internal sealed class NodeMutationRate : IDisposable
 {
-    private readonly PartitionedRateLimiter<Payer> _limiter;
+    // The limiter has a timer, so it is created at its first use.
+    private readonly Lazy<PartitionedRateLimiter<Payer>> _limiter;
 
     /// <param name="perSecond">The average number of mutations a second.</param>
     /// <param name="burst">The number of mutations that a node may send at once after a pause.</param>
@@ -23,7 +24,7 @@ internal sealed class NodeMutationRate : IDisposable
             TokensPerPeriod = 1,
             ReplenishmentPeriod = TimeSpan.FromSeconds(1.0 / perSecond),
         };
-        _limiter = PartitionedRateLimiter.Create<Payer, Payer>(payer => RateLimitPartition.GetTokenBucketLimiter(payer, _ => bucket));
+        _limiter = new(() => PartitionedRateLimiter.Create<Payer, Payer>(payer => RateLimitPartition.GetTokenBucketLimiter(payer, _ => bucket)));
     }
 
     /// <summary>The number of mutations that a node may send at once.</summary>
@@ -35,11 +36,11 @@ internal sealed class NodeMutationRate : IDisposable
     /// <param name="count">The number of mutations, at most <see cref="Burst"/>.</param>
     public bool TryTake(NodeId node, IPAddress? source = null, int count = 1)
     {
-        using var lease = _limiter.AttemptAcquire(new(node, source is null ? null : SourceLimits.NetworkOf(source)), count);
+        using var lease = _limiter.Value.AttemptAcquire(new(node, source is null ? null : SourceLimits.NetworkOf(source)), count);
         return lease.IsAcquired;
     }
 
-    public void Dispose() => _limiter.Dispose();
+    public void Dispose() => _limiter.Value.Dispose();
 
     private readonly record struct Payer(NodeId Node, IPAddress? Source);
 }

@@ -29,8 +29,10 @@ internal sealed class SourceLimits : IDisposable
 
     private readonly Lock _sync = new();
     private readonly Dictionary<IPAddress, SourceUse> _connected = [];
-    private readonly PartitionedRateLimiter<IPAddress> _failures;
-    private readonly PartitionedRateLimiter<IPAddress> _checks;
+
+    // A limiter has a timer, so it is created at its first use.
+    private readonly Lazy<PartitionedRateLimiter<IPAddress>> _failures;
+    private readonly Lazy<PartitionedRateLimiter<IPAddress>> _checks;
     private readonly ConcurrentDictionary<IPAddress, long> _slowed = [];
     private readonly TimeProvider _time;
     private readonly WireOptions _options;
@@ -52,8 +54,8 @@ internal sealed class SourceLimits : IDisposable
             TokensPerPeriod = 1,
             ReplenishmentPeriod = Minute / options.FailedCredentialsPerMinute,
         };
-        _failures = PartitionedRateLimiter.Create<IPAddress, IPAddress>(
-            address => RateLimitPartition.GetTokenBucketLimiter(NetworkOf(address), _ => failures));
+        _failures = new(() => PartitionedRateLimiter.Create<IPAddress, IPAddress>(
+            address => RateLimitPartition.GetTokenBucketLimiter(NetworkOf(address), _ => failures)));
         var checks = new TokenBucketRateLimiterOptions
         {
             TokenLimit = ChecksPerTenth,
@@ -61,8 +63,8 @@ internal sealed class SourceLimits : IDisposable
             ReplenishmentPeriod = Tenth,
             QueueLimit = int.MaxValue,
         };
-        _checks = PartitionedRateLimiter.Create<IPAddress, IPAddress>(
-            address => RateLimitPartition.GetTokenBucketLimiter(NetworkOf(address), _ => checks));
+        _checks = new(() => PartitionedRateLimiter.Create<IPAddress, IPAddress>(
+            address => RateLimitPartition.GetTokenBucketLimiter(NetworkOf(address), _ => checks)));
     }
 
     /// <summary>The largest number of requests of one source at a time.</summary>
@@ -147,7 +149,7 @@ internal sealed class SourceLimits : IDisposable
         try
         {
             if (isProven()) return;
-            using var turn = await _checks.AcquireAsync(address, cancellationToken: token).ConfigureAwait(false);
+            using var turn = await _checks.Value.AcquireAsync(address, cancellationToken: token).ConfigureAwait(false);
         }
         finally
         {
@@ -163,7 +165,7 @@ internal sealed class SourceLimits : IDisposable
     public void CountFailure(IPAddress? address)
     {
         if (address is null) return;
-        using var counted = _failures.AttemptAcquire(address);
+        using var counted = _failures.Value.AttemptAcquire(address);
         if (counted.IsAcquired) return;
         foreach (var (source, since) in _slowed)
         {
@@ -175,8 +177,8 @@ internal sealed class SourceLimits : IDisposable
 
     public void Dispose()
     {
-        _failures.Dispose();
-        _checks.Dispose();
+        _failures.Value.Dispose();
+        _checks.Value.Dispose();
     }
 
     /// <summary>Returns the address that identifies a source: the IPv4 address itself, or the /64 network of an IPv6 address.</summary>

@@ -14,7 +14,7 @@ internal sealed class DivergenceWatch(
     ReplicaCluster cluster, PeerSet peers, StateQuarantine quarantine, Checkpoints checkpoints, StateRebuild rebuild, ElectionEligibility eligibility,
     Func<string, bool> isVoter, TimeProvider time)
 {
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Period = Ticker.Tenth;
 
     // The time between requests for a new checkpoint. Such requests are needed because an idle leader makes no checkpoints. They are also needed after a
     // restart, when this replica and the others may have no checkpoint in common.

@@ -16,11 +16,11 @@ namespace Membership.Replication.Maintenance;
 internal sealed class SlowDiskWatch(
     DurableLog log, Func<int> stretch, ElectionEligibility eligibility, MembershipReplicaOptions options, FaultSignal fault, TimeProvider time, ILogger logger)
 {
-    private const int LooksPerTimeout = 10;
+    private const int LooksPerTimeout = 6;
 
     // The disk counts as paused after this number of checks, which take one and a half election timeouts. So a leader can give up leadership before a second
     // election timeout is over. The number grows with the timeouts, because no other replica has a faster disk then.
-    private const int PauseLooks = 15;
+    private const int PauseLooks = 9;
 
     private readonly TimeSpan _period = TimeSpan.FromMilliseconds(options.ElectionTimeoutMaxMs) / LooksPerTimeout;
     private volatile int _pausedLooks;

@@ -24,10 +24,12 @@ internal sealed class Heartbeats(ReplicaCluster cluster, Elections elections, Me
     /// <exception cref="UnreachableException">The package has stopped for good, because it could not store a term or a vote.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
-        var silentBeats = 0;
+        // A follower only checks whether it was elected. If the interval allows it, the follower does so together with its other checks.
+        var (silentBeats, ticker) = (0, _interval >= 0.9 * Ticker.Tenth ? new Ticker(Ticker.Tenth, cluster.Clock) : null);
         while (true)
         {
-            await Task.Delay(Beat(), cluster.Clock, stop).ConfigureAwait(false);
+            if (ticker is not null && !cluster.IsElected) await ticker.NextAsync(stop).ConfigureAwait(false);
+            else await Task.Delay(Beat(), cluster.Clock, stop).ConfigureAwait(false);
 
             // Only this property shows that the package has stopped.
             var isLeading = !cluster.LeadershipToken.IsCancellationRequested;

@@ -7,7 +7,7 @@ namespace Membership.Replication.Raft;
 internal sealed class StretchWatch(
     ReplicaCluster cluster, PeerSet peers, Func<string, bool> isVoter, Fitness fitness, MembershipReplicaOptions options, TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Period = Ticker.Tenth;
     private static readonly TimeSpan ProbePause = TimeSpan.FromSeconds(1);
 
     /// <summary>The longest wait for an answer. A machine that needs longer cannot take part in the cluster.</summary>

@@ -8,11 +8,11 @@ namespace Membership.Replication.Telemetry;
 /// </summary>
 internal sealed class ThreadPoolWatch : IThreadPoolWorkItem
 {
-    private const int IdlePauseMs = 50;
+    private const int IdlePauseMs = 100;
     private const int ProbingPauseMs = 20;
 
     // A pause of the whole process delays this thread, too, and says nothing about the pool.
-    private static readonly TimeSpan LookMax = TimeSpan.FromMilliseconds(2 * IdlePauseMs);
+    private static readonly TimeSpan LookMax = TimeSpan.FromMilliseconds(IdlePauseMs + ProbingPauseMs);
 
     // A health check or a collection of metrics runs in the pool, and so only after the delay.
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);

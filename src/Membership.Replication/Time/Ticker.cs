@@ -4,10 +4,16 @@ namespace Membership.Replication;
 /// Paces a periodic check. Missed ticks count as one. A periodic timer of a fake clock fires once for each period, which takes minutes when a test skips a
 /// month. So this class sets a new timer for each tick.
 /// </summary>
-/// <remarks>Only one caller may wait at a time.</remarks>
+/// <remarks>
+/// Ticks fall on the multiples of the period. The checks of a process then wake the thread pool together, and waking it costs more than a check. Only one
+/// caller may wait at a time.
+/// </remarks>
 internal sealed class Ticker(TimeSpan period, TimeProvider time)
 {
-    private Deadline _next = Deadline.After(period, time);
+    /// <summary>The shortest usual period. The other periods should be its multiples.</summary>
+    public static readonly TimeSpan Tenth = TimeSpan.FromMilliseconds(100);
+
+    private Deadline _next = NextTick(period, time);
 
     /// <summary>Waits for the next tick. Returns true, so that the call can be the condition of a loop.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
@@ -15,7 +21,14 @@ internal sealed class Ticker(TimeSpan period, TimeProvider time)
     {
         // A clock that was set back must not lengthen the pause.
         await time.PauseAsync(_next.Left is var left && left < period ? left : period, stop).ConfigureAwait(false);
-        _next = Deadline.After(period, time);
+        _next = NextTick(period, time);
         return true;
+    }
+
+    // Returns the multiple that is nearest to one period from now, because a timer may fire a little early or late.
+    private static Deadline NextTick(TimeSpan period, TimeProvider time)
+    {
+        var (now, length) = (time.GetElapsedTime(0).Ticks, Math.Max(1, period.Ticks));
+        return Deadline.After(TimeSpan.FromTicks((((now + (length / 2)) / length) + 1) * length - now), time);
     }
 }
