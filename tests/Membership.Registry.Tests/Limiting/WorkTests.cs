@@ -76,6 +76,16 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     }
 
     [Fact]
+    public async Task The_refusal_of_a_transaction_takes_a_second()
+    {
+        var node = await _client.RegisterAsync();
+        _accounts.Charge(Actor.ForNode(node.Id), 1_000, TimeSpan.Zero);
+        var began = shared.Host.Time.GetTimestamp();
+        Assert.Equal(Code.RateLimited, await SendAsync(Sign(node, _client.Payload(node, "run_transaction", ("steps", new[] { Fields("renew_node", ("node_id", node.Id)) })))));
+        Assert.True(shared.Host.Time.GetElapsedTime(began) >= TimeSpan.FromMilliseconds(900));
+    }
+
+    [Fact]
     public void A_debt_is_paid_with_time_and_is_at_most_one_burst_or_one_mutation()
     {
         var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
