@@ -168,10 +168,10 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     }
 
     /// <summary>Returns an admin's client for a replica in the same process.</summary>
-    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call, Func<string?>? outage = null)
+    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call, Func<string?>? outage = null, TimeSpan? readMax = null)
     {
         var options = new MembershipClientOptions { Cluster = cluster, Replicas = [], AnyOrder = true, TimeProvider = time };
-        return new(options, Actor.Admin(), new LocalChannel(call, outage, options));
+        return new(options, Actor.Admin(), new LocalChannel(call, outage, readMax, options));
     }
 
     /// <summary>Returns a client whose requests name this cluster, unless they name one already. The endpoints may belong to several clusters by mistake.</summary>
@@ -224,8 +224,22 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
 
     private Task<ClientOutcome<T>> AskAsync<T>(Call<T> query, QueryOptions? options, CancellationToken cancel) => AskAsync(_channel, query, options, Limit, cancel);
 
-    private async Task<ClientOutcome<T>> AskAsync<T>(ICommandChannel channel, Call<T> query, QueryOptions? options, TimeSpan limit, CancellationToken cancel) =>
-        ToOutcome(await channel.AskAsync(new(query, Identity) { Options = options, Cluster = NamedCluster }, limit, cancel).ConfigureAwait(false), query, sent: null);
+    // A stale read within the process has its answer at once, and then needs no asynchronous method. Failures belong into the task all the same.
+    private Task<ClientOutcome<T>> AskAsync<T>(ICommandChannel channel, Call<T> query, QueryOptions? options, TimeSpan limit, CancellationToken cancel)
+    {
+        try
+        {
+            var asking = channel.AskAsync(new(query, Identity) { Options = options, Cluster = NamedCluster }, limit, cancel);
+            return asking.IsCompletedSuccessfully ? Task.FromResult(ToOutcome(asking.Result, query, sent: null)) : FinishAsync(asking, query);
+        }
+        catch (Exception e)
+        {
+            return FinishAsync(ValueTask.FromException<SendResult>(e), query);
+        }
+    }
+
+    private static async Task<ClientOutcome<T>> FinishAsync<T>(ValueTask<SendResult> asking, Call<T> query) =>
+        ToOutcome(await asking.ConfigureAwait(false), query, sent: null);
 
     private static async IAsyncEnumerable<T> EnumerateAsync<T>(
         Func<ListOptions, CancellationToken, Task<ListPage<T>>> list,

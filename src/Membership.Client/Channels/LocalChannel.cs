@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Forms;
@@ -9,8 +10,9 @@ namespace Membership.Client;
 /// <summary>Carries calls to a replica in the same process. A request is JSON only for a signature or an idempotency key, and an answer never is.</summary>
 /// <param name="call">Makes one attempt.</param>
 /// <param name="outage">Returns the reason why further attempts are useless; null while they may succeed.</param>
+/// <param name="readMax">The time after which the replica ends a linearizable read; null when it is unknown.</param>
 /// <param name="options">The clock and the pauses.</param>
-internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, MembershipClientOptions options) : ICommandChannel
+internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, TimeSpan? readMax, MembershipClientOptions options) : ICommandChannel
 {
     private readonly DeadlineQueue _deadlines = new(options.RequestLimit, options.TimeProvider);
     private long _retryCount;
@@ -31,15 +33,20 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
     {
         var request = Make(query, stamp: null, out _);
         var renew = query.Identity.Signs(stamp: null) ? RenewalOf(query) : null;
-        if (query.Options is not { Consistency: Consistency.Stale } || cancel.IsCancellationRequested)
-            return RepeatAsync(request, renew, begun: null, mayHaveHappened: false, limit, cancel);
+        if (cancel.IsCancellationRequested) return RepeatAsync(request, renew, begun: null, mayHaveHappened: false, limit, cancel);
+
+        // A deadline costs a tenth of a linearizable read. The first attempt needs none when the replica ends it in time.
+        if (query is { Call.Definition: QueryDefinition { ReadsState: true }, Options: null or { Consistency: Consistency.Linearizable, AtRevision: null } }
+            && limit > 2 * readMax)
+            return ReadAsync(request, renew, limit, cancel);
+        if (query.Options is not { Consistency: Consistency.Stale }) return RepeatAsync(request, renew, begun: null, mayHaveHappened: false, limit, cancel);
 
         // A stale read seldom waits, and a deadline would cost as much as the read. If it does wait, the replica limits the wait.
         var answer = AnswerWriter.Typed();
         var attempt = call(request, answer, cancel);
         return attempt.IsCompletedSuccessfully && FinalResultOf(answer, mayHaveHappened: false) is { } result
             ? new(result)
-            : RepeatAsync(request, renew, new(attempt.AsTask(), answer), mayHaveHappened: false, limit, cancel);
+            : RepeatAsync(request, renew, new(attempt.AsTask().MayBeAbandoned(), answer), mayHaveHappened: false, limit, cancel);
     }
 
     public ICommandChannel OpenAnother(TimeSpan answerLimit) => this;
@@ -65,19 +72,12 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
     private LocalRequest Make(in Outgoing sent, RequestStamp? stamp, out long bytes)
     {
         var identity = sent.Identity;
-        if (identity.Signs(stamp) || stamp is { Id.IsOfKey: true })
-        {
-            var json = identity.Seal(identity.Signs(stamp) ? sent with { Cluster = null } : sent, stamp, options.Cluster, options.TimeProvider).Frame[Frame.HeaderBytes..];
-            bytes = json.Length;
-            if (RequestParser.Standard.TryParse(json, out var parsed, out var fault)) parsed.Caller = identity.Caller;
-            return new(parsed, fault);
-        }
-
+        if (identity.Signs(stamp) || stamp is { Id.IsOfKey: true }) return MakeFromJson(sent, stamp, out bytes);
         var message = Message.Sending(writer: null, sent.Options, sent.AuditReason);
         var command = sent.Call.Send(message);
         var token = identity.Token is { } shown ? message.Send(Field.AdminToken, shown) : null;
         bytes = message.Bytes;
-        if (message.Fault is { } found) return new(null, found);
+        if (message.Fault is { } found) return new(null, ErrorAnswer.From(found));
         return new(new(sent.Call.Definition, command, RequestContent.OfOneProcess)
         {
             RequestId = stamp?.Id,
@@ -86,15 +86,38 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
             AdminToken = token,
             Cluster = sent.Cluster,
             Caller = identity.Caller,
-        }, default);
+        }, null);
     }
 
+    private LocalRequest MakeFromJson(in Outgoing sent, RequestStamp? stamp, out long bytes)
+    {
+        var identity = sent.Identity;
+        var json = identity.Seal(identity.Signs(stamp) ? sent with { Cluster = null } : sent, stamp, options.Cluster, options.TimeProvider).Frame[Frame.HeaderBytes..];
+        bytes = json.Length;
+        if (!RequestParser.Standard.TryParse(json, out var parsed, out var fault)) return new(null, ErrorAnswer.From(fault));
+        parsed.Caller = identity.Caller;
+        return new(parsed, null);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<SendResult> ReadAsync(LocalRequest request, Func<LocalRequest>? renew, TimeSpan limit, CancellationToken cancel)
+    {
+        var (answer, began) = (AnswerWriter.Typed(), options.TimeProvider.GetTimestamp());
+        await call(request, answer, cancel).ConfigureAwait(false);
+        if (FinalResultOf(answer, mayHaveHappened: false) is { } result) return result;
+        var left = limit - options.TimeProvider.GetElapsedTime(began);
+        return left > TimeSpan.Zero
+            ? await RepeatAsync(request, renew, new(Task.CompletedTask, answer), mayHaveHappened: false, left, cancel).ConfigureAwait(false)
+            : SendResult.Of(Rejection.From(answer.Error!), mayHaveHappened: false);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SendResult> RepeatAsync(
         LocalRequest request, Func<LocalRequest>? renew, BegunAttempt? begun, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel)
     {
-        using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
+        using var deadline = LocalDeadline.Start(limit, _deadlines, cancel);
         var (reason, backOff, since) = ((Rejection?)null, new BackOff(options), 0L);
-        for (var attempts = 1; !deadline.IsOver; attempts++, begun = null)
+        for (var attempts = 1; !deadline.IsCancellationRequested; attempts++, begun = null)
         {
             if (attempts > 1) Interlocked.Increment(ref _retryCount);
             var answer = begun?.Answer ?? AnswerWriter.Typed();
@@ -120,7 +143,7 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
             var lacksVote = !mayHaveHappened && options.TimeProvider.GetElapsedTime(since) >= FailedReplicas.VoteWait && answer.LacksVote?.Invoke() is true;
             if ((outage?.Invoke() ?? (lacksVote ? "the replica has no vote yet" : null)) is { } lasting)
                 return SendResult.Of(Rejection.From(Code.Unavailable) with { Detail = lasting }, mayHaveHappened);
-            if (request.HasEnded) break;
+            if (answer.IsLast) break;
             await backOff.PauseAsync(deadline.Token);
             request = renew?.Invoke() ?? request;
         }

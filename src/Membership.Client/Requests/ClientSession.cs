@@ -15,39 +15,42 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
     public const int WindowMax = 1000;
 
     private readonly Lock _gate = new();
-    private readonly SortedSet<ulong> _open = [];
+    private readonly HashSet<ulong> _open = [];
     private readonly Queue<TaskCompletionSource<RequestStamp>> _waiting = [];
     private ulong _last;
+
+    // The oldest open request, or the next request when none is open.
+    private ulong _oldest = 1;
     private SendTurn? _lastTurn;
 
     /// <summary>The part that all request ids of this client have in common.</summary>
     public ulong Client => client;
 
-    private bool HasRoom => _open.Count == 0 || _last + 1 - _open.Min < WindowMax;
+    private bool HasRoom => _last + 1 - _oldest < WindowMax;
 
     /// <summary>
     /// Begins a mutation. Waits while the distance from the oldest open request is <see cref="WindowMax"/>. Callers get their ids in the order of their calls.
     /// </summary>
-    public async ValueTask<RequestStamp> BeginAsync(CancellationToken cancel)
+    public ValueTask<RequestStamp> BeginAsync(CancellationToken cancel)
     {
         TaskCompletionSource<RequestStamp> waiter;
         lock (_gate)
         {
-            if (_waiting.Count == 0 && HasRoom) return Begin();
+            if (_waiting.Count == 0 && HasRoom) return new(Begin());
             _waiting.Enqueue(waiter = new(TaskCreationOptions.RunContinuationsAsynchronously));
         }
 
-        await using var giveUp = cancel.Register(() =>
-        {
-            lock (_gate) waiter.TrySetCanceled(cancel);
-        }).ConfigureAwait(false);
-        return await waiter.Task.ConfigureAwait(false);
+        return WaitAsync(waiter, cancel);
     }
 
     /// <summary>Marks an old request as open again before it is repeated.</summary>
     public void Reopen(RequestId id)
     {
-        lock (_gate) _open.Add(id.Sequence);
+        lock (_gate)
+        {
+            _open.Add(id.Sequence);
+            _oldest = Math.Min(_oldest, id.Sequence);
+        }
     }
 
     /// <summary>Ends a request that was answered or abandoned.</summary>
@@ -56,6 +59,10 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
         lock (_gate)
         {
             _open.Remove(id.Sequence);
+
+            // A repeated request can be far older than all others.
+            if (_last + 1 - _oldest > WindowMax) _oldest = _open.Append(_last + 1).Min();
+            while (_oldest <= _last && !_open.Contains(_oldest)) _oldest++;
             while (HasRoom && _waiting.TryDequeue(out var waiter))
             {
                 if (!waiter.Task.IsCompleted) waiter.SetResult(Begin());
@@ -63,12 +70,21 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
         }
     }
 
+    private async ValueTask<RequestStamp> WaitAsync(TaskCompletionSource<RequestStamp> waiter, CancellationToken cancel)
+    {
+        await using var giveUp = cancel.Register(() =>
+        {
+            lock (_gate) waiter.TrySetCanceled(cancel);
+        }).ConfigureAwait(false);
+        return await waiter.Task.ConfigureAwait(false);
+    }
+
     private RequestStamp Begin()
     {
         var sequence = ++_last;
         _open.Add(sequence);
         var oldestKept = sequence - Math.Min(sequence - 1, (ulong)outcomesKept);
-        var settled = Math.Min(_open.Min, oldestKept) - 1;
+        var settled = Math.Min(_oldest, oldestKept) - 1;
         if (keepsOrder) _lastTurn = new(_lastTurn?.Passed ?? Task.CompletedTask);
         return new(new(client, sequence), settled > 0 ? settled : null) { Turn = _lastTurn };
     }

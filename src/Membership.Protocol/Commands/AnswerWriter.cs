@@ -81,6 +81,12 @@ public sealed partial class AnswerWriter : IDisposable
     /// <summary><see cref="Code.Ok"/> when the current answer is a success; otherwise its error code.</summary>
     public Code Code { get; private set; }
 
+    /// <summary>True when a token or the signature of a node has authenticated the request.</summary>
+    internal bool HasShownCredential { get; set; }
+
+    /// <summary>True when the client must not try again. A cluster for tests sets it, so that a test does not wait for the client's time limit.</summary>
+    internal bool IsLast { get; set; }
+
     /// <summary>The cluster that pages of events name; null for none.</summary>
     internal string? Cluster { get; set; }
 

@@ -10,14 +10,6 @@ namespace Membership.Protocol.Commands;
 internal delegate ValueTask InProcessCall(LocalRequest request, AnswerWriter answer, CancellationToken token);
 
 /// <summary>A request within the process of a replica. It has passed the same checks as a received one.</summary>
-/// <param name="valid">The request; null when it is invalid.</param>
-/// <param name="fault">The reason when the request is invalid.</param>
-internal sealed class LocalRequest(Request? valid, RequestFault fault)
-{
-    public Request? Valid => valid;
-
-    public RequestFault Fault => fault;
-
-    /// <summary>True when the client must not try again. A cluster for tests sets it, so that a test does not wait for the client's time limit.</summary>
-    public bool HasEnded { get; set; }
-}
+/// <param name="Valid">The request; null when it is invalid.</param>
+/// <param name="Fault">The answer to an invalid request; otherwise null.</param>
+internal readonly record struct LocalRequest(Request? Valid, ErrorAnswer? Fault);

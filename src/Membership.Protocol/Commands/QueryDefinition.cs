@@ -18,6 +18,9 @@ internal abstract class QueryDefinition(string name, string summary, CommandOrde
     /// <summary>True when the answer is about the replica that gives it, so that a client must ask the replica of its options.</summary>
     public bool IsAboutReplica { get; init; }
 
+    /// <summary>True when the state alone answers the query.</summary>
+    public abstract bool ReadsState { get; }
+
     /// <summary>Writes the answer to a query that can be answered from the state alone.</summary>
     public abstract void WriteAnswer(AnswerWriter writer, Request request, Viewer viewer);
 
@@ -26,15 +29,11 @@ internal abstract class QueryDefinition(string name, string summary, CommandOrde
     {
         if (message is { HasSender: true, Options: null }) return query;
         var f = new Fields<QueryOptions>(message, message.Options!);
-        var consistency = f.Maybe(Field.Consistency, o => o.Consistency switch { Consistency.Linearizable => null, Consistency.Leader => "leader", _ => "stale" });
-        query = query with
-        {
-            Consistency = consistency switch { "leader" => Consistency.Leader, "stale" => Consistency.Stale, _ => Consistency.Linearizable },
-            NamesConsistency = consistency is not null,
-            MaxLagMs = f.Maybe(Field.MaxLagMs, o => o.MaxLagMs),
-            MinRevision = f.Maybe(Field.MinRevision, o => o.MinRevision),
-            AtRevision = f.Maybe(Field.AtRevision, o => o.AtRevision),
-        };
+        query.SetOptions(
+            message is { HasSender: true, IsWriting: false } ? Named(message.Options!.Consistency) : TakeConsistency(f),
+            f.Maybe(Field.MaxLagMs, o => o.MaxLagMs),
+            f.Maybe(Field.MinRevision, o => o.MinRevision),
+            f.Maybe(Field.AtRevision, o => o.AtRevision));
 
         // A client writes the page with the other options, and a replica checks it among the fields of the list.
         if (message is { IsWriting: true, Options: ListOptions page })
@@ -45,6 +44,19 @@ internal abstract class QueryDefinition(string name, string summary, CommandOrde
 
         return query;
     }
+
+    // A client omits the default.
+    private static Consistency? Named(Consistency consistency) =>
+        consistency switch { Consistency.Linearizable => null, Consistency.Leader => Consistency.Leader, _ => Consistency.Stale };
+
+    private static Consistency? TakeConsistency(Fields<QueryOptions> f) =>
+        f.Maybe(Field.Consistency, o => Named(o.Consistency) switch { null => null, Consistency.Leader => "leader", _ => "stale" }) switch
+        {
+            null => null,
+            "leader" => Consistency.Leader,
+            "stale" => Consistency.Stale,
+            _ => Consistency.Linearizable,
+        };
 }
 
 /// <summary>The row of one query.</summary>
@@ -66,6 +78,8 @@ internal sealed class Question<TIn, T, TFound, TOut>(
     where TOut : notnull
 {
     private Func<Fields<TIn>, Command>? _take;
+
+    public override bool ReadsState => find is not null;
 
     public Call<TOut> With(TIn input) => new RowCall<TIn, TOut>(this, _take ??= Take, input, finish: null);
 

@@ -12,6 +12,8 @@ namespace Membership.Protocol.Requests;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Request
 {
+    private Extras? _extras;
+
     internal Request(CommandDefinition definition, Command command, RequestContent content)
     {
         Definition = definition;
@@ -32,7 +34,7 @@ public sealed class Request
     /// The number by which the client matches the answer to the request. Requests with such a number can be answered in any order. Null for a request that must
     /// be answered in order.
     /// </summary>
-    public ulong? Call { get; internal init; }
+    public ulong? Call { get => _extras?.Call; internal init => ExtrasFor(value is not null)?.Call = value; }
 
     /// <summary>True when a numbered mutation may take effect before earlier mutations of its connection.</summary>
     internal bool IsInAnyOrder { get; init; }
@@ -41,10 +43,10 @@ public sealed class Request
     internal ActivityContext? Trace => TraceParent is { } text && ActivityContext.TryParse(text, null, isRemote: true, out var trace) ? trace : null;
 
     /// <summary>The W3C trace context that the request names; null for none.</summary>
-    internal string? TraceParent { get; init; }
+    internal string? TraceParent { get => _extras?.TraceParent; init => ExtrasFor(value is not null)?.TraceParent = value; }
 
     /// <summary>The time at which the client made the request, in Unix seconds; null when the request does not say.</summary>
-    internal long? IssuedAt { get; init; }
+    internal long? IssuedAt { get => _extras?.IssuedAt; init => ExtrasFor(value is not null)?.IssuedAt = value; }
 
     /// <summary>The row of the command in the table of mutations or of queries.</summary>
     internal CommandDefinition Definition { get; }
@@ -56,16 +58,16 @@ public sealed class Request
     internal Actor? Caller { get; set; }
 
     /// <summary>The id of the connection that a signed query asks to remember its signer; empty to ask for that id, and null for neither.</summary>
-    internal string? RememberOn { get; init; }
+    internal string? RememberOn { get => _extras?.RememberOn; init => ExtrasFor(value is not null)?.RememberOn = value; }
 
     /// <summary>The node in whose name a query without a credential asks, because its connection remembers that node; otherwise null.</summary>
-    internal NodeId? RememberedSigner { get; init; }
+    internal NodeId? RememberedSigner { get => _extras?.RememberedSigner; init => ExtrasFor(value is not null)?.RememberedSigner = value; }
 
     /// <summary>The cluster that a request without an envelope is meant for; null when the request names none.</summary>
-    internal string? Cluster { get; init; }
+    internal string? Cluster { get => _extras?.Cluster; init => ExtrasFor(value is not null)?.Cluster = value; }
 
     /// <summary>The names of the first unknown fields; null when there are none.</summary>
-    internal IReadOnlyList<string>? IgnoredFields { get; init; }
+    internal IReadOnlyList<string>? IgnoredFields { get => _extras?.IgnoredFields; init => ExtrasFor(value is not null)?.IgnoredFields = value; }
 
     /// <summary>True when the client asks for the endpoints of all replicas.</summary>
     internal bool WantsEndPoints { get; init; }
@@ -74,27 +76,46 @@ public sealed class Request
     /// The request id; null when the client sent none. The replica then gives the mutation an id of its own. A signed mutation always has an id from the
     /// client.
     /// </summary>
-    public RequestId? RequestId { get; internal init; }
+    public RequestId? RequestId { get => _extras?.RequestId; internal init => ExtrasFor(value is not null)?.RequestId = value; }
 
     /// <summary>
     /// A sequence number that is lower than that of this request. The client has received the answers to all its requests up to this number. Null when the
     /// client does not report it.
     /// </summary>
-    public ulong? Settled { get; internal init; }
+    public ulong? Settled { get => _extras?.Settled; internal init => ExtrasFor(value is not null)?.Settled = value; }
 
     /// <summary>
     /// The admin token of the registry or of a network, 0 to 256 UTF-8 bytes. Null when the request has none. A signed request never has one.
     /// </summary>
-    public string? AdminToken { get; internal init; }
+    public string? AdminToken { get => _extras?.AdminToken; internal init => ExtrasFor(value is not null)?.AdminToken = value; }
 
     /// <summary>The legacy signature as the client sent it. Null when the request has none. A request with an envelope never has one.</summary>
-    public string? LegacySignature { get; internal init; }
+    public string? LegacySignature { get => _extras?.LegacySignature; internal init => ExtrasFor(value is not null)?.LegacySignature = value; }
 
     /// <summary>The signature and the values that it covers in addition to the command; null for a request without an envelope.</summary>
-    public SignedClaims? Claims { get; internal init; }
+    public SignedClaims? Claims { get => _extras?.Claims; internal init => ExtrasFor(value is not null)?.Claims = value; }
 
     /// <summary>Returns the name of the command.</summary>
     public override string ToString() => Type;
+
+    private Extras? ExtrasFor(bool isPresent) => isPresent ? _extras ??= new() : _extras;
+
+    // A query within the process has none of these values, and its time follows the bytes that it allocates.
+    private sealed class Extras
+    {
+        public ulong? Call;
+        public string? TraceParent;
+        public long? IssuedAt;
+        public string? RememberOn;
+        public NodeId? RememberedSigner;
+        public string? Cluster;
+        public IReadOnlyList<string>? IgnoredFields;
+        public RequestId? RequestId;
+        public ulong? Settled;
+        public string? AdminToken;
+        public string? LegacySignature;
+        public SignedClaims? Claims;
+    }
 }
 
 /// <summary>The signature of a request, and the values that it covers in addition to the command.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Membership.Client;
 using Membership.Protocol.Frames;
@@ -16,7 +17,7 @@ internal sealed class Message
     private readonly Utf8JsonWriter? _writer;
     private readonly bool _isAnswer;
     private readonly Message? _whole;
-    private RequestFault? _fault;
+    private StrongBox<RequestFault>? _fault;
     private bool _namesBackbone;
     private List<string>? _ignored;
 
@@ -55,7 +56,7 @@ internal sealed class Message
     public StepLinks? Links { get; set; }
 
     /// <summary>The fault of the first invalid field, or else <see cref="Code.Backbone"/> if a mutation names the backbone. Read it after all fields.</summary>
-    public RequestFault? Fault => _fault ?? (_namesBackbone ? new RequestFault(Code.Backbone) : null);
+    public RequestFault? Fault => _fault?.Value ?? (_namesBackbone ? new RequestFault(Code.Backbone) : null);
 
     /// <summary>The names of the first unknown fields; null when there are none.</summary>
     public IReadOnlyList<string>? Ignored => _ignored;
@@ -181,7 +182,7 @@ internal sealed class Message
 
     public void Refuse(FieldProblem problem) => Refuse(RequestFault.Argument(problem.Field) with { Problem = problem.Problem });
 
-    public void Refuse(RequestFault fault) => _fault ??= fault;
+    public void Refuse(RequestFault fault) => _fault ??= new(fault);
 
     /// <summary>Reports an invalid field, unless the request is lenient.</summary>
     public void RefuseIfStrict(FieldProblem problem)

@@ -51,7 +51,7 @@ internal sealed class TextType(Func<string, bool>? accepts = null, string? probl
     public override string? Problem => problem;
 
     /// <summary>Returns the type that accepts only these words.</summary>
-    public static TextType OneOf(params string[] words) => new(words.Contains) { Words = words };
+    public static TextType OneOf(params string[] words) => new(word => Array.IndexOf(words, word) >= 0) { Words = words };
 
     public override void Write(Utf8JsonWriter json, string value, Message message) => json.WriteStringValue(value);
 

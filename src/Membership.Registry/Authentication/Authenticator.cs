@@ -56,16 +56,13 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     /// </param>
     /// <param name="token">Cancels the wait.</param>
     /// <exception cref="ReplicaUnavailableException">No leader confirmed the state.</exception>
-    public async ValueTask<Identity> IdentifyAsync(Request request, PipelinePosition? position, CancellationToken token)
+    public ValueTask<Identity> IdentifyAsync(Request request, PipelinePosition? position, CancellationToken token)
     {
         // A configured token does not depend on the state, so the state need not be confirmed.
         if (request is { Claims: null, LegacySignature: null, AdminToken: { } shown } && tokens.IdentifyConfigured(shown, request.Command) is { } admin)
-            return admin;
-        var identity = EndsNode(request) ? Identity.RefusedByState(Code.UnknownSigner) : await CheckAsync(request, isConfirmed: false, token).ConfigureAwait(false);
-        if (!identity.DependsOnState) return identity;
-        if (position is not null) await position.WaitForEarlierAsync().ConfigureAwait(false);
-        await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
-        return await IdentifyConfirmedAsync(request, token).ConfigureAwait(false);
+            return new(admin);
+        var checking = EndsNode(request) ? new(Identity.RefusedByState(Code.UnknownSigner)) : CheckAsync(request, isConfirmed: false, token);
+        return checking is { IsCompletedSuccessfully: true, Result.DependsOnState: false } ? checking : ConfirmRefusalAsync(checking, request, position, token);
     }
 
     /// <summary>Authenticates the caller against the present state, which was confirmed after the request arrived.</summary>
@@ -112,6 +109,15 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     // Returns true for a signed deregister_node. When a node repeats this request, the node may no longer exist. A state that is behind would still accept its
     // signature, so the replica must confirm its state first.
     private static bool EndsNode(Request request) => request is { Claims: not null, Command: MutationCommand { Mutation: DeregisterNode } };
+
+    private async ValueTask<Identity> ConfirmRefusalAsync(ValueTask<Identity> checking, Request request, PipelinePosition? position, CancellationToken token)
+    {
+        var identity = await checking.ConfigureAwait(false);
+        if (!identity.DependsOnState) return identity;
+        if (position is not null) await position.WaitForEarlierAsync().ConfigureAwait(false);
+        await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+        return await IdentifyConfirmedAsync(request, token).ConfigureAwait(false);
+    }
 
     private ValueTask<Identity> CheckAsync(Request request, bool isConfirmed, CancellationToken token) => request is { Claims: null, LegacySignature: null }
         ? new(Identify(request, replica.Credentials, isConfirmed))

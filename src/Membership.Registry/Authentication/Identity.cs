@@ -3,10 +3,13 @@ namespace Membership.Registry.Authentication;
 /// <summary>The result of authentication: the caller, or the reason why a credential is refused.</summary>
 /// <param name="Code"><see cref="Code.Ok"/>, or the reason.</param>
 /// <param name="Actor">The authenticated caller; null when no caller was authenticated.</param>
-internal readonly record struct Identity(Code Code, Actor? Actor = null)
+/// <remarks>A class, because several asynchronous methods pass it on, and each would copy a structure several times.</remarks>
+internal sealed record Identity(Code Code, Actor? Actor = null)
 {
+    private static readonly Identity Application = new(Code.Ok, Membership.Actor.Admin());
+
     /// <summary>A caller without a credential, for a command that requires none.</summary>
-    public static Identity Nobody => new(Code.Ok);
+    public static Identity Nobody { get; } = new(Code.Ok);
 
     /// <summary>True when the caller is authenticated.</summary>
     public bool IsProven => Actor is not null;
@@ -23,7 +26,7 @@ internal readonly record struct Identity(Code Code, Actor? Actor = null)
     /// <summary>True when the signature was made with a replaced key of the node.</summary>
     public bool IsByFormerKey { get; init; }
 
-    public static Identity Proven(Actor actor) => new(Code.Ok, actor);
+    public static Identity Proven(Actor actor) => actor is { IsAdmin: true, Id: 0 } ? Application : new(Code.Ok, actor);
 
     public static Identity Refused(Code code) => new(code);
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Tokens;
@@ -23,6 +24,7 @@ internal sealed class MutationHandler(
 
     /// <summary>Writes the answer and returns the caller's identity.</summary>
     /// <exception cref="ReplicaUnavailableException">The state could not be confirmed. Nothing was proposed.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Identity> HandleAsync(
         Request request, MutationCommand command, RequestSource source, PipelinePosition? position, AnswerWriter writer, CancellationToken token)
     {

@@ -19,43 +19,24 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     // The timestamp at which the last confirmation for a bounded read began; 0 for none.
     private long _confirmedAt;
 
-    /// <summary>Writes the answer and returns the caller's identity.</summary>
-    /// <exception cref="ReplicaUnavailableException">The state did not become as fresh as the request demands.</exception>
-    public async ValueTask<Identity> HandleAsync(
-        Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
+    /// <summary>Waits until the present state is as fresh as the query demands, or writes the error of a query for the leader.</summary>
+    /// <exception cref="ReplicaUnavailableException">The state did not become so fresh.</exception>
+    public Task PrepareAsync(Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
         writer.RememberedSigner = request.RememberedSigner;
+        if (!IsLinearizable(query)) RequireState();
+        return RefusesAsFollower(query, writer) ? Task.CompletedTask : WaitUntilFreshAsync(query, source, token);
+    }
 
-        // Most queries are linearizable. They wait here, because each further method that waits allocates its own state.
-        if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
-        else RequireState();
-        var (identity, isAnswered) = await IdentifyAsync(request, query, source, writer, token).ConfigureAwait(false);
-        if (isAnswered) return identity;
-        if (request.RememberOn is { } connection && identity.Actor is { Kind: ActorKind.Node } node) source.Signer?.Remember(node, connection, writer);
-        var (reader, isStale) = (new Reading(writer, request, identity.Actor, options.DirectoryAccess, time), query.Consistency == Consistency.Stale);
-        if (query.AtRevision is not { } revision)
-        {
-            if (isStale) writer.Age = replica.StateAge;
-            return replica.Read(reader, TryWrite) ? identity : Identity.Refused(writer.Code);
-        }
-
-        // This replica may not have applied the caller's removal yet. Without a leader, the first page is as old as a stale read.
-        if (revision == 0 && query.Consistency == Consistency.Linearizable && identity.Actor is not { IsAdmin: true }) await TryConfirmAsync(token).ConfigureAwait(false);
-        if (Authenticator.IsReplaced(identity.Actor, replica.Credentials))
-        {
-            writer.WriteError(new(Code.StaleCredential));
-        }
-        else if (_held.Take(revision, query.MinRevision ?? 0, isStale ? query.MaxLagMs : null, MayRead(query, identity.Actor), out var isFull) is var (state, age))
-        {
-            if (isStale && revision == 0) writer.Age = age;
-            Write(state, reader);
-        }
-        else
-        {
-            writer.WriteError(isFull ? new(Code.Overloaded) : new(Code.InvalidArgument) { Field = "at_revision" });
-        }
-
-        return identity;
+    /// <summary>Writes the answer and returns the caller's identity. Call <see cref="PrepareAsync"/> first.</summary>
+    /// <exception cref="ReplicaUnavailableException">The state could not be confirmed for the check of a credential.</exception>
+    public ValueTask<Identity> HandleAsync(Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
+    {
+        if (writer.Error is not null) return new(Identity.Nobody);
+        var identifying = IdentifyAsync(request, query, token);
+        return identifying.IsCompletedSuccessfully
+            ? AnswerAsync(identifying.Result, request, source, writer, token)
+            : AnswerLaterAsync(identifying, request, source, writer, token);
     }
 
     /// <summary>Throws while this replica is a reader that has not caught up with its addition.</summary>
@@ -72,8 +53,10 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     public async ValueTask<(Identity Identity, bool IsAnswered)> BeginAsync(
         Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
-        if (IsLinearizable(query)) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
-        return await IdentifyAsync(request, query, source, writer, token).ConfigureAwait(false);
+        if (RefusesAsFollower(query, writer)) return (Identity.Nobody, true);
+        await WaitUntilFreshAsync(query, source, token).ConfigureAwait(false);
+        var identity = Admit(request, await IdentifyAsync(request, query, token).ConfigureAwait(false), writer);
+        return (identity, identity.Code != Code.Ok);
     }
 
     /// <summary>Tries for a short time to confirm the state. Returns false if this fails. Without a leader, the method returns false at once.</summary>
@@ -113,53 +96,93 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     }
 
     // Writes the answer. If the credential was replaced after its check, writes an error and returns false.
-    private static bool TryWrite(MembershipState state, Reading reader)
+    private bool TryWrite(MembershipState state, Reading reader)
     {
-        var isReplaced = Authenticator.IsReplaced(reader.Actor, new(state));
+        var isReplaced = Authenticator.IsReplaced(reader.Caller.Actor, new(state));
         if (isReplaced) reader.Writer.WriteError(new(Code.StaleCredential));
         else Write(state, reader);
         return !isReplaced;
     }
 
     // Cluster time advances only with entries, so even a confirmed state can be behind the clock.
-    private static void Write(MembershipState state, Reading reader) => ((QueryDefinition)reader.Request.Definition).WriteAnswer(
-        reader.Writer, reader.Request, new Viewer(state, reader.Actor, reader.Access).At(reader.Time.GetUtcNow().ToUnixTimeMilliseconds()));
+    private void Write(MembershipState state, Reading reader) => ((QueryDefinition)reader.Request.Definition).WriteAnswer(
+        reader.Writer, reader.Request, new Viewer(state, reader.Caller.Actor, options.DirectoryAccess).At(time.GetUtcNow().ToUnixTimeMilliseconds()));
 
     private Func<MembershipState, bool> MayRead(Query query, Actor? caller) =>
         kept => !replica.Read(query.Network, (present, network) => LostAccess.Between(kept, present, caller, network, options.DirectoryAccess));
 
     private static bool IsLinearizable(Query query) => query is { Consistency: Consistency.Linearizable, AtRevision: null };
 
-    // The state of a linearizable query is already confirmed. Other queries first wait here until the state is fresh enough.
-    private async ValueTask<(Identity Identity, bool IsAnswered)> IdentifyAsync(
-        Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
+    private async ValueTask<Identity> AnswerLaterAsync(
+        ValueTask<Identity> identifying, Request request, RequestSource source, AnswerWriter writer, CancellationToken token) =>
+        await AnswerAsync(await identifying.ConfigureAwait(false), request, source, writer, token).ConfigureAwait(false);
+
+    private ValueTask<Identity> AnswerAsync(Identity identity, Request request, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
-        if (query.Consistency == Consistency.Leader && replica.Status.Role != ReplicaRole.Leader)
+        identity = Admit(request, identity, writer);
+        if (identity.Code != Code.Ok) return new(identity);
+        if (request.RememberOn is { } connection && identity.Actor is { Kind: ActorKind.Node } node) source.Signer?.Remember(node, connection, writer);
+        var (query, reader) = ((Query)request.Command, new Reading(this, writer, request, identity));
+        if (query.AtRevision is not null) return WritePinnedAsync(query, reader, token);
+        if (query.Consistency == Consistency.Stale) writer.Age = replica.StateAge;
+        return new(replica.Read(reader, static (state, reader) => reader.Handler.TryWrite(state, reader)) ? identity : Identity.Refused(writer.Code));
+    }
+
+    private async ValueTask<Identity> WritePinnedAsync(Query query, Reading reader, CancellationToken token)
+    {
+        var (revision, isStale, writer) = (query.AtRevision!.Value, query.Consistency == Consistency.Stale, reader.Writer);
+
+        // This replica may not have applied the caller's removal yet. Without a leader, the first page is as old as a stale read.
+        if (revision == 0 && query.Consistency == Consistency.Linearizable && reader.Caller.Actor is not { IsAdmin: true }) await TryConfirmAsync(token).ConfigureAwait(false);
+        if (Authenticator.IsReplaced(reader.Caller.Actor, replica.Credentials))
         {
-            writer.WriteError(new(Code.NotLeader) { Leader = replica.Status.Leader });
-            return (Identity.Nobody, true);
+            writer.WriteError(new(Code.StaleCredential));
+        }
+        else if (_held.Take(revision, query.MinRevision ?? 0, isStale ? query.MaxLagMs : null, MayRead(query, reader.Caller.Actor), out var isFull) is var (state, age))
+        {
+            if (isStale && revision == 0) writer.Age = age;
+            Write(state, reader);
+        }
+        else
+        {
+            writer.WriteError(isFull ? new(Code.Overloaded) : new(Code.InvalidArgument) { Field = "at_revision" });
         }
 
-        var isConfirmed = IsLinearizable(query);
-        if (!isConfirmed && query.AtRevision is null or 0)
-            await WaitForAsync(query.Consistency == Consistency.Stale ? query.MaxLagMs : null, LeastRevision(query, source), token).ConfigureAwait(false);
-        var identity = isConfirmed
-            ? await authenticator.IdentifyConfirmedAsync(request, token).ConfigureAwait(false)
-            : await authenticator.IdentifyAsync(request, position: null, token).ConfigureAwait(false);
-        identity = CheckSignature(request, identity);
-        if (identity.Code == Code.Ok) return (identity, false);
-        writer.WriteError(new(identity.Code));
-        return (identity, true);
+        return reader.Caller;
+    }
+
+    private bool RefusesAsFollower(Query query, AnswerWriter writer)
+    {
+        if (query.Consistency != Consistency.Leader || replica.Status.Role == ReplicaRole.Leader) return false;
+        writer.WriteError(new(Code.NotLeader) { Leader = replica.Status.Leader });
+        return true;
+    }
+
+    private Task WaitUntilFreshAsync(Query query, RequestSource source, CancellationToken token)
+    {
+        if (IsLinearizable(query)) return replica.ConfirmForClientAsync(token);
+        if (query.AtRevision is not (null or 0)) return Task.CompletedTask;
+        var (isFresh, minRevision) = (IsWithinLag(query.Consistency == Consistency.Stale ? query.MaxLagMs : null), LeastRevision(query, source));
+        return isFresh && (minRevision == 0 || replica.Revision >= minRevision) ? Task.CompletedTask : WaitForAsync(isFresh, minRevision, token);
+    }
+
+    private ValueTask<Identity> IdentifyAsync(Request request, Query query, CancellationToken token) =>
+        IsLinearizable(query) ? authenticator.IdentifyConfirmedAsync(request, token) : authenticator.IdentifyAsync(request, position: null, token);
+
+    // Writes the error for a caller that is refused.
+    private Identity Admit(Request request, Identity identity, AnswerWriter writer)
+    {
+        if (request.Claims is not null) identity = CheckSignature(request, identity);
+        if (identity.Code != Code.Ok) writer.WriteError(new(identity.Code));
+        return identity;
     }
 
     // A client never reads a state that is older than its last change on the same connection.
     private static ulong LeastRevision(Query query, RequestSource source) =>
         Math.Max(query.Consistency == Consistency.Stale || query.AtRevision is not null ? query.MinRevision ?? 0 : 0, source.History?.Revision ?? 0);
 
-    private async ValueTask WaitForAsync(uint? maxLagMs, ulong minRevision, CancellationToken token)
+    private async Task WaitForAsync(bool isFresh, ulong minRevision, CancellationToken token)
     {
-        var isFresh = IsWithinLag(maxLagMs);
-        if (isFresh && replica.Revision >= minRevision) return;
         using var end = new TimeLimit(WaitMax, time, token);
         try
         {
@@ -187,5 +210,5 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
         || (replica.StateAge?.TotalMilliseconds
             ?? Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - replica.Read(0, static (state, _) => state.ClusterTime))) <= max;
 
-    private readonly record struct Reading(AnswerWriter Writer, Request Request, Actor? Actor, DirectoryAccess Access, TimeProvider Time);
+    private readonly record struct Reading(QueryHandler Handler, AnswerWriter Writer, Request Request, Identity Caller);
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Membership.Client;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Commands;
@@ -94,7 +95,7 @@ public sealed partial class RegistryHandlers
     /// Returns a client that calls this replica within the process. It acts as an admin of the registry, and <see cref="MembershipClient.As"/> takes any
     /// <see cref="Actor"/>. Its requests pass the same checks as remote ones, but have no rate limits. Concurrent changes take effect in any order.
     /// </summary>
-    public MembershipClient CreateClient() => MembershipClient.InProcess(_replica.ClusterId, _time, HandleAsync, () => _replica.Outage);
+    public MembershipClient CreateClient() => MembershipClient.InProcess(_replica.ClusterId, _time, HandleAsync, () => _replica.Outage, _replica.RequestLimit);
 
     /// <summary>Returns the number of successful requests that named a network at this replica since its start. Other replicas have their own counts.</summary>
     public long CountRequests(NetworkId network) => _instruments.CountOf(network);
@@ -116,80 +117,99 @@ public sealed partial class RegistryHandlers
         HandleAsync(ReadRequest.Of(content, Parser), source, position: null, command, token);
 
     /// <summary>Answers a parsed request. If <paramref name="command"/> is given, the request must have this command.</summary>
-    internal ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, PipelinePosition? position, string? command, CancellationToken token) =>
-        RunAsync(read, source, position, command, typed: null, token);
-
-    /// <inheritdoc cref="InProcessCall"/>
-    internal ValueTask HandleAsync(LocalRequest request, AnswerWriter answer, CancellationToken token) =>
-        WithoutResult(RunAsync(new(default, request.Valid, request.Fault, Call: null), RequestSource.InProcess, position: null, command: null, answer, token));
-
-    private static ValueTask WithoutResult(ValueTask<RegistryAnswer> running) => running.IsCompletedSuccessfully ? default : new(running.AsTask());
-
-    // Every request takes this path, whether its answer is JSON or typed.
-    private async ValueTask<RegistryAnswer> RunAsync(
-        ReadRequest read, RequestSource source, PipelinePosition? position, string? command, AnswerWriter? typed, CancellationToken token)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    internal async ValueTask<RegistryAnswer> HandleAsync(
+        ReadRequest read, RequestSource source, PipelinePosition? position, string? command, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(source);
-        using var writer = typed ?? new();
-        (writer.Call, writer.LacksVote, writer.Issuer, writer.IgnoredFields) = (read.Call, _lacksVote, _issuer, read.Request?.IgnoredFields);
-        if (read.Request is { WantsEndPoints: true }) writer.EndPoints = _replica.ClientAddresses;
-        var measure = _instruments.Begin(read.Request);
+        using var writer = new AnswerWriter { Call = read.Call };
+        if (read.Request is { } request) await RunAsync(request, source, position, command, writer, token).ConfigureAwait(false);
+        else RefuseUnreadable(ErrorAnswer.From(read.Fault), writer);
+        var closes = read.Fault.EndsConnection || (writer.Code == Code.Unavailable && source.History is { IsStale: true });
+        return new(writer.Take(), closes, writer.HasShownCredential) { Code = writer.Code };
+    }
+
+    /// <inheritdoc cref="InProcessCall"/>
+    internal ValueTask HandleAsync(LocalRequest request, AnswerWriter answer, CancellationToken token)
+    {
+        if (request.Valid is { } valid) return RunAsync(valid, RequestSource.InProcess, position: null, command: null, answer, token);
+        RefuseUnreadable(request.Fault!, answer);
+        return default;
+    }
+
+    private void RefuseUnreadable(ErrorAnswer fault, AnswerWriter writer)
+    {
+        var measure = _instruments.Begin(request: null);
+        writer.WriteError(fault);
+        measure?.End(writer.Code);
+    }
+
+    // Every request takes this path, whether its answer is JSON or typed.
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask RunAsync(Request request, RequestSource source, PipelinePosition? position, string? command, AnswerWriter writer, CancellationToken token)
+    {
+        (writer.LacksVote, writer.Issuer, writer.IgnoredFields) = (_lacksVote, _issuer, request.IgnoredFields);
+        if (request.WantsEndPoints) writer.EndPoints = _replica.ClientAddresses;
+        var measure = _instruments.Begin(request);
         Code? code = null;
         try
         {
-            if (read.Request is not { } request)
-            {
-                writer.WriteError(ErrorAnswer.From(read.Fault));
-                code = writer.Code;
-                return new(writer.Take(), read.Fault.EndsConnection, HasShownCredential: false) { Code = writer.Code };
-            }
-
             if (source is { Limits: { } limits, History: { } connection } && Authenticator.MayBeGuess(request, connection))
                 await limits.WaitToCheckAsync(source.Address, connection.TokenCheck, () => !Authenticator.MayBeGuess(request, connection), token).ConfigureAwait(false);
-            var identity = command is null || command == CommandNameOf(request)
-                ? await AnswerAsync(request, source, position, writer, token).ConfigureAwait(false)
-                : Refuse(writer, Code.UnknownCommand);
+            var identity = FindRefusal(request, source, command, writer);
+
+            // A query waits here and not in its handler, because each further method that waits costs a tenth of a read.
+            if (identity is null && AsStateQuery(request) is { } query) await _queries.PrepareAsync(request, query, source, writer, token).ConfigureAwait(false);
+            identity ??= await AnswerAsync(request, source, position, writer, token).ConfigureAwait(false);
             code = writer.Code;
             if (identity.Code != Code.Ok) LogRefusal(request, source, identity);
             else if (code == Code.JoinTokenInvalid) LogRefusal(request, source, Identity.Refused(Code.JoinTokenInvalid));
             else if (identity.HasInvalidToken) LogRefusal(request, source, Identity.Refused(Code.AdminTokenInvalid));
             else if (IsByToken(identity) && source.History is { } history) history.ValidToken = request.AdminToken;
             if (code == Code.Ok && request.Command.Network is { } network) _instruments.Count(network);
-            return new(writer.Take(), CloseAfter: false, HasShownCredential: identity.Actor is { Kind: not ActorKind.Key }) { Code = writer.Code };
+            writer.HasShownCredential = identity.Actor is { Kind: not ActorKind.Key };
         }
         catch (ReplicaUnavailableException)
         {
             Refuse(writer, Code.Unavailable);
             code = writer.Code;
-            return new(writer.Take(), CloseAfter: source.History is { IsStale: true }, HasShownCredential: false) { Code = writer.Code };
         }
         finally
         {
-            measure.End(code);
+            measure?.End(code);
         }
     }
 
-    private ValueTask<Identity> AnswerAsync(
-        Request request, RequestSource source, PipelinePosition? position, AnswerWriter writer, CancellationToken token)
+    // Returns null for a request that its handler may see.
+    private Identity? FindRefusal(Request request, RequestSource source, string? command, AnswerWriter writer)
     {
-        if (!_replica.IsStarted) return new(Refuse(writer, Code.Unavailable));
+        if (command is not null && command != CommandNameOf(request)) return Refuse(writer, Code.UnknownCommand);
+        if (!_replica.IsStarted) return Refuse(writer, Code.Unavailable);
         if (request.Cluster is { } meant && meant != _replica.ClusterId)
         {
             // The id is public, because status shows it to every caller.
             writer.WriteError(new(Code.WrongCluster) { Detail = $"this is cluster {_replica.ClusterId}" });
-            return new(Identity.Refused(Code.WrongCluster));
+            return Identity.Refused(Code.WrongCluster);
         }
 
-        if (StockRegistrationHandler.Handles(request))
-            return _registrations.HandleAsync(request, (MutationCommand)request.Command, source, position, writer, token);
-        if (_authenticator.CheckRequiredCredential(request, source) is var code and not Code.Ok) return new(Refuse(writer, code));
+        if (StockRegistrationHandler.Handles(request)) return null;
+        return _authenticator.CheckRequiredCredential(request, source) is var code and not Code.Ok ? Refuse(writer, code) : null;
+    }
+
+    // Returns null unless the state alone answers the request.
+    private static Query? AsStateQuery(Request request) => request.Definition is QueryDefinition { ReadsState: true } ? (Query)request.Command : null;
+
+    private ValueTask<Identity> AnswerAsync(
+        Request request, RequestSource source, PipelinePosition? position, AnswerWriter writer, CancellationToken token)
+    {
+        if (AsStateQuery(request) is { } read) return _queries.HandleAsync(request, read, source, writer, token);
         return request.Command switch
         {
+            MutationCommand command when StockRegistrationHandler.Handles(request) => _registrations.HandleAsync(request, command, source, position, writer, token),
             MutationCommand command => _mutations.HandleAsync(request, command, source, position, writer, token),
             Protocol.Requests.Watch watch => _watches.HandleAsync(request, watch, CountPages(watch, source), writer, token),
             WatchPeers watch => _peers.HandleAsync(request, watch, source, writer, token),
             Query query and (GetStatus or OperatorCommand) => _operators.HandleAsync(request, query, source, writer, token),
-            Query query => _queries.HandleAsync(request, query, source, writer, token),
             _ => new(Refuse(writer, Code.UnknownCommand)),
         };
     }

@@ -32,12 +32,10 @@ internal sealed class RequestInstruments
             "membership.network.requests", Observe, "{request}", "Answered requests that name a network, by `membership.network.id`, while it exists.");
     }
 
-    /// <summary>Starts the measurement of a request.</summary>
-    public RequestMeasure Begin(Request? request)
-    {
-        var trace = TraceSpan.Start("membership.request", ActivityKind.Server, request?.Trace ?? default);
-        return new(this, request, trace, trace.Activity is not null || _duration.Enabled ? _time.GetTimestamp() : 0);
-    }
+    /// <summary>Starts the measurement of a request. Returns null when no one listens.</summary>
+    public RequestMeasure? Begin(Request? request) => TraceSpan.HasListeners || _duration.Enabled
+        ? new(this, request, TraceSpan.Start("membership.request", ActivityKind.Server, request?.Trace ?? default), _time.GetTimestamp())
+        : null;
 
     /// <summary>Counts a request of a network. Call it only for existing networks, so that the number of counters stays bounded.</summary>
     public void Count(NetworkId network) => Interlocked.Increment(ref _ofNetworks.GetOrAdd(network, static _ => new()).Count);
@@ -50,7 +48,6 @@ internal sealed class RequestInstruments
 
     private void End(Request? request, TraceSpan trace, long began, Code? code)
     {
-        if (began == 0) return;
         var command = request?.Type ?? "unreadable";
         var name = code?.ToName() ?? "abandoned";
         trace.With("membership.command", command).With(MembershipTelemetry.CodeTag, name).Dispose();
@@ -84,7 +81,7 @@ internal sealed class RequestInstruments
     }
 
     /// <summary>The measurement of one request.</summary>
-    internal readonly struct RequestMeasure(RequestInstruments instruments, Request? request, TraceSpan trace, long began)
+    internal sealed class RequestMeasure(RequestInstruments instruments, Request? request, TraceSpan trace, long began)
     {
         /// <summary>Ends the measurement. The code is null when the request was cancelled without an answer.</summary>
         public void End(Code? code) => instruments.End(request, trace, began, code);

@@ -1,4 +1,9 @@
+// The client compiles this file, too, because it must not depend on the replica's packages.
+#if CLIENT
+namespace Membership.Client;
+#else
 namespace Membership.Replication;
+#endif
 
 /// <summary>For tasks that may fail when nobody waits for them any more.</summary>
 internal static class Abandonment

@@ -20,17 +20,17 @@ internal sealed class ClientRoute(Topology topology, PlannedFailures failures, F
         var changed = topology.Changed;
         if (choose() is not { } handlers)
         {
-            Refuse(request, answer);
+            Refuse(answer);
         }
         else if (topology.HasMajority(handlers.Replica.Status.ReplicaId) || request.Valid?.Command is Watch or WatchPeers)
         {
             // After a kill or a cut, the client gives this attempt up as it would after its time limit.
             await handlers.HandleAsync(request, answer, token).AsTask().MayBeAbandoned().WaitAsync(changed).ConfigureAwait(false);
-            request.HasEnded = failures.TakeEnded(token);
+            answer.IsLast = failures.TakeEnded(token);
         }
         else if (request.Valid?.Command is MutationCommand || !await TryReadAsync(handlers, request, answer).ConfigureAwait(false))
         {
-            Refuse(request, answer);
+            Refuse(answer);
         }
     }
 
@@ -48,9 +48,9 @@ internal sealed class ClientRoute(Topology topology, PlannedFailures failures, F
         }
     }
 
-    private static void Refuse(LocalRequest request, AnswerWriter answer)
+    private static void Refuse(AnswerWriter answer)
     {
-        request.HasEnded = true;
+        answer.IsLast = true;
         answer.WriteError(new(Code.Unavailable));
     }
 }

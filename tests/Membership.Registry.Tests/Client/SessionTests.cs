@@ -55,6 +55,19 @@ public sealed class SessionTests
     }
 
     [Fact]
+    public async Task Repetition_of_a_very_old_request_closes_the_window_until_it_ends()
+    {
+        var session = new ClientSession(42, outcomesKept: 0);
+        for (var i = 0; i < 2 * ClientSession.WindowMax; i++) session.End((await session.BeginAsync(default)).Id);
+        var open = await session.BeginAsync(default);
+        session.Reopen(new(42, 1));
+        var next = session.BeginAsync(default).AsTask();
+        Assert.False(next.IsCompleted);
+        session.End(new(42, 1));
+        Assert.Equal(open.Id.Sequence - 1, (await next.WaitAsync(Wait.Limit)).Settled);
+    }
+
+    [Fact]
     public async Task New_request_waits_while_the_window_is_full()
     {
         var session = new ClientSession(42, outcomesKept: 0);
