@@ -312,6 +312,10 @@ public abstract class ForwardingMembership(IMembership inner) : IMembership
         Inner.JoinWithKeyAsync(node, key, cancel);
 
     /// <inheritdoc/>
+    public virtual Task<ClientOutcome<EnrolledNode>> EnrolNodeAsync(NodeKey key, string joinKey, CancellationToken cancel = default) =>
+        Inner.EnrolNodeAsync(key, joinKey, cancel);
+
+    /// <inheritdoc/>
     public virtual Task<ClientOutcome<SentJoinRequest>> RequestJoinAsync(NodeId node, NetworkId network, CancellationToken cancel = default) =>
         Inner.RequestJoinAsync(node, network, cancel);
 

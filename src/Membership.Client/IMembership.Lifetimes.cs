@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Membership.Protocol.Signing;
 using Membership.Queries;
 
 namespace Membership.Client;
@@ -39,6 +40,10 @@ public partial interface IMembership
 
     /// <inheritdoc cref="MembershipClient.JoinWithKeyAsync"/>
     Task<ClientOutcome<Admission>> JoinWithKeyAsync(NodeId node, string key, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.EnrolNodeAsync"/>
+    Task<ClientOutcome<EnrolledNode>> EnrolNodeAsync(NodeKey key, string joinKey, CancellationToken cancel = default) =>
         throw new NotSupportedException();
 
     /// <inheritdoc cref="MembershipClient.RequestJoinAsync"/>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Membership.Protocol.Commands;
+using Membership.Protocol.Signing;
 using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
@@ -9,8 +10,8 @@ public sealed partial class MembershipClient
     /// <summary>Generates a key that admits nodes, under any join rule. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <remarks>Only this answer shows the key, and the answer to a repetition of this request.</remarks>
     /// <returns>
-    /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>expiry_invalid</c>, <c>too_many_tags</c>, <c>tag_invalid</c>,
-    /// <c>too_many_join_keys</c>.
+    /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>admin_required</c>, <c>expiry_invalid</c>, <c>too_many_tags</c>,
+    /// <c>tag_invalid</c>, <c>too_many_join_keys</c>.
     /// </returns>
     public Task<ClientOutcome<CreatedJoinKey>> CreateJoinKeyAsync(NetworkId network, NewJoinKey key, CancellationToken cancel = default) =>
         MutateAsync(JoinCommands.CreateJoinKey.With((network, Copy(key))), cancel);
@@ -25,6 +26,18 @@ public sealed partial class MembershipClient
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>join_token_invalid</c>, <c>already_member</c>, <c>network_full</c>.</returns>
     public Task<ClientOutcome<Admission>> JoinWithKeyAsync(NodeId node, string key, CancellationToken cancel = default) =>
         MutateAsync(JoinCommands.JoinWithKey.With((node, Required(key))), cancel);
+
+    /// <summary>Registers a machine, and adds it to the network of a join key. The key pair signs the request, so the client needs no credential.</summary>
+    /// <remarks>
+    /// A member can repeat the call, also when the join key has ended. This renews an ephemeral node, and changes nothing else. A join key admits each node
+    /// only once. <see cref="Transaction.EnrolNode"/> lets a host enrol a machine together with other changes.
+    /// </remarks>
+    /// <param name="key">The key pair of the machine.</param>
+    /// <param name="joinKey">The text of a join key with <see cref="NewJoinKey.Enrols"/>.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <returns>Rejected: <c>key_in_use</c> for a replaced key, <c>join_token_invalid</c>, <c>network_full</c>, <c>too_many_nodes</c>.</returns>
+    public Task<ClientOutcome<EnrolledNode>> EnrolNodeAsync(NodeKey key, string joinKey, CancellationToken cancel = default) =>
+        As(ClientIdentity.NewKey(key)).MutateAsync(JoinCommands.EnrolNode.With((key.PublicKey, Required(joinKey), null)), cancel);
 
     /// <summary>Asks to join a network with the rule <see cref="JoinRule.Approval"/>. Allowed for the node itself and registry admins.</summary>
     /// <returns>

@@ -37,6 +37,7 @@ internal static class Generators
         (MutationKind.CreateJoinKey, 3, JoinGenerators.CreateKey),
         (MutationKind.RevokeJoinKey, 2, JoinGenerators.RevokeKey),
         (MutationKind.JoinWithKey, 3, JoinGenerators.UseKey),
+        (MutationKind.EnrolNode, 3, JoinGenerators.Enrol),
         (MutationKind.RequestJoin, 3, JoinGenerators.Ask),
         (MutationKind.DecideJoinRequest, 3, JoinGenerators.Decide),
         (MutationKind.WithdrawJoinRequest, 2, JoinGenerators.Withdraw),

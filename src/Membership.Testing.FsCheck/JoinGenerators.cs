@@ -1,6 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Membership.Events;
+using Membership.Queries;
 using Membership.Testing.Rules;
 using static Membership.Testing.FsCheck.Picker;
 
@@ -9,7 +10,26 @@ namespace Membership.Testing.FsCheck;
 /// <summary>Generates the commands about join keys and join requests.</summary>
 internal static class JoinGenerators
 {
-    public static Gen<Command> CreateKey(Picker pick) =>
+    public static Gen<Command> CreateKey(Picker pick) => CreateKey(pick, enrols: 10);
+
+    /// <summary>Enrols a new machine, a member or a former member. If no key enrols, usually creates one.</summary>
+    public static Gen<Command> Enrol(Picker pick) => Mostly.SelectMany(prepares => prepares && !LiveKeys(pick, key => key.Enrols).Any()
+        ? CreateKey(pick, enrols: 100)
+        : Prefer(85, LiveKeys(pick, key => key.Enrols), () => AnyKey(pick)).SelectMany(key => Enrol(pick, key.Network, key.Id)));
+
+    private static Gen<Command> Enrol(Picker pick, string network, uint id) =>
+        from node in Gen.OneOf(
+            Gen.Constant(NodeGenerators.NewName(pick)),
+            Prefer(60, EnrolledNodes(pick), () => NodeGenerators.UsedKey(pick)))
+        from secret in Prefer(95, [Request.Secret], () => Gen.Constant("other"))
+        from request in pick.Spoil(Request.Enrol(network, node, id, secret), 8, Field.Verdict(Code.KeyInvalid), Field.Verdict(Code.SignatureInvalid))
+        from sender in pick.OrMistake(Gen.Constant(Request.Admin), 50, () => Usually([request.Sender], pick.Anyone))
+        select (Command)(request with { Sender = sender });
+
+    private static IEnumerable<string> EnrolledNodes(Picker pick) => pick.History.Commands.OfType<Request>()
+        .Where(request => request.Words.StartsWith(MutationKind.EnrolNode.ToText(), StringComparison.Ordinal)).Select(request => request.NewName!);
+
+    private static Gen<Command> CreateKey(Picker pick, int enrols) =>
         from network in pick.Network()
         from id in pick.OrMistake(Gen.Constant((uint)MadeKeys(pick).Count() + 2), 5, 0u, 2u)
         from end in ExpiryGenerators.End(pick)
@@ -21,7 +41,9 @@ internal static class JoinGenerators
         from timed in Maybe(limited, 40, Field.Of<CreateJoinKey>($"member_lifetime={lifetime}s", m => m with { MemberLifetimeS = lifetime }))
         from tagged in Maybe(
             timed, tags is [] ? 0 : 35, Field.Of<CreateJoinKey>($"tags={Field.Quote(string.Join(',', tags))}", m => m with { Tags = [.. tags] }))
-        from request in Maybe(tagged, 10, Field.Of<CreateJoinKey>($"label={Field.Quote(label)}", m => m with { Label = label }))
+        from labelled in Maybe(tagged, 10, Field.Of<CreateJoinKey>($"label={Field.Quote(label)}", m => m with { Label = label }))
+        from lease in Gen.OneOf(Gen.Constant(0u), ExpiryGenerators.Lifetime(pick))
+        from request in Maybe(labelled, enrols, Field.Of<CreateJoinKey>($"enrols node_lifetime={lease}s", m => m with { Enrols = true, NodeLifetimeS = lease }))
         from sent in pick.Manage(network, request)
         select sent;
 
@@ -50,11 +72,14 @@ internal static class JoinGenerators
     private static IEnumerable<(string Network, uint Id)> MadeKeys(Picker pick) =>
         pick.History.Steps.SelectMany(step => step.Emitted<JoinKeyCreated>()).Select(key => (pick.Names.Of(key.Network), key.KeyId));
 
+    private static IEnumerable<(string Network, uint Id)> LiveKeys(Picker pick, Func<JoinKeyAnswer, bool> selects) => pick.State.Networks()
+        .SelectMany(network => pick.State.AsAdmin().ListJoinKeys(network.Id).Answer!.Where(selects), (network, key) => (pick.Names.Of(network.Id), key.Id));
+
     /// <summary>Picks a key that exists, or one of the latest keys that have existed.</summary>
-    private static Gen<Command> AboutKey(Picker pick, Func<string, uint, Gen<Command>> command) => Prefer(
-        70,
-        pick.State.Networks().SelectMany(network => pick.State.AsAdmin().ListJoinKeys(network.Id).Answer!, (network, key) => (pick.Names.Of(network.Id), key.Id)),
-        () => Prefer(70, MadeKeys(pick).TakeLast(3), () => pick.Network().Select(network => (network, 1u)))).SelectMany(key => command(key.Item1, key.Item2));
+    private static Gen<(string Network, uint Id)> AnyKey(Picker pick) =>
+        Prefer(70, LiveKeys(pick, _ => true), () => Prefer(70, MadeKeys(pick).TakeLast(3), () => pick.Network().Select(network => (network, 1u))));
+
+    private static Gen<Command> AboutKey(Picker pick, Func<string, uint, Gen<Command>> command) => AnyKey(pick).SelectMany(key => command(key.Network, key.Id));
 
     private static Gen<Command> AboutRequest(Picker pick, Func<string, string, Gen<Command>> command) => Mostly.SelectMany(prepares =>
         prepares && !Asking(pick).Any() ? Ask(pick) : pick.Pair(Asking(pick)).SelectMany(asked => command(asked.Network, asked.Node)));

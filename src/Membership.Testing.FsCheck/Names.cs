@@ -68,7 +68,8 @@ internal sealed record Names(ImmutableSortedDictionary<string, NodeId> Nodes, Im
     // When the id of a deleted network is used again, that network loses its name.
     private Names With(string? newName, Mutation mutation, Results results) => (newName, mutation) switch
     {
-        ({ } name, RegisterNode) when !results.Flag => this with { Nodes = Nodes.SetItem(name, results.Node), OfNodes = OfNodes.SetItem(results.Node, name) },
+        ({ } name, RegisterNode or EnrolNode) when !results.Flag =>
+            this with { Nodes = Nodes.SetItem(name, results.Node), OfNodes = OfNodes.SetItem(results.Node, name) },
         ({ } name, CreateNetwork) => this with
         {
             Networks = Networks.Remove(Of(results.Network)).SetItem(name, results.Network),
@@ -126,7 +127,7 @@ internal sealed class Lookup(Names names, CredentialRecords credentials)
         _lastNetwork = "#0";
         var mutation = request.Mutation(this);
         var step = new TransactionStep(mutation) { NetworkFrom = StepOf(_lastNetwork, _newNetworks) };
-        if (mutation is RegisterNode) _newNodes[request.NewName!] = index;
+        if (mutation is RegisterNode or EnrolNode) _newNodes[request.NewName!] = index;
         if (mutation is CreateNetwork) _newNetworks[request.NewName!] = index;
         if (mutation is CreateNetwork { JoinToken: not null } or SetJoinRule { Token: not null }) _newTokens.Add(request.NewName ?? _lastNetwork);
         return step;

@@ -11,7 +11,7 @@ internal static class NodeGenerators
     private static readonly Gen<string> SpareKey = Gen.Elements("key1", "key2", "key3");
 
     public static Gen<Command> Register(Picker pick) =>
-        from node in pick.OrMistake(Usually([$"n{pick.Names.Nodes.Count + 1}"], () => UsedKey(pick)), 10, () => SpareKey)
+        from node in pick.OrMistake(Usually([NewName(pick)], () => UsedKey(pick)), 10, () => SpareKey)
         from id in ExternalId(pick)
         from sender in pick.OrMistake(Gen.Constant(Request.Admin), 50, () => Usually([$"{Senders.NewKey} {node}"], pick.Anyone))
         from request in Maybe(
@@ -50,6 +50,8 @@ internal static class NodeGenerators
     public static Gen<string> ExternalId(Picker pick) =>
         pick.OrMistake(Gen.Elements("ann", "ANN", "bob"), 25, "böb", "BÖB", "carol", "", new string('e', 256), new string('é', 129));
 
+    public static string NewName(Picker pick) => $"n{pick.Names.Nodes.Count + 1}";
+
     // A node gets the key with its name.
-    private static Gen<string> UsedKey(Picker pick) => Gen.Elements(pick.Names.Nodes.Keys.DefaultIfEmpty("n1"));
+    public static Gen<string> UsedKey(Picker pick) => Gen.Elements(pick.Names.Nodes.Keys.DefaultIfEmpty("n1"));
 }

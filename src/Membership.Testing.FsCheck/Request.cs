@@ -194,6 +194,12 @@ internal sealed record Request(string Sender, string Words, Func<Lookup, Mutatio
     public static Request JoinWithKey(string network, string node, uint key, string secret = Secret) =>
         new(node, $"join_with_key {node} {network} {key} secret={secret}", ids => new JoinWithKey(ids.Node(node), ids.Network(network), key, Token(secret).Mac));
 
+    public static Request Enrol(string network, string node, uint key, string secret = Secret) => new(
+        $"{Senders.NewKey} {node}",
+        $"enrol_node {node} {network} {key} secret={secret}",
+        ids => new EnrolNode(Names.Key(node), ids.Network(network), key, Token(secret).Mac))
+    { NewName = node };
+
     public static Request AskToJoin(string network, string node) =>
         new(node, $"request_join {node} {network}", ids => new RequestJoin(ids.Node(node), ids.Network(network)));
 

@@ -7,7 +7,7 @@ using Membership.Client;
 
 namespace Membership.Cli.Commands;
 
-/// <summary><c>membership join-key …</c></summary>
+/// <summary><c>membership join-key …</c> and <c>membership node enrol</c></summary>
 internal static class JoinKeyCommands
 {
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
@@ -43,11 +43,20 @@ internal static class JoinKeyCommands
         CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 8h or 30d"),
     };
 
+    private static readonly Option<bool> Enrols = new("--enrols") { Description = "the key also registers nodes, by 'node enrol'; registry admins only" };
+
+    private static readonly Option<TimeSpan?> NodeLifetime = new("--node-lifetime")
+    {
+        Description = "with --enrols: each new node is ephemeral, and a renewal keeps it for this time",
+        HelpName = "TIME",
+        CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 5m"),
+    };
+
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
             "join-key create", "Generates a key that admits nodes, under any join rule. Only this command shows the key.",
-            [Network, Label, End, Uses, Tags, MemberLifetime], CreateAsync),
+            [Network, Label, End, Uses, Tags, MemberLifetime, Enrols, NodeLifetime], CreateAsync),
 
         new RegistryCommand("join-key list", "Lists the join keys of a network, without their secrets.", [Network, ConnectionOptions.Consistency], ListAsync),
 
@@ -60,10 +69,27 @@ internal static class JoinKeyCommands
         new ChangeCommand(
             "join-key use", "Adds a node to the network of a join key. For the node itself and registry admins.", [Node, .. Key.Options],
             (context, registry) => context.ShowAsync(
-                registry.Client.JoinWithKeyAsync(
-                    context.Get(Node), Key.Read(context) ?? throw ToolException.WrongArgument("no join key is set, set --join-key-file"), context.Cancel),
+                registry.Client.JoinWithKeyAsync(context.Get(Node), ReadKey(context), context.Cancel),
                 admission => NetworkFields.Of(admission).With(new() { { "expires_at", Timestamp.OfEnd(admission.ExpiresAt) } }))),
+
+        new ChangeCommand(
+            "node enrol", "Registers the key of --key, and adds its node to the network of a join key. A member can repeat the command.", Key.Options,
+            (context, registry) => context.ShowAsync(
+                registry.Client.EnrolNodeAsync(
+                    registry.Key ?? throw ToolException.WrongArgument("no key is set, create one with 'membership node keygen FILE' and set --key"),
+                    ReadKey(context), context.Cancel),
+                enrolled => new()
+                {
+                    { "node_id", enrolled.Node },
+                    { "network_id", enrolled.Network },
+                    { "address", enrolled.Address },
+                    { "role", enrolled.Role.ToText() },
+                    { "existing", enrolled.Existing },
+                    { "expires_at", Timestamp.OfEnd(enrolled.ExpiresAt) },
+                })),
     ];
+
+    private static string ReadKey(CommandContext context) => Key.Read(context) ?? throw ToolException.WrongArgument("no join key is set, set --join-key-file");
 
     private static async Task CreateAsync(CommandContext context, RegistryConnection registry)
     {
@@ -74,6 +100,8 @@ internal static class JoinKeyCommands
             Uses = context.Get(Uses) ?? 0,
             Tags = Parsing.List(context.Get(Tags)),
             MemberLifetime = context.Get(MemberLifetime),
+            Enrols = context.Get(Enrols),
+            NodeLifetime = context.Get(NodeLifetime),
         };
         await context.ShowAsync(
             registry.Client.CreateJoinKeyAsync(context.Get(Network), key, context.Cancel),
@@ -86,6 +114,8 @@ internal static class JoinKeyCommands
                 { "uses", created.Uses },
                 { "tags", key.Tags },
                 { "member_lifetime_s", (long?)created.MemberLifetime?.TotalSeconds },
+                { "enrols", created.Enrols },
+                { "node_lifetime_s", (long?)created.NodeLifetime?.TotalSeconds },
             });
         if (key is { MemberLifetime: not null, Uses: not 1 })
             context.Terminal.WriteError($"warning: a guest can rejoin with this key and start a new lifetime, give each guest its own key with {Uses.Name} 1");
@@ -109,8 +139,10 @@ internal static class JoinKeyCommands
             { "tags", key.Tags },
             { "member_lifetime_s", (long?)key.MemberLifetime?.TotalSeconds },
             { "label", key.Label },
+            { "enrols", key.Enrols },
+            { "node_lifetime_s", (long?)key.NodeLifetime?.TotalSeconds },
         });
-        string[] columns = ["key_id", "uses", "used", "expires_at", "tags", "member_lifetime_s", "label"];
+        string[] columns = ["key_id", "uses", "used", "expires_at", "tags", "member_lifetime_s", "enrols", "label"];
         await context.ShowAsync(new("keys", columns, keys) { Header = new() { { "network_id", network } } });
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
+using Membership.Protocol.Tokens;
 using static Membership.Protocol.Commands.Arguments;
 
 namespace Membership.Client;
@@ -31,6 +32,17 @@ public sealed class Transaction
     /// <summary>Registers a node by its public key.</summary>
     /// <returns>An id that stands for the node in later steps. <see cref="TransactionResult.IdOf(NodeId)"/> returns the real one.</returns>
     public NodeId RegisterNode(PublicKey key, string? externalId = null) => TransactionStep.NodeOf(Add(NodeCommands.RegisterNode.With((key, externalId))).Count - 1);
+
+    /// <summary>Enrols a machine in its name. Allowed for registry admins. A wrong proof gives <c>signature_invalid</c>.</summary>
+    /// <remarks>The later steps also run for a machine that is a member already. Its join key is then not checked.</remarks>
+    /// <returns>An id that stands for the node in later steps, and the network of the join key.</returns>
+    public (NodeId Node, NetworkId Network) EnrolNode(Enrolment enrolment)
+    {
+        // The body of a stranger's request may lack fields. This must give a rejection, not an exception.
+        var joinKey = Required(enrolment).JoinKey ?? "";
+        Add(JoinCommands.EnrolNode.With((enrolment.PublicKey, joinKey, enrolment.Proof)));
+        return (TransactionStep.NodeOf(Count - 1), JoinKeyText.Parse(joinKey)?.Network ?? TransactionStep.NewNetwork);
+    }
 
     /// <summary>Creates a network.</summary>
     /// <returns>The network for later steps. <see cref="TransactionResult.IdOf(NetworkRef)"/> returns its id.</returns>

@@ -15,6 +15,7 @@ internal static class Arguments
     public static NewJoinKey Copy(NewJoinKey key)
     {
         Seconds(Required(key).MemberLifetime);
+        Seconds(key.NodeLifetime);
         return key with { Tags = [.. key.Tags] };
     }
 

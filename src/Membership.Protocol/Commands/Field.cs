@@ -73,6 +73,7 @@ internal static class Field
     public static readonly Field<bool> Details = new("details", FieldTypes.Flag, "For network 0: adds the key and the external id of each node.", "true");
     public static readonly Field<string> Digest = new("digest", FieldTypes.Text, "A hash of the whole state, hexadecimal.", Quoted("9f86d081884c7d659a2feaa0c55ad015"));
     public static readonly Field<bool> Enabled = new("enabled", FieldTypes.Flag, "The new value.", "true");
+    public static readonly Field<bool> Enrols = new("enrols", FieldTypes.Flag, "True when the join key also registers nodes.", "true");
     public static readonly Field<ImmutableArray<string>> EndPoints = new(
         "endpoints", FieldTypes.Texts, "The addresses of the voters, which only clients of the wire protocol ask for.", """["10.0.0.1:7001"]""");
     public static readonly Field<bool> Enterprise = new("enterprise", FieldTypes.Flag, "True when the network has roles, invites and policies.", "false");
@@ -121,6 +122,9 @@ internal static class Field
     public static readonly Field<JsonValue> Json = new("json", new JsonType(_ => [], takesNull: true), "The content as any JSON value.", """{"zone":"eu"}""");
     public static readonly Field<string> Key = new("key", FieldTypes.Token, "A join key, including its secret.", Quoted("mjk_1_70123_9f86d081884c7d659a2feaa0c55ad015"));
     public static readonly Field<uint> KeyId = new("key_id", FieldTypes.UInt, "The id of the join key, or the number of the signing key.", "70123");
+    public static readonly Field<string> KeyProof = new(
+        "key_proof", FieldTypes.Text, "The key's signature of enrol_node:CLUSTER:PUBLIC_KEY:KEY, in base64. It is not needed if this key signs the request.",
+        Quoted("ixldrVor1wZYOGCy1KoATe/YeiXUMnYzbpxYqjyLcIcKZv+I2V0NgyU1erFezlJjuvd1eLZT/6eKry6N6EOhDw=="));
     public static readonly Field<uint> KeyVersion = new("key_version", FieldTypes.UInt, "The number of the node's key, from 1.", "1");
     public static readonly Field<string> SignatureKeyId = new("keyid", FieldTypes.Text, "The id of the signing node, in decimal.", Quoted("1001"));
     public static readonly NamedField Keys = new("keys", "The keys.");
@@ -161,6 +165,8 @@ internal static class Field
     public static readonly Field<PageCursor> Next = new("next", FieldTypes.Cursor, "Present when another page follows. Send it as after.", Quoted("12"));
     public static readonly Field<ulong> NextRevision = new("next_revision", FieldTypes.ULong, "The from_revision of the next request.", "13");
     public static readonly Field<NodeId> NodeId = new("node_id", FieldTypes.AnyNode, "The id of the node. In a command that needs a role, the acting node.", "2");
+    public static readonly Field<long> NodeLifetimeS = new(
+        "node_lifetime_s", new NumberType<long>(0, uint.MaxValue), "Makes the nodes that the key registers ephemeral, with this lifetime in seconds.", "300");
     public static readonly NamedField Nodes = new("nodes", "The members.");
     public static readonly Field<ulong> Number = new("number", FieldTypes.ULong, "The position of the record in the audit trail.", "7");
     public static readonly Field<long> Offset = new("offset", FieldTypes.Long, "The position in the snapshot.", "0");

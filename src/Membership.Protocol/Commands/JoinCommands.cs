@@ -3,6 +3,7 @@ using Membership.Client;
 using Membership.Protocol.Forms;
 using Membership.Protocol.Json;
 using Membership.Protocol.Requests;
+using Membership.Protocol.Signing;
 using Membership.Protocol.Tokens;
 using Membership.Queries;
 using static Membership.Protocol.Commands.AnswerParts;
@@ -18,7 +19,11 @@ internal static class JoinCommands
     private static readonly Shape<JoinKeyAnswer, JoinKeyInfo> JoinKey = new("JoinKey", a => new(
         a.Take(Field.KeyId, k => k.Id), a.Take(Field.Label, k => k.Label), a.Maybe(Field.CreatorNodeId, k => k.Creator), a.Time(Field.Created, k => k.CreatedAt),
         a.MaybeTime(Field.ExpiresAt, k => k.ExpiresAt), a.Take(Field.Uses, k => k.Uses), a.Take(Field.Used, k => k.Used), a.Take(Field.Tags, k => k.Tags),
-        Lifetime(a.Take(Field.MemberLifetimeS, k => k.MemberLifetimeS, ifMissing: 0))));
+        Lifetime(a.Take(Field.MemberLifetimeS, k => k.MemberLifetimeS, ifMissing: 0)))
+    {
+        Enrols = a.IfTrue(Field.Enrols, k => k.Enrols),
+        NodeLifetime = Lifetime(a.NodeLifetimeS(k => k.NodeLifetimeS)),
+    });
 
     private static readonly Shape<JoinRequestAnswer, JoinRequest> JoinRequest = new(
         "JoinRequest", a => new(a.Network(r => r.Network), a.Take(Field.NodeId, r => r.Node), a.Time(Field.Timestamp, r => r.CreatedAt)));
@@ -35,7 +40,10 @@ internal static class JoinCommands
                 Tags = f.Maybe(Field.Tags, i => i.Key.Tags.ToImmutableArray()) ?? [],
                 MemberLifetimeS = (uint)(f.Maybe(Field.MemberLifetimeS, i => Arguments.Seconds(i.Key.MemberLifetime)) ?? 0),
                 Node = f.ActingNode(),
+                Enrols = f.IfTrue(Field.Enrols, i => i.Key.Enrols),
+                NodeLifetimeS = f.NodeLifetimeS(i => Arguments.Seconds(i.Key.NodeLifetime)),
             };
+            if (mutation is { NodeLifetimeS: > 0, Enrols: false }) f.Message.Refuse(new FieldProblem(Field.NodeLifetimeS.Name, "needs a key that enrols"));
 
             // The answer has a secret, so the request needs the same protection as one with a token.
             return new(mutation) { Complete = inputs => inputs.MakeJoinKey() is var (id, verifier) ? mutation with { KeyId = id, Verifier = verifier } : mutation, CarriesToken = true };
@@ -60,12 +68,7 @@ internal static class JoinCommands
         request: f =>
         {
             var node = f.Node(i => i.Node);
-            if (JoinKeyText.Parse(f.Take(Field.Key, i => i.Key)) is not { } key)
-            {
-                f.Message.Refuse(new FieldProblem(Field.Key.Name, "is not a whole join key, which begins with mjk_"));
-                return new JoinWithKey(node, default, 0, Blank);
-            }
-
+            if (Parse(f.Take(Field.Key, i => i.Key), f.Message) is not { } key) return new JoinWithKey(node, default, 0, Blank);
             var mutation = new JoinWithKey(node, key.Network, key.Id, Blank);
             return new(mutation) { Complete = inputs => mutation with { Proof = inputs.MakeProof(key) }, CarriesToken = true };
         },
@@ -77,6 +80,36 @@ internal static class JoinCommands
     {
         ShowsKey = true,
         NeedsNetwork = _ => true,
+    };
+
+    public static readonly Change<(PublicKey PublicKey, string Key, string? Proof), EnrolNode, EnrolledNode> EnrolNode = new(
+        "enrol_node", "Registers a node, and adds it to the network of a join key.", Credential.Any, CommandOrder.ChecksJoinToken,
+        request: f =>
+        {
+            var (publicKey, text) = (f.Take(NodeCommands.KeyText, i => i.PublicKey.ToString()), f.Take(Field.Key, i => i.Key));
+            var proof = f.Maybe(Field.KeyProof, i => i.Proof);
+            if (Parse(text, f.Message) is not { } key) return new EnrolNode(default, default, 0, Blank);
+            var mutation = new EnrolNode(NodeCommands.KeyOf(publicKey), key.Network, key.Id, Blank);
+            return new(mutation)
+            {
+                Complete = inputs => mutation with
+                {
+                    Proof = inputs.MakeProof(key),
+                    Verdict = proof is not null && SignedText.Verify(mutation.PublicKey, SignedText.EnrolNode(inputs.ClusterId, publicKey, text), proof)
+                        ? Code.Ok
+                        : Code.SignatureInvalid,
+                },
+                CarriesToken = true,
+            };
+        },
+        answer: a => new(
+            a.Take(Field.NodeId, x => x.Results.Node), a.Network(x => x.Mutation.Network), a.Take(Field.Address, x => new(x.Mutation.Network, x.Results.Node)),
+            a.Take(Field.Role, x => x.Results.Role), a.Flag(Field.Existing, x => x.Results.Flag))
+        {
+            ExpiresAt = a.NewExpiry(),
+        })
+    {
+        ShowsKey = true,
     };
 
     public static readonly Change<(NodeId Node, NetworkRef Network), RequestJoin, SentJoinRequest> RequestJoin = new(
@@ -119,6 +152,15 @@ internal static class JoinCommands
         Example = Field.NetworkId,
     };
 
+    private static JoinKeyText? Parse(string text, Message message)
+    {
+        var key = JoinKeyText.Parse(text);
+        if (key is null) message.Refuse(new FieldProblem(Field.Key.Name, "is not a whole join key, which begins with mjk_"));
+        return key;
+    }
+
+    private static uint NodeLifetimeS<T>(this Fields<T> f, Func<T, long> get) => (uint)(f.Of(get).Maybe(Field.NodeLifetimeS, seconds => seconds == 0 ? null : seconds) ?? 0);
+
     // The limits come from the request. Only the state knows the date of an expiry that was given in seconds.
     private static CreatedJoinKey CreatedKey(Fields<Applied<CreateJoinKey>> a)
     {
@@ -135,6 +177,8 @@ internal static class JoinCommands
             }),
             Uses = a.Take(Field.Uses, x => x.Mutation.Uses, ifMissing: 0u),
             MemberLifetime = Lifetime(a.Take(Field.MemberLifetimeS, x => x.Mutation.MemberLifetimeS, ifMissing: 0)),
+            Enrols = a.IfTrue(Field.Enrols, x => x.Mutation.Enrols),
+            NodeLifetime = Lifetime(a.NodeLifetimeS(x => x.Mutation.NodeLifetimeS)),
         };
         a.Give(Field.Tags, x => [.. x.Mutation.Tags.Distinct(StringComparer.Ordinal)]);
         return created;

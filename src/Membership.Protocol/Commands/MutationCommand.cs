@@ -44,7 +44,13 @@ public sealed record MutationCommand : Command
     internal IReadOnlyList<MutationCommand> Steps { get; init; } = [];
 
     /// <summary>True when the command or one of its steps shows a join token. Such a token may be a guess.</summary>
-    internal bool ShowsJoinToken => CarriesToken && (Mutation is JoinNetwork or JoinWithKey || Steps.Any(static step => step.ShowsJoinToken));
+    internal bool ShowsJoinToken => CarriesToken && (Mutation is JoinNetwork or JoinWithKey or EnrolNode || Steps.Any(static step => step.ShowsJoinToken));
+
+    /// <summary>The key that the command registers, and that may sign the request; null for none.</summary>
+    internal PublicKey? RegisteredKey => Mutation.RegisteredKey;
+
+    /// <summary>True when the command or one of its steps enrols a node.</summary>
+    internal bool Enrols => CarriesToken && (Mutation is EnrolNode || Steps.Any(static step => step.Enrols));
 
     /// <summary>True when the command or one of its steps creates a join key.</summary>
     internal bool CreatesJoinKey => Mutation is CreateJoinKey || (Steps.Count > 0 && Steps.Any(static step => step.CreatesJoinKey));

@@ -11,7 +11,7 @@ namespace Membership.Protocol.Commands;
 /// <summary>The commands for nodes.</summary>
 internal static class NodeCommands
 {
-    private static readonly Field<string> KeyText = Field.PublicKey.As(FieldTypes.Text);
+    internal static readonly Field<string> KeyText = Field.PublicKey.As(FieldTypes.Text);
     private static readonly Field<ImmutableArray<NetworkId>> NetworkIds = new("networks", new ListType<NetworkId>(FieldTypes.Network), "The networks of the node.", "[1]");
 
     public static readonly Change<(PublicKey Key, string? ExternalId), RegisterNode, NodeRegistration> RegisterNode = new(

@@ -238,7 +238,7 @@ public sealed class RequestParser
     private static SignedClaims ReadClaims(Message f, Command command, SignedEnvelope envelope)
     {
         var signer = f.Receive(Field.Signer);
-        var isRegistration = command is MutationCommand { Mutation: RegisterNode };
+        var isRegistration = command is MutationCommand { RegisteredKey: not null };
         if (signer != envelope.KeyId || signer.IsNobody != isRegistration) f.Refuse(FieldNames.Signer);
         var cluster = f.Receive(Field.Cluster);
         var issuedAt = Math.Min(f.Receive(Field.IssuedAt), IssuedAtMax);

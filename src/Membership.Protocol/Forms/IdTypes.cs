@@ -21,7 +21,7 @@ internal sealed class NodeType(bool takesNobody) : FieldType<NodeId>
         if (message.Links is { } links && json.Token == JsonTokenType.StartObject)
         {
             var step = StepLinks.Read(json);
-            value = links.Require<RegisterNode>(step, message, name) ? TransactionStep.NodeOf(step) : default;
+            value = links.RequireNode(step, message, name) ? TransactionStep.NodeOf(step) : default;
             return true;
         }
 
@@ -31,7 +31,7 @@ internal sealed class NodeType(bool takesNobody) : FieldType<NodeId>
     }
 
     public override bool TryPass(ref NodeId value, Message message, string name) =>
-        message.Links is not { } links || TransactionStep.StepOf(value) is not { } step || links.Require<RegisterNode>(step, message, name);
+        message.Links is not { } links || TransactionStep.StepOf(value) is not { } step || links.RequireNode(step, message, name);
 
     public override bool Accepts(NodeId value) => takesNobody || !value.IsNobody;
 
@@ -58,7 +58,7 @@ internal sealed class NetworkRefType : FieldType<NetworkRef>
     public override bool TryPass(ref NetworkRef value, Message message, string name)
     {
         if (value.Step is not { } step) return true;
-        if (message.Links?.Require<CreateNetwork>(step, message, name) is not true) return false;
+        if (message.Links?.RequireNetwork(step, message, name) is not true) return false;
         (message.Links.NetworkFrom, value) = (step, TransactionStep.NewNetwork);
         return true;
     }

@@ -22,10 +22,17 @@ internal sealed class StepLinks(IReadOnlyList<TransactionStep> earlier)
     public static int Read(JsonValue link) =>
         JsonObject.TryParse(link.Raw, out var fields) && fields[Step].TryGetNumber(int.MaxValue, out var index) ? (int)index : int.MaxValue;
 
-    /// <summary>Returns true when an earlier step has this mutation. Otherwise refuses the field.</summary>
-    public bool Require<TMutation>(int step, Message message, string name)
+    /// <summary>Returns true when an earlier step registers a node. Otherwise refuses the field.</summary>
+    public bool RequireNode(int step, Message message, string name) => Require(At(step)?.RegisteredKey is not null, message, name);
+
+    /// <summary>Returns true when an earlier step creates a network. Otherwise refuses the field.</summary>
+    public bool RequireNetwork(int step, Message message, string name) => Require(At(step) is CreateNetwork, message, name);
+
+    private Mutation? At(int step) => step < earlier.Count ? earlier[step].Mutation : null;
+
+    private static bool Require(bool isValid, Message message, string name)
     {
-        if (step < earlier.Count && earlier[step].Mutation is TMutation) return true;
+        if (isValid) return true;
         message.Refuse(new FieldProblem(name, "must be an id, or name an earlier step that creates one, such as {\"step\":0}"));
         return false;
     }

@@ -14,6 +14,7 @@ internal static class MutationChecks
     public static Mutation Judge(Mutation mutation) => Oversize.Cut(mutation) switch
     {
         RegisterNode m when !KeyValidity.IsValid(m.PublicKey) => m with { Verdict = Code.KeyInvalid },
+        EnrolNode m when !KeyValidity.IsValid(m.PublicKey) => m with { Verdict = Code.KeyInvalid },
         RotateNodeKey m when !KeyValidity.IsValid(m.PublicKey) => m with { Verdict = Code.KeyInvalid },
         CreateNetwork { Rules: { } rules } m when !IsValid(rules) => m with { Rules = null, Verdict = Code.RulesInvalid },
         CreateNetwork { Verdict: Code.Ok } m when !IsPolicy(m.ExprPolicy, needsRules: false) => m with { ExprPolicy = default, Verdict = Code.ExprPolicyInvalid },

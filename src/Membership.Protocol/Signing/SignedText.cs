@@ -15,6 +15,9 @@ public static class SignedText
     /// <param name="publicKey">The new key as the node sends it.</param>
     public static string RotateNodeKey(string cluster, NodeId node, string publicKey) => $"rotate_node_key:{cluster}:{node}:{publicKey}";
 
+    /// <summary>Returns <c>enrol_node:&lt;cluster&gt;:&lt;key&gt;:&lt;join key&gt;</c>, with both keys as the request has them.</summary>
+    public static string EnrolNode(string cluster, string publicKey, string joinKey) => $"enrol_node:{cluster}:{publicKey}:{joinKey}";
+
     /// <summary>Returns <c>join_network:&lt;node&gt;:&lt;net&gt;</c>.</summary>
     public static string JoinNetwork(NodeId node, NetworkId network) => $"join_network:{node}:{network}";
 

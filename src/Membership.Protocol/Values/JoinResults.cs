@@ -19,6 +19,12 @@ public sealed record NewJoinKey
 
     /// <summary>The time after which each new membership ends; null for no end.</summary>
     public TimeSpan? MemberLifetime { get; init; }
+
+    /// <summary>True when the key also registers nodes, even where registration is closed. Only registry admins can create such a key.</summary>
+    public bool Enrols { get; init; }
+
+    /// <summary>Makes the nodes that the key registers ephemeral, with this lifetime; null for permanent nodes. It needs <see cref="Enrols"/>.</summary>
+    public TimeSpan? NodeLifetime { get; init; }
 }
 
 /// <summary>A new join key. No later query shows its text.</summary>
@@ -40,6 +46,12 @@ public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
     /// <summary>The time after which each new membership expires; null for no expiry.</summary>
     public TimeSpan? MemberLifetime { get; init; }
 
+    /// <summary>True when the key also registers nodes.</summary>
+    public bool Enrols { get; init; }
+
+    /// <summary>The lifetime of the nodes that the key registers; null for permanent nodes.</summary>
+    public TimeSpan? NodeLifetime { get; init; }
+
     /// <summary>Returns a text without the secret.</summary>
     public override string ToString() => $"key {KeyId} of network {Network}";
 }
@@ -56,7 +68,14 @@ public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
 /// <param name="MemberLifetime">The time after which each new membership ends; null for no end.</param>
 public sealed record JoinKeyInfo(
     uint KeyId, string Label, NodeId? Creator, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt, uint Uses, uint Used, ImmutableArray<string> Tags,
-    TimeSpan? MemberLifetime);
+    TimeSpan? MemberLifetime)
+{
+    /// <summary>True when the key also registers nodes.</summary>
+    public bool Enrols { get; init; }
+
+    /// <summary>The lifetime of the nodes that the key registers; null for permanent nodes.</summary>
+    public TimeSpan? NodeLifetime { get; init; }
+}
 
 /// <summary>The result of asking to join.</summary>
 /// <param name="Network">The network.</param>

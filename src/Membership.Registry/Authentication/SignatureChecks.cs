@@ -12,12 +12,8 @@ internal static class SignedRequests
 
     public static Identity Identify(Request request, SignedClaims claims, CredentialRecords records)
     {
-        if (request.Command is MutationCommand { Mutation: RegisterNode registration })
-        {
-            return claims.Envelope.Verify(registration.PublicKey)
-                ? Identity.Proven(Actor.ForKey(registration.PublicKey))
-                : Identity.Refused(Code.SignatureInvalid);
-        }
+        if (request.Command is MutationCommand { RegisteredKey: { } key })
+            return claims.Envelope.Verify(key) ? Identity.Proven(Actor.ForKey(key)) : Identity.Refused(Code.SignatureInvalid);
 
         if (records.PresentKey(claims.Signer) is not { } present) return Identity.RefusedByState(Code.UnknownSigner);
         if (claims.Envelope.Verify(present.Key)) return Identity.Proven(Actor.ForNode(claims.Signer, present.Version));

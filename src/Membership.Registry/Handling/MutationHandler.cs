@@ -77,6 +77,14 @@ internal sealed class MutationHandler(
                 return identity;
             }
 
+            // Other callers cannot enrol a node. Their work is charged only through the log.
+            if (command.Enrols && actor.Kind is ActorKind.Key or ActorKind.Admin
+                && await FindRefusalOfEnrolmentAsync(change, actor, token).ConfigureAwait(false) is { } refusal)
+            {
+                await _answers.WriteAsync(change, refusal, actor, writer, token).ConfigureAwait(false);
+                return identity;
+            }
+
             var lane = position is null ? null : source.History?.OrderedLane(replica);
 
             // A caller must not end its turn early by closing the connection.
@@ -126,9 +134,8 @@ internal sealed class MutationHandler(
 
     private async Task DryRunAsync(RequestedChange change, Actor actor, WorkAccounts? accounts, AnswerWriter writer, CancellationToken token)
     {
-        // The proof of a join token depends on the state, so the state must be current.
-        if (change.Command.ShowsJoinToken) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
-        var (outcome, events) = await replica.DryRunAsync(Complete(change), actor, change.Request.IssuedAt, canGoElsewhere: true, Finish, token).ConfigureAwait(false);
+        var mutation = await CompleteConfirmedAsync(change, token).ConfigureAwait(false);
+        var (outcome, events) = await replica.DryRunAsync(mutation, actor, change.Request.IssuedAt, canGoElsewhere: true, Finish, token).ConfigureAwait(false);
         if (outcome.IsOk) writer.WriteDryRun(change.Request, outcome, events);
         else await _answers.WriteAsync(change, outcome, actor, writer, token).ConfigureAwait(false);
 
@@ -137,6 +144,31 @@ internal sealed class MutationHandler(
             accounts?.Charge(run.Work);
             return [.. run.Events.Where(new Viewer(run.After, actor, options.DirectoryAccess).MaySee)];
         }
+    }
+
+    // Anyone can create a key pair, so an enrolment without a valid join key must not reach the log. Other rejections go into the log, because an earlier
+    // attempt that is still on its way could succeed. A repetition gets its stored outcome.
+    private async Task<Outcome?> FindRefusalOfEnrolmentAsync(RequestedChange change, Actor actor, CancellationToken token)
+    {
+        var whole = await CompleteConfirmedAsync(change, token).ConfigureAwait(false);
+
+        // A failing condition or step would hide a wrong key.
+        var enrolments = whole is RunTransaction all ? new RunTransaction([.. all.Steps.Where(static step => step.Mutation is EnrolNode)]) : whole;
+        var outcome = await TryAsync(enrolments).ConfigureAwait(false);
+        if (outcome.Code is Code.Ok or Code.NetworkFull or Code.TooManyMemberships or Code.TooManyNodes) return null;
+        if (whole is RunTransaction) outcome = await TryAsync(whole).ConfigureAwait(false);
+        var isDecided = change.Request.RequestId is { } id && replica.Read((actor, id), static (state, of) => new SessionRecords(state).IsDecided(of.actor, of.id));
+        return isDecided || outcome.IsOk ? null : outcome with { Revision = 0 };
+
+        async Task<Outcome> TryAsync(Mutation mutation) =>
+            (await replica.DryRunAsync(mutation, actor, change.Request.IssuedAt, canGoElsewhere: true, static _ => [], token).ConfigureAwait(false)).Outcome;
+    }
+
+    // The proof of a join token depends on the state, so the state must be current.
+    private async Task<Mutation> CompleteConfirmedAsync(RequestedChange change, CancellationToken token)
+    {
+        if (change.Command.ShowsJoinToken) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+        return Complete(change);
     }
 
     // Called when the credential was replaced after its check. Checks the credential against a confirmed state, and proposes the mutation again with the same

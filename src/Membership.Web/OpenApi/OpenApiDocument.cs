@@ -108,7 +108,7 @@ internal static class OpenApiDocument
     // The key is that of the test vector in the manual.
     private static JsonNode Sign(string command, JsonObject fields)
     {
-        var (payload, signer) = (fields.DeepClone(), command == "register_node" ? 0u : 2u);
+        var (payload, signer) = (fields.DeepClone(), command is "register_node" or "enrol_node" ? 0u : 2u);
         (payload[FieldNames.Type], payload[FieldNames.Signer]) = (command, signer);
         foreach (var claim in new NamedField[] { Field.Cluster, Field.IssuedAt, Field.RequestId }) payload[claim.Name] = JsonNode.Parse(claim.Example!);
         using var key = NodeKey.FromSeed([.. Enumerable.Repeat((byte)7, NodeKey.SeedBytes)]);

@@ -3,9 +3,9 @@ using Membership.Queries;
 namespace Membership.Web.Page;
 
 /// <summary>A join key, without its secret.</summary>
-internal sealed record JoinKeyView(uint Id, string Label, long? ExpiresAt, uint Uses, uint Used, IReadOnlyList<string> Tags, uint MemberLifetimeS)
+internal sealed record JoinKeyView(uint Id, string Label, long? ExpiresAt, uint Uses, uint Used, IReadOnlyList<string> Tags, uint MemberLifetimeS, bool Enrols)
 {
-    public static JoinKeyView Of(JoinKeyAnswer key) => new(key.Id, key.Label, key.ExpiresAt, key.Uses, key.Used, key.Tags, key.MemberLifetimeS);
+    public static JoinKeyView Of(JoinKeyAnswer key) => new(key.Id, key.Label, key.ExpiresAt, key.Uses, key.Used, key.Tags, key.MemberLifetimeS, key.Enrols);
 }
 
 /// <summary>A join request that waits for a decision.</summary>

@@ -142,7 +142,7 @@ const joinsOf = (id, element) => ({
 const cellsOfKey = key => [
   named(key.id, key.label),
   key.uses > 0 ? `${count(key.used)} of ${count(key.uses)}` : count(key.used),
-  [...key.tags, key.memberLifetimeS > 0 && duration(key.memberLifetimeS * 1000)].filter(Boolean).join(", ") || "–",
+  [key.enrols && "enrolment", ...key.tags, key.memberLifetimeS > 0 && duration(key.memberLifetimeS * 1000)].filter(Boolean).join(", ") || "–",
   key.expiresAt ? moment(key.expiresAt) : "never",
 ];
 

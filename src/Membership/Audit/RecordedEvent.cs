@@ -81,7 +81,11 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
         "member.expiry_set" => new MemberExpirySet(Network(), Node(), (uint)Number()),
         "node.expiry_set" => new NodeExpirySet(Node(), (uint)Number()),
         "node.ephemeral_set" => new NodeEphemeralSet(Node(), (uint)Number()),
-        "join_key.created" => new JoinKeyCreated(Network(), (uint)Number(), Text(), (uint)Number(), (uint)Number(), Texts(), (uint)Number()),
+        "join_key.created" => new JoinKeyCreated(Network(), (uint)Number(), Text(), (uint)Number(), (uint)Number(), Texts(), (uint)Number())
+        {
+            Enrols = IsNext("enrols"u8) && Flag(),
+            NodeLifetimeS = IsNext("node_lifetime_s"u8) ? (uint)Number() : 0,
+        },
         "join_key.removed" => new JoinKeyRemoved(Network(), (uint)Number(), Text()),
         "join_request.created" => new JoinRequestCreated(Network(), Node()),
         "join_request.removed" => new JoinRequestRemoved(Network(), Node(), Text()),

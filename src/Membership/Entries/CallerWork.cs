@@ -32,7 +32,7 @@ public readonly record struct CallerWork(Actor Actor, int Units, long Time)
 
     private static int UnitsOf(Mutation? mutation) => mutation switch
     {
-        RegisterNode or RotateNodeKey => UnitsOfNewKey,
+        RegisterNode or EnrolNode or RotateNodeKey => UnitsOfNewKey,
         RunTransaction transaction => Math.Max(1, transaction.Conditions.Length + transaction.Steps.Sum(static step => UnitsOf(step.Mutation))),
         _ => 1,
     };

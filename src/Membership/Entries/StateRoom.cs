@@ -64,6 +64,7 @@ internal static class StateRoom
         RegisterNode node when state.TryGetKeyHolder(node.PublicKey, out _) => Need.Outcome,
         JoinNetwork join when state.IsMember(join.Network, join.Node) => Need.Outcome,
         JoinWithKey join when state.IsMember(join.Network, join.Node) => Need.Outcome,
+        EnrolNode enrol when state.TryGetKeyHolder(enrol.PublicKey, out var holder) && state.IsMember(enrol.Network, holder.Node) => Need.Outcome,
         SetValue value when state.Tables.Values.Rows.TryGetValue(new(value.Scope, value.Name), out var old) && value.Content.Bytes.Length <= old.Bytes.Length
             => Need.Outcome,
         DeclareValue declare when state.Tables.Values.DeclarationOf(declare.Declaration.Name) is not null => Need.Outcome,

@@ -119,11 +119,12 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     private void RemoveNamed(Mutation mutation, NodeId actor, RunTransaction? transaction)
     {
         CollectIds(mutation);
+        if (mutation.RegisteredKey is { } key) _nodes.Add(HolderOf(key));
         foreach (var named in _nodes)
         {
             // A step that registers a known key stands for the node with that key.
-            var node = TransactionStep.StepOf(named) is { } step && transaction?.Steps.ElementAtOrDefault(step)?.Mutation is RegisterNode earlier
-                ? HolderOf(earlier.PublicKey)
+            var node = TransactionStep.StepOf(named) is { } step && transaction?.Steps.ElementAtOrDefault(step)?.Mutation.RegisteredKey is { } earlier
+                ? HolderOf(earlier)
                 : named;
             RemoveNode(node);
             foreach (var network in AffectsAllNetworks(mutation) ? Departure.NetworksOf(c, node) : _networks)
@@ -131,7 +132,6 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
         }
 
         foreach (var network in _networks) RemoveScope(network, actor);
-        if (mutation is RegisterNode registration) RemoveNode(HolderOf(registration.PublicKey));
         if (mutation is RotateNodeKey rotation) RemoveNode(HolderOf(rotation.PublicKey));
         if (mutation is not SetValue value) return;
 

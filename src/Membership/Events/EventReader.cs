@@ -27,7 +27,11 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
             "invite.responded" => new InviteResponded(Node(), Network, Flag("accepted")),
             "invite.revoked" => new InviteRevoked(Network, Target, Text("cause")),
             "join_key.created" => new JoinKeyCreated(
-                Network, Number("key_id"), Text("label"), Number("expires_at"), Number("uses"), List<string>("tags"), Number("member_lifetime_s")),
+                Network, Number("key_id"), Text("label"), Number("expires_at"), Number("uses"), List<string>("tags"), Number("member_lifetime_s"))
+            {
+                Enrols = attributes.GetValueOrDefault("enrols") is true,
+                NodeLifetimeS = Optional("node_lifetime_s") ?? 0,
+            },
             "join_key.removed" => new JoinKeyRemoved(Network, Number("key_id"), Text("cause")),
             "join_request.created" => new JoinRequestCreated(Network, Node()),
             "join_request.removed" => new JoinRequestRemoved(Network, Node(), Text("cause")),

@@ -13,6 +13,12 @@ namespace Membership.Events;
 public sealed record JoinKeyCreated(
     NetworkId Network, uint KeyId, string Label, uint ExpiresAt, uint Uses, ImmutableArray<string> Tags, uint MemberLifetimeS) : Event
 {
+    /// <summary>True when the key also registers nodes.</summary>
+    public bool Enrols { get; init; }
+
+    /// <summary>The lifetime of the nodes that the key registers, in seconds; 0 for permanent nodes.</summary>
+    public uint NodeLifetimeS { get; init; }
+
     /// <inheritdoc/>
     public override string Action => "join_key.created";
 
@@ -20,7 +26,7 @@ public sealed record JoinKeyCreated(
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(7);
+        attributes.Begin(Enrols ? 9 : 7);
         attributes.Add("network_id"u8, Network);
         attributes.Add("key_id"u8, KeyId);
         attributes.Add("label"u8, Label);
@@ -28,6 +34,9 @@ public sealed record JoinKeyCreated(
         attributes.Add("uses"u8, Uses);
         attributes.Add("tags"u8, Tags);
         attributes.Add("member_lifetime_s"u8, MemberLifetimeS);
+        if (!Enrols) return;
+        attributes.Add("enrols"u8, true);
+        attributes.Add("node_lifetime_s"u8, NodeLifetimeS);
     }
 }
 

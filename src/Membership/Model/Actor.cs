@@ -99,6 +99,9 @@ public readonly record struct Actor
     /// <summary>Returns true when the actor is this node.</summary>
     public bool Is(NodeId node) => Kind == ActorKind.Node && Id == node.Value;
 
+    /// <summary>Returns true when this key has signed its own registration.</summary>
+    internal bool Holds(PublicKey key) => Kind == ActorKind.Key && PublicKey == key;
+
     /// <summary>Returns true when both actors have the same credential. <see cref="MeansCurrentKey"/> does not count.</summary>
     public bool Equals(Actor other) => (Kind, Id, Version, Level, _key) == (other.Kind, other.Id, other.Version, other.Level, other._key);
 

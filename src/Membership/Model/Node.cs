@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Membership;
 
 /// <summary>A registered node.</summary>
@@ -10,4 +12,7 @@ public sealed record Node(PublicKey PublicKey, uint KeyVersion, string ExternalI
 {
     /// <summary>The revision that last created or changed the node; 0 when none did since state version 5.</summary>
     internal ulong ChangedAt { get; init; }
+
+    /// <summary>The keys for enrolment that have admitted the node, and so do not admit it again. Keys that have ended may be missing.</summary>
+    internal ImmutableArray<JoinKeyName> UsedJoinKeys { get; init; } = [];
 }

@@ -35,4 +35,7 @@ internal static class StateVersions
 
     /// <summary>The values of a deleted network's members keep no name in use.</summary>
     public const uint LeftoverValues = 9;
+
+    /// <summary>Adds <c>enrol_node</c>, and the join keys that allow it.</summary>
+    public const uint Enrolment = 10;
 }

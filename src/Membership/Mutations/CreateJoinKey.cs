@@ -28,6 +28,12 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
     /// <summary>The seconds after which each new membership ends; 0 for no end.</summary>
     public uint MemberLifetimeS { get; init; }
 
+    /// <summary>True when the key also allows <see cref="EnrolNode"/>. Only an admin can create such a key.</summary>
+    public bool Enrols { get; init; }
+
+    /// <summary>The lifetime of the nodes that the key registers: 30 s to ten years, or 0 for permanent nodes. It needs <see cref="Enrols"/>.</summary>
+    public uint NodeLifetimeS { get; init; }
+
     /// <summary>The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</summary>
     public NodeId? Node { get; init; }
 
@@ -36,16 +42,19 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
 
     internal override MutationSubject Subject => new(Network);
 
+    internal override uint FieldsSinceVersion => Enrols ? StateVersions.Enrolment : 0;
+
     internal override ShapeFault? CheckShape()
     {
         if (KeyId is 0 or uint.MaxValue || Verifier.Mac.Bytes.IsEmpty) return new(Code.InvalidArgument, "key_id");
         if (Tags.IsDefault || Tags.Contains(null!)) return new(Code.InvalidArgument, "tags");
+        if (NodeLifetimeS > 0 && !Enrols) return new(Code.InvalidArgument, "node_lifetime_s");
         return ShapeFault.Note(Label, "label") ?? ShapeFault.Node(Node, "node_id") ?? ShapeFault.Network(Network);
     }
 
     internal override void WriteFields(ref FieldWriter w)
     {
-        w.WriteArrayHeader(11);
+        w.WriteArrayHeader(Enrols ? 12 : 11);
         w.Write(Network);
         w.Write(KeyId);
         w.Write(Verifier.Salt);
@@ -56,11 +65,12 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         w.Write(Tags);
         w.Write(MemberLifetimeS);
         w.Write(Node);
+        if (Enrols) w.Write(NodeLifetimeS);
     }
 
     internal static CreateJoinKey Read(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(11);
+        var enrols = r.ReadArrayHeaderOfOneMore(11, since: StateVersions.Enrolment);
         return new(r.ReadNetworkId(), r.ReadUInt32(), new(r.ReadSalt(), r.ReadTokenMac()))
         {
             Label = r.ReadText(),
@@ -69,6 +79,8 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
             Tags = r.ReadTexts(int.MaxValue),
             MemberLifetimeS = r.ReadUInt32(),
             Node = r.ReadOptionalNodeId(),
+            Enrols = enrols,
+            NodeLifetimeS = enrols ? r.ReadUInt32() : 0,
         };
     }
 
@@ -78,16 +90,25 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
     internal override Code Apply(MutationContext c)
     {
         if (RoleGate.OwnerOrAdmin(c, Network, Node, out _) is var gate and not Code.Ok) return gate;
+
+        // The owner of a network must not open a closed registration.
+        if (Enrols && !c.Actor.IsAdmin) return Code.AdminRequired;
         if (!Expiry.TryGetTimeLeft(c.Now, c.Limits, out var left) || MemberLifetimeS > c.Limits.LifetimeMaxS) return Code.ExpiryInvalid;
+        if (!SetNodeEphemeral.IsLifetime(NodeLifetimeS, c.Limits)) return Code.ExpiryInvalid;
         if (TagChange.Check(Tags, c.Limits) is var code and not Code.Ok) return code;
         if (IsFull(c)) return Code.TooManyJoinKeys;
         if (HasStaleProof(c)) return Code.KeyInUse;
 
         var end = left == 0 ? EndTables.Never : Math.Min(c.Now + left, FieldReader.TimeMax);
         ImmutableArray<string> tags = [.. Tags.Distinct(StringComparer.Ordinal)];
-        c.State.PutJoinKey(new(Network, KeyId), new(Verifier, Label, c.Actor.Node, c.Now, c.Revision, end, Uses, Used: 0, tags, MemberLifetimeS));
+        var key = new JoinKeyRow(Verifier, Label, c.Actor.Node, c.Now, c.Revision, end, Uses, Used: 0, tags, MemberLifetimeS);
+        c.State.PutJoinKey(new(Network, KeyId), key with { Enrols = Enrols, NodeLifetimeS = NodeLifetimeS });
         c.Results = new(Number: KeyId);
-        c.Emit(new JoinKeyCreated(Network, KeyId, Label, left == 0 ? 0 : (uint)Math.Min(end / 1000, uint.MaxValue), Uses, tags, MemberLifetimeS));
+        c.Emit(new JoinKeyCreated(Network, KeyId, Label, left == 0 ? 0 : (uint)Math.Min(end / 1000, uint.MaxValue), Uses, tags, MemberLifetimeS)
+        {
+            Enrols = Enrols,
+            NodeLifetimeS = NodeLifetimeS,
+        });
         return Code.Ok;
     }
 

@@ -1,7 +1,5 @@
-using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
-using Membership.State;
 
 namespace Membership;
 
@@ -44,35 +42,14 @@ public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, Tok
         if (c.State.Header.StateVersion >= StateVersions.MemberBeforeKey && c.State.TryGetNetwork(Network, out _) && c.State.IsMember(Network, Node))
             return Code.AlreadyMember;
         var name = new JoinKeyName(Network, KeyId);
-        if (!c.State.TryGetJoinKey(name, out var key) || key.Verifier.Mac != Proof || !c.State.Tables.IsLive(Network, key, c.Now)) return Code.JoinTokenInvalid;
+        if (JoinKeyUse.Find(c, name, Proof, node) is not { } key) return Code.JoinTokenInvalid;
 
         // The network of a key exists (I15).
         c.State.TryGetNetwork(Network, out var network);
         if (c.State.IsMember(Network, Node)) return Code.AlreadyMember;
         if (Admission.CheckRoom(c, network, Node) is var room and not Code.Ok) return room;
 
-        Admission.Admit(c, network, Node, node, keyId: KeyId);
-        Equip(c, key);
-        var used = key.Used == uint.MaxValue ? key.Used : key.Used + 1;
-        if (used == key.UsesMax) JoinKeyRemoval.Remove(c, name, key, JoinKeyCause.UsedUp);
-        else c.State.PutJoinKey(name, key with { Used = used });
+        JoinKeyUse.Admit(c, name, key, Node);
         return Code.Ok;
-    }
-
-    // Gives the new member the tags and the lifetime of the key.
-    private void Equip(MutationContext c, JoinKeyRow key)
-    {
-        if (!key.Tags.IsEmpty)
-        {
-            c.State.TryGetMember(Network, Node, out var member);
-            c.State.PutMember(Network, Node, member with { Tags = key.Tags });
-            c.Emit(new MemberTagsChanged(Network, Node, key.Tags));
-        }
-
-        if (key.MemberLifetimeS == 0) return;
-        var end = c.State.EndIn(key.MemberLifetimeS * 1000L);
-        c.State.PutMemberEnd(Network, Node, new(end));
-        c.Results = c.Results with { Number = c.State.DateOf(end) };
-        c.Emit(new MemberExpirySet(Network, Node, c.Results.Number));
     }
 }

@@ -27,6 +27,9 @@ public abstract record Mutation
     /// <summary>The network and the member that the mutation is about.</summary>
     internal abstract MutationSubject Subject { get; }
 
+    /// <summary>The key to which the mutation gives a node; null for none. This key may sign the request, and later steps may name its node.</summary>
+    internal virtual PublicKey? RegisteredKey => null;
+
     /// <summary>Returns the first fault that does not depend on the state, such as node 0 or the backbone; null when there is none.</summary>
     internal virtual ShapeFault? CheckShape() => null;
 

@@ -50,6 +50,7 @@ public enum MutationKind : byte
     DecideJoinRequest = 41,
     WithdrawJoinRequest = 42,
     RotateSigningKey = 43,
+    EnrolNode = 44,
 #pragma warning restore CS1591
 }
 
@@ -109,6 +110,7 @@ internal static class MutationTable
         new(MutationKind.DecideJoinRequest, "decide_join_request", 7, DecideJoinRequest.Read),
         new(MutationKind.WithdrawJoinRequest, "withdraw_join_request", 7, WithdrawJoinRequest.Read),
         new(MutationKind.RotateSigningKey, "rotate_signing_key", 7, RotateSigningKey.Read),
+        new(MutationKind.EnrolNode, "enrol_node", StateVersions.Enrolment, EnrolNode.Read),
     ];
 
     private static readonly MutationRow?[] ByKind = IndexByKind();

@@ -15,6 +15,8 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
 
     internal override MutationSubject Subject => default;
 
+    internal override PublicKey? RegisteredKey => PublicKey;
+
     internal override ShapeFault? CheckShape() => ShapeFault.Text(ExternalId ?? "", "external_id");
 
     internal override void WriteFields(ref FieldWriter w)
@@ -33,8 +35,7 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
 
     internal override Code Apply(MutationContext c)
     {
-        var isKeyHolder = c.Actor.Kind == ActorKind.Key && c.Actor.PublicKey == PublicKey;
-        if (!c.Actor.IsAdmin && !isKeyHolder) return Code.NotAuthorized;
+        if (!c.Actor.IsAdmin && !c.Actor.Holds(PublicKey)) return Code.NotAuthorized;
         if (ExternalId is not null && !c.Actor.IsAdmin) return Code.AdminRequired;
         if (Verdict != Code.Ok) return Verdict;
         if (ExternalId is not null && !NameRules.FitsBytes(ExternalId, c.Limits.ExternalIdBytesMax)) return Code.ExternalIdInvalid;

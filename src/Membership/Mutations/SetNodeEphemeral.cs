@@ -30,10 +30,12 @@ public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
         return new(r.ReadNodeId(), r.ReadUInt32());
     }
 
+    internal static bool IsLifetime(uint seconds, Limits limits) => seconds == 0 || (seconds >= limits.EphemeralLifetimeMinS && seconds <= limits.LifetimeMaxS);
+
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;
-        if (LifetimeS != 0 && (LifetimeS < c.Limits.EphemeralLifetimeMinS || LifetimeS > c.Limits.LifetimeMaxS)) return Code.ExpiryInvalid;
+        if (!IsLifetime(LifetimeS, c.Limits)) return Code.ExpiryInvalid;
         if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
         var old = c.State.EndOfNode(Node);
         if (!c.Actor.IsAdmin && old.LifetimeMaxS > 0 && (LifetimeS == 0 || LifetimeS > old.LifetimeMaxS)) return Code.NotAuthorized;

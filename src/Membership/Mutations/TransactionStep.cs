@@ -21,7 +21,7 @@ public sealed record TransactionStep(Mutation Mutation)
     /// <summary>The existing network that the step names; null when it names none.</summary>
     internal NetworkId? Network => NetworkFrom is null ? Mutation.Subject.Network : null;
 
-    /// <summary>Returns an id that stands for the node of an earlier step, which is a <see cref="RegisterNode"/>.</summary>
+    /// <summary>Returns an id that stands for the node of an earlier step, which is a <see cref="RegisterNode"/> or an <see cref="EnrolNode"/>.</summary>
     /// <param name="step">The index of that step, from 0.</param>
     public static NodeId NodeOf(int step)
     {
@@ -62,7 +62,7 @@ internal sealed class EarlierSteps(ImmutableArray<TransactionStep> steps) : IIdS
 
     public void Add(in Results results)
     {
-        _hasNewNodes |= steps[_results.Count].Mutation is RegisterNode;
+        _hasNewNodes |= steps[_results.Count].Mutation.RegisteredKey is not null;
         _results.Add(results);
     }
 
@@ -85,5 +85,5 @@ internal sealed class EarlierSteps(ImmutableArray<TransactionStep> steps) : IIdS
     public NetworkId Replace(NetworkId network) => _networkFrom is { } from ? _results[from].Network : network;
 
     public NodeId Replace(NodeId node) =>
-        TransactionStep.StepOf(node) is { } from && from < _results.Count && steps[from].Mutation is RegisterNode ? _results[from].Node : node;
+        TransactionStep.StepOf(node) is { } from && from < _results.Count && steps[from].Mutation.RegisteredKey is not null ? _results[from].Node : node;
 }

@@ -14,7 +14,14 @@ namespace Membership.Queries;
 /// <param name="Tags">The tags of the new members.</param>
 /// <param name="MemberLifetimeS">The seconds after which each new membership ends; 0 for no end.</param>
 public sealed record JoinKeyAnswer(
-    uint Id, string Label, NodeId? Creator, long CreatedAt, long? ExpiresAt, uint Uses, uint Used, ImmutableArray<string> Tags, uint MemberLifetimeS);
+    uint Id, string Label, NodeId? Creator, long CreatedAt, long? ExpiresAt, uint Uses, uint Used, ImmutableArray<string> Tags, uint MemberLifetimeS)
+{
+    /// <summary>True when the key also registers nodes.</summary>
+    public bool Enrols { get; init; }
+
+    /// <summary>The lifetime of the nodes that the key registers, in seconds; 0 for permanent nodes.</summary>
+    public uint NodeLifetimeS { get; init; }
+}
 
 /// <summary>A join request that waits for a decision.</summary>
 /// <param name="Network">The network.</param>
@@ -36,7 +43,11 @@ public sealed partial class Viewer
                orderby key.Revision
                select new JoinKeyAnswer(
                    held.Key.Id, key.Label, key.Creator.IsNobody ? null : key.Creator, key.CreatedAt, key.End == EndTables.Never ? null : key.End, key.UsesMax,
-                   key.Used, key.Tags, key.MemberLifetimeS),
+                   key.Used, key.Tags, key.MemberLifetimeS)
+               {
+                   Enrols = key.Enrols,
+                   NodeLifetimeS = key.NodeLifetimeS,
+               },
         ]);
     }
 

@@ -21,14 +21,6 @@ internal struct JoinTables
     public OrderedMap<TimeKey, Present> RequestsByAge;
 }
 
-/// <summary>Orders join keys by network, then by id. The highest number is not an id, so that a range can end after the last key.</summary>
-internal readonly record struct JoinKeyName(NetworkId Network, uint Id) : IComparable<JoinKeyName>
-{
-    public static (JoinKeyName From, JoinKeyName To) RangeOf(NetworkId network) => (new(network, 0), new(network, uint.MaxValue));
-
-    public int CompareTo(JoinKeyName other) => Network != other.Network ? Network.CompareTo(other.Network) : Id.CompareTo(other.Id);
-}
-
 /// <summary>A join key.</summary>
 /// <param name="Verifier">The verifier of the secret.</param>
 /// <param name="Label">The label.</param>
@@ -42,4 +34,11 @@ internal readonly record struct JoinKeyName(NetworkId Network, uint Id) : ICompa
 /// <param name="MemberLifetimeS">The seconds after which each new membership ends; 0 for no end.</param>
 internal sealed record JoinKeyRow(
     TokenVerifier Verifier, string Label, NodeId Creator, long CreatedAt, ulong Revision, long End, uint UsesMax, uint Used, ImmutableArray<string> Tags,
-    uint MemberLifetimeS);
+    uint MemberLifetimeS)
+{
+    /// <summary>True when the key also registers nodes.</summary>
+    public bool Enrols { get; init; }
+
+    /// <summary>The lifetime of the nodes that the key registers, in seconds; 0 for permanent nodes.</summary>
+    public uint NodeLifetimeS { get; init; }
+}

@@ -34,7 +34,7 @@ internal static class RecordBytes
 
     public static int Of(PreAssignment assignment) => 100 + 2 * Of(assignment.ExternalId);
 
-    public static int Of(Node node) => 200 + Of(node.ExternalId);
+    public static int Of(Node node) => 200 + Of(node.ExternalId) + (node.UsedJoinKeys.IsEmpty ? 0 : 24 + 8 * node.UsedJoinKeys.Length);
 
     public static int Of(in Member member) => 100 + (MemberMap.HasDetails(member) ? 48 : 0) + Of(member.Tags);
 

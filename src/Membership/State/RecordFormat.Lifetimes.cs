@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Membership.Serialization;
 
 namespace Membership.State;
@@ -52,7 +53,7 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, JoinKeyName name, JoinKeyRow key)
     {
-        w.WriteArrayHeader(13);
+        w.WriteArrayHeader(key.Enrols ? 14 : 13);
         w.Write(name.Network);
         w.Write(name.Id);
         w.Write(key.Verifier.Salt);
@@ -66,16 +67,44 @@ internal static partial class RecordFormat
         w.Write(key.Used);
         w.Write(key.Tags);
         w.Write(key.MemberLifetimeS);
+        if (key.Enrols) w.Write(key.NodeLifetimeS);
     }
 
     public static (JoinKeyName Name, JoinKeyRow Key) ReadJoinKey(ref FieldReader r, Limits limits)
     {
-        r.ReadArrayHeaderOf(13);
+        var enrols = r.ReadArrayHeaderOfOneMore(13);
         return (
             new(r.ReadNetworkId(), r.ReadUInt32()),
             new(
                 new(r.ReadSalt(), r.ReadTokenMac()), r.ReadText(), r.ReadNodeId(), r.ReadTime(), r.ReadUInt64(), ReadEnd(ref r), r.ReadUInt32(), r.ReadUInt32(),
-                r.ReadTexts(limits.TagsMax), r.ReadUInt32()));
+                r.ReadTexts(limits.TagsMax), r.ReadUInt32())
+            {
+                Enrols = enrols,
+                NodeLifetimeS = enrols ? r.ReadUInt32() : 0,
+            });
+    }
+
+    private static void Write(ref FieldWriter w, ImmutableArray<JoinKeyName> names)
+    {
+        w.WriteArrayHeader(names.Length);
+        foreach (var (network, id) in names)
+        {
+            w.WriteArrayHeader(2);
+            w.Write(network);
+            w.Write(id);
+        }
+    }
+
+    private static ImmutableArray<JoinKeyName> ReadJoinKeyNames(ref FieldReader r)
+    {
+        var names = ImmutableArray.CreateBuilder<JoinKeyName>();
+        for (var left = r.ReadArrayHeader(int.MaxValue); left > 0; left--)
+        {
+            r.ReadArrayHeaderOf(2);
+            names.Add(new(r.ReadNetworkId(), r.ReadUInt32()));
+        }
+
+        return names.DrainToImmutable();
     }
 
     private static void WriteEnd(ref FieldWriter w, long end)

@@ -168,20 +168,26 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, NodeId id, Node node)
     {
-        w.WriteArrayHeader(node.ChangedAt == 0 ? 6 : 7);
+        var fields = !node.UsedJoinKeys.IsEmpty ? 8 : node.ChangedAt != 0 ? 7 : 6;
+        w.WriteArrayHeader(fields);
         w.Write(id);
         w.Write(node.PublicKey);
         w.Write(node.KeyVersion);
         w.Write(node.ExternalId);
         w.Write(node.TaskExec);
         w.Write(node.RegisteredAt);
-        if (node.ChangedAt != 0) w.Write(node.ChangedAt);
+        if (fields > 6) w.Write(node.ChangedAt);
+        if (fields > 7) Write(ref w, node.UsedJoinKeys);
     }
 
     public static (NodeId Id, Node Node) ReadNode(ref FieldReader r)
     {
-        var isChanged = r.ReadArrayHeaderOfOneMore(6);
-        return (r.ReadNodeId(), new(r.ReadPublicKey(), r.ReadUInt32(), r.ReadText(), r.ReadBoolean(), r.ReadTime()) { ChangedAt = isChanged ? r.ReadUInt64() : 0 });
+        var fields = r.ReadArrayHeader(8) is >= 6 and var count ? count : throw new FormatViolationException("wrong number of fields");
+        return (r.ReadNodeId(), new(r.ReadPublicKey(), r.ReadUInt32(), r.ReadText(), r.ReadBoolean(), r.ReadTime())
+        {
+            ChangedAt = fields > 6 ? r.ReadUInt64() : 0,
+            UsedJoinKeys = fields > 7 ? ReadJoinKeyNames(ref r) : [],
+        });
     }
 
     public static void Write(ref FieldWriter w, KeyVersionKey key, PublicKey former)

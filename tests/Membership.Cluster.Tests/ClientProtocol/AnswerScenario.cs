@@ -161,6 +161,7 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
         yield return client.Signed(_owner, "list_join_keys", ("network_id", _open));
         yield return client.Signed(_owner, "revoke_join_key", ("network_id", _open), ("key_id", uint.MaxValue - 1));
         yield return Admin("join_with_key", ("node_id", _stranger.Id), ("key", $"mjk_{_open}_1_{new string('a', 32)}"));
+        yield return Admin("enrol_node", ("public_key", _stranger.PublicKey), ("key", $"mjk_{_open}_1_{new string('a', 32)}"));
     }
 
     private IEnumerable<string> Lifetimes()

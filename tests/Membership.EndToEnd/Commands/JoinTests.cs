@@ -36,6 +36,26 @@ public sealed class JoinTests(RunningCluster cluster)
         Assert.Equal("it has leaked", audit[^1].GetProperty("audit_reason").GetString());
     }
 
+    [Fact]
+    [RunsCommand("node enrol")]
+    public async Task Enrolment()
+    {
+        var ((network, owner), file) = (await cluster.CreateAsync(JoinRule.Invite), cluster.NewPath());
+        (await Tool.RunAsync("node", "keygen", file)).Succeeded();
+        (await cluster.RunAsync(owner, $"join-key create {network} --enrols")).Failed(ExitCode.Refused, "admin_required");
+        var created = await cluster.RunAsync($"join-key create {network} --enrols --node-lifetime 1h --uses 1");
+        Assert.Equal(("yes", "3600"), (created.Value("enrols"), created.Value("node_lifetime_s")));
+        Assert.True((await cluster.RunAsync($"join-key list {network} -o json")).Document().GetProperty("keys")[0].GetProperty("enrols").GetBoolean());
+        string[] enrol = ["node", "enrol", "--join-key-file", cluster.Write(created.Value("key")), "--cluster", RunningCluster.ClusterId, "--endpoints", cluster.EndPoints];
+
+        (await Tool.RunAsync(enrol)).Failed(ExitCode.WrongArgument, "wrong_argument");
+        var first = await Tool.RunAsync([.. enrol, "--key", file]);
+        var again = (await Tool.RunAsync([.. enrol, "--key", file, "-o", "json"])).Document();
+
+        Assert.Equal(("member", "no"), (first.Value("role"), first.Value("existing")));
+        Assert.Equal((first.Value("node_id"), true), ($"{again.GetProperty("node_id")}", again.GetProperty("existing").GetBoolean()));
+    }
+
     [Theory]
     [InlineData("--member-lifetime 8h", true)]
     [InlineData("--member-lifetime 8h --uses 1", false)]

@@ -79,6 +79,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
             var step = Any(Any(Steps), Any(Steps), Steps.Single(method => method.Name == "RegisterNode"), Steps.Single(method => method.Name == "CreateNetwork"));
             var made = step.Invoke(transaction, BindingFlags.DoNotWrapExceptions, null, For(step), null);
             if (made is NodeId node) _newNodes.Add(node);
+            if (made is (NodeId enrolled, NetworkId)) _newNodes.Add(enrolled);
             if (made is NetworkRef network) _newNetworks.Add(network);
         }
 
@@ -91,7 +92,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
         nameof(Boolean) => Any(true, true, false),
         nameof(UInt32) => keys.Count > 0 ? Usually(Any(keys).KeyId, 0u) : 1u,
         nameof(String) when name == "document" => Any([.. Documents, null]),
-        nameof(String) when name == "key" && keys.Count > 0 => Text(Any(keys).Key),
+        nameof(String) when name is "key" or "joinKey" && keys.Count > 0 => Text(Any(keys).Key),
         nameof(String) => Text("one", "two", "a-token-of-some-length"),
         nameof(NodeId) => Node(),
         nameof(NetworkId) => Network(),
@@ -113,7 +114,17 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
         nameof(AuditFilter) => Any(null, new AuditFilter { Network = Any(null, (NetworkId?)Network()), Action = Text(null, "network.joined") }),
         nameof(ValueContent) => new ValueContent(Word<ValueKind>(), Usually(Encoding.UTF8.GetBytes(Any(Documents)), [0xff], new byte[5 << 20])),
         nameof(PolicyChange) => new PolicyChange { MaxMembers = Any<uint?>(null, 9, uint.MaxValue), AllowedPorts = Any<uint[]?>(null, [22, 22], [70_000]), Description = Text("one") },
-        nameof(NewJoinKey) => new NewJoinKey { Label = Text("one"), Expiry = Expiry(), Uses = Any(0u, 2u), Tags = Tags(), MemberLifetime = Lifetime() },
+        nameof(NewJoinKey) => new NewJoinKey
+        {
+            Label = Text("one"),
+            Expiry = Expiry(),
+            Uses = Any(0u, 2u),
+            Tags = Tags(),
+            MemberLifetime = Lifetime(),
+            Enrols = Usually(true, false),
+            NodeLifetime = Lifetime(),
+        },
+        nameof(Enrolment) => Enrolment.Create(Any(NodeKeys), (string?)For(typeof(string), "key") ?? "", Usually(Handlers.ReplicaHost.ClusterId, "other")),
         nameof(ValueDeclaration) => new ValueDeclaration(Text("one", "two")!)
         {
             Unique = Any(true, false),

@@ -218,6 +218,7 @@ public sealed class CommandTests
         await client.CreateJoinKeyAsync(ops, new());
         await client.RevokeJoinKeyAsync(ops, 7);
         await client.JoinWithKeyAsync(Bob, $"mjk_7_7_{new string('a', 32)}");
+        await client.EnrolNodeAsync(Clients.Key, $"mjk_7_7_{new string('a', 32)}");
         await client.RequestJoinAsync(Bob, ops);
         await client.DecideJoinRequestAsync(ops, Bob, approve: false);
         await client.WithdrawJoinRequestAsync(Bob, ops);

@@ -77,6 +77,7 @@ public sealed class ArchivedKeyTests : IDisposable
 
         var story = new CommandStory(HandlersOf(group, secret).CreateClient(), signs: false);
         await story.ChangeAsync();
+        await story.ChangeMoreAsync();
 
         // The records so far go into a snapshot, and the remaining changes stay in the log.
         var padding = new SetValue(Scope.Cluster, "note", new string('x', 1000));
@@ -108,6 +109,7 @@ public sealed class ArchivedKeyTests : IDisposable
         {
             var story = new CommandStory(client, signs) { Includes = revisions.ContainsKey };
             await story.ChangeAsync();
+            await story.ChangeMoreAsync();
             foreach (var (key, mutation) in Proposed) story.Revisions.Add(key, (await group["r1"].ProposeOnceAsync(key, mutation, Actor.Admin())).Revision);
             Assert.Equal(revisions, story.Revisions);
         }

@@ -7,7 +7,7 @@ namespace Membership.Registry.Tests.Golden;
 
 /// <summary>
 /// Calls every command with success, and leaves every kind of record in the state. Each change has its name as its idempotency key. The golden rows and the
-/// archived folders of releases come from these calls. So never change a call, and add new ones at the end.
+/// archived folders of releases come from these calls. So never change a call, and add new changes to <see cref="ChangeMoreAsync"/>.
 /// </summary>
 /// <param name="admin">The client of an admin.</param>
 /// <param name="signs">True when nodes sign their requests; false when they are actors.</param>
@@ -96,6 +96,13 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await AskAsync("cluster_add_reader", c => c.AddReaderAsync("far", "127.0.0.1:3"));
         await AskAsync("cluster_remove", c => c.RemoveReplicaAsync("far"));
         await AskAsync("cluster_transfer", c => c.TransferLeadershipAsync(replica));
+    }
+
+    /// <summary>Makes the changes of later releases. They come last, because the answers to queries have revisions.</summary>
+    public async Task ChangeMoreAsync()
+    {
+        var key = await ChangeAsync("create_join_key.enrols", c => c.CreateJoinKeyAsync(Plain, new() { Enrols = true, NodeLifetime = TimeSpan.FromDays(1) }));
+        await ChangeAsync("enrol_node", c => c.EnrolNodeAsync(Keys[7], key!.Require().Key));
     }
 
     private async Task NodesAsync()

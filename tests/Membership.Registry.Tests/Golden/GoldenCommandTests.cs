@@ -24,7 +24,7 @@ public sealed partial class GoldenCommandTests
         ["created", "registered_at", "joined_at", "timestamp", "time", "expires_at", "hash", "previous_hash", "certificate", "request_id", "age_ms", "cursor"];
 
     // These requests name a join key, whose id is random. ArchivedKeyTests covers their hashes.
-    private static readonly string[] WithJoinKey = ["revoke_join_key", "join_with_key"];
+    private static readonly string[] WithJoinKey = ["revoke_join_key", "join_with_key", "enrol_node"];
 
     [Fact]
     public async Task Each_command_has_the_request_the_answer_and_the_hash_of_the_releases()
@@ -49,6 +49,7 @@ public sealed partial class GoldenCommandTests
         await story.ChangeAsync();
         await story.AskAsync();
         await story.OperateAsync(address.Id, address.RaftAddress, address.PeerAddress);
+        await story.ChangeMoreAsync();
 
         Assert.Empty(RequestParser.Types.Except(types));
         GoldenRows.Demand("commands", rows.Values.SelectMany(step => step));

@@ -56,6 +56,7 @@ public sealed class CredentialTableTests
         create_join_key         signature_required network_not_found
         revoke_join_key         signature_required network_not_found
         join_with_key           signature_required not_authorized
+        enrol_node              signature_required invalid_argument
         request_join            signature_required not_authorized
         decide_join_request     signature_required network_not_found
         withdraw_join_request   signature_required not_authorized
@@ -131,7 +132,7 @@ public sealed class CredentialTableTests
             rows.Append(CultureInfo.InvariantCulture, $"{command,-24}{await AskAsync("nobody"),-19}{await AskAsync("stranger")}\n");
 
             // The signature of a node cannot register another node.
-            var isSigned = command != "register_node";
+            var isSigned = command is not ("register_node" or "enrol_node");
             foreach (var (kind, code) in Wrong.Where(wrong => isSigned || wrong.Key.EndsWith("token", StringComparison.Ordinal)))
                 Assert.Equal((command, kind, code.ToName()), (command, kind, await AskAsync(kind)));
 

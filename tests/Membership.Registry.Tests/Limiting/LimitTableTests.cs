@@ -86,6 +86,37 @@ public sealed class LimitTableTests(SharedReplica shared)
     });
 
     [Theory]
+    [InlineData(Entrance.Tcp)]
+    [InlineData(Entrance.Api)]
+    public Task Enrolments_have_the_limits_of_guesses_and_of_mutations(string entrance) => TryAsync(
+        entrance, Usual with { FailedCredentialsPerMinute = 2, NodeMutationsPerSecond = 1, NodeMutationsBurst = 5 }, async at =>
+    {
+        var network = await _client.CreateAsync(await _client.RegisterAsync());
+        var key = Ok(await _client.AdminAsync("create_join_key", ("network_id", network), ("enrols", true))).Fields.GetProperty("key").GetString()!;
+        var machine = new TestNode(NodeId.Nobody, TestNode.NewKey());
+        using var client = await at.ConnectAsync();
+        for (var i = 0; i < 4; i++) Assert.Equal(Code.JoinTokenInvalid, await EnrolAsync($"{key[..^32]}{i:x32}"));
+        Assert.False(at.Server.Services.Limits.Sources.MayCheckAtOnce(IPAddress.Loopback));
+        Assert.Equal(Code.Ok, await EnrolAsync(key));
+        await Wait.ForAsync(() => EnrolAsync(key), code => code == Code.RateLimited, "the burst to be used up");
+
+        Task<Code?> EnrolAsync(string joinKey) => client.AskAsync(
+            at.Command("enrol_node", Sign(machine, _client.Payload(machine, "enrol_node", ("public_key", machine.PublicKey), ("key", joinKey))), null));
+    });
+
+    [Fact]
+    public Task A_step_that_enrols_does_not_free_a_transaction_from_its_work() => TryAsync(
+        Entrance.Tcp, Usual with { CallerWorkPerSecond = 1, CallerWorkBurst = 100 }, async at =>
+    {
+        var network = await _client.CreateAsync(await _client.RegisterAsync(), ("network_admin_token", "token-of-the-network"));
+        var steps = Enumerable.Repeat(Fields("enrol_node", ("public_key", ""), ("key", $"mjk_{network}_1_{0:x32}")), 20);
+        var request = at.Command("run_transaction", Fields("run_transaction", ("steps", steps)).ToJsonString(), "token-of-the-network");
+        using var client = await at.ConnectAsync();
+        Assert.Equal(Code.NotAuthorized, await client.AskAsync(request));
+        Assert.Equal(Code.RateLimited, await client.AskAsync(request));
+    });
+
+    [Theory]
     [InlineData(192L << 20, 1 << 20, 1_536, 16L << 20)]
     [InlineData(16L << 30, 1_024, 512, 256L << 20)]
     [InlineData(16L << 30, 1 << 20, 10_000, 256L << 20)]

@@ -16,7 +16,7 @@ public sealed class CommandOrderTests
                 "set_join_rule ChangesCredential",
                 "set_network_admin_token ChangesCredential",
                 "join_network ChecksJoinToken",
-                "join_with_key ChecksJoinToken", "run_transaction ChecksJoinToken",
+                "join_with_key ChecksJoinToken", "enrol_node ChecksJoinToken", "run_transaction ChecksJoinToken",
                 "dry_run ChangesCredential",
             ],
             exceptions);

@@ -88,6 +88,8 @@ internal static class GoldenProposals
         ["renew_node.plain"] = Signed(Actor.ForNode(new(2)), new RenewNode(new(2))),
         ["create_join_key.least"] = By(Actor.Admin(), new CreateJoinKey(new(1), 7, Verifier(4))),
         ["create_join_key.most"] = By(Actor.ForNode(new(1)), FullKey with { Node = new NodeId(1) }),
+        ["create_join_key.enrols"] = By(Actor.Admin(), FullKey with { Enrols = true, NodeLifetimeS = 300 }),
+        ["enrol_node.by_key"] = Signed(Actor.ForKey(Key(7)), new EnrolNode(Key(7), new(1), 7, Verifier(4).Mac, Code.SignatureInvalid)),
         ["revoke_join_key.plain"] = By(Actor.Admin(), new RevokeJoinKey(new(1), 7)),
         ["join_with_key.plain"] = Signed(Actor.ForNode(new(2)), new JoinWithKey(new(2), new(1), 7, Verifier(4).Mac)),
         ["request_join.plain"] = Signed(Actor.ForNode(new(2)), new RequestJoin(new(2), new(1))),

@@ -28,6 +28,7 @@ public sealed class GoldenTests
         ["story.version7"] = GoldenStory.LogOfVersion7,
         ["story.version8"] = GoldenStory.LogOfVersion8,
         ["story.version9"] = [.. GoldenStory.LogOfVersion8, Founding],
+        ["story.version10"] = [.. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment],
     };
 
     public static TheoryData<string> StoryNames => [.. Stories.Keys];
@@ -252,6 +253,16 @@ public sealed class GoldenTests
     {
         var t = Play(GoldenStory.LogOfVersion7).Tables;
         Assert.Equal((2, 1, 2, 1), (t.Ends.Nodes.Count, t.Ends.Members.Count, t.Joins.Keys.Count, t.Joins.Requests.Count));
+    }
+
+    [Fact]
+    public void The_story_of_version_10_has_an_enrolled_node()
+    {
+        var t = SnapshotReader.Read(new MemoryStream(GoldenFile.Read("story.version10.snapshot"))).Tables;
+        Assert.True(t.KeyHolders.TryGetValue(GoldenValues.Key(40), out var holder));
+        Assert.True(t.Nodes.TryGetValue(holder.Node, out var node));
+        Assert.True(t.Joins.Keys.TryGetValue(Assert.Single(node.UsedJoinKeys), out var key));
+        Assert.Equal((true, 300u), (key.Enrols, key.NodeLifetimeS));
     }
 
     [Fact]

@@ -67,7 +67,7 @@ internal sealed class HitTable
     /// <summary>Returns the kind of success that a caller can distinguish.</summary>
     private static string Success(Mutation mutation, Outcome outcome, bool changed) => mutation switch
     {
-        RegisterNode when outcome.Results.Flag => "ok, existing",
+        RegisterNode or EnrolNode when outcome.Results.Flag => "ok, existing",
         DeregisterNode when !outcome.Results.Flag => "ok, not existing",
         InviteToNetwork when outcome.Results.Flag => "ok, already_invited",
         SetValue or RemoveValue => $"ok, {(outcome.Results.Flag ? "existing" : "not existing")}{(changed ? "" : ", no event")}",

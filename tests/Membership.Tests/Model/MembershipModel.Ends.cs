@@ -115,11 +115,16 @@ internal sealed partial class MembershipModel
         }
 
         if (IsAdmin && HasDates) node.LifetimeMaxS = lifetime ?? node.LifetimeMaxS;
+        RenewLease(node);
+        _results = new(Node: id, Number: DateOf(node.End));
+        return Code.Ok;
+    }
+
+    private void RenewLease(ModelNode node)
+    {
         if (node.LifetimeS > 0 && HasDates) MoveLeases(-RenewalWait, after: Time);
         if (node.LifetimeS > 0) RenewalWait = 0;
         node.RenewedEnd = EndIn(node.LifetimeS * 1000L);
-        _results = new(Node: id, Number: DateOf(node.End));
-        return Code.Ok;
     }
 
     private void SweepEnds()

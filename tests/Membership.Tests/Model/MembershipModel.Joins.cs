@@ -27,7 +27,9 @@ internal sealed partial class MembershipModel
         if (m.KeyId == 0 || !IsDescription(m.Label)) return Code.InvalidArgument;
         if (Fields(m.Network, m.Node) is not Code.Ok and var fault) return fault;
         if (ManagerGate(m.Network, m.Node) is not Code.Ok and var refusal) return refusal;
+        if (m.Enrols && !IsAdmin) return Code.AdminRequired;
         if (TimeLeft(m.Expiry) is not { } left || m.MemberLifetimeS > Limits.LifetimeMaxS) return Code.ExpiryInvalid;
+        if (m.NodeLifetimeS > 0 && (m.NodeLifetimeS < Limits.EphemeralLifetimeMinS || m.NodeLifetimeS > Limits.LifetimeMaxS)) return Code.ExpiryInvalid;
         if (m.Tags.Length > Limits.TagsMax) return Code.TooManyTags;
         if (!m.Tags.All(tag => IsLabel(tag, Limits.TagBytesMax))) return Code.TagInvalid;
         var network = Network(m.Network)!;
@@ -37,9 +39,12 @@ internal sealed partial class MembershipModel
         var key = new ModelJoinKey(m, _actor.Kind == ActorKind.Node ? _actor.Id : 0, left == 0 ? null : Time + left, [.. m.Tags.Distinct()], Used: 0);
         network.Keys = network.Keys.Add(m.KeyId, key);
         _results = new(Number: m.KeyId);
-        Own(
-            "join_key.created", ("network_id", network.Id), ("key_id", m.KeyId), ("label", m.Label), ("expires_at", key.End / 1000 ?? 0), ("uses", m.Uses),
-            ("tags", key.Tags), ("member_lifetime_s", m.MemberLifetimeS));
+        (string, object)[] attributes =
+        [
+            ("network_id", network.Id), ("key_id", m.KeyId), ("label", m.Label), ("expires_at", key.End / 1000 ?? 0), ("uses", m.Uses), ("tags", key.Tags),
+            ("member_lifetime_s", m.MemberLifetimeS),
+        ];
+        Own("join_key.created", m.Enrols ? [.. attributes, ("enrols", true), ("node_lifetime_s", m.NodeLifetimeS)] : attributes);
         return Code.Ok;
     }
 
@@ -59,21 +64,60 @@ internal sealed partial class MembershipModel
         if (!IsNodeOrAdmin(m.Node)) return Code.NotAuthorized;
         if (Node(m.Node) is not { } node) return Code.NodeNotFound;
         if (Version >= 9 && Network(m.Network)?.Member(node.Id) is not null) return Code.AlreadyMember;
-        if (LiveKey(m.Network, m.KeyId) is not { } key || key.Made.Verifier.Mac != m.Proof) return Code.JoinTokenInvalid;
+        if (LiveKey(m.Network, m.KeyId) is not { } key || key.Made.Verifier.Mac != m.Proof || key.Admitted.Contains(node.Id)) return Code.JoinTokenInvalid;
         var network = Network(m.Network)!;
         if (network.Member(node.Id) is not null) return Code.AlreadyMember;
         if (network.IsFull) return Code.NetworkFull;
         if (IsAtItsLimit(m.Node)) return Code.TooManyMemberships;
 
-        var member = Admit(network, node, key: m.KeyId);
+        Spend(network, key, node);
+        return Code.Ok;
+    }
+
+    private Code Enrol(EnrolNode m)
+    {
+        if (Fields(m.Network) is not Code.Ok and var fault) return fault;
+        if (!IsAdmin && !(_actor.Kind == ActorKind.Key && _actor.PublicKey == m.PublicKey)) return Code.NotAuthorized;
+        if (m.Verdict == Code.KeyInvalid) return Code.KeyInvalid;
+        if (m.Verdict == Code.SignatureInvalid && IsAdmin) return Code.SignatureInvalid;
+        if (Nodes.Any(held => held.FormerKeys.Contains(m.PublicKey))) return Code.KeyInUse;
+
+        var (node, network) = (Nodes.Find(held => held.Key == m.PublicKey), Network(m.Network));
+        var isMember = node is not null && network?.Member(node.Id) is not null;
+        if (!isMember)
+        {
+            if (LiveKey(m.Network, m.KeyId) is not { Made.Enrols: true } key || key.Made.Verifier.Mac != m.Proof) return Code.JoinTokenInvalid;
+            if (node is not null && key.Admitted.Contains(node.Id)) return Code.JoinTokenInvalid;
+            if (network!.IsFull) return Code.NetworkFull;
+            if (node is not null && IsAtItsLimit(new(node.Id))) return Code.TooManyMemberships;
+            if (node is null)
+            {
+                if (Register(new(m.PublicKey)) is not Code.Ok and var refusal) return refusal;
+                node = Nodes[^1];
+                node.LifetimeS = node.LifetimeMaxS = key.Made.NodeLifetimeS;
+                if (node.LifetimeS > 0) Own("node.ephemeral_set", ("node_id", node.Id), ("lifetime_s", node.LifetimeS));
+            }
+
+            Spend(network, key, node);
+        }
+
+        RenewLease(node!);
+        var member = network!.Member(node!.Id)!;
+        _results = new(Node: new(node.Id), Role: member.Role, Number: DateOf(EndOf(node.Id, member.End)), Flag: isMember);
+        return Code.Ok;
+    }
+
+    private void Spend(ModelNetwork network, ModelJoinKey key, ModelNode node)
+    {
+        var id = key.Made.KeyId;
+        var member = Admit(network, node, key: id);
         member.Tags = key.Tags;
         if (key.Tags.Count > 0) Own("member_tags.changed", ("network_id", network.Id), ("target_node_id", node.Id), ("tags", key.Tags));
         if (key.Made.MemberLifetimeS > 0) GiveEnd(network, member, key.Made.MemberLifetimeS * 1000L);
         _results = new(Role: member.Role, Number: DateOf(member.End));
 
-        network.Keys = network.Keys.SetItem(m.KeyId, key with { Used = key.Used + 1 });
-        if (key.Used + 1 == key.Made.Uses) DropKey(network, m.KeyId, "used_up");
-        return Code.Ok;
+        network.Keys = network.Keys.SetItem(id, key with { Used = key.Used + 1, Admitted = key.Made.Enrols ? key.Admitted.Add(node.Id) : [] });
+        if (key.Used + 1 == key.Made.Uses) DropKey(network, id, "used_up");
     }
 
     private bool IsLive(KeyValuePair<uint, ModelJoinKey> key) => !(key.Value.End <= Time);

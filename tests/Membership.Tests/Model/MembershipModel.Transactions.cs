@@ -85,7 +85,7 @@ internal sealed partial class MembershipModel
         },
         node =>
         {
-            var from = Enumerable.Range(0, earlier.Count).FirstOrDefault(i => m.Steps[i].Mutation is RegisterNode && TransactionStep.NodeOf(i) == node, -1);
+            var from = Enumerable.Range(0, earlier.Count).FirstOrDefault(i => m.Steps[i].Mutation is RegisterNode or EnrolNode && TransactionStep.NodeOf(i) == node, -1);
             if (from < 0) return node;
             Hits.Add("step", "link to a node");
             return earlier[from].Node;

@@ -127,6 +127,8 @@ internal sealed partial class MembershipModel(Limits limits)
     {
         RunTransaction or SetValue or RemoveValue or DeclareValue or AddMemberTags or RemoveMemberTags when Version < 5 => Code.UnknownCommand,
         { Kind: >= MutationKind.SetMember } when Version < 7 => Code.UnknownCommand,
+        EnrolNode when Version < 10 => Code.UnknownCommand,
+        CreateJoinKey { Enrols: true } when Version < 10 => Code.InvalidArgument,
         DeclareValue { Declaration.Scopes: not ScopeKinds.Any } when Version < 9 => Code.InvalidArgument,
         DeclareValue { Declaration.Readers: ValueAccess.Peers } when Version < 10 => Code.InvalidArgument,
         CorrectClusterTime { Confirms: true } when Version is > 1 and < 9 => Code.InvalidArgument,
@@ -219,6 +221,7 @@ internal sealed partial class MembershipModel(Limits limits)
         CreateJoinKey m => CreateKey(m),
         RevokeJoinKey m => RevokeKey(m),
         JoinWithKey m => UseKey(m),
+        EnrolNode m => Enrol(m),
         RequestJoin m => Ask(m),
         DecideJoinRequest m => DecideRequest(m),
         WithdrawJoinRequest m => Withdraw(m),

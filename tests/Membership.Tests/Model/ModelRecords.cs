@@ -89,7 +89,11 @@ internal sealed class ModelNetwork
 
 internal sealed record ModelInvite(ushort Network, uint Target, uint Inviter, long CreatedAt);
 
-internal sealed record ModelJoinKey(CreateJoinKey Made, uint Creator, long? End, List<string> Tags, uint Used);
+internal sealed record ModelJoinKey(CreateJoinKey Made, uint Creator, long? End, List<string> Tags, uint Used)
+{
+    /// <summary>The nodes that a key for enrolment has admitted.</summary>
+    public ImmutableList<uint> Admitted { get; init; } = [];
+}
 
 internal sealed record ModelLeftover(ushort Network, uint Node, long? End);
 

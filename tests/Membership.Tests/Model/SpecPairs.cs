@@ -79,9 +79,12 @@ internal static class SpecPairs
         .. Row("set_node_expiry", "unknown_command invalid_argument admin_required expiry_invalid node_not_found", "ok", "ok, no change"),
         .. Row("set_node_ephemeral", "unknown_command invalid_argument not_authorized expiry_invalid node_not_found", "ok", "ok, no change"),
         .. Row("renew_node", "unknown_command invalid_argument not_authorized node_not_found", "ok, no change"),
-        .. Row("create_join_key", $"ok unknown_command {Fields} {Gate} expiry_invalid too_many_tags tag_invalid too_many_join_keys"),
+        .. Row("create_join_key", $"ok unknown_command {Fields} {Gate} admin_required expiry_invalid too_many_tags tag_invalid too_many_join_keys"),
         .. Row("revoke_join_key", $"ok unknown_command {Fields} {Gate} join_key_not_found"),
         .. Row("join_with_key", $"ok unknown_command {Fields} not_authorized node_not_found join_token_invalid already_member network_full"),
+        .. Row(
+            "enrol_node", "ok unknown_command backbone not_authorized key_invalid signature_invalid key_in_use join_token_invalid network_full too_many_nodes",
+            "ok, existing"),
         .. Row(
             "request_join",
             $"unknown_command {Fields} not_authorized node_not_found network_not_found not_approval_network already_member too_many_join_requests",

@@ -28,7 +28,11 @@ internal static class StateView
                 view.Add($"  waits {waiting.ExternalId} {waiting.Role}");
             view.AddChange(model.UnchangedSince(new NetworkId(network.Id)));
             foreach (var (id, (made, creator, end, tags, used)) in network.Keys)
-                view.AddJoinKey(id, new(made.Verifier, made.Label, new(creator), 0, 0, end ?? EndTables.Never, made.Uses, used, [.. tags], made.MemberLifetimeS));
+            {
+                var key = new JoinKeyRow(made.Verifier, made.Label, new(creator), 0, 0, end ?? EndTables.Never, made.Uses, used, [.. tags], made.MemberLifetimeS);
+                view.AddJoinKey(id, key with { Enrols = made.Enrols, NodeLifetimeS = made.NodeLifetimeS });
+            }
+
             foreach (var (node, time) in network.Requests) view.Add(("request", node, time));
             foreach (var member in network.Members)
             {
@@ -160,7 +164,7 @@ internal static class StateView
             Add(("node", id, key, version, externalId, taskExec, registeredAt, string.Join(',', former)));
 
         public void AddJoinKey(uint id, JoinKeyRow key) =>
-            Add(("join key", id, key.Verifier, key.Label, key.Creator, key.End, key.UsesMax, key.Used, string.Join(',', key.Tags), key.MemberLifetimeS));
+            Add(("join key", id, key.Verifier, key.Label, key.Creator, key.End, key.UsesMax, key.Used, string.Join(',', key.Tags), key.MemberLifetimeS, key.Enrols, key.NodeLifetimeS));
 
         public void AddInvite(uint target, ushort network, uint inviter, long createdAt) =>
             Add($"invite of {target} to {network} by {inviter} at {createdAt}");

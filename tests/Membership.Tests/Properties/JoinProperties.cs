@@ -46,6 +46,28 @@ public sealed class JoinProperties(ITestOutputHelper output) : LifetimePropertie
         ("a key expires", step => step.Emitted<JoinKeyRemoved>().Any(key => key.Cause == JoinKeyCause.Expired)),
         ("a key that has ended is shown", step => step is { Mutation: JoinWithKey join, Code: Code.JoinTokenInvalid } && KeyOf(step.Before, join) is null));
 
+    [SeededProperty(40)]
+    public Property A_key_for_enrolment_admits_each_node_once_and_no_other_key_registers_one() => ForEveryLog(
+        steps =>
+        {
+            // The nodes of each key that enrols; null for another key.
+            var admitted = new Dictionary<(NetworkId, uint), HashSet<NodeId>?>();
+            foreach (var step in steps)
+            {
+                foreach (var happened in step.Emitted<Event>())
+                {
+                    if (happened is JoinKeyCreated key) admitted[(key.Network, key.KeyId)] = key.Enrols ? [] : null;
+                    if (happened is not NetworkJoined { KeyId: { } id } join) continue;
+                    Assert.True(admitted[(join.Network, id)]?.Add(join.Node) ?? step.Mutation is not EnrolNode, $"Key {id} must not admit node {join.Node}.");
+                }
+
+                if (step is { Mutation: EnrolNode, Applied.Outcomes: [{ IsOk: false } or { Results.Flag: true }] })
+                    Assert.DoesNotContain(step.Applied.Events, applied => applied.RequestId is not null);
+            }
+        },
+        ("a machine enrols", step => step.Mutation is EnrolNode && step.Emitted<NodeRegistered>().Any()),
+        ("a member enrols again", step => step is { Mutation: EnrolNode, Applied.Outcomes: [{ Results.Flag: true }] }));
+
     [SeededProperty(60)]
     public Property Join_requests_are_within_their_limits_and_come_from_outsiders() => AfterEveryStep(
         step =>

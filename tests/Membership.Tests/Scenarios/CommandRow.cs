@@ -81,9 +81,13 @@ internal sealed record CommandRow(MutationKind Kind, bool MayChangeNothing, Immu
         Row(MutationKind.SetNodeExpiry, [UnknownCommand, InvalidArgument, AdminRequired, ExpiryInvalid, NodeNotFound], mayChangeNothing: true),
         Row(MutationKind.SetNodeEphemeral, [UnknownCommand, InvalidArgument, NotAuthorized, ExpiryInvalid, NodeNotFound], mayChangeNothing: true),
         Row(MutationKind.RenewNode, [UnknownCommand, InvalidArgument, NotAuthorized, NodeNotFound], mayChangeNothing: true),
-        Row(MutationKind.CreateJoinKey, [UnknownCommand, .. RoleGate, ExpiryInvalid, TooManyTags, TagInvalid, TooManyJoinKeys]),
+        Row(MutationKind.CreateJoinKey, [UnknownCommand, .. RoleGate, AdminRequired, ExpiryInvalid, TooManyTags, TagInvalid, TooManyJoinKeys]),
         Row(MutationKind.RevokeJoinKey, [UnknownCommand, .. RoleGate, JoinKeyNotFound]),
         Row(MutationKind.JoinWithKey, [UnknownCommand, InvalidArgument, Backbone, NotAuthorized, NodeNotFound, JoinTokenInvalid, AlreadyMember, NetworkFull]),
+        Row(
+            MutationKind.EnrolNode,
+            [UnknownCommand, Backbone, NotAuthorized, KeyInvalid, SignatureInvalid, KeyInUse, JoinTokenInvalid, NetworkFull, TooManyNodes],
+            mayChangeNothing: true),
         Row(
             MutationKind.RequestJoin,
             [UnknownCommand, InvalidArgument, Backbone, NotAuthorized, NodeNotFound, NetworkNotFound, NotApprovalNetwork, AlreadyMember, TooManyJoinRequests],

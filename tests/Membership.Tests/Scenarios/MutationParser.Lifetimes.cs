@@ -1,6 +1,6 @@
 namespace Membership.Tests.Scenarios;
 
-// The commands of state version 7.
+// The commands since state version 7.
 internal sealed partial class MutationParser
 {
     private Mutation ParseOfLifetimes(MutationKind kind, Arguments a) => kind switch
@@ -17,10 +17,13 @@ internal sealed partial class MutationParser
             Uses = a.Number<uint>("uses") ?? 0,
             Tags = [.. a.Named("tags")?.Split(',') ?? []],
             MemberLifetimeS = Seconds(a.Named("member_lifetime") ?? "0s"),
+            Enrols = a.Flag("enrols"),
+            NodeLifetimeS = Seconds(a.Named("node_lifetime") ?? "0s"),
             Node = Claimed(a),
         },
         MutationKind.RevokeJoinKey => new RevokeJoinKey(Network(a), KeyId(a), Claimed(a)),
         MutationKind.JoinWithKey => new JoinWithKey(Node(a), Network(a), KeyId(a), Secret(a)),
+        MutationKind.EnrolNode => new EnrolNode(names.Key(a.Next("the key")), Network(a), KeyId(a), Secret(a), Verdict(a)),
         MutationKind.RequestJoin => new RequestJoin(Node(a), Network(a)),
         MutationKind.DecideJoinRequest => new DecideJoinRequest(Network(a), Node(a), a.Choice("approve", "decline"), Claimed(a)),
         MutationKind.WithdrawJoinRequest => new WithdrawJoinRequest(Node(a), Network(a)),

@@ -32,7 +32,7 @@ internal sealed partial class MutationParser
     {
         _networkFrom = null;
         var (mutation, name) = (Parse(words[0].Value, new(words.Skip(1)), actor, state), FirstArgument(words));
-        if (mutation is RegisterNode) _newNodes[name] = index;
+        if (mutation is RegisterNode or EnrolNode) _newNodes[name] = index;
         if (mutation is CreateNetwork) _newNetworks[name] = index;
         if (((mutation as CreateNetwork)?.JoinToken ?? (mutation as SetJoinRule)?.Token) is { } token) _newTokens[name] = token;
         return new(mutation) { NetworkFrom = _networkFrom };

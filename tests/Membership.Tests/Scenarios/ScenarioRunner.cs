@@ -109,7 +109,7 @@ internal sealed class ScenarioRunner
         if (!outcome.IsOk || outcome.Repeated) return;
         foreach (var (kind, results, name) in request.Parts(outcome))
         {
-            if (kind == MutationKind.RegisterNode && !results.Flag) _names.Name(name, results.Node);
+            if (kind is MutationKind.RegisterNode or MutationKind.EnrolNode && !results.Flag) _names.Name(name, results.Node);
             if (kind == MutationKind.CreateNetwork) _names.Name(name, results.Network);
         }
     }

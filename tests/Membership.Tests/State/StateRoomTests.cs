@@ -62,6 +62,19 @@ public sealed class StateRoomTests
     }
 
     [Fact]
+    public void A_full_state_refuses_a_new_machine_but_lets_a_member_enrol_again()
+    {
+        var verifier = Golden.GoldenValues.Verifier(1);
+        var enrol = new EnrolNode(Golden.GoldenValues.Key(1), Ops, 1, verifier.Mac);
+        _local.Change(new CreateJoinKey(Ops, 1, verifier) { Enrols = true }, enrol);
+        _local.SetLimit(Limit);
+        FillUntil(long.MaxValue);
+
+        Assert.Equal(Code.StateFull, _local.Send(enrol with { PublicKey = Golden.GoldenValues.Key(2) }).Code);
+        Assert.Equal(Code.Ok, _local.Send(enrol, Actor.ForKey(enrol.PublicKey)).Code);
+    }
+
+    [Fact]
     public void Nodes_leave_the_last_eighth_to_admins()
     {
         _local.SetLimit(Limit);

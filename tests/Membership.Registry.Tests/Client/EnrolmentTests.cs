@@ -1,0 +1,178 @@
+using System.Text;
+using System.Text.Json;
+using Membership.Client;
+using Membership.Protocol.Signing;
+using Membership.Registry.Tests.Handlers;
+using Membership.Testing;
+using TestNode = Membership.Registry.Tests.Handlers.TestNode;
+
+namespace Membership.Registry.Tests.Client;
+
+/// <summary>Enrolment where registration is closed, embedded and remote. The scenario <c>enrol_node.txt</c> has the rules.</summary>
+public sealed class EnrolmentTests
+{
+    public static TheoryData<Way> Ways => [Way.Embedded, Way.Remote];
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_machine_enrols_and_repeats_it_with_a_used_key_and_no_secret_is_stored(Way way)
+    {
+        await using var at = await ClosedRegistry.StartAsync(way);
+        using var machine = TestNode.NewKey();
+        var key = await at.CreateKeyAsync(new() { Enrols = true, Uses = 1, NodeLifetime = TimeSpan.FromHours(1) });
+        var listed = Assert.Single((await at.Admin.ListJoinKeysAsync(key.Network)).Require());
+        Assert.Equal((true, TimeSpan.FromHours(1), true, TimeSpan.FromHours(1)), (key.Enrols, key.NodeLifetime, listed.Enrols, listed.NodeLifetime));
+        var stranger = at.Admin.As(ClientIdentity.Anonymous);
+        Assert.Equal(Code.AdminRequired, (await stranger.As(ClientIdentity.NewKey(machine)).RegisterNodeAsync(machine.PublicKey)).Code);
+
+        var first = (await stranger.EnrolNodeAsync(machine, key.Key)).Require();
+        var again = (await stranger.EnrolNodeAsync(machine, key.Key)).Require();
+
+        Assert.Equal((key.Network, Role.Member, false, true), (first.Network, first.Role, first.Existing, first.ExpiresAt is not null));
+        Assert.Equal(first with { Existing = true, ExpiresAt = again.ExpiresAt }, again);
+        Assert.True((await stranger.As(ClientIdentity.Node(first.Node, machine)).RenewNodeAsync(first.Node)).IsDone);
+        var joined = Assert.Single((await at.Admin.GetAuditAsync(new() { Action = "network.joined" })).Require().Records);
+        Assert.Equal($"key:{machine.PublicKey}", joined.Actor);
+
+        var secret = key.Key[^32..];
+        Assert.DoesNotContain(secret, at.Host.Log.Text + Enrolment.Create(machine, key.Key, "alpha"), StringComparison.Ordinal);
+        using var copies = new TestFolder();
+        foreach (var bytes in Directory.GetFiles(copies.Image(at.Host.Folder), "*", SearchOption.AllDirectories).Select(File.ReadAllBytes))
+            Assert.Equal((-1, -1), (bytes.AsSpan().IndexOf(Encoding.ASCII.GetBytes(secret)), bytes.AsSpan().IndexOf(Convert.FromHexString(secret))));
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_host_adds_a_value_of_the_new_member_or_nothing_happens(Way way)
+    {
+        await using var at = await ClosedRegistry.StartAsync(way);
+        using var machine = TestNode.NewKey();
+        var key = await at.CreateKeyAsync(new() { Enrols = true, Uses = 1 });
+        var enrolment = JsonSerializer.Deserialize<Enrolment>(JsonSerializer.Serialize(Enrolment.Create(machine, key.Key, ReplicaHost.ClusterId)))!;
+        Assert.True(await at.Admin.RunTransactionAsync(WithAddress(enrolment, "Invalid Name")) is Rejected<TransactionResult> { Code: Code.ValueNameInvalid, Step: 1 });
+
+        var result = (await at.Admin.RunTransactionAsync(WithAddress(enrolment))).Require();
+
+        var enrolled = (EnrolledNode)result.Steps[0];
+        Assert.Equal((new NodeId(2), false, (DateTimeOffset?)null), (result.IdOf(TransactionStep.NodeOf(0)), enrolled.Existing, enrolled.ExpiresAt));
+        Assert.True((await at.Admin.GetValueAsync(Scope.Of(key.Network, enrolled.Node), "address")).IsDone);
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_wrong_key_or_proof_adds_no_log_entry(Way way)
+    {
+        await using var at = await ClosedRegistry.StartAsync(way);
+        using NodeKey machine = TestNode.NewKey(), member = TestNode.NewKey();
+        var (key, plain, revoked) = (await at.CreateKeyAsync(new() { Enrols = true }), await at.CreateKeyAsync(new()), await at.CreateKeyAsync(new() { Enrols = true }));
+        (await at.Admin.RevokeJoinKeyAsync(revoked.Network, revoked.KeyId)).Require();
+        var before = await at.Admin.EnrolNodeAsync(member, key.Key);
+        var valid = Enrolment.Create(machine, key.Key, ReplicaHost.ClusterId);
+
+        foreach (var wrong in new[] { key.Key[..^32] + new string('0', 32), plain.Key, revoked.Key })
+        {
+            Assert.Equal(Code.JoinTokenInvalid, (await at.Admin.EnrolNodeAsync(machine, wrong)).Code);
+            await RefusesAsync(Code.JoinTokenInvalid, Enrolment.Create(machine, wrong, ReplicaHost.ClusterId));
+        }
+
+        await RefusesAsync(Code.SignatureInvalid, valid with { PublicKey = member.PublicKey });
+        await RefusesAsync(Code.SignatureInvalid, valid with { JoinKey = plain.Key });
+        await RefusesAsync(Code.SignatureInvalid, valid with { Proof = null! });
+        await RefusesAsync(Code.SignatureInvalid, Enrolment.Create(machine, key.Key, "beta"));
+        await RefusesAsync(Code.KeyInvalid, valid with { PublicKey = default });
+        await RefusesAsync(Code.InvalidArgument, valid with { JoinKey = null! });
+        var guarded = WithAddress(Enrolment.Create(machine, plain.Key, ReplicaHost.ClusterId)).Require(Condition.Absent(key.Network));
+        Assert.Equal(Code.ConditionFailed, (await at.Admin.RunTransactionAsync(guarded)).Code);
+
+        Assert.Equal(before.Revision + 1, (await at.Admin.EnrolNodeAsync(machine, key.Key)).Revision);
+
+        async Task RefusesAsync(Code code, Enrolment enrolment)
+        {
+            var rejected = Assert.IsType<Rejected<TransactionResult>>(await at.Admin.RunTransactionAsync(WithAddress(enrolment)));
+            Assert.Equal((code, 0), (rejected.Code, rejected.Step));
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_repetition_gets_its_first_outcome_after_a_kick(Way way)
+    {
+        await using var at = await ClosedRegistry.StartAsync(way);
+        using var machine = TestNode.NewKey();
+        var (key, once) = (await at.CreateKeyAsync(new() { Enrols = true }), at.Admin.WithIdempotencyKey("boot"));
+        var first = (await once.EnrolNodeAsync(machine, key.Key)).Require();
+        (await at.Admin.KickMemberAsync(key.Network, first.Node)).Require();
+
+        Assert.Equal(first, (await once.EnrolNodeAsync(machine, key.Key)).Require());
+        Assert.Equal(Code.JoinTokenInvalid, (await at.Admin.EnrolNodeAsync(machine, key.Key)).Code);
+        Assert.Equal(Code.NotAMember, (await at.Admin.GetMemberRoleAsync(key.Network, first.Node)).Code);
+    }
+
+    [Fact]
+    public async Task An_export_with_an_enrolled_machine_plans_no_change()
+    {
+        await using var at = await ClosedRegistry.StartAsync(Way.Embedded);
+        using var machine = TestNode.NewKey();
+        var key = await at.CreateKeyAsync(new() { Enrols = true, Tags = ["ci"], NodeLifetime = TimeSpan.FromHours(1), MemberLifetime = TimeSpan.FromDays(1) });
+        (await at.Admin.EnrolNodeAsync(machine, key.Key)).Require();
+
+        Assert.Empty((await at.Admin.PlanAsync(await at.Admin.ExportAsync())).Changes);
+    }
+
+    [Fact]
+    public async Task Machines_race_for_one_use_at_followers_and_a_reader()
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(3);
+        TestReplica[] replicas = [.. cluster.Followers, await cluster.AddReaderAsync()];
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = await cluster.AddNodeAsync(), Name = "ops" })).Require().Network;
+        var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true, Uses = 1 })).Require().Key;
+        var machines = replicas.Select(_ => cluster.NewKey()).ToList();
+
+        var outcomes = await Task.WhenAll(replicas.Zip(machines, (replica, machine) => replica.Client.EnrolNodeAsync(machine, key)));
+
+        Assert.Equal([Code.Ok, Code.JoinTokenInvalid, Code.JoinTokenInvalid], outcomes.Select(outcome => outcome.Code).Order());
+        Assert.Equal(2, (await cluster.ReadAsync()).NodeCount);
+        var winner = machines[Array.FindIndex(outcomes, outcome => outcome.IsDone)];
+        foreach (var replica in replicas) Assert.True((await replica.Client.EnrolNodeAsync(winner, key)).Require().Existing);
+    }
+
+    [Fact]
+    public async Task A_held_cluster_neither_enrols_nor_creates_such_a_key()
+    {
+        await using var at = await ClosedRegistry.StartAsync(Way.Embedded, heldAt: 9);
+        using var machine = TestNode.NewKey();
+        var plain = await at.CreateKeyAsync(new());
+
+        Assert.Equal(Code.UnknownCommand, (await at.Admin.EnrolNodeAsync(machine, plain.Key)).Code);
+        Assert.False((await at.Admin.CreateJoinKeyAsync(plain.Network, new() { Enrols = true })).IsDone);
+    }
+
+    private static Transaction WithAddress(Enrolment enrolment, string name = "address")
+    {
+        var change = new Transaction();
+        var (node, network) = change.EnrolNode(enrolment);
+        return change.SetValue(Scope.Of(network, node), name, "10.0.0.7");
+    }
+
+    /// <summary>A replica with the default options, and a network by invite with its owner.</summary>
+    private sealed record ClosedRegistry(ReplicaHost Host, ServedReplica Served, IMembership Admin, NetworkId Network) : IAsyncDisposable
+    {
+        public static async Task<ClosedRegistry> StartAsync(Way way, uint? heldAt = null)
+        {
+            var host = await ReplicaHost.StartAsync(configure: options => options.HoldStateVersion = heldAt);
+            var handlers = new RegistryHandlers(host.Replica, new() { AdminTokens = { RegistryClient.AdminToken } }, host.Secret, host.Time);
+            var served = await ServedReplica.StartAsync(handlers, ReplicaHost.ClusterId, host.Time, RegistryClient.AdminToken, certificate: null);
+            var created = await served.Admin.CreateNetworkAsync(
+                new() { Creator = (await served.RegisterAsync()).Id, Name = "ops", Enterprise = true, JoinRule = JoinRule.Invite });
+            return new(host, served, way == Way.Remote ? served.Admin : handlers.CreateClient(), created.Require().Network);
+        }
+
+        public async Task<CreatedJoinKey> CreateKeyAsync(NewJoinKey key) => (await Admin.CreateJoinKeyAsync(Network, key)).Require();
+
+        public async ValueTask DisposeAsync()
+        {
+            await Served.DisposeAsync();
+            await Host.DisposeAsync();
+        }
+    }
+}
