@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using Membership.Client;
 using Membership.Testing;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
@@ -32,6 +33,33 @@ public sealed class WebTests
         http.DefaultRequestHeaders.Clear();
         http.DefaultRequestHeaders.Authorization = new("Bearer", MembershipTestCluster.AdminToken);
         Assert.Contains("ops", await (await http.PostAsJsonAsync("/v1/list_networks", new { })).Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Enrolled_machines_get_each_other_as_WireGuard_peers_until_one_is_kicked()
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        await using var factory = new WebApplicationFactory<Program>();
+        var app = factory.WithWebHostBuilder(host => host.ConfigureTestServices(services => services
+            .UseMembershipTestCluster(cluster)
+            .ConfigureHttpClientDefaults(client => client.ConfigurePrimaryHttpMessageHandler(() => new Receiver("network.created")))));
+        var office = (await cluster.Client.CreateNetworkAsync(new() { Creator = await cluster.AddNodeAsync(), Name = "office", Enterprise = true })).Require().Network;
+        var joinKey = (await cluster.Client.CreateJoinKeyAsync(office, new() { Enrols = true })).Require().Key;
+        var (keys, tunnel) = (new[] { cluster.NewKey(), cluster.NewKey() }, Convert.ToBase64String(new byte[32]));
+        var machines = Array.ConvertAll(keys, key => app.CreateDefaultClient(new NodeSigningHandler(key)));
+        foreach (var (machine, key) in machines.Zip(keys)) (await machine.PostAsJsonAsync("/enrol", Enrolment.Create(key, joinKey, "test"))).EnsureSuccessStatusCode();
+
+        Assert.Equal(HttpStatusCode.BadRequest, await PublishAsync(machines[0], "192.0.2.1:51820\nAllowedIPs = ::/0"));
+        Assert.Equal(HttpStatusCode.NoContent, await PublishAsync(machines[0], "192.0.2.1:51820"));
+        Assert.Equal(HttpStatusCode.Conflict, await PublishAsync(machines[1], "192.0.2.2:51820"));
+        Assert.Equal(
+            $"[Peer]\nPublicKey = {tunnel}\nEndpoint = 192.0.2.1:51820\nAllowedIPs = fd6d:656d:6272:1::0:2/128\n", await machines[1].GetStringAsync("/networks/1/wireguard"));
+
+        (await cluster.Client.KickMemberAsync(office, new(2))).Require();
+        Assert.Equal("", await machines[1].GetStringAsync("/networks/1/wireguard"));
+        Assert.Equal(HttpStatusCode.Forbidden, (await machines[0].GetAsync("/networks/1/wireguard")).StatusCode);
+
+        async Task<HttpStatusCode> PublishAsync(HttpClient machine, string endpoint) => (await machine.PutAsJsonAsync("/me/tunnel", new { key = tunnel, endpoint })).StatusCode;
     }
 
     /// <summary>Stands in for the receiver of the webhook, and waits for one action.</summary>

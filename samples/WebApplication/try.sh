@@ -48,6 +48,7 @@ for replica in 2 0; do
 done
 expect '"address":"192.0.2.1:1"' 1 0/peers/gate -H "Node-Secret: secret of desk"
 refused 401 1 0/peers/gate -H "Node-Secret: a guess"
+refused 401 1 0/networks/1/wireguard
 refused 204 1 0/me/address -X PUT -H "$json" -H "Node-Secret: secret of desk" -d '{"address":"192.0.2.2:2"}'
 expect '"node":2' 1 0/nodes/W8ILsx-V7DDARHlA472vO1cy8ryzSJRLzRY61rxqXfQ -X PUT
 expect '"network_id":2' 2 0/v1/create_network -H "$bearer" -H "$json" -d '{"node_id":1,"name":"ops"}'

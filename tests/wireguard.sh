@@ -1,0 +1,84 @@
+#!/usr/bin/env bash
+# Three machines in network namespaces enrol with one key at the sample WebApplication, and reach each other through WireGuard. Then one is kicked.
+# Usage: tests/wireguard.sh FOLDER-OF-THE-PUBLISHED-APPLICATION AGENT. Where the test cannot run, it prints the reason and exits with 77.
+set -eu -o pipefail
+
+cannot() { echo "$1"; exit 77; }
+if [ -z "${OWN_NAMESPACES:-}" ]; then
+  for program in ip wg ping curl; do command -v $program >/dev/null || cannot "$program is not installed"; done
+  unshare --net --mount --pid --fork --mount-proc true 2>/dev/null || cannot "this account cannot make namespaces"
+  OWN_NAMESPACES=yes exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$(realpath "${1:?name the folder}")" "$(realpath "${2:?name the agent}")"
+fi
+
+# All processes, interfaces and files end with the namespaces.
+mount -t tmpfs none /run || cannot "this account cannot mount a folder"
+mkdir /run/work && cd /run/work
+ip link set lo up
+ip link add lan type bridge || cannot "the kernel has no bridges"
+ip address add 192.0.2.100/24 dev lan
+ip link set lan up
+ip address add fd00::1/128 dev lo || cannot "the kernel has no IPv6"
+
+machines=(0 1 2)
+on() { ip netns exec "m$1" "${@:2}"; }
+for m in "${machines[@]}"; do
+  ip netns add m$m
+  ip link add port$m type veth peer name eth0 netns m$m || cannot "the kernel has no veth pairs"
+  ip link set port$m master lan up
+  on $m ip address add 192.0.2.1$m/24 dev eth0
+  on $m ip link set eth0 up
+  on $m ip link add wg$m type wireguard 2>/dev/null || on $m wireguard-go wg$m >wireguard$m.log 2>&1 ||
+    cannot "the kernel has no WireGuard, and wireguard-go does not start: $(tail -n 1 wireguard$m.log)"
+done
+
+# Waits until a command succeeds.
+await() {
+  local end=$((SECONDS + 120))
+  until "${@:2}" >/dev/null 2>&1; do
+    [ $SECONDS -lt $end ] || { echo "Not seen: $1"; tail -n 20 ./*.log; exit 1; }
+    sleep 0.2
+  done
+}
+
+head -c 32 /dev/urandom >secret
+echo "a-token-that-nobody-guesses" >tokens
+chmod 600 secret tokens
+cp "$1"/appsettings*.json .
+replicas=(a b c)
+for m in "${machines[@]}"; do
+  dotnet "$1/WebApplication.dll" --environment "${replicas[m]}" --Urls "http://0.0.0.0:231${m}0" --AllowedHosts '127.0.0.1;192.0.2.100' \
+    --Signatures:Hosts:0 192.0.2.100 >replica$m.log 2>&1 &
+done
+for m in "${machines[@]}"; do await "replica $m is healthy" curl -fs --noproxy '*' "http://127.0.0.1:231${m}0/health"; done
+
+admin() {
+  curl -fsS --noproxy '*' --retry 30 --retry-delay 1 --retry-all-errors "http://127.0.0.1:23100/v1/$1" -H "Authorization: Bearer $(cat tokens)" \
+    -H "Content-Type: application/json" -d "{\"idempotency_key\":\"$1\",$2}"
+}
+admin register_node '"public_key":"jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4="' >/dev/null
+admin create_network '"node_id":1,"name":"office","enterprise":true,"join_rule":"invite"' >/dev/null
+JOIN_KEY=$(admin create_join_key '"network_id":1,"enrols":true,"uses":3' | sed 's/.*"key":"\([^"]*\)".*/\1/')
+export JOIN_KEY
+
+# Each machine asks another replica. An agent that meets an election ends, and repeats its enrolment.
+for m in "${machines[@]}"; do
+  until on $m env no_proxy=192.0.2.100 "$2" "http://192.0.2.100:231${m}0" web wg$m 192.0.2.1$m:51820; do sleep 1; done >>agent$m.log 2>&1 &
+done
+
+address_of() { sed -n 's/^Node .* has the address \(.*\)\/96$/\1/p' "agent$1.log" | tail -n 1; }
+has_peers() { [ "$(on "$1" wg show "wg$1" peers | wc -l)" = "$2" ]; }
+reaches() { on "$1" ping -c 1 -W 1 "$(address_of "$2")"; }
+for m in "${machines[@]}"; do await "machine $m has two peers" has_peers $m 2; done
+for m in "${machines[@]}"; do
+  for other in "${machines[@]}"; do [ $m = "$other" ] || await "machine $m reaches machine $other" reaches $m "$other"; done
+done
+echo "Three machines reach each other: $(for m in "${machines[@]}"; do address_of $m; done | xargs)"
+
+admin kick_member "\"network_id\":1,\"target_node_id\":$(sed -n 's/^Node \([0-9]*\) .*/\1/p' agent2.log | tail -n 1)" >/dev/null
+await "the kicked machine has no peers" has_peers 2 0
+for m in 0 1; do
+  await "machine $m has one peer" has_peers $m 1
+  if reaches 2 $m >/dev/null 2>&1 || reaches $m 2 >/dev/null 2>&1; then echo "Machine $m still has a tunnel to the kicked machine."; exit 1; fi
+  await "machine $m still reaches the other one" reaches $m $((1 - m))
+done
+echo "The kicked machine has lost its tunnels, and the others have kept theirs."
