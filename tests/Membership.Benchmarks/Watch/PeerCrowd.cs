@@ -59,8 +59,8 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
         _streams.Clear();
     }
 
-    /// <summary>Sets values of random members at a fixed rate. Returns the milliseconds from each acknowledgement to the last affected stream.</summary>
-    public async Task<Spread> ChangeAsync(int perSecond, TimeSpan length)
+    /// <summary>Sets values of random members at a fixed rate. Returns the milliseconds until the last affected stream has each change.</summary>
+    public async Task<(Spread FromAnswer, Spread FromRequest)> ChangeAsync(int perSecond, TimeSpan length)
     {
         var sent = new List<Task<Change>>();
         await Task.Factory.StartNew(
@@ -74,7 +74,7 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
                 }
             },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        var delays = new List<double>();
+        var delays = new List<(double FromAnswer, double FromRequest)>();
         foreach (var change in await Task.WhenAll(sent))
         {
             var last = change.At;
@@ -84,10 +84,10 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
                 last = Math.Max(last, stream.ArrivalOf(change.Revision)!.Value);
             }
 
-            delays.Add(Stopwatch.GetElapsedTime(change.At, last).TotalMilliseconds);
+            delays.Add((Stopwatch.GetElapsedTime(change.At, last).TotalMilliseconds, Stopwatch.GetElapsedTime(change.SentAt, last).TotalMilliseconds));
         }
 
-        return new(delays);
+        return (new(delays.Select(delay => delay.FromAnswer)), new(delays.Select(delay => delay.FromRequest)));
     }
 
     public ValueTask DisposeAsync()
@@ -104,11 +104,11 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
 
     private async Task<Change> SendAsync(List<NodeId> members)
     {
-        var node = members[Random.Shared.Next(members.Count)];
+        var (node, sentAt) = (members[Random.Shared.Next(members.Count)], Stopwatch.GetTimestamp());
         var outcome = await _admin.SetValueAsync(node, BarePeerStream.Value, string.Create(CultureInfo.InvariantCulture, $"192.0.2.2:{++_changes}"));
         outcome.Require();
-        return new(members, node, outcome.Revision, Stopwatch.GetTimestamp());
+        return new(members, node, outcome.Revision, sentAt, Stopwatch.GetTimestamp());
     }
 
-    private sealed record Change(List<NodeId> Members, NodeId Node, ulong Revision, long At);
+    private sealed record Change(List<NodeId> Members, NodeId Node, ulong Revision, long SentAt, long At);
 }

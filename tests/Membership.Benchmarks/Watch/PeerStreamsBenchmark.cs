@@ -72,15 +72,18 @@ internal static class PeerStreamsBenchmark
 
         async Task<(Spread Median, Spread P99, Spread Cpu)> MeasureAsync(int streams)
         {
-            var rounds = new List<(Spread Delays, double CpuMs)>();
+            var rounds = new List<(double Median, double P99, double WholeMedian, double WholeP99, double Cpu)>();
             for (var round = 0; round < options.Rounds(full: 5, quick: 2); round++)
             {
                 var before = CpuSeconds();
-                rounds.Add((await crowd.ChangeAsync(Rate, Round), 1000 * (CpuSeconds() - before) / (Rate * Round.TotalSeconds)));
+                var (delays, whole) = await crowd.ChangeAsync(Rate, Round);
+                rounds.Add((delays.Median, delays.Percentile(99), whole.Median, whole.Percentile(99), 1000 * (CpuSeconds() - before) / (Rate * Round.TotalSeconds)));
             }
 
-            Spread median = new(rounds.Select(one => one.Delays.Median)), p99 = new(rounds.Select(one => one.Delays.Percentile(99))), cpu = new(rounds.Select(one => one.CpuMs));
-            Console.WriteLine($"{streams} streams, ms for a change: median {median.ToText("0.0")}, p99 {p99.ToText("0.0")}, CPU of the replicas {cpu.ToText("0.0")}");
+            var (median, p99, cpu) = (new Spread(rounds.Select(one => one.WholeMedian)), new Spread(rounds.Select(one => one.P99)), new Spread(rounds.Select(one => one.Cpu)));
+            Console.WriteLine($"{streams} streams, ms from the acknowledgement: median {new Spread(rounds.Select(one => one.Median)).ToText("0.0")}, p99 {p99.ToText("0.0")}");
+            Console.WriteLine($"{streams} streams, ms from the request: median {median.ToText("0.0")}, p99 {new Spread(rounds.Select(one => one.WholeP99)).ToText("0.0")}");
+            Console.WriteLine($"{streams} streams, ms of the replicas' CPU for a change: {cpu.ToText("0.0")}");
             return (median, p99, cpu);
         }
 
@@ -98,8 +101,8 @@ internal static class PeerStreamsBenchmark
         new Figure("peer_large_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / Streams);
         foreach (var rate in new[] { 1, Rate })
         {
-            var delays = await crowd.ChangeAsync(rate, Round);
-            Console.WriteLine($"one network, {rate} changes a second: {delays.ToText()} ms to the last peer; {crowd.NewLists} new lists");
+            var (delays, whole) = await crowd.ChangeAsync(rate, Round);
+            Console.WriteLine($"one network, {rate} changes a second: {delays.ToText()} ms to the last peer, {whole.ToText()} from the request; {crowd.NewLists} new lists");
         }
     }
 
