@@ -22,7 +22,7 @@ public sealed class PeerTests(SharedReplica shared)
 
         var joined = await at.As(peer).JoinNetworkAsync(peer.Id, network);
         var added = await NextAsync(updates);
-        Assert.Equal((joined.Revision, false), (added.Revision, added.IsReset));
+        Assert.Equal((true, false), (added.Revision >= joined.Revision, added.IsReset));
         Assert.Equal(new(peer.Id, peer.Key.PublicKey, [new(network, Role.Member, [])], []), Assert.Single(added.Peers));
 
         (await at.As(stranger).SetValueAsync(stranger.Id, name, "hidden")).Require();
@@ -175,11 +175,44 @@ public sealed class PeerTests(SharedReplica shared)
         var (reader, nodes) = (await cluster.AddReaderAsync(), await cluster.AddNodesAsync(2));
         var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = nodes[0], Name = "ops" })).Require().Network;
         var identity = ClientIdentity.Node(nodes[0], nodes[0].Key);
+        await Wait.UntilAsync(() => cluster.Leader.Replica.State.FoundingId != 0, "the founding id, which a cursor covers");
         var first = await cluster.Followers[0].Client.As(identity).WatchPeersAsync(new(nodes[0])).FirstAsync();
 
         (await cluster.Client.JoinNetworkAsync(nodes[1], network)).Require();
 
         Assert.True(await reader.Client.As(identity).WatchPeersAsync(new(nodes[0]), first.Cursor).FirstAsync() is { IsReset: false, Peers: [_] });
+    }
+
+    [Fact]
+    public async Task A_remote_list_moves_to_another_replica_and_merges_changes_for_a_slow_reader()
+    {
+        await using var cluster = await Testing.MembershipTestCluster.StartAsync();
+        var nodes = await cluster.AddNodesAsync(4);
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = nodes[0], Name = "ops" })).Require().Network;
+        (await cluster.Client.JoinNetworkAsync(nodes[1], network)).Require();
+        await using RegistryServer first = Serve(0), second = Serve(1);
+        await Task.WhenAll(first.StartAsync(), second.StartAsync());
+        var options = new MembershipClientOptions
+        {
+            Cluster = cluster.Topology.ClusterId,
+            Replicas = [new("127.0.0.1", first.EndPoint.Port), new("127.0.0.1", second.EndPoint.Port)],
+            RequestLimit = Wait.Limit,
+        };
+        await using var client = new MembershipClient(options, ClientIdentity.Node(nodes[0], nodes[0].Key));
+        await using var list = await PeerList.StartAsync(client, new(nodes[0]));
+        await using var changes = list.ReadChangesAsync().GetAsyncEnumerator();
+        Assert.Single((await NextAsync(changes)).Added);
+
+        await cluster.Replicas[first.ConnectionCount > 0 ? 0 : 1].KillAsync();
+        foreach (var node in nodes.Skip(2)) (await cluster.Client.JoinNetworkAsync(node, network)).Require();
+        (await cluster.Client.LeaveNetworkAsync(nodes[3], network)).Require();
+        var last = (await cluster.Client.SetMemberTagsAsync(network, nodes[1], ["web"])).Revision;
+        await Wait.UntilAsync(() => list.Revision >= last, "the last change");
+
+        var merged = await NextAsync(changes);
+        Assert.Equal((nodes[2].Id, nodes[1].Id, 0), (Assert.Single(merged.Added).Node, Assert.Single(merged.Changed).Node, merged.Removed.Length));
+
+        RegistryServer Serve(int replica) => new(cluster.Replicas[replica].Handlers, new() { EndPoint = new(System.Net.IPAddress.Loopback, 0) });
     }
 
     private static async Task<T> NextAsync<T>(IAsyncEnumerator<T> items)

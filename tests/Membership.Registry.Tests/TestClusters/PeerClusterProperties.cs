@@ -24,7 +24,7 @@ public sealed class PeerClusterProperties
 
     private static async Task FollowAsync(History history)
     {
-        await using var cluster = await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = options => options.CheckpointEntries = 4 });
+        await using var cluster = await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = options => (options.SnapshotBytes, options.SegmentBytes) = (64 << 10, 64 << 10) });
         var requests = history.Steps.SelectMany(step => step.Proposals).Where(sent => sent.Mutation is not DeclareValue { Declaration.Quiet: true }).ToList();
         var lists = new List<(PeerSelection Selection, PeerList List)>();
         try
@@ -79,16 +79,12 @@ public sealed class PeerClusterProperties
         static bool HasMetQuietValue(PeerList list) => list.Failure is MembershipRequestException { Field: "value_names" };
     }
 
-    // The leader sends a snapshot instead of more than 4 MiB of entries, once the replicas have compared that state.
+    // The leader drops old entries after a few snapshots.
     private static async Task<int> LeaveBehindAsync(MembershipTestCluster cluster, TestReplica follower)
     {
         await follower.CutOffAsync();
-        for (var i = 0; i < 96; i++)
-        {
+        for (var i = 0; i < 16; i++)
             await cluster.Client.SetValueAsync(Scope.Cluster, "filler", new string((char)('A' + i % 2), 65_536));
-            if (i == 72) await cluster.Leader.Replica.ReadSnapshotAsync(index: null, offset: 0, length: 1);
-        }
-
         await cluster.HealAsync();
         return follower.Replica.StateReplacements;
     }
