@@ -4,6 +4,7 @@ using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
 using Membership.Cli.Output;
 using Membership.Client;
+using Membership.Protocol.Signing;
 
 namespace Membership.Cli.Commands;
 
@@ -75,9 +76,7 @@ internal static class JoinKeyCommands
         new ChangeCommand(
             "node enrol", "Registers the key of --key, and adds its node to the network of a join key. A member can repeat the command.", Key.Options,
             (context, registry) => context.ShowAsync(
-                registry.Client.EnrolNodeAsync(
-                    registry.Key ?? throw ToolException.WrongArgument("no key is set, create one with 'membership node keygen FILE' and set --key"),
-                    ReadKey(context), context.Cancel),
+                registry.Client.EnrolNodeAsync(KeyToEnrol(context, registry), ReadKey(context), context.Cancel),
                 enrolled => new()
                 {
                     { "node_id", enrolled.Node },
@@ -88,6 +87,10 @@ internal static class JoinKeyCommands
                     { "expires_at", Timestamp.OfEnd(enrolled.ExpiresAt) },
                 })),
     ];
+
+    private static NodeKey KeyToEnrol(CommandContext context, RegistryConnection registry) => context.Get(CommonOptions.DryRun)
+        ? throw ToolException.WrongArgument("a new key cannot sign a dry run, leave out --dry-run")
+        : registry.Key ?? throw ToolException.WrongArgument("no key is set, create one with 'membership node keygen FILE' and set --key");
 
     private static string ReadKey(CommandContext context) => Key.Read(context) ?? throw ToolException.WrongArgument("no join key is set, set --join-key-file");
 

@@ -49,6 +49,7 @@ public sealed class JoinTests(RunningCluster cluster)
         string[] enrol = ["node", "enrol", "--join-key-file", cluster.Write(created.Value("key")), "--cluster", RunningCluster.ClusterId, "--endpoints", cluster.EndPoints];
 
         (await Tool.RunAsync(enrol)).Failed(ExitCode.WrongArgument, "wrong_argument");
+        (await Tool.RunAsync([.. enrol, "--key", file, "--dry-run"])).Failed(ExitCode.WrongArgument, "wrong_argument");
         var first = await Tool.RunAsync([.. enrol, "--key", file]);
         var again = (await Tool.RunAsync([.. enrol, "--key", file, "-o", "json"])).Document();
 
