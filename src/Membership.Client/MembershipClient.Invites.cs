@@ -6,7 +6,8 @@ namespace Membership.Client;
 public sealed partial class MembershipClient
 {
     /// <summary>
-    /// Invites a node to a network whose join rule is <see cref="JoinRule.Invite"/>. Allowed for the inviter, the network's admin token, and registry admins.
+    /// Invites a node to a network whose join rule is <see cref="JoinRule.Invite"/> or <see cref="JoinRule.Approval"/>. Allowed for the inviter, the
+    /// network's admin token, and registry admins.
     /// </summary>
     /// <param name="network">The network.</param>
     /// <param name="inviter">The node that sends the invite: the owner or an admin of the network.</param>

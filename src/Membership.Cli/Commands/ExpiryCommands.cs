@@ -24,14 +24,14 @@ internal static class ExpiryCommands
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
-            "member expiry", "Sets, moves or removes the end of a membership.", [Network, Node, End], SetMemberExpiryAsync),
+            "member expiry", "Sets, moves or removes the expiry of a membership.", [Network, Node, End], SetMemberExpiryAsync),
 
         new ChangeCommand(
-            "node expiry", "Sets, moves or removes the fixed end of a node. Registry admins only.", [Node, End],
+            "node expiry", "Sets, moves or removes the fixed expiry of a node. Registry admins only.", [Node, End],
             (context, registry) => context.ShowAsync(registry.Client.SetNodeExpiryAsync(context.Get(Node), context.Get(End), context.Cancel), ToFields)),
 
         new ChangeCommand(
-            "node ephemeral", "Lets a node end unless it renews itself within each lifetime. For the node itself and registry admins.", [Node, Lifetime],
+            "node ephemeral", "Lets a node expire unless it renews its lease within each lifetime (TTL). For the node itself and registry admins.", [Node, Lifetime],
             (context, registry) => context.ShowAsync(
                 registry.Client.SetNodeEphemeralAsync(context.Get(Node), context.Get(Lifetime) is { Ticks: > 0 } time ? time : null, context.Cancel), ToFields)),
 

@@ -25,7 +25,7 @@ internal static class JoinKeyCommands
 
     private static readonly Option<Expiry?> End = new("--expires")
     {
-        Description = $"the end of the key: {Arguments.ExpiryForms} (default)",
+        Description = $"the expiry of the key: {Arguments.ExpiryForms} (default)",
         HelpName = "END",
         CustomParser = Parsing.OfTime(Parsing.Expiry, Arguments.ExpiryForms),
     };
@@ -39,7 +39,7 @@ internal static class JoinKeyCommands
 
     private static readonly Option<TimeSpan?> MemberLifetime = new("--member-lifetime")
     {
-        Description = "each new membership ends after this time, such as 8h or 30d",
+        Description = "each new membership expires after this time, such as 8h or 30d",
         HelpName = "TIME",
         CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 8h or 30d"),
     };

@@ -14,7 +14,7 @@ internal static class WatchCommand
     private static readonly Option<ulong?> From = Arguments.Revision("--from-revision", "start with the events of this revision; default is only new events");
     private static readonly Option<string> HistoryOf = new("--history-of")
     {
-        Description = "the cluster that --from-revision comes from; after a restore, the watch then starts with the present state",
+        Description = "the cluster that --from-revision comes from; after a restore, the watch then starts with the current state",
         HelpName = "CLUSTER",
     };
 

@@ -124,7 +124,7 @@ public sealed class MembershipReplicaOptions
     public int ClockSkewMaxMs { get; set; } = 5_000;
 
     /// <summary>
-    /// The longest time for which a stopping leader tries to hand leadership over, in ms: 0 (not at all) to 60 000; null for
+    /// The longest time for which a stopping leader tries to transfer leadership, in ms: 0 (not at all) to 60 000; null for
     /// <see cref="ElectionTimeoutMaxMs"/>. A longer attempt would take more time than an election.
     /// </summary>
     public int? HandOverLimitMs { get; set; }

@@ -47,7 +47,7 @@ internal sealed class ReplicaMeter : IDisposable
             "Revisions that a subscription has not handled, by `membership.job.name`. Only the leader has a value.");
         _meter.CreateObservableGauge(
             "membership.subscription.call.age", () => OfSubscriptions(job => job.Backlog is null ? null : job.CallAge.TotalSeconds), "s",
-            "The time for which the present call of a subscriber has run, by `membership.job.name`.");
+            "The time for which the current call of a subscriber has run, by `membership.job.name`.");
     }
 
     /// <summary>The meter, for further instruments of servers that are built on a replica.</summary>
