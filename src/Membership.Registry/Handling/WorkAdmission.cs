@@ -12,6 +12,9 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
     private static readonly TimeSpan DebtWaitMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TurnWaitMax = TimeSpan.FromSeconds(5);
 
+    // For each step, condition and KiB of a refused transaction.
+    private static readonly TimeSpan PauseForPart = TimeSpan.FromMilliseconds(8);
+
     /// <summary>Returns whether the mutation may run. Always end the turn of the result.</summary>
     /// <exception cref="ReplicaUnavailableException">This replica has not applied the caller's last transaction in time.</exception>
     public ValueTask<(Code Code, WorkTurn Turn)> EnterAsync(Request request, Actor actor, WorkAccounts? accounts, CancellationToken token)
@@ -23,19 +26,23 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
             || MutationHandler.IsLegacy(request, actor);
         if (accounts is null || isFree) return default;
         accounts.Follow(replica);
-        if (command.Mutation is RunTransaction) return EnterInTurnAsync(command, actor, accounts, token);
+        if (command.Mutation is RunTransaction) return EnterInTurnAsync(request, actor, accounts, token);
         return accounts.DebtOf(actor) is var debt && debt == TimeSpan.Zero ? default : EnterInDebtAsync(debt, token);
     }
 
-    /// <summary>Delays the refusal of a transaction. A caller that sends it again at once would otherwise keep a core busy with parsing and signatures.</summary>
-    public Task DelayRefusalAsync(MutationCommand command, CancellationToken token) =>
-        command.Mutation is RunTransaction ? time.PauseAsync(DebtWaitMax, token) : Task.CompletedTask;
+    /// <summary>Delays the refusal of a transaction by its size. A caller that sends it again at once would otherwise keep a core busy with parsing and signatures.</summary>
+    public Task DelayRefusalAsync(Request request, CancellationToken token)
+    {
+        if (request.Command is not MutationCommand { Mutation: RunTransaction transaction }) return Task.CompletedTask;
+        var pause = PauseForPart * (transaction.Steps.Length + transaction.Conditions.Length + (request.Content.Parts.Sum(static part => part.Length) >> 10));
+        return time.PauseAsync(pause < DebtWaitMax ? pause : DebtWaitMax, token);
+    }
 
     private async ValueTask<(Code, WorkTurn)> EnterInDebtAsync(TimeSpan debt, CancellationToken token) =>
         (await TryPayAsync(debt, token).ConfigureAwait(false) ? Code.Ok : Code.RateLimited, default);
 
     // A rejected transaction can repeat its work without end. So the next one waits until the last one is charged.
-    private async ValueTask<(Code, WorkTurn)> EnterInTurnAsync(MutationCommand command, Actor actor, WorkAccounts accounts, CancellationToken token)
+    private async ValueTask<(Code, WorkTurn)> EnterInTurnAsync(Request request, Actor actor, WorkAccounts accounts, CancellationToken token)
     {
         WorkAccount account;
         try
@@ -54,7 +61,7 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
             await replica.ReachAsync(account.Revision, canGoElsewhere: true, token).ConfigureAwait(false);
             isAdmitted = await TryPayAsync(accounts.DebtOf(actor), token).ConfigureAwait(false);
             if (isAdmitted) return (Code.Ok, new(accounts, account));
-            await DelayRefusalAsync(command, token).ConfigureAwait(false);
+            await DelayRefusalAsync(request, token).ConfigureAwait(false);
             return (Code.RateLimited, default);
         }
         finally

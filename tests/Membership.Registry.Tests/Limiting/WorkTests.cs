@@ -76,12 +76,12 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     }
 
     [Fact]
-    public async Task The_refusal_of_a_transaction_takes_a_second()
+    public async Task The_refusal_of_a_large_transaction_takes_a_second()
     {
         var node = await _client.RegisterAsync();
         _accounts.Charge(Actor.ForNode(node.Id), 1_000, TimeSpan.Zero);
-        var began = shared.Host.Time.GetTimestamp();
-        Assert.Equal(Code.RateLimited, await SendAsync(Sign(node, _client.Payload(node, "run_transaction", ("steps", new[] { Fields("renew_node", ("node_id", node.Id)) })))));
+        var (steps, began) = (Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 125), shared.Host.Time.GetTimestamp());
+        Assert.Equal(Code.RateLimited, await SendAsync(Sign(node, _client.Payload(node, "run_transaction", ("steps", steps)))));
         Assert.True(shared.Host.Time.GetElapsedTime(began) >= TimeSpan.FromMilliseconds(900));
     }
 
