@@ -49,7 +49,10 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
         // Each replica writes a snapshot with this release, from which the former release must start. The leader has time to raise the version.
         var (upgraded, since) = ((await cluster.WaitForAsync(all => all.All(s => s?.HeldStateVersion == held), "the hold", Limit)).Max(s => s!.AppliedIndex), Stopwatch.StartNew());
         var observed = await cluster.WaitForAsync(all => all.All(s => s?.SnapshotIndex > upgraded) && since.Elapsed > 3 * VersionUpgrade.Period, "snapshots", Limit);
-        Assert.All(observed, status => Assert.Equal((held, 0ul), (status!.StateVersion, status.FoundingId)));
+        Assert.All(observed, status => Assert.Equal(held, status!.StateVersion));
+
+        // A state has the id of its founding since version 9.
+        if (held < 9) Assert.All(observed, status => Assert.Equal(0ul, status!.FoundingId));
 
         await ReplaceAllAsync(former);
         await cluster.WaitForAsync(all => all.All(s => s is { HeldStateVersion: null, Fault: null } && s.StateVersion == held), "the former release", Limit);
