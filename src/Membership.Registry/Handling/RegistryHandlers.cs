@@ -240,7 +240,7 @@ public sealed partial class RegistryHandlers
         }
 
         if (_logger.IsEnabled(LogLevel.Information) && _refusals.IsDue($"{request.Type} {source.Address} {identity.Code}"))
-            _logger.CredentialRefused(request.Type, source.Address, identity.Code.ToName());
+            _logger.CredentialRefused(request.Type, source.Address ?? (object)"this process", identity.Code.ToName());
     }
 
     private static Identity Refuse(AnswerWriter writer, Code code)

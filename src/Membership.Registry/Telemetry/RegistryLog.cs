@@ -14,7 +14,7 @@ internal static partial class RegistryLog
     /// <summary>A credential was refused.</summary>
     [OperatorAction("Nothing, if the client is not configured yet. The same line is logged once a minute. `membership.credentials.refused` counts all refusals.")]
     [LoggerMessage(300, LogLevel.Information, "Refused the credential of {Command} from {Address}: {Code}.")]
-    public static partial void CredentialRefused(this ILogger logger, string command, IPAddress? address, string code);
+    public static partial void CredentialRefused(this ILogger logger, string command, object address, string code);
 
     /// <summary>A snapshot file could not be read for a client.</summary>
     [OperatorAction("Check the disk.")]
