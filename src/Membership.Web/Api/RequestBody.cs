@@ -96,18 +96,26 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
     {
         ReadOnlyMemory<byte> body = _content.Length == 0 ? "{}"u8.ToArray() : _content.GetBuffer().AsMemory(0, (int)_content.Length);
         if (!JsonObject.TryParse(body, out var fields)) return ReadRequest.Of(body, parser);
-        if (token is not null && fields.RangeOf(FieldNames.AdminToken) is not null)
+        if (token is not null && !fields[FieldNames.AdminToken].IsAbsent)
             return new(body, Request: null, RequestFault.Argument(FieldNames.AdminToken), Call: null);
         if ((FindHeaderFault(fields) ?? FindAddressFault()) is { } fault) return new(body, Request: null, fault, Call: null);
 
         // An empty last item adds a comma before the fields of the body.
         List<string> added = [];
         if (fields.RangeOf(FieldNames.Type) is null) added.Add(Field(FieldNames.Type, command));
-        if (token is not null) added.Add(Field(FieldNames.AdminToken, token));
-        if (request.Headers[KeyHeader] is [{ } key]) added.Add(Field(FieldNames.IdempotencyKey, key is ['"', .. var quoted, '"'] ? quoted : key));
+        if (token is not null) Add(FieldNames.AdminToken, token);
+        if (request.Headers[KeyHeader] is [{ } key]) Add(FieldNames.IdempotencyKey, key is ['"', .. var quoted, '"'] ? quoted : key);
         var rest = body.Span[(body.Span.IndexOf((byte)'{') + 1)..];
         if (rest.TrimStart(" \t\r\n"u8)[0] != (byte)'}') added.Add("");
         return ReadRequest.Of((byte[])[.. Encoding.UTF8.GetBytes("{" + string.Join(',', added)), .. rest], parser);
+
+        // Generated clients send null for a field that is not set. The header's value then takes its place.
+        void Add(string name, string value)
+        {
+            if (fields.RangeOf(name) is not null && JsonObject.TryParse(body, out var present) && present.RangeOf(name) is { } unset)
+                body = (byte[])[.. body.Span[..unset.Start], .. Encoding.UTF8.GetBytes(Field(name, value)), .. body.Span[unset.End..]];
+            else added.Add(Field(name, value));
+        }
     }
 
     public void Dispose()
@@ -123,7 +131,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
         { IfNoneMatch.Count: > 0 } => RequestFault.Argument("If-None-Match") with { Problem = UseConditions },
         { IfUnmodifiedSince.Count: > 0 } => RequestFault.Argument("If-Unmodified-Since") with { Problem = UseConditions },
         var all when all[KeyHeader].Count == 0 => null,
-        var all when all[KeyHeader].Count > 1 || fields.RangeOf(FieldNames.IdempotencyKey) is not null =>
+        var all when all[KeyHeader].Count > 1 || !fields[FieldNames.IdempotencyKey].IsAbsent =>
             RequestFault.Argument(KeyHeader) with { Problem = "must be given only once" },
         _ when fields.RangeOf("payload") is not null =>
             RequestFault.Argument(KeyHeader) with { Problem = "is not covered by the signature: put idempotency_key into the payload" },

@@ -47,6 +47,26 @@ internal sealed class Components
     /// <summary>Returns an example with the required fields of an object, and with the optional fields that are named.</summary>
     public JsonObject ExampleOf(string component, params string?[] optional) => ExampleOf(Schemas[component]!, optional).AsObject();
 
+    /// <summary>Lets each kind of step inherit from its union, for generators that take only the first schema of <c>oneOf</c>. Make the examples first.</summary>
+    public JsonObject WithInheritance()
+    {
+        foreach (var name in new[] { TransactionCommands.Step.Name!, TransactionCommands.StepAnswer.Name! })
+        {
+            var (union, parent) = (Schemas[name]!, Plain().Add(Field.Type, isRequired: true).ToJson());
+            parent["discriminator"] = union["discriminator"]!.DeepClone();
+            Schemas[name] = parent;
+            foreach (var kind in union["oneOf"]!.AsArray().Select(kind => NameOf(kind!)!))
+            {
+                var own = Schemas[kind]!.DeepClone().AsObject();
+                own["properties"]!.AsObject().Remove(Field.Type.Name);
+                if (own["required"]!.AsArray() is var required && required.RemoveAll(field => (string?)field == Field.Type.Name) > 0 && required.Count == 0) own.Remove("required");
+                Schemas[kind] = new JsonObject { ["allOf"] = new JsonArray(Named(name), own) };
+            }
+        }
+
+        return Schemas;
+    }
+
     private static string TypeName(CommandDefinition command) => string.Concat(command.Name.Split('_').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 
     private static MessageSchema WithAnswer(MessageSchema schema, CommandDefinition command)

@@ -37,7 +37,7 @@ internal static class OpenApiDocument
     }
 
     /// <summary>Returns the document without its server.</summary>
-    /// <param name="offersSigned">False to give each body only the fields of its command. Some generators make a class without fields from two alternatives.</param>
+    /// <param name="offersSigned">False for a document without alternatives in bodies and steps, from which NSwag makes classes without fields.</param>
     public static JsonObject Build(bool offersSigned = true)
     {
         var components = new Components();
@@ -60,7 +60,7 @@ internal static class OpenApiDocument
             {
                 ["securitySchemes"] = new JsonObject { ["token"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer" } },
                 ["responses"] = new JsonObject { ["Error"] = Error(components) },
-                ["schemas"] = components.Schemas,
+                ["schemas"] = offersSigned ? components.Schemas : components.WithInheritance(),
             },
         };
     }
@@ -99,7 +99,9 @@ internal static class OpenApiDocument
                     ["description"] = isWatch ? "A page. With follow, each page is a server-sent event." : "Done.",
                     ["content"] = success,
                 },
-                ["4XX"] = new JsonObject { ["$ref"] = "#/components/responses/Error" },
+
+                // NSwag writes a range of statuses into its code as a number.
+                [offersSigned ? "4XX" : "400"] = new JsonObject { ["$ref"] = "#/components/responses/Error" },
                 ["default"] = new JsonObject { ["$ref"] = "#/components/responses/Error" },
             },
         };

@@ -37,6 +37,15 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Headers_take_the_place_of_fields_that_are_null()
+    {
+        var (node, key) = (await _client.RegisterAsync(), Guid.NewGuid().ToString());
+        var body = $$"""{"idempotency_key":null,"node_id":{{node.Id}},"name":"n{{key}}","admin_token":null}""";
+        var first = Ok(await AskAsync("create_network", body, HttpStatusCode.OK, AdminToken, ("Idempotency-Key", key)));
+        Assert.Equal(first.Revision, Ok(await AskAsync("create_network", body, HttpStatusCode.OK, AdminToken, ("Idempotency-Key", key))).Revision);
+    }
+
+    [Fact]
     public async Task A_signed_request_takes_effect_once()
     {
         var node = await _client.RegisterAsync();

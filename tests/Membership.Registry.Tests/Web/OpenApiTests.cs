@@ -130,6 +130,12 @@ public sealed class OpenApiTests(SharedReplica shared)
         Assert.All(AllCommands.Rows, command => Assert.Equal(
             $"#/components/schemas/{Components.RequestOf(command)}",
             (string?)document["paths"]![$"/{command.Name}"]!["post"]!["requestBody"]!["content"]!["application/json"]!["schema"]!["$ref"]));
+
+        var schemas = document["components"]!["schemas"]!;
+        Assert.Null(schemas["Step"]!["oneOf"]);
+        Assert.DoesNotContain("4XX", document.ToJsonString(), StringComparison.Ordinal);
+        Assert.Equal("#/components/schemas/JoinNetworkStep", (string?)schemas["Step"]!["discriminator"]!["mapping"]!["join_network"]);
+        Assert.Equal("#/components/schemas/Step", (string?)schemas["JoinNetworkStep"]!["allOf"]![0]!["$ref"]);
     }
 
     [Theory]
