@@ -58,7 +58,7 @@ internal sealed class MutationHandler(
             var code = identity.Code;
             if (identity.IsProven)
                 code = hasOrder && source.History is { IsRejecting: true } ? Code.Overloaded : limits.TryBegin(request, identity, source, out running);
-            if (code == Code.RateLimited) await _work.DelayRefusalAsync(request, token).ConfigureAwait(false);
+            if (code == Code.RateLimited) await _work.DelayRefusalAsync(request, identity.Actor!.Value, source.Work, token).ConfigureAwait(false);
             else if (code == Code.Ok) (code, turn) = await _work.EnterAsync(request, identity.Actor!.Value, source.Work, token).ConfigureAwait(false);
             var checksToken = identity.Actor is { Kind: ActorKind.Node } && command.ShowsJoinToken;
             if (code == Code.Ok && checksToken && !limits.JoinTokenAttempts.TryTake(identity.Actor!.Value.Node)) code = Code.RateLimited;

@@ -12,9 +12,6 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
     private static readonly TimeSpan DebtWaitMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TurnWaitMax = TimeSpan.FromSeconds(5);
 
-    // For each step, condition and KiB of a refused transaction.
-    private static readonly TimeSpan PauseForPart = TimeSpan.FromMilliseconds(8);
-
     /// <summary>Returns whether the mutation may run. Always end the turn of the result.</summary>
     /// <exception cref="ReplicaUnavailableException">This replica has not applied the caller's last transaction in time.</exception>
     public ValueTask<(Code Code, WorkTurn Turn)> EnterAsync(Request request, Actor actor, WorkAccounts? accounts, CancellationToken token)
@@ -30,12 +27,12 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
         return accounts.DebtOf(actor) is var debt && debt == TimeSpan.Zero ? default : EnterInDebtAsync(debt, token);
     }
 
-    /// <summary>Delays the refusal of a transaction by its size. A caller that sends it again at once would otherwise keep a core busy with parsing and signatures.</summary>
-    public Task DelayRefusalAsync(Request request, CancellationToken token)
+    /// <summary>Delays the refusals of a caller's transactions when they add up. A caller that repeats them would otherwise keep a core busy with parsing.</summary>
+    public Task DelayRefusalAsync(Request request, Actor actor, WorkAccounts? accounts, CancellationToken token)
     {
-        if (request.Command is not MutationCommand { Mutation: RunTransaction transaction }) return Task.CompletedTask;
-        var pause = PauseForPart * (transaction.Steps.Length + transaction.Conditions.Length + (request.Content.Parts.Sum(static part => part.Length) >> 10));
-        return time.PauseAsync(pause < DebtWaitMax ? pause : DebtWaitMax, token);
+        if (accounts is null || request.Command is not MutationCommand { Mutation: RunTransaction transaction }) return Task.CompletedTask;
+        var parts = transaction.Steps.Length + transaction.Conditions.Length + (request.Content.Parts.Sum(static part => part.Length) >> 10);
+        return accounts.CountRefusal(actor, parts) is var pause && pause > TimeSpan.Zero ? time.PauseAsync(pause, token) : Task.CompletedTask;
     }
 
     private async ValueTask<(Code, WorkTurn)> EnterInDebtAsync(TimeSpan debt, CancellationToken token) =>
@@ -61,7 +58,7 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
             await replica.ReachAsync(account.Revision, canGoElsewhere: true, token).ConfigureAwait(false);
             isAdmitted = await TryPayAsync(accounts.DebtOf(actor), token).ConfigureAwait(false);
             if (isAdmitted) return (Code.Ok, new(accounts, account));
-            await DelayRefusalAsync(request, token).ConfigureAwait(false);
+            await DelayRefusalAsync(request, actor, accounts, token).ConfigureAwait(false);
             return (Code.RateLimited, default);
         }
         finally

@@ -16,6 +16,11 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
 {
     private const int AccountsKept = 1_024;
 
+    // Refused transactions have their own allowance, in seconds. Each of their steps, conditions and KiB uses a part of it.
+    private const double RefusedPart = 0.008;
+    private const double RefusalAllowance = 5;
+    private const double RefusalPauseMax = 1;
+
     private readonly Lock _sync = new();
     private readonly Dictionary<(ActorKind, uint), WorkAccount> _accounts = [];
     private readonly long _begun = time.GetTimestamp();
@@ -60,6 +65,17 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
         }
     }
 
+    /// <summary>Counts a refused transaction, and returns the delay of its answer.</summary>
+    public TimeSpan CountRefusal(Actor caller, int parts)
+    {
+        lock (_sync)
+        {
+            var (account, now) = (Open(caller), Now);
+            account.RefusedUntil = Math.Min(Math.Max(account.RefusedUntil, now) + (parts * RefusedPart), now + RefusalAllowance + RefusalPauseMax);
+            return TimeSpan.FromSeconds(Math.Max(0, account.RefusedUntil - now - RefusalAllowance));
+        }
+    }
+
     /// <summary>Waits until no other transaction of the caller runs. Call <see cref="EndTurn"/> with the result.</summary>
     public async Task<WorkAccount> TakeTurnAsync(Actor caller, CancellationToken token)
     {
@@ -99,7 +115,7 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
             var now = Now;
             foreach (var (key, held) in _accounts)
             {
-                if (held.Users == 0 && held.FullAt <= now) _accounts.Remove(key);
+                if (held.Users == 0 && held.FullAt <= now && held.RefusedUntil <= now) _accounts.Remove(key);
             }
 
             _cleanAt = Math.Max(AccountsKept, 2 * _accounts.Count);
@@ -114,6 +130,9 @@ internal sealed class WorkAccount
 {
     /// <summary>The time at which the account is full again, in seconds since the accounts were created.</summary>
     public double FullAt { get; set; } = double.NegativeInfinity;
+
+    /// <summary>The time at which the allowance for refusals is whole again.</summary>
+    public double RefusedUntil { get; set; }
 
     /// <summary>The number of transactions that have the turn or wait for it.</summary>
     public int Users { get; set; }

@@ -80,9 +80,22 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     {
         var node = await _client.RegisterAsync();
         _accounts.Charge(Actor.ForNode(node.Id), 1_000, TimeSpan.Zero);
-        var (steps, began) = (Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 125), shared.Host.Time.GetTimestamp());
+        var (steps, began) = (Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 750), shared.Host.Time.GetTimestamp());
         Assert.Equal(Code.RateLimited, await SendAsync(Sign(node, _client.Payload(node, "run_transaction", ("steps", steps)))));
         Assert.True(shared.Host.Time.GetElapsedTime(began) >= TimeSpan.FromMilliseconds(900));
+    }
+
+    [Fact]
+    public void Refusals_are_quick_until_they_add_up()
+    {
+        var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
+        using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
+        for (var i = 0; i < 300; i++) Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
+        Assert.Equal(TimeSpan.FromSeconds(1), accounts.CountRefusal(node, parts: 1_000));
+        Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(Actor.ForNode(new(2)), parts: 2));
+
+        time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
     }
 
     [Fact]
