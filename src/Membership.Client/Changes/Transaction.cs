@@ -34,7 +34,7 @@ public sealed class Transaction
     public NodeId RegisterNode(PublicKey key, string? externalId = null) => TransactionStep.NodeOf(Add(NodeCommands.RegisterNode.With((key, externalId))).Count - 1);
 
     /// <summary>Enrols a machine in its name. Allowed for registry admins. A wrong proof gives <c>signature_invalid</c>.</summary>
-    /// <remarks>The later steps also run for a machine that is a member already. Its join key is then not checked.</remarks>
+    /// <remarks>The later steps also run for a member that has enrolled in this network before. Its join key is then not checked.</remarks>
     /// <returns>An id that stands for the node in later steps, and the network of the join key.</returns>
     public (NodeId Node, NetworkId Network) EnrolNode(Enrolment enrolment)
     {

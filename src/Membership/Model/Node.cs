@@ -13,6 +13,6 @@ public sealed record Node(PublicKey PublicKey, uint KeyVersion, string ExternalI
     /// <summary>The revision that last created or changed the node; 0 when none did since state version 5.</summary>
     internal ulong ChangedAt { get; init; }
 
-    /// <summary>The keys for enrolment that have admitted the node, and so do not admit it again. Keys that have ended may be missing.</summary>
+    /// <summary>The keys with which the node has enrolled, and which do not admit it again. The last key of each network stays after its end.</summary>
     internal ImmutableArray<JoinKeyName> UsedJoinKeys { get; init; } = [];
 }

@@ -50,13 +50,19 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         if (c.State.TryGetKeyHolder(PublicKey, out var holder) && (!c.State.TryGetNode(holder.Node, out known) || known.KeyVersion != holder.Version))
             return Code.KeyInUse;
 
-        // The first request may have used up the join key, so a member needs no live one.
-        var id = holder.Node;
+        var (id, name) = (holder.Node, new JoinKeyName(Network, KeyId));
         var isMember = c.State.TryGetNetwork(Network, out var network) && c.State.IsMember(Network, id);
-        if (!isMember)
+        if (JoinKeyUse.Find(c, name, Proof, known) is not { Enrols: true } key)
         {
-            var name = new JoinKeyName(Network, KeyId);
-            if (JoinKeyUse.Find(c, name, Proof, known) is not { Enrols: true } key) return Code.JoinTokenInvalid;
+            // The first request may have used up the join key, so a member that has enrolled here needs no live one.
+            if (!isMember || !known!.UsedJoinKeys.Any(used => used.Network == Network)) return Code.JoinTokenInvalid;
+        }
+        else if (isMember)
+        {
+            JoinKeyUse.Remember(c, name, id);
+        }
+        else
+        {
             if (Admission.CheckRoom(c, network, id) is var room and not Code.Ok) return room;
             if (known is null && Register(c, key.NodeLifetimeS, out id) is var code and not Code.Ok) return code;
             JoinKeyUse.Admit(c, name, key, id);

@@ -230,12 +230,15 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
         await SignedAsync(alice, "create_join_key", """ "network_id":1,"key_id":"*","key":"*","uses":2,"member_lifetime_s":0,"tags":[] """, ("network_id", 1), ("label", "ci"), ("uses", 2));
         var (id, key) = (_last.GetProperty("key_id").GetUInt32(), _last.GetProperty("key").GetString());
         await SignedAsync(carol, "join_with_key", """ "network_id":1,"address":"1:0001.0000.0003","role":"member" """, ("node_id", carol.Id), ("key", key));
-        await SignedAsync(
-            carol with { Id = 0 }, "enrol_node", """ "node_id":3,"network_id":1,"address":"1:0001.0000.0003","role":"member","existing":true """,
-            ("public_key", carol.PublicKey), ("key", key));
         var listed = $$"""{"key_id":{{id}},"label":"ci","creator_node_id":1,"created":"*","uses":2,"used":1,"tags":[],"member_lifetime_s":0}""";
         await SignedAsync(alice, "list_join_keys", $""" "network_id":1,"keys":[{listed}] """, ("network_id", 1));
         await SignedAsync(alice, "revoke_join_key", $""" "network_id":1,"key_id":{id} """, ("network_id", 1), ("key_id", id));
+
+        await AdminAsync(
+            "create_join_key", """ "network_id":1,"key_id":"*","key":"*","uses":0,"member_lifetime_s":0,"tags":[],"enrols":true """, ("network_id", 1), ("enrols", true));
+        await SignedAsync(
+            carol with { Id = 0 }, "enrol_node", """ "node_id":3,"network_id":1,"address":"1:0001.0000.0003","role":"member","existing":true """,
+            ("public_key", carol.PublicKey), ("key", _last.GetProperty("key").GetString()));
     }
 
     private async Task LifetimesAsync(WireNode alice, WireNode carol)

@@ -64,7 +64,7 @@ internal sealed partial class MembershipModel
         if (!IsNodeOrAdmin(m.Node)) return Code.NotAuthorized;
         if (Node(m.Node) is not { } node) return Code.NodeNotFound;
         if (Version >= 9 && Network(m.Network)?.Member(node.Id) is not null) return Code.AlreadyMember;
-        if (LiveKey(m.Network, m.KeyId) is not { } key || key.Made.Verifier.Mac != m.Proof || key.Admitted.Contains(node.Id)) return Code.JoinTokenInvalid;
+        if (ShownKey(m.Network, m.KeyId, m.Proof, node) is not { } key) return Code.JoinTokenInvalid;
         var network = Network(m.Network)!;
         if (network.Member(node.Id) is not null) return Code.AlreadyMember;
         if (network.IsFull) return Code.NetworkFull;
@@ -84,10 +84,11 @@ internal sealed partial class MembershipModel
 
         var (node, network) = (Nodes.Find(held => held.Key == m.PublicKey), Network(m.Network));
         var isMember = node is not null && network?.Member(node.Id) is not null;
-        if (!isMember)
+        var key = ShownKey(m.Network, m.KeyId, m.Proof, node) is { Made.Enrols: true } shown ? shown : null;
+        if (key is null && !(isMember && node!.Enrolments.Exists(used => used.Network == network!.Id))) return Code.JoinTokenInvalid;
+        if (key is not null && isMember) Remember(network!, m.KeyId, node!);
+        if (key is not null && !isMember)
         {
-            if (LiveKey(m.Network, m.KeyId) is not { Made.Enrols: true } key || key.Made.Verifier.Mac != m.Proof) return Code.JoinTokenInvalid;
-            if (node is not null && key.Admitted.Contains(node.Id)) return Code.JoinTokenInvalid;
             if (network!.IsFull) return Code.NetworkFull;
             if (node is not null && IsAtItsLimit(new(node.Id))) return Code.TooManyMemberships;
             if (node is null)
@@ -116,9 +117,16 @@ internal sealed partial class MembershipModel
         if (key.Made.MemberLifetimeS > 0) GiveEnd(network, member, key.Made.MemberLifetimeS * 1000L);
         _results = new(Role: member.Role, Number: DateOf(member.End));
 
-        network.Keys = network.Keys.SetItem(id, key with { Used = key.Used + 1, Admitted = key.Made.Enrols ? key.Admitted.Add(node.Id) : [] });
+        network.Keys = network.Keys.SetItem(id, key with { Used = key.Used + 1 });
         if (key.Used + 1 == key.Made.Uses) DropKey(network, id, "used_up");
+        if (key.Made.Enrols) Remember(network, id, node);
     }
+
+    private ModelJoinKey? ShownKey(NetworkId network, uint id, TokenMac proof, ModelNode? node) =>
+        LiveKey(network, id) is { } key && key.Made.Verifier.Mac == proof && node?.Enrolments.Contains((network.Value, id)) is not true ? key : null;
+
+    private void Remember(ModelNetwork network, uint id, ModelNode node) => node.Enrolments = node.Enrolments
+        .RemoveAll(used => used.Network == network.Id ? !network.Keys.ContainsKey(used.Id) : Network(new(used.Network)) is null).Add((network.Id, id));
 
     private bool IsLive(KeyValuePair<uint, ModelJoinKey> key) => !(key.Value.End <= Time);
 

@@ -24,6 +24,9 @@ internal sealed class ModelNode
 
     public List<PublicKey> FormerKeys { get; private set; } = [];
 
+    /// <summary>The join keys with which the node has enrolled.</summary>
+    public ImmutableList<(ushort Network, uint Id)> Enrolments { get; set; } = [];
+
     public ModelNode Copy()
     {
         var copy = (ModelNode)MemberwiseClone();
@@ -89,11 +92,7 @@ internal sealed class ModelNetwork
 
 internal sealed record ModelInvite(ushort Network, uint Target, uint Inviter, long CreatedAt);
 
-internal sealed record ModelJoinKey(CreateJoinKey Made, uint Creator, long? End, List<string> Tags, uint Used)
-{
-    /// <summary>The nodes that a key for enrolment has admitted.</summary>
-    public ImmutableList<uint> Admitted { get; init; } = [];
-}
+internal sealed record ModelJoinKey(CreateJoinKey Made, uint Creator, long? End, List<string> Tags, uint Used);
 
 internal sealed record ModelLeftover(ushort Network, uint Node, long? End);
 

@@ -25,9 +25,16 @@ internal static class JoinKeyUse
         var used = key.Used == uint.MaxValue ? key.Used : key.Used + 1;
         if (used == key.UsesMax) JoinKeyRemoval.Remove(c, name, key, JoinKeyCause.UsedUp);
         else c.State.PutJoinKey(name, key with { Used = used });
+        if (key.Enrols) Remember(c, name, id);
+    }
 
-        // A machine enrols at each start. This must undo neither a kick nor an expiry.
-        if (key.Enrols) c.State.PutNode(id, node with { UsedJoinKeys = node.UsedJoinKeys.Add(name).RemoveAll(known => !c.State.TryGetJoinKey(known, out _)) });
+    /// <summary>Records that a member has enrolled with a key. A machine enrols at each start, and this must undo neither a kick nor an expiry.</summary>
+    public static void Remember(MutationContext c, JoinKeyName name, NodeId id)
+    {
+        c.State.TryGetNode(id, out var node);
+        var kept = node.UsedJoinKeys.RemoveAll(used =>
+            used.Network == name.Network ? !c.State.TryGetJoinKey(used, out _) : !c.State.TryGetNetwork(used.Network, out _));
+        c.State.PutNode(id, node with { UsedJoinKeys = kept.Add(name) });
     }
 
     // Gives the new member the tags and the lifetime of the key.
