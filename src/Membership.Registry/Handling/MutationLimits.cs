@@ -32,7 +32,7 @@ internal sealed class MutationLimits(MembershipReplica replica, RegistryOptions 
     {
         running = null;
         var actor = identity.Actor!.Value;
-        if (actor.Kind == ActorKind.Key) return request.Command is MutationCommand { Enrols: true } ? TryEnrol(source) : TryRegister(source);
+        if (actor.Kind == ActorKind.Key) return request.Command is MutationCommand { Enrols: true } ? TryEnrol(actor.PublicKey, source) : TryRegister(source);
         if (actor.Kind != ActorKind.Node || source.MutationRate is not { } rate) return Code.Ok;
         var count = Math.Max(1, ((MutationCommand)request.Command).Steps.Count);
         if (request.Claims is null || request.RequestId is not { } id) return rate.TryTake(actor.Node, source.Address, count) ? Code.Ok : Code.RateLimited;
@@ -59,7 +59,11 @@ internal sealed class MutationLimits(MembershipReplica replica, RegistryOptions 
         && !replica.Read((Actor: identity.Actor!.Value, id), static (state, of) => new SessionRecords(state).IsDecided(of.Actor, of.id));
 
     // The join key limits the new nodes. Many machines may share an address, so the limit of registrations would be too low.
-    private static Code TryEnrol(RequestSource source) => source.MutationRate?.TryTake(NodeId.Nobody, source.Address) is false ? Code.RateLimited : Code.Ok;
+    // A registered node counts each attempt, because it would otherwise evade its own limits and fill the sessions that all new machines share.
+    private Code TryEnrol(PublicKey key, RequestSource source) =>
+        (replica.Credentials.FindNode(key) is { } node && !JoinTokenAttempts.TryTake(node)) || source.MutationRate?.TryTake(NodeId.Nobody, source.Address) is false
+            ? Code.RateLimited
+            : Code.Ok;
 
     private Code TryRegister(RequestSource source)
     {

@@ -109,6 +109,22 @@ public sealed class EnrolmentTests
     }
 
     [Fact]
+    public async Task A_member_that_enrols_without_pause_is_slowed_and_other_machines_are_not()
+    {
+        await using var host = await ReplicaHost.StartAsync();
+        var client = host.ClientAt(new FakeTimeProvider(host.Time.GetUtcNow()));
+        var network = await client.CreateAsync(await client.RegisterAsync());
+        var key = RegistryClient.Ok(await client.AdminAsync("create_join_key", ("network_id", network), ("enrols", true))).Text("key");
+        TestNode machine = new(NodeId.Nobody, TestNode.NewKey()), other = new(NodeId.Nobody, TestNode.NewKey());
+
+        for (var i = 0; i < 11; i++) Assert.Equal(Code.Ok, await EnrolAsync(machine));
+
+        Assert.Equal((Code.RateLimited, Code.Ok), (await EnrolAsync(machine), await EnrolAsync(other)));
+
+        async Task<Code?> EnrolAsync(TestNode node) => (await client.SignedAsync(node, "enrol_node", ("public_key", node.PublicKey), ("key", key))).Code;
+    }
+
+    [Fact]
     public async Task An_export_with_an_enrolled_machine_plans_no_change()
     {
         await using var at = await ClosedRegistry.StartAsync(Way.Embedded);
