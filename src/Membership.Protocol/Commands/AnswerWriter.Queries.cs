@@ -87,16 +87,16 @@ public sealed partial class AnswerWriter
     internal static byte[] ToText(IEnumerable<AppliedEvent> events)
     {
         using var writer = new AnswerWriter();
-        writer._json.WriteStartArray();
+        writer.Text.WriteStartArray();
         foreach (var applied in events)
         {
-            writer._json.WriteStartObject();
-            HistoryCommands.Event.Form(new(writer._message, applied));
-            writer._json.WriteEndObject();
+            writer.Text.WriteStartObject();
+            HistoryCommands.Event.Form(new(writer.Form, applied));
+            writer.Text.WriteEndObject();
         }
 
-        writer._json.WriteEndArray();
-        writer._json.Flush();
+        writer.Text.WriteEndArray();
+        writer.Text.Flush();
         return writer.Json.ToArray();
     }
 }

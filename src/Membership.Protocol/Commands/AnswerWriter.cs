@@ -24,11 +24,8 @@ namespace Membership.Protocol.Answers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class AnswerWriter : IDisposable
 {
-    // A typed writer has none of these.
-    private readonly FrameBuffer _buffer = null!;
-    private readonly Utf8JsonWriter _json = null!;
-    private readonly Message _message = Message.DirectAnswer;
-    private byte[]? _finished;
+    // Null in a typed writer, which is made for each embedded call and so must be small.
+    private readonly WireParts? _wire;
 
     /// <summary>Creates a writer.</summary>
     /// <param name="bytesMax">The largest answer in bytes, 1 KiB to <see cref="Frames.Frame.BytesMax"/>.</param>
@@ -36,33 +33,31 @@ public sealed partial class AnswerWriter : IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(bytesMax, 1024);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(bytesMax, Frames.Frame.BytesMax);
-        _buffer = new();
-        _json = new(_buffer, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
-        _message = Message.WrittenAnswer(_json, bytesMax);
+        _wire = new(bytesMax);
     }
 
-    private AnswerWriter(bool isTyped) => IsTyped = isTyped;
+    private AnswerWriter(WireParts? wire) => _wire = wire;
 
     /// <summary>The answer as a frame. Valid until the next answer is written.</summary>
-    public ReadOnlyMemory<byte> Frame => _buffer.ToFrame();
+    public ReadOnlyMemory<byte> Frame => Buffer.ToFrame();
 
     /// <summary>The answer as JSON, without the header of the frame. Valid until the next answer is written.</summary>
-    public ReadOnlyMemory<byte> Json => _buffer.Content;
+    public ReadOnlyMemory<byte> Json => Buffer.Content;
 
     /// <summary>The call number of the request, which the answer repeats. Null when the request has none.</summary>
-    public ulong? Call { get; set; }
+    public ulong? Call { get => _wire?.Call; set => _wire?.Call = value; }
 
     /// <summary>The endpoints of all replicas; null when the client did not ask for them.</summary>
-    internal IEnumerable<string>? EndPoints { get; set; }
+    internal IEnumerable<string>? EndPoints { get => _wire?.EndPoints; set => _wire?.EndPoints = value; }
 
     /// <summary>The unknown fields of the request; null when it has none.</summary>
-    internal IEnumerable<string>? IgnoredFields { get; set; }
+    internal IEnumerable<string>? IgnoredFields { get => _wire?.IgnoredFields; set => _wire?.IgnoredFields = value; }
 
     /// <summary>The remembered signer, if this request has proved or used it; otherwise null.</summary>
-    internal NodeId? RememberedSigner { get; set; }
+    internal NodeId? RememberedSigner { get => _wire?.RememberedSigner; set => _wire?.RememberedSigner = value; }
 
     /// <summary>The id of the connection; null when the client did not ask for it.</summary>
-    internal string? ConnectionId { get; set; }
+    internal string? ConnectionId { get => _wire?.ConnectionId; set => _wire?.ConnectionId = value; }
 
     /// <summary>
     /// Returns whether the replica lacks a vote. Called when the answer is <see cref="Code.Unavailable"/>. Null when the replica always has a vote.
@@ -91,7 +86,7 @@ public sealed partial class AnswerWriter : IDisposable
     internal string? Cluster { get; set; }
 
     /// <summary>True when the answer stays within the process. The writer then has no JSON, but a <see cref="Result"/> or an <see cref="Error"/>.</summary>
-    internal bool IsTyped { get; }
+    internal bool IsTyped => _wire is null;
 
     /// <summary>The client's value of a successful answer, if the writer is typed.</summary>
     internal object? Result { get; private set; }
@@ -102,8 +97,14 @@ public sealed partial class AnswerWriter : IDisposable
     /// <summary>The current answer if it is an error; otherwise null.</summary>
     internal ErrorAnswer? Error { get; private set; }
 
+    private FrameBuffer Buffer => _wire!.Buffer;
+
+    private Utf8JsonWriter Text => _wire!.Text;
+
+    private Message Form => _wire?.Form ?? Message.DirectAnswer;
+
     /// <summary>Returns a writer for a caller within the process.</summary>
-    internal static AnswerWriter Typed() => new(isTyped: true);
+    internal static AnswerWriter Typed() => new(wire: null);
 
     /// <summary>Writes the outcome of a mutation, and the documents of its network that the caller may see.</summary>
     /// <param name="request">The request. Its command is a <see cref="MutationCommand"/>.</param>
@@ -158,19 +159,19 @@ public sealed partial class AnswerWriter : IDisposable
         Clear();
         (Code, Error) = (error.Code, error);
         if (IsTyped) return;
-        _json.WriteStartObject();
-        _json.WriteString(FieldNames.Type, "error");
-        _json.WriteString(AnswerNames.Error, error.Text);
-        _json.WriteString(AnswerNames.Code, error.Code.ToName());
-        if (error.Code == Code.Unavailable && LacksVote?.Invoke() is true) _json.WriteString(AnswerNames.Reason, Answer.NoVote);
-        if (error.Field is { } field) _json.WriteString(AnswerNames.Field, field);
-        if (error.Step is { } step) _json.WriteNumber(AnswerNames.Step, step);
-        if (error.Condition is { } condition) _json.WriteNumber(AnswerNames.Condition, condition);
-        if (error.Detail is { } detail) _json.WriteString(AnswerNames.Detail, detail);
-        if (error.RequestId is { } id) _json.WriteString(FieldNames.RequestId, id.ToString());
-        if (error.Leader is { } leader) _json.WriteString(AnswerNames.Leader, leader);
-        if (error.OldestRevision is { } oldest) _json.WriteNumber(AnswerNames.Oldest, oldest);
-        if (error.SnapshotIndex is { } index) _json.WriteNumber(AnswerNames.Index, index);
+        Text.WriteStartObject();
+        Text.WriteString(FieldNames.Type, "error");
+        Text.WriteString(AnswerNames.Error, error.Text);
+        Text.WriteString(AnswerNames.Code, error.Code.ToName());
+        if (error.Code == Code.Unavailable && LacksVote?.Invoke() is true) Text.WriteString(AnswerNames.Reason, Answer.NoVote);
+        if (error.Field is { } field) Text.WriteString(AnswerNames.Field, field);
+        if (error.Step is { } step) Text.WriteNumber(AnswerNames.Step, step);
+        if (error.Condition is { } condition) Text.WriteNumber(AnswerNames.Condition, condition);
+        if (error.Detail is { } detail) Text.WriteString(AnswerNames.Detail, detail);
+        if (error.RequestId is { } id) Text.WriteString(FieldNames.RequestId, id.ToString());
+        if (error.Leader is { } leader) Text.WriteString(AnswerNames.Leader, leader);
+        if (error.OldestRevision is { } oldest) Text.WriteNumber(AnswerNames.Oldest, oldest);
+        if (error.SnapshotIndex is { } index) Text.WriteNumber(AnswerNames.Index, index);
         Close();
     }
 
@@ -178,18 +179,18 @@ public sealed partial class AnswerWriter : IDisposable
     public void Dispose()
     {
         if (IsTyped) return;
-        _json.Dispose();
-        _buffer.Dispose();
+        Text.Dispose();
+        Buffer.Dispose();
     }
 
     /// <summary>Returns the current answer in a new array, which this writer does not reuse.</summary>
-    internal byte[] Take() => _finished ??= IsTyped ? [] : Json.ToArray();
+    internal byte[] Take() => _wire is null ? [] : _wire.Finished ??= Json.ToArray();
 
     /// <summary>Sets the current answer to an earlier success, which <see cref="Take"/> of this or another writer returned.</summary>
     internal void Repeat(byte[] answer)
     {
         Clear();
-        _finished = answer;
+        _wire?.Finished = answer;
     }
 
     /// <summary>Releases the memory until the next answer is written. Later answers contain neither the endpoints nor the unknown fields.</summary>
@@ -197,7 +198,7 @@ public sealed partial class AnswerWriter : IDisposable
     {
         Clear();
         (EndPoints, IgnoredFields) = (null, null);
-        _buffer.Dispose();
+        Buffer.Dispose();
     }
 
     /// <summary>Begins a successful answer, and returns the message for its form. Afterwards, call <see cref="End"/> with the form's result.</summary>
@@ -206,12 +207,12 @@ public sealed partial class AnswerWriter : IDisposable
         ArgumentNullException.ThrowIfNull(request);
         Clear();
         Revision = revision;
-        if (IsTyped) return _message;
-        _json.WriteStartObject();
-        _json.WriteString(Field.Type.Key, request.Definition.AnswerType);
-        _json.WriteNumber(Field.Revision.Key, revision);
-        if (Age is { } age) _json.WriteNumber(Field.AgeMs.Key, (long)Math.Ceiling(age.TotalMilliseconds));
-        return _message;
+        if (IsTyped) return Form;
+        Text.WriteStartObject();
+        Text.WriteString(Field.Type.Key, request.Definition.AnswerType);
+        Text.WriteNumber(Field.Revision.Key, revision);
+        if (Age is { } age) Text.WriteNumber(Field.AgeMs.Key, (long)Math.Ceiling(age.TotalMilliseconds));
+        return Form;
     }
 
     /// <summary>Ends the answer. Returns false when it was too large and was replaced by the error <see cref="Code.AnswerTooLarge"/>.</summary>
@@ -219,7 +220,7 @@ public sealed partial class AnswerWriter : IDisposable
     {
         if (IsTyped) Result = result;
         else Close();
-        if (!_message.IsTooLarge) return true;
+        if (!Form.IsTooLarge) return true;
         WriteError(new(Code.AnswerTooLarge));
         return false;
     }
@@ -236,20 +237,48 @@ public sealed partial class AnswerWriter : IDisposable
 
     private void Clear()
     {
-        (_finished, Code, Error, Result) = (null, Code.Ok, null, null);
-        if (IsTyped) return;
-        _json.Reset();
-        _buffer.Clear();
+        (Code, Error, Result) = (Code.Ok, null, null);
+        if (_wire is null) return;
+        _wire.Finished = null;
+        Text.Reset();
+        Buffer.Clear();
     }
 
     private void Close()
     {
-        if (IgnoredFields is { } ignored) _message.Send(Field.IgnoredFields, [.. ignored]);
-        if (EndPoints is { } endPoints) _message.Send(Field.EndPoints, [.. endPoints]);
-        if (ConnectionId is { } connection) _json.WriteString(FieldNames.ConnectionId, connection);
-        if (RememberedSigner is { } signer) _json.WriteNumber(FieldNames.RememberedSigner, signer.Value);
-        if (Call is { } call) _json.WriteNumber(FieldNames.Call, call);
-        _json.WriteEndObject();
-        _json.Flush();
+        if (IgnoredFields is { } ignored) Form.Send(Field.IgnoredFields, [.. ignored]);
+        if (EndPoints is { } endPoints) Form.Send(Field.EndPoints, [.. endPoints]);
+        if (ConnectionId is { } connection) Text.WriteString(FieldNames.ConnectionId, connection);
+        if (RememberedSigner is { } signer) Text.WriteNumber(FieldNames.RememberedSigner, signer.Value);
+        if (Call is { } call) Text.WriteNumber(FieldNames.Call, call);
+        Text.WriteEndObject();
+        Text.Flush();
+    }
+
+    private sealed class WireParts
+    {
+        public WireParts(int bytesMax)
+        {
+            Text = new(Buffer, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
+            Form = Message.WrittenAnswer(Text, bytesMax);
+        }
+
+        public FrameBuffer Buffer { get; } = new();
+
+        public Utf8JsonWriter Text { get; }
+
+        public Message Form { get; }
+
+        public byte[]? Finished { get; set; }
+
+        public ulong? Call { get; set; }
+
+        public IEnumerable<string>? EndPoints { get; set; }
+
+        public IEnumerable<string>? IgnoredFields { get; set; }
+
+        public NodeId? RememberedSigner { get; set; }
+
+        public string? ConnectionId { get; set; }
     }
 }

@@ -32,7 +32,7 @@ internal sealed class StatusPoller(PeerSet peers, ReplicaDirectory directory, Ti
             if (_hurried.Task.IsCompleted) (_hurried, turn) = (new(TaskCreationOptions.RunContinuationsAsynchronously), 0);
             var statuses = new Lazy<Task<IReadOnlyList<PeerStatus>>>(() => peers.AskAllAsync(IsPresent, static (peer, token) => peer.GetStatusAsync(token), stop));
             foreach (var check in _checks.Where(check => turn % check.Ticks == 0)) await check.Run(statuses, stop).ConfigureAwait(false);
-            await time.PauseUntilAsync(_hurried.Task, tick, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await time.PauseUntilAsync(_hurried.Task, Ticker.PauseOf(tick, time), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             stop.ThrowIfCancellationRequested();
         }
     }

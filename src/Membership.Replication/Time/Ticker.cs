@@ -25,6 +25,9 @@ internal sealed class Ticker(TimeSpan period, TimeProvider time)
         return true;
     }
 
+    /// <summary>Returns the pause until the next tick, for a check that waits by other means.</summary>
+    public static TimeSpan PauseOf(TimeSpan period, TimeProvider time) => NextTick(period, time).Left is var left && left < period ? left : period;
+
     // Returns the multiple that is nearest to one period from now, because a timer may fire a little early or late.
     private static Deadline NextTick(TimeSpan period, TimeProvider time)
     {
