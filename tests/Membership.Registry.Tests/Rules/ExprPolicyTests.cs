@@ -87,13 +87,14 @@ public sealed class ExprPolicyTests
     }
 
     [Theory]
-    [InlineData(31, Code.Ok)]
-    [InlineData(32, Code.ExprPolicyInvalid)]
-    public void A_document_with_one_level_around_it_fits_into_an_answer(int levels, Code verdict)
+    [InlineData(31, Code.Ok, true)]
+    [InlineData(32, Code.ExprPolicyInvalid, true)]
+    [InlineData(33, Code.ExprPolicyInvalid, false)]
+    public void A_document_with_one_level_around_it_fits_into_an_answer(int levels, Code verdict, bool fits)
     {
         var document = $$"""{"version":1,"rules":{{new string('[', levels - 1)}}1{{new string(']', levels - 1)}}}""";
         Assert.Equal(verdict, Wire.Mutation<SetExprPolicy>(Set(JsonSerializer.Serialize(document))).Verdict);
-        Assert.Equal(verdict == Code.Ok, Answer.TryParse(Encoding.UTF8.GetBytes($$"""{"type":"get_expr_policy_ok","expr_policy":{{document}}}"""), out _));
+        Assert.Equal(fits, Answer.TryParse(Encoding.UTF8.GetBytes($$"""{"type":"get_expr_policy_ok","expr_policy":{{document}}}"""), out _));
     }
 
     [Fact]
