@@ -131,13 +131,6 @@ public sealed partial class MembershipReplica
         return Serving.Networks.Find(id, revision);
     }
 
-    /// <summary>Like <see cref="ReadNetworkAsync"/>, but returns false unless this replica serves and holds the network as it was at that revision.</summary>
-    internal bool TryReadNetwork(NetworkId id, ulong revision, out NetworkVersion? network)
-    {
-        network = Engine is { Quarantine.Current: null, Fault.Current: null, Networks: var networks } && networks.Revision >= revision ? networks.Find(id, revision) : null;
-        return network?.Revision <= revision;
-    }
-
     /// <summary>Returns when this replica has applied the revision of an outcome.</summary>
     /// <exception cref="ReplicaUnavailableException">This replica did not apply that revision in time.</exception>
     internal async ValueTask ReachAsync(ulong revision, bool canGoElsewhere, CancellationToken token)

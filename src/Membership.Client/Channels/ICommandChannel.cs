@@ -18,7 +18,7 @@ internal interface ICommandChannel : IDisposable
     ValueTask<SendResult> SendAsync(PreparedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel);
 
     /// <summary>Sends a request that has no id: a query, a dry run, or a change of the cluster.</summary>
-    ValueTask<SendResult> AskAsync(in Outgoing query, TimeSpan limit, CancellationToken cancel);
+    ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel);
 
     /// <summary>Returns a channel for requests that take long, and that would delay others on a shared connection. The caller disposes it.</summary>
     ICommandChannel OpenAnother(TimeSpan answerLimit);

@@ -29,7 +29,7 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
     public ValueTask<SendResult> SendAsync(PreparedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel) =>
         RepeatAsync(((Prepared)mutation).Request, renew: null, begun: null, mayHaveHappened, limit, cancel);
 
-    public ValueTask<SendResult> AskAsync(in Outgoing query, TimeSpan limit, CancellationToken cancel)
+    public ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel)
     {
         var request = Make(query, stamp: null, out _);
         var renew = query.Identity.Signs(stamp: null) ? RenewalOf(query) : null;
@@ -44,7 +44,6 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
         // A stale read seldom waits, and a deadline would cost as much as the read. If it does wait, the replica limits the wait.
         var answer = AnswerWriter.Typed();
         var attempt = call(request, answer, cancel);
-        if (attempt.IsCompletedSuccessfully && answer.Error is null) return new(SuccessOf(answer));
         return attempt.IsCompletedSuccessfully && FinalResultOf(answer, mayHaveHappened: false) is { } result
             ? new(result)
             : RepeatAsync(request, renew, new(attempt.AsTask().MayBeAbandoned(), answer), mayHaveHappened: false, limit, cancel);
@@ -60,19 +59,17 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
     {
     }
 
-    private static SendResult SuccessOf(AnswerWriter answer) => new(answer.Result, answer.Revision, null) { Age = answer.Age };
-
     // Returns null when another attempt may succeed.
     private static SendResult? FinalResultOf(AnswerWriter answer, bool mayHaveHappened)
     {
-        if (answer.Error is not { } error) return SuccessOf(answer);
+        if (answer.Error is not { } error) return new SendResult(answer.Result, answer.Revision, null) { Age = answer.Age };
         return Rejection.From(error) is { IsTransient: false } reason ? SendResult.Of(reason, mayHaveHappened) : null;
     }
 
     // A signature is valid for only two minutes.
     private Func<LocalRequest> RenewalOf(Outgoing query) => () => Make(query, stamp: null, out _);
 
-    private LocalRequest Make(in Outgoing sent, in RequestStamp? stamp, out long bytes)
+    private LocalRequest Make(in Outgoing sent, RequestStamp? stamp, out long bytes)
     {
         var identity = sent.Identity;
         if (identity.Signs(stamp) || stamp is { Id.IsOfKey: true }) return MakeFromJson(sent, stamp, out bytes);
@@ -81,7 +78,6 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
         var token = identity.Token is { } shown ? message.Send(Field.AdminToken, shown) : null;
         bytes = message.Bytes;
         if (message.Fault is { } found) return new(null, ErrorAnswer.From(found));
-        if (stamp is null && token is null && sent.Cluster is null) return new(new(sent.Call.Definition, command, RequestContent.OfOneProcess) { Caller = identity.Caller }, null);
         return new(new(sent.Call.Definition, command, RequestContent.OfOneProcess)
         {
             RequestId = stamp?.Id,
@@ -119,9 +115,9 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
     private async ValueTask<SendResult> RepeatAsync(
         LocalRequest request, Func<LocalRequest>? renew, BegunAttempt? begun, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel)
     {
-        using var deadline = LocalDeadline.Start(limit, _deadlines, cancel);
+        using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
         var (reason, backOff, since) = ((Rejection?)null, new BackOff(options), 0L);
-        for (var attempts = 1; !deadline.IsCancellationRequested; attempts++, begun = null)
+        for (var attempts = 1; !deadline.IsOver; attempts++, begun = null)
         {
             if (attempts > 1) Interlocked.Increment(ref _retryCount);
             var answer = begun?.Answer ?? AnswerWriter.Typed();

@@ -31,11 +31,8 @@ internal sealed class WireChannel : ICommandChannel
         new(_sender.SendAsync((SealedRequest)mutation, mayHaveHappened, limit, cancel));
 
     // Each attempt of a query is sealed again, because a signature is valid for only two minutes. Attempts may differ, because a query has no request id.
-    public ValueTask<SendResult> AskAsync(in Outgoing query, TimeSpan limit, CancellationToken cancel)
-    {
-        var asked = query;
-        return new(_sender.AskAsync(link => SealQuery(asked, link), limit, cancel, query.Call.Definition is QueryDefinition { IsAboutReplica: true }));
-    }
+    public ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel) =>
+        new(_sender.AskAsync(link => SealQuery(query, link), limit, cancel, query.Call.Definition is QueryDefinition { IsAboutReplica: true }));
 
     public ICommandChannel OpenAnother(TimeSpan answerLimit) => new WireChannel(_options with { ConnectionsPerReplica = 1 }, _learned, answerLimit);
 

@@ -16,28 +16,16 @@ namespace Membership.Registry.Handling;
 /// </remarks>
 internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions options, TimeProvider time)
 {
-    public ValueTask WriteAsync(in RequestedChange change, in Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
+    public async ValueTask WriteAsync(RequestedChange change, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
-        // Most answers need no wait, and an asynchronous method would copy the arguments several times.
-        var command = change.Command.FindRejected(outcome);
-        if (change.JoinKeys is not null) return WriteLaterAsync(change, command, outcome, actor, writer, token);
-        NetworkVersion? network = null;
-        if (command.Network is { } id && NeedsNetwork(command, outcome)
-            && !(outcome is { IsOk: true, Repeated: false } && command.Mutation is not RunTransaction && replica.TryReadNetwork(id, outcome.Revision, out network)))
-            return WriteLaterAsync(change, command, outcome, actor, writer, token);
-        writer.WriteOutcome(change.Request, outcome, network);
-        return default;
-    }
-
-    private async ValueTask WriteLaterAsync(RequestedChange change, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
-    {
+        var (request, command) = (change.Request, change.Command.FindRejected(outcome));
         var repeatsSecret = outcome is { Repeated: true, IsOk: true } && change.JoinKeys is not null;
         if (outcome is { Repeated: false, IsOk: true } && change.JoinKeys is { } keys && command.NeedsKeyDate)
             keys.State = await KeyDates.ReadAsync(replica, outcome.Revision, token).ConfigureAwait(false);
         if (!outcome.Repeated) writer.JoinKeys = change.JoinKeys;
         if (!repeatsSecret && (command.Network is null || !NeedsNetwork(command, outcome)))
         {
-            writer.WriteOutcome(change.Request, outcome, network: null);
+            writer.WriteOutcome(request, outcome, network: null);
             return;
         }
 
@@ -50,7 +38,7 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
         catch (ReplicaUnavailableException) when (outcome.IsOk)
         {
             // The mutation was applied, but the documents are unavailable. The client can repeat the request with the same id at any replica to receive them.
-            writer.WriteOutcome(change.Request, new(Code.OutcomeUnknown, 0), network: null);
+            writer.WriteOutcome(request, new(Code.OutcomeUnknown, 0), network: null);
         }
     }
 
