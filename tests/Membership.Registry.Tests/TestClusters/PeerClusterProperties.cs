@@ -67,16 +67,29 @@ public sealed class PeerClusterProperties
         async Task CompareAfterAsync(Proposal[] some)
         {
             await SendAsync(some);
+            var networks = await ListMembersAsync(cluster.Client);
             foreach (var (selection, list) in lists)
             {
                 var fresh = await cluster.Client.GetPeersAsync(selection);
                 var expected = fresh.Code == Code.NodeNotFound ? [] : fresh.Require();
+
+                // Sharing a network is mutual, so equal sets also show that peers are mutual.
+                var sharing = networks.Where(members => members.Contains(selection.Node)).SelectMany(members => members).Where(node => node != selection.Node);
+                Assert.Equal(sharing.ToHashSet(), expected.Select(peer => peer.Node).ToHashSet());
                 await Wait.UntilAsync(() => list.Current.Values.SequenceEqual(expected) || HasMetQuietValue(list), $"the peers of node {selection.Node}");
             }
         }
 
         // A transaction can make a name quiet.
         static bool HasMetQuietValue(PeerList list) => list.Failure is MembershipRequestException { Field: "value_names" };
+    }
+
+    private static async Task<List<NodeId[]>> ListMembersAsync(IMembership admin)
+    {
+        List<NodeId[]> networks = [];
+        foreach (var found in (await admin.ListNetworksAsync()).Require().Items.Where(found => !found.Network.IsBackbone))
+            networks.Add([.. (await admin.ListNodesAsync(found.Network)).Require().Items.Select(member => member.Address.Node)]);
+        return networks;
     }
 
     // The leader drops old entries after a few snapshots.
