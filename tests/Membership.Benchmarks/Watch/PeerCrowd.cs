@@ -75,12 +75,13 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
             },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         var delays = new List<(double FromAnswer, double FromRequest)>();
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         foreach (var change in await Task.WhenAll(sent))
         {
             var last = change.At;
             foreach (var stream in change.Members.Where(member => member != change.Node).Select(member => _streams[member]))
             {
-                while (stream.ArrivalOf(change.Revision) is null) await Task.Delay(10);
+                while (stream.ArrivalOf(change.Revision) is null) await Task.Delay(10, limit.Token);
                 last = Math.Max(last, stream.ArrivalOf(change.Revision)!.Value);
             }
 
