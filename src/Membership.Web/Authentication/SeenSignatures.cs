@@ -1,6 +1,6 @@
 namespace Membership.Web.Authentication;
 
-/// <summary>The signatures that a gateway has accepted and that have not expired. When there is no room, it refuses new ones and forgets none.</summary>
+/// <summary>Remembers the signatures that a gateway has accepted, until they expire. A full gateway refuses new signatures.</summary>
 /// <param name="max">The largest number of signatures.</param>
 /// <param name="time">The clock.</param>
 /// <remarks>Thread-safe.</remarks>
