@@ -15,6 +15,10 @@ public sealed class ReleasedDataTests
         ["0.5.0/commands.txt"] = "8cacb983ea42f570f563f2354ebc3d1244bf33edd945141123b220e64b55ee3b",
         ["0.5.0/folders.tar.br"] = "6cbc516b966c64d37ced5125a78087ba2792918ab21b70f2cdc46b2cc966f0d1",
         ["0.5.0/peer-calls.txt"] = "e603302dc78c227b0ead76bd5525e6efc3fad7cf1edb07da2b569b83d0941962",
+        ["0.6.0/commands.txt"] = "a7c5244d4602a9df658979b77d52c20ffe02fd5d6af6cf8887dd5db491c2be91",
+        ["0.6.0/folders.tar.br"] = "896b697bdf4089cf7c055f826b61693b985e7e5045f32f01227079d09235397e",
+        ["0.6.0/peer-calls.txt"] = "0b754055ac4602d29b8cc29aef424eb4ed0b519796e9a206842ddd661063fdeb",
+        ["0.6.0/proposal-hashes.txt"] = "6bb75c16125536ae3443dd80d8ddedc2487eebed9fcd8e4b9e4b551ec0e49b37",
     };
 
     [Fact]
