@@ -131,6 +131,15 @@ public sealed partial class MembershipReplica
         return Serving.Networks.Find(id, revision);
     }
 
+    /// <summary>Finds the version of a network right after a revision. Returns false if the replica does not have this version now, or must not serve it.</summary>
+    internal bool TryReadNetwork(NetworkId id, ulong revision, out NetworkVersion? network)
+    {
+        network = null;
+        if (Engine is not { Quarantine.Current: null, Fault.Current: null, Networks: var networks } || networks.Revision < revision) return false;
+        network = networks.Find(id, revision);
+        return !(network?.Revision > revision);
+    }
+
     /// <summary>Returns when this replica has applied the revision of an outcome.</summary>
     /// <exception cref="ReplicaUnavailableException">This replica did not apply that revision in time.</exception>
     internal async ValueTask ReachAsync(ulong revision, bool canGoElsewhere, CancellationToken token)

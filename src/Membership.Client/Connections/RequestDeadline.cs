@@ -29,14 +29,8 @@ internal sealed class RequestDeadline : IExpiring, IDisposable
 
     bool IExpiring.IsWaiting => !Volatile.Read(ref _isOver);
 
-    public bool IsOver
-    {
-        get
-        {
-            // A source with its own timer is cancelled shortly before it calls Expire.
-            lock (_gate) return _isOver || _source is { IsCancellationRequested: true };
-        }
-    }
+    // A source with its own timer is cancelled shortly before it calls Expire.
+    public bool IsOver => Volatile.Read(ref _isOver) || Volatile.Read(ref _source) is { IsCancellationRequested: true };
 
     /// <summary>
     /// A token that is cancelled when the time is over. Reading this property allocates a source, so use it only for rare waits, such as the wait for a

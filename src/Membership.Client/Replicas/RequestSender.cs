@@ -56,7 +56,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
     {
         using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
-        var reason = Rejection.From(Code.Unavailable);
+        Rejection? reason = null;
         var failures = new FailedReplicas(options.TimeProvider);
         var backOff = new BackOff(options);
         for (var attempts = 1; !deadline.IsOver; attempts++)
@@ -110,7 +110,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
         }
 
         cancel.ThrowIfCancellationRequested();
-        return SendResult.Of(reason with { Failures = failures.Among(options.Replicas) }, mayHaveHappened);
+        return SendResult.Of((reason ?? Rejection.From(Code.Unavailable)) with { Failures = failures.Among(options.Replicas) }, mayHaveHappened);
     }
 
     // Returns false when a query has relied on a signer that the replica did not use. The connection may be new, and a replica of an older release then answers

@@ -16,7 +16,7 @@ internal sealed class RequestWriter : IDisposable
     private readonly FrameBuffer _frame = new();
     private readonly Utf8JsonWriter _json;
 
-    private RequestWriter() => _json = new(_frame, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+    private RequestWriter() => _json = new(_frame, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
 
     /// <summary>Writes a whole request: the fields of the command, and then the fields of the client's identity.</summary>
     /// <param name="request">The request.</param>

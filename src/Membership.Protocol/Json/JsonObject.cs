@@ -42,8 +42,9 @@ internal sealed class JsonObject
     public int Count => _count;
 
     /// <summary>Returns the UTF-8 bytes of a field's key.</summary>
-    public ReadOnlySpan<byte> KeyAt(int place) =>
-        new JsonValue(JsonTokenType.String, _json.Slice(_fields[place].KeyStart, _fields[place].KeyLength + 2)).ToUtf8();
+    public ReadOnlySpan<byte> KeyAt(int place) => _places is null
+        ? KeyOf(_fields[place])
+        : new JsonValue(JsonTokenType.String, _json.Slice(_fields[place].KeyStart, _fields[place].KeyLength + 2)).ToUtf8();
 
     /// <summary>Reads an object.</summary>
     /// <param name="json">The object as UTF-8.</param>
@@ -140,9 +141,10 @@ internal sealed class JsonObject
     private int PlaceOf(string key)
     {
         if (_places is not null) return _places.TryGetValue(key, out var place) ? place : -1;
-        for (var i = 0; i < _count; i++)
+        var fields = _fields.AsSpan(0, _count);
+        for (var i = 0; i < fields.Length; i++)
         {
-            if (_fields[i].KeyLength == key.Length && Ascii.Equals(KeyOf(_fields[i]), key)) return i;
+            if (fields[i].KeyLength == key.Length && Ascii.Equals(KeyOf(fields[i]), key)) return i;
         }
 
         return -1;

@@ -14,6 +14,10 @@ internal sealed class KnownKeys(IEnumerable<string> keys, string owner)
     private readonly FrozenDictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> _byLetters = keys.Distinct()
         .ToFrozenDictionary(key => key.Replace("_", "", StringComparison.Ordinal), StringComparer.OrdinalIgnoreCase).GetAlternateLookup<ReadOnlySpan<char>>();
 
+    // Nearly every key of a request is known, and a comparison with the few keys of its length is faster than the search for a similar one.
+    private readonly byte[][][] _byLength = [.. Enumerable.Range(0, GuardNames.LengthMax + 1)
+        .Select(length => keys.Distinct().Where(key => key.Length == length).Select(Encoding.UTF8.GetBytes).ToArray())];
+
     /// <summary>The fields that an error offers instead.</summary>
     public IReadOnlyList<string> Offered { get; init; } = [];
 
@@ -32,8 +36,8 @@ internal sealed class KnownKeys(IEnumerable<string> keys, string owner)
         for (var i = 0; i < json.Count; i++)
         {
             var key = json.KeyAt(i);
+            if (IsKnown(key)) continue;
             var known = FindSimilar(key);
-            if (known is not null && Ascii.Equals(key, known)) continue;
 
             // An answer never repeats a long text of the caller.
             var name = Encoding.UTF8.GetString(key[..Math.Min(key.Length, GuardNames.LengthMax)]);
@@ -44,6 +48,17 @@ internal sealed class KnownKeys(IEnumerable<string> keys, string owner)
         }
 
         return null;
+    }
+
+    private bool IsKnown(ReadOnlySpan<byte> key)
+    {
+        if (key.Length > GuardNames.LengthMax) return false;
+        foreach (var known in _byLength[key.Length])
+        {
+            if (key.SequenceEqual(known)) return true;
+        }
+
+        return false;
     }
 
     private string? FindSimilar(ReadOnlySpan<byte> key)

@@ -110,7 +110,8 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
         return found;
     }
 
-    private static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
+    // Each request with a token needs this hash, and SHA-256 of the platform has a far higher cost for each call.
+    private static byte[] HashOf(string token) => NSec.Cryptography.HashAlgorithm.Blake2b_256.Hash(Encoding.UTF8.GetBytes(token));
 
     // For an unknown network name, returns the backbone, because it has no token.
     private static NetworkId? NetworkOf(Command command, CredentialRecords records) => command switch

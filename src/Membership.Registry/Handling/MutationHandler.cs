@@ -173,7 +173,7 @@ internal sealed class MutationHandler(
 
     // Called when the credential was replaced after its check. Checks the credential against a confirmed state, and proposes the mutation again with the same
     // request id.
-    private async ValueTask<(Identity Identity, Outcome Outcome)> RetryAsync(RequestedChange change, PipelinePosition? position, CancellationToken token)
+    private async Task<(Identity Identity, Outcome Outcome)> RetryAsync(RequestedChange change, PipelinePosition? position, CancellationToken token)
     {
         if (position is not null) await position.WaitForEarlierAsync().ConfigureAwait(false);
         await replica.ConfirmForClientAsync(token).ConfigureAwait(false);

@@ -16,7 +16,20 @@ namespace Membership.Registry.Handling;
 /// </remarks>
 internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions options, TimeProvider time)
 {
-    public async ValueTask WriteAsync(RequestedChange change, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
+    public Task WriteAsync(in RequestedChange change, in Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
+    {
+        // The usual success needs no wait, and so no asynchronous method.
+        var command = change.Command;
+        if (outcome is not { IsOk: true, Repeated: false } || change.JoinKeys is not null || command.Mutation is RunTransaction)
+            return WriteAnyAsync(change, outcome, actor, writer, token);
+        NetworkVersion? network = null;
+        if (command is { ShowsNetwork: true, Network: { } id } && !replica.TryReadNetwork(id, outcome.Revision, out network))
+            return WriteAnyAsync(change, outcome, actor, writer, token);
+        writer.WriteOutcome(change.Request, outcome, network);
+        return Task.CompletedTask;
+    }
+
+    private async Task WriteAnyAsync(RequestedChange change, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
         var (request, command) = (change.Request, change.Command.FindRejected(outcome));
         var repeatsSecret = outcome is { Repeated: true, IsOk: true } && change.JoinKeys is not null;

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.CompilerServices;
 using Membership.Client;
 using Membership.Protocol.Answers;
@@ -9,6 +10,7 @@ using Membership.Registry.Authentication;
 using Membership.Registry.Handling;
 using Membership.Registry.Requests;
 using Membership.Registry.Telemetry;
+using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.Replication.Certificates;
 using Membership.Replication.Telemetry;
@@ -155,7 +157,7 @@ public sealed partial class RegistryHandlers
         try
         {
             if (source is { Limits: { } limits, History: { } connection } && Authenticator.MayBeGuess(request, connection))
-                await limits.WaitToCheckAsync(source.Address, connection.TokenCheck, () => !Authenticator.MayBeGuess(request, connection), token).ConfigureAwait(false);
+                await WaitToCheckAsync(request, source.Address, limits, connection, token).ConfigureAwait(false);
             var identity = FindRefusal(request, source, command, writer);
 
             // A query waits here and not in its handler, because each further method that waits costs a tenth of a read.
@@ -179,6 +181,10 @@ public sealed partial class RegistryHandlers
             measure?.End(code);
         }
     }
+
+    // This is a method of its own, so that other requests do not allocate its closure.
+    private static Task WaitToCheckAsync(Request request, IPAddress? address, SourceLimits limits, ConnectionHistory connection, CancellationToken token) =>
+        limits.WaitToCheckAsync(address, connection.TokenCheck, () => !Authenticator.MayBeGuess(request, connection), token).AsTask();
 
     // Returns null for a request that its handler may see.
     private Identity? FindRefusal(Request request, RequestSource source, string? command, AnswerWriter writer)
