@@ -14,7 +14,8 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
 {
     private const string EndsEarly = "the input ends too early";
 
-    private readonly int _length = input.Length;
+    private readonly ReadOnlyMemory<byte> _input = input;
+    private readonly ReadOnlySpan<byte> _bytes = input.Span;
     private MessagePackReader _reader = new(input);
 
     /// <summary>Replaces the ids that are read; null to keep them.</summary>
@@ -25,7 +26,7 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
 
     public bool End => _reader.End;
 
-    private long Remaining => _length - _reader.Consumed;
+    private long Remaining => _bytes.Length - _reader.Consumed;
 
     /// <summary>
     /// Reads the header of an array with up to <paramref name="countMax"/> items. Each item has at least one byte, so the length of the input also
@@ -54,7 +55,7 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
     /// <summary>Reads an optional position in a list.</summary>
     public int? ReadIndex() => TryReadNil() ? null : ReadUInt16();
 
-    public bool TryReadNil() => Peek() == MessagePackType.Nil && _reader.TryReadNil();
+    public bool TryReadNil() => PeekCode() == MessagePackCode.Nil && _reader.TryReadNil();
 
     public bool ReadBoolean()
     {
@@ -139,10 +140,18 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
     /// <summary>Returns a byte string without copying it. The result refers to the memory of the input.</summary>
     public ReadOnlyMemory<byte> ReadBytesInPlace()
     {
-        Expect(MessagePackType.Binary, "bytes expected");
+        // ReadBytes of the package returns a sequence, which is slow to create.
+        var start = (int)_reader.Consumed + PeekCode() switch
+        {
+            MessagePackCode.Bin8 => 2,
+            MessagePackCode.Bin16 => 3,
+            MessagePackCode.Bin32 => 5,
+            _ => throw Violation("bytes expected"),
+        };
         try
         {
-            return _reader.ReadBytes().GetValueOrDefault().First;
+            _reader.Skip();
+            return _input[start..(int)_reader.Consumed];
         }
         catch (Exception e) when (IsMalformed(e))
         {
@@ -233,7 +242,9 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
         if (Peek() != type) throw Violation(otherwise);
     }
 
-    private MessagePackType Peek() => End ? throw Violation(EndsEarly) : _reader.NextMessagePackType;
+    private MessagePackType Peek() => MessagePackCode.ToMessagePackType(PeekCode());
+
+    private byte PeekCode() => (int)_reader.Consumed is var at && (uint)at < (uint)_bytes.Length ? _bytes[at] : throw Violation(EndsEarly);
 
     private static bool IsMalformed(Exception e) =>
         e is EndOfStreamException or OverflowException or ArgumentOutOfRangeException or MessagePackSerializationException;

@@ -53,7 +53,11 @@ internal ref struct FieldWriter(IBufferWriter<byte> output)
     }
 
     /// <summary>Writes a text, or nil for null.</summary>
-    public void Write(string? value) => _writer.Write(value);
+    public void Write(string? value)
+    {
+        if (value is null) WriteNil();
+        else Write(value.AsSpan());
+    }
 
     /// <summary>Writes the text of an actor.</summary>
     public void Write(Actor value)
@@ -67,9 +71,12 @@ internal ref struct FieldWriter(IBufferWriter<byte> output)
     /// <summary>Writes a text.</summary>
     public void Write(scoped ReadOnlySpan<char> value)
     {
-        var length = Encoding.UTF8.GetByteCount(value);
+        var isAscii = Ascii.IsValid(value);
+        var length = isAscii ? value.Length : Encoding.UTF8.GetByteCount(value);
         _writer.WriteStringHeader(length);
-        _writer.Advance(Encoding.UTF8.GetBytes(value, _writer.GetSpan(length)));
+        if (isAscii) Ascii.FromUtf16(value, _writer.GetSpan(length), out _);
+        else Encoding.UTF8.GetBytes(value, _writer.GetSpan(length));
+        _writer.Advance(length);
     }
 
     /// <summary>Writes a constant UTF-8 text.</summary>
