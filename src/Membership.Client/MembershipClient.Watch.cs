@@ -60,7 +60,7 @@ public sealed partial class MembershipClient
     private async Task<(T Page, FollowingAnswers? Following)> BeginAsync<T>(ICommandChannel channel, Call<T> watch, TimeSpan wait, CancellationToken cancel)
     {
         var result = await channel.AskAsync(new(watch, Identity) { Cluster = NamedCluster }, Limit + wait, cancel).ConfigureAwait(false);
-        return (ToOutcome(result, watch, sent: null).Require(), result.Following);
+        return (result.ToOutcome(watch, sent: null).Require(), result.Following);
     }
 
     // Returns null when the next page needs a request. If the replica stopped answering, that request goes to another replica. If the replica sent an error,

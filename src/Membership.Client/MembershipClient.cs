@@ -152,7 +152,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         try
         {
             var result = await _channel.SendAsync(sent.Request, mayHaveHappened: outcome is not Rejected<T>, LimitOf(sent.Request), cancel).ConfigureAwait(false);
-            return ToOutcome(result, sent.Call, sent);
+            return result.ToOutcome(sent.Call, sent);
         }
         finally
         {
@@ -204,7 +204,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
                 var request = _channel.Prepare(outgoing, key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
                 var result = await _channel.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
                 if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
-                    return ToOutcome(result, change, new(request, change));
+                    return result.ToOutcome(change, new(request, change));
 
                 // Every copy of the request was answered without an effect, so a new request is safe.
                 _clockDoubt.Begin();
@@ -229,8 +229,10 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     {
         try
         {
-            var asking = channel.AskAsync(new(query, Identity) { Options = options, Cluster = NamedCluster }, limit, cancel);
-            return asking.IsCompletedSuccessfully ? Task.FromResult(ToOutcome(asking.Result, query, sent: null)) : FinishAsync(asking, query);
+            var outgoing = new Outgoing(query, Identity) { Options = options, Cluster = NamedCluster };
+            if ((channel as LocalChannel)?.TryRead(outgoing, query, limit, cancel) is { } reading) return reading;
+            var asking = channel.AskAsync(outgoing, limit, cancel);
+            return asking.IsCompletedSuccessfully ? Task.FromResult(asking.Result.ToOutcome(query, sent: null)) : FinishAsync(asking, query);
         }
         catch (Exception e)
         {
@@ -239,7 +241,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     }
 
     private static async Task<ClientOutcome<T>> FinishAsync<T>(ValueTask<SendResult> asking, Call<T> query) =>
-        ToOutcome(await asking.ConfigureAwait(false), query, sent: null);
+        (await asking.ConfigureAwait(false)).ToOutcome(query, sent: null);
 
     private static async IAsyncEnumerable<T> EnumerateAsync<T>(
         Func<ListOptions, CancellationToken, Task<ListPage<T>>> list,
@@ -273,11 +275,4 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
 
     private TimeSpan RepeatTimeLeft(PreparedRequest request) =>
         MembershipClientOptions.RepeatLimit - _options.TimeProvider.GetElapsedTime(request.SealedAt);
-
-    private static ClientOutcome<T> ToOutcome<T>(in SendResult result, Call<T> call, SentMutation<T>? sent) => result switch
-    {
-        { Answer: { } answer } => new Done<T>(call.Finish(answer), result.Revision, sent) { Age = sent is null ? result.Age : null },
-        { Rejection: { } reason } => new Rejected<T>(reason, sent),
-        _ => new Unknown<T>(sent),
-    };
 }

@@ -33,13 +33,8 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
     {
         var request = Make(query, stamp: null, out _);
         var renew = query.Identity.Signs(stamp: null) ? RenewalOf(query) : null;
-        if (cancel.IsCancellationRequested) return RepeatAsync(request, renew, begun: null, mayHaveHappened: false, limit, cancel);
-
-        // A deadline costs a tenth of a linearizable read. The first attempt needs none when the replica ends it in time.
-        if (query is { Call.Definition: QueryDefinition { ReadsState: true }, Options: null or { Consistency: Consistency.Linearizable, AtRevision: null } }
-            && limit > 2 * readMax)
-            return ReadAsync(request, renew, limit, cancel);
-        if (query.Options is not { Consistency: Consistency.Stale }) return RepeatAsync(request, renew, begun: null, mayHaveHappened: false, limit, cancel);
+        if (cancel.IsCancellationRequested || query.Options is not { Consistency: Consistency.Stale })
+            return RepeatAsync(request, renew, begun: null, mayHaveHappened: false, limit, cancel);
 
         // A stale read seldom waits, and a deadline would cost as much as the read. If it does wait, the replica limits the wait.
         var answer = AnswerWriter.Typed();
@@ -48,6 +43,14 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
             ? new(result)
             : RepeatAsync(request, renew, new(attempt.AsTask().MayBeAbandoned(), answer), mayHaveHappened: false, limit, cancel);
     }
+
+    /// <summary>Sends a linearizable read whose first attempt the replica ends within the limit. Returns null for any other request.</summary>
+    /// <remarks>Such an attempt needs no deadline. A deadline and each further method that waits would cost a tenth of the read.</remarks>
+    public Task<ClientOutcome<T>>? TryRead<T>(in Outgoing query, Call<T> typed, TimeSpan limit, CancellationToken cancel) =>
+        query is { Call.Definition: QueryDefinition { ReadsState: true }, Options: null or { Consistency: Consistency.Linearizable, AtRevision: null } }
+        && limit > 2 * readMax && !cancel.IsCancellationRequested && !query.Identity.Signs(stamp: null)
+            ? ReadAsync(Make(query, stamp: null, out _), typed, limit, cancel)
+            : null;
 
     public ICommandChannel OpenAnother(TimeSpan answerLimit) => this;
 
@@ -99,17 +102,18 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
         return new(parsed, null);
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<SendResult> ReadAsync(LocalRequest request, Func<LocalRequest>? renew, TimeSpan limit, CancellationToken cancel)
+    private async Task<ClientOutcome<T>> ReadAsync<T>(LocalRequest request, Call<T> query, TimeSpan limit, CancellationToken cancel)
     {
         var (answer, began) = (AnswerWriter.Typed(), options.TimeProvider.GetTimestamp());
         await call(request, answer, cancel).ConfigureAwait(false);
-        if (FinalResultOf(answer, mayHaveHappened: false) is { } result) return result;
-        var left = limit - options.TimeProvider.GetElapsedTime(began);
-        return left > TimeSpan.Zero
-            ? await RepeatAsync(request, renew, new(Task.CompletedTask, answer), mayHaveHappened: false, left, cancel).ConfigureAwait(false)
-            : SendResult.Of(Rejection.From(answer.Error!), mayHaveHappened: false);
+        var result = FinalResultOf(answer, mayHaveHappened: false)
+            ?? await ReadAgainAsync(request, answer, limit - options.TimeProvider.GetElapsedTime(began), cancel).ConfigureAwait(false);
+        return result.ToOutcome(query, sent: null);
     }
+
+    private async Task<SendResult> ReadAgainAsync(LocalRequest request, AnswerWriter first, TimeSpan left, CancellationToken cancel) => left > TimeSpan.Zero
+        ? await RepeatAsync(request, renew: null, new(Task.CompletedTask, first), mayHaveHappened: false, left, cancel).ConfigureAwait(false)
+        : SendResult.Of(Rejection.From(first.Error!), mayHaveHappened: false);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SendResult> RepeatAsync(

@@ -34,4 +34,14 @@ internal readonly record struct SendResult(object? Answer, ulong Revision, Rejec
     public static SendResult Of(Rejection reason, bool mayHaveHappened) => mayHaveHappened && !reason.IsOutcome
         ? default
         : new(null, 0, reason.Code == Code.OutcomeUnknown ? Rejection.From(Code.Unavailable) with { Failures = reason.Failures } : reason);
+
+    /// <summary>Returns the caller's outcome.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="sent">The request that the caller can repeat; null for a query.</param>
+    public ClientOutcome<T> ToOutcome<T>(Call<T> call, SentMutation<T>? sent) => this switch
+    {
+        { Answer: { } answer } => new Done<T>(call.Finish(answer), Revision, sent) { Age = sent is null ? Age : null },
+        { Rejection: { } reason } => new Rejected<T>(reason, sent),
+        _ => new Unknown<T>(sent),
+    };
 }
