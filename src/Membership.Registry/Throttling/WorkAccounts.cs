@@ -17,9 +17,12 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
     private const int AccountsKept = 1_024;
 
     // Refused transactions have their own allowance, in seconds. Each of their steps, conditions and KiB uses a part of it.
-    private const double RefusedPart = 0.008;
-    private const double RefusalAllowance = 5;
+    private const double RefusedPart = 0.04;
+    private const double RefusalAllowance = 25;
+
+    // Concurrent refusals wait one after another, but not as long as a client waits for an answer.
     private const double RefusalPauseMax = 1;
+    private const double RefusalWaitMax = 4;
 
     private readonly Lock _sync = new();
     private readonly Dictionary<(ActorKind, uint), WorkAccount> _accounts = [];
@@ -71,8 +74,10 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
         lock (_sync)
         {
             var (account, now) = (Open(caller), Now);
-            account.RefusedUntil = Math.Min(Math.Max(account.RefusedUntil, now) + (parts * RefusedPart), now + RefusalAllowance + RefusalPauseMax);
-            return TimeSpan.FromSeconds(Math.Max(0, account.RefusedUntil - now - RefusalAllowance));
+            var before = Math.Max(0, account.RefusedUntil - now) - RefusalAllowance;
+            var wait = Math.Min(before + (parts * RefusedPart), Math.Min(Math.Max(0, before) + RefusalPauseMax, RefusalWaitMax));
+            account.RefusedUntil = now + RefusalAllowance + wait;
+            return TimeSpan.FromSeconds(Math.Max(0, wait));
         }
     }
 

@@ -98,6 +98,26 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
         Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
     }
 
+    [Theory]
+    [InlineData(2, 15)]
+    [InlineData(600, 1.1)]
+    public void Four_connections_get_few_refusals_a_second(int parts, double rateMax)
+    {
+        var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
+        using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
+        accounts.CountRefusal(node, parts: 1_000);
+        var (began, answers) = (time.GetUtcNow(), new PriorityQueue<int, DateTimeOffset>(Enumerable.Range(0, 4).Select(i => (i, time.GetUtcNow()))));
+        for (var i = 0; i < 200 && answers.TryDequeue(out var connection, out var answered); i++)
+        {
+            time.SetUtcNow(answered);
+            var wait = accounts.CountRefusal(node, parts);
+            Assert.InRange(wait.TotalSeconds, 0, 4);
+            answers.Enqueue(connection, answered + wait);
+        }
+
+        Assert.InRange(200 / (time.GetUtcNow() - began).TotalSeconds, 0, rateMax);
+    }
+
     [Fact]
     public void A_debt_is_paid_with_time_and_is_at_most_one_burst_or_one_mutation()
     {
