@@ -29,7 +29,7 @@ internal sealed class LinkFaults(TimeProvider? time = null)
     private readonly ConcurrentDictionary<string, (Rate In, Rate Out)> _rates = [];
     private volatile Func<Link, bool>[] _cuts = [];
     private volatile (Func<Link, bool> Applies, TimeSpan Time)[] _delays = [];
-    private volatile TaskCompletionSource _mended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The only clock that the network uses.</summary>
     public TimeProvider Time { get; } = time ?? TimeProvider.System;
@@ -38,7 +38,19 @@ internal sealed class LinkFaults(TimeProvider? time = null)
     public bool ConnectsAtOnce { get; set; }
 
     /// <summary>True when a cut link refuses new connections, and breaks an open one at its next use. Otherwise a cut link is silent.</summary>
-    public bool CutsBreak { get; set; }
+    /// <remarks>A change also concerns the bytes that are held back.</remarks>
+    public bool CutsBreak
+    {
+        get;
+        set
+        {
+            lock (_sync)
+            {
+                field = value;
+                WakeWaiters();
+            }
+        }
+    }
 
     /// <summary>Holds the bytes of one direction back. Neither end sees an error.</summary>
     public void Cut(string from, string to, Traffic traffic = Traffic.All) => Cut(link => link.From == from && link.To == to && traffic.HasFlag(link.Traffic));
@@ -57,8 +69,7 @@ internal sealed class LinkFaults(TimeProvider? time = null)
         lock (_sync)
         {
             _cuts = [];
-            _mended.SetResult();
-            _mended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            WakeWaiters();
         }
     }
 
@@ -101,18 +112,24 @@ internal sealed class LinkFaults(TimeProvider? time = null)
     {
         while (_cuts.Length > 0)
         {
-            Task mended;
+            Task changed;
             lock (_sync)
             {
                 if (!IsCut(link)) return true;
                 if (CutsBreak) return false;
-                mended = _mended.Task;
+                changed = _changed.Task;
             }
 
-            await mended.WaitAsync(token).ConfigureAwait(false);
+            await changed.WaitAsync(token).ConfigureAwait(false);
         }
 
         return true;
+    }
+
+    private void WakeWaiters()
+    {
+        _changed.SetResult();
+        _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     private void Cut(Func<Link, bool> applies)

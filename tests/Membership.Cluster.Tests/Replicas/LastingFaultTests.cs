@@ -15,15 +15,18 @@ public sealed class LastingFaultTests(ITestOutputHelper output)
     [Fact]
     public async Task The_voter_with_the_longer_log_learns_the_higher_term_of_the_other_one()
     {
-        await using var group = new ReplicaGroup(output, 3);
+        await using var group = new ReplicaGroup(output, 3) { Configure = options => options.RequestTimeoutMs = 60_000 };
         await group.StartAllAsync();
         var (leader, follower) = (await group.LeaderAsync(), await group.FollowerAsync());
         await group.AgreeAsync((await leader.RegisterAsync()).Revision);
         await group.StopAsync(group.Running.Single(replica => replica != leader && replica != follower).Status.ReplicaId);
-        group.Links.CutsBreak = true;
+
+        // A broken link ends the leadership at the next heartbeat. So the links are only silent until the leader has appended the entry.
         group.Links.Isolate(leader.Status.ReplicaId);
         var pending = leader.RegisterAsync();
-        await Wait.UntilAsync(() => leader.Status is { Role: ReplicaRole.Follower } status && status.LastIndex > follower.Status.LastIndex, "a longer log");
+        await group.UntilAsync(() => leader.Status.LastIndex > follower.Status.LastIndex, "a longer log");
+        group.Links.CutsBreak = true;
+        await group.UntilAsync(() => leader.Status.Role == ReplicaRole.Follower, "the leader to step down");
         await follower.Engine.Cluster.RaiseTermAsync(leader.Status.Term + 2, CancellationToken.None);
 
         group.Links.Mend();
