@@ -23,8 +23,10 @@ internal sealed class JsonObject
     /// <summary>The same for an answer, in which the value of a peer lies deeper than any value of a request.</summary>
     public const int AnswerLevelsMax = LevelsMax + 1;
 
+    /// <summary>The largest number of keys that are compared with each other.</summary>
+    public const int FieldsComparedMax = 16;
+
     private const int FieldsFirst = 8;
-    private const int FieldsComparedMax = 16;
 
     private readonly ReadOnlyMemory<byte> _json;
     private Field[] _fields = new Field[FieldsFirst];
@@ -86,32 +88,23 @@ internal sealed class JsonObject
     {
         var reader = new Utf8JsonReader(_json.Span, new JsonReaderOptions { MaxDepth = levelsMax });
         if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) return false;
-        var nested = new NestedKeys();
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            if (!TryReadField(ref reader, ref nested)) return false;
+            if (!TryReadField(ref reader)) return false;
         }
 
         // The reader throws when anything follows the object.
         return !reader.Read();
     }
 
-    private bool TryReadField(ref Utf8JsonReader reader, ref NestedKeys nested)
+    private bool TryReadField(ref Utf8JsonReader reader)
     {
         if (!JsonText.HasPairedSurrogates(reader)) return false;
         var (keyStart, keyLength) = ((int)reader.TokenStartIndex, reader.ValueSpan.Length);
         if (!IsNew(ref reader)) return false;
         reader.Read();
         var (token, start) = (reader.TokenType, (int)reader.TokenStartIndex);
-        if (!nested.TryAccept(reader)) return false;
-        if (token is JsonTokenType.StartObject or JsonTokenType.StartArray)
-        {
-            while (reader.Read() && reader.CurrentDepth > 1)
-            {
-                if (!nested.TryAccept(reader)) return false;
-            }
-        }
-
+        if (!NestedJson.TrySkip(ref reader, _json.Span)) return false;
         if (_count == _fields.Length) Array.Resize(ref _fields, 2 * _count);
         _fields[_count++] = new(token, keyStart, keyLength, start, (int)reader.BytesConsumed);
         return true;
@@ -158,30 +151,6 @@ internal sealed class JsonObject
     /// <param name="ValueStart">The start of the value.</param>
     /// <param name="End">The end of the value.</param>
     private readonly record struct Field(JsonTokenType Token, int KeyStart, int KeyLength, int ValueStart, int End);
-}
-
-/// <summary>Finds duplicate keys in the objects that are nested in one JSON object.</summary>
-internal struct NestedKeys
-{
-    private HashSet<(int Object, string Key)>? _seen;
-    private int[]? _objectOnLevel;
-    private int _objects;
-
-    /// <summary>Checks the reader's current token. Returns false for a duplicate key and for an unpaired surrogate.</summary>
-    public bool TryAccept(in Utf8JsonReader reader)
-    {
-        if (reader.TokenType == JsonTokenType.StartObject) Begin(reader.CurrentDepth + 1);
-        if (!JsonText.HasPairedSurrogates(reader)) return false;
-        return reader.TokenType != JsonTokenType.PropertyName
-            || _seen!.Add((_objectOnLevel![reader.CurrentDepth], reader.GetString()!));
-    }
-
-    private void Begin(int level)
-    {
-        _seen ??= [];
-        _objectOnLevel ??= new int[JsonObject.AnswerLevelsMax + 1];
-        _objectOnLevel[level] = ++_objects;
-    }
 }
 
 /// <summary>Finds unpaired surrogates in escapes. The JSON reader of .NET accepts them, but the protocol does not.</summary>

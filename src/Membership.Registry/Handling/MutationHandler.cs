@@ -13,10 +13,9 @@ namespace Membership.Registry.Handling;
 /// <summary>Proposes the mutation of a request, and answers with its outcome.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class MutationHandler(
-    MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, MutationLimits limits, TimeProvider time)
+    MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, MutationLimits limits, WorkAdmission work, TimeProvider time)
 {
     private readonly OutcomeAnswers _answers = new(replica, options, time);
-    private readonly WorkAdmission _work = new(replica, time);
     private readonly Func<CredentialRecords> _credentials = () => replica.Credentials;
 
     /// <summary>Watches the process for pauses.</summary>
@@ -58,8 +57,7 @@ internal sealed class MutationHandler(
             var code = identity.Code;
             if (identity.IsProven)
                 code = hasOrder && source.History is { IsRejecting: true } ? Code.Overloaded : limits.TryBegin(request, identity, source, out running);
-            if (code == Code.RateLimited) await _work.DelayRefusalAsync(request, identity.Actor!.Value, source.Work, token).ConfigureAwait(false);
-            else if (code == Code.Ok) (code, turn) = await _work.EnterAsync(request, identity.Actor!.Value, source.Work, token).ConfigureAwait(false);
+            if (code == Code.Ok) (code, turn) = await work.EnterAsync(request, identity.Actor!.Value, source.Work, token).ConfigureAwait(false);
             var checksToken = identity.Actor is { Kind: ActorKind.Node } && command.ShowsJoinToken;
             if (code == Code.Ok && checksToken && !limits.JoinTokenAttempts.TryTake(identity.Actor!.Value.Node)) code = Code.RateLimited;
             if (code != Code.Ok)

@@ -28,6 +28,7 @@ public sealed partial class RegistryHandlers
 {
     private readonly MembershipReplica _replica;
     private readonly Authenticator _authenticator;
+    private readonly WorkAdmission _work;
     private readonly MutationHandler _mutations;
     private readonly StockRegistrationHandler _registrations;
     private readonly QueryHandler _queries;
@@ -71,7 +72,8 @@ public sealed partial class RegistryHandlers
         replica.Accept(tokens);
         _authenticator = new(replica, options, tokens);
         _queries = new(replica, options, _authenticator, time);
-        _mutations = new(replica, options, secret, _authenticator, new(replica, options, _queries, time), time);
+        _work = new(replica, time);
+        _mutations = new(replica, options, secret, _authenticator, new(replica, options, _queries, time), _work, time);
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
         _peers = new(replica, _queries, _authenticator, time);
@@ -170,6 +172,7 @@ public sealed partial class RegistryHandlers
             else if (IsByToken(identity) && source.History is { } history) history.ValidToken = request.AdminToken;
             if (code == Code.Ok && request.Command.Network is { } network) _instruments.Count(network);
             writer.HasShownCredential = identity.Actor is { Kind: not ActorKind.Key };
+            if (code == Code.RateLimited && identity.Actor is { } slowed) await _work.DelayRefusalAsync(request, slowed, source.Work, token).ConfigureAwait(false);
         }
         catch (ReplicaUnavailableException)
         {

@@ -23,23 +23,29 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
             || MutationHandler.IsLegacy(request, actor);
         if (accounts is null || isFree) return default;
         accounts.Follow(replica);
-        if (command.Mutation is RunTransaction) return EnterInTurnAsync(request, actor, accounts, token);
+        if (command.Mutation is RunTransaction) return EnterInTurnAsync(actor, accounts, token);
         return accounts.DebtOf(actor) is var debt && debt == TimeSpan.Zero ? default : EnterInDebtAsync(debt, token);
     }
 
     /// <summary>Delays the refusals of a caller's transactions when they add up. A caller that repeats them would otherwise keep a core busy with parsing.</summary>
+    /// <remarks>Call it after the answer is written, because the request may lose its steps.</remarks>
     public Task DelayRefusalAsync(Request request, Actor actor, WorkAccounts? accounts, CancellationToken token)
     {
-        if (accounts is null || request.Command is not MutationCommand { Mutation: RunTransaction transaction }) return Task.CompletedTask;
+        if (accounts is null || request.Command is not MutationCommand { Mutation: RunTransaction transaction } command) return Task.CompletedTask;
         var parts = transaction.Steps.Length + transaction.Conditions.Length + (request.Content.Parts.Sum(static part => part.Length) >> 10);
-        return accounts.CountRefusal(actor, parts) is var pause && pause > TimeSpan.Zero ? time.PauseAsync(pause, token) : Task.CompletedTask;
+        var pause = accounts.CountRefusal(actor, parts);
+        if (pause == TimeSpan.Zero) return Task.CompletedTask;
+
+        // Waiting steps would survive garbage collections, and so lengthen their pauses for all callers.
+        request.Command = new MutationCommand(command.Definition, new RunTransaction([]), complete: null, challenge: null);
+        return time.PauseAsync(pause, token);
     }
 
     private async ValueTask<(Code, WorkTurn)> EnterInDebtAsync(TimeSpan debt, CancellationToken token) =>
         (await TryPayAsync(debt, token).ConfigureAwait(false) ? Code.Ok : Code.RateLimited, default);
 
     // A rejected transaction can repeat its work without end. So the next one waits until the last one is charged.
-    private async ValueTask<(Code, WorkTurn)> EnterInTurnAsync(Request request, Actor actor, WorkAccounts accounts, CancellationToken token)
+    private async ValueTask<(Code, WorkTurn)> EnterInTurnAsync(Actor actor, WorkAccounts accounts, CancellationToken token)
     {
         WorkAccount account;
         try
@@ -57,9 +63,7 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
         {
             await replica.ReachAsync(account.Revision, canGoElsewhere: true, token).ConfigureAwait(false);
             isAdmitted = await TryPayAsync(accounts.DebtOf(actor), token).ConfigureAwait(false);
-            if (isAdmitted) return (Code.Ok, new(accounts, account));
-            await DelayRefusalAsync(request, actor, accounts, token).ConfigureAwait(false);
-            return (Code.RateLimited, default);
+            return isAdmitted ? (Code.Ok, new(accounts, account)) : (Code.RateLimited, default);
         }
         finally
         {

@@ -63,6 +63,23 @@ public sealed class StrictJsonTests
     [Theory]
     [InlineData("")]
     [InlineData(",\"\\u0061\":0")]
+    [InlineData(",\"ä\":{\"k0\":0}")]
+    public void Duplicates_are_refused_in_nested_objects_of_any_size(string other)
+    {
+        for (var count = 1; count <= 20; count++)
+        {
+            var fields = string.Join(',', Enumerable.Range(0, count).Select(i => $"\"k{i}\":{i}")) + other;
+            for (var i = 0; i <= count; i++)
+            {
+                Assert.Equal(i == count, IsRead($"{{\"x\":[{{{fields}}},{{{fields},\"k{i}\":0}}]}}"));
+                Assert.Equal(i == count, IsRead($"{{\"x\":{{{fields},\"\\u006b{i}\":0}}}}"));
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(",\"\\u0061\":0")]
     [InlineData(",\"ä\":0")]
     public void Plain_keys_are_found_and_duplicates_refused_beside_any_other_key(string other)
     {

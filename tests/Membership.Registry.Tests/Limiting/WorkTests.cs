@@ -1,5 +1,6 @@
 using System.Text;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Requests;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
@@ -83,6 +84,47 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
         var (steps, began) = (Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 750), shared.Host.Time.GetTimestamp());
         Assert.Equal(Code.RateLimited, await SendAsync(Sign(node, _client.Payload(node, "run_transaction", ("steps", steps)))));
         Assert.True(shared.Host.Time.GetElapsedTime(began) >= TimeSpan.FromMilliseconds(900));
+    }
+
+    [Fact]
+    public async Task A_delayed_refusal_keeps_neither_its_steps_nor_the_turn_of_its_caller()
+    {
+        await using var host = await ReplicaHost.StartAsync();
+        var (client, time) = (host.Client(), new FakeTimeProvider(host.Time.GetUtcNow()));
+        var net = await client.CreateAsync(await client.RegisterAsync(), ("network_admin_token", Token));
+        var handlers = new RegistryHandlers(host.Replica, new(), host.Secret, time);
+        using var accounts = new WorkAccounts(perSecond: 1, burst: 100, time);
+        var source = Source with { Work = accounts };
+        var steps = Enumerable.Repeat(Fields("rename_network", ("network_id", net), ("name", "busy")), 750);
+        var json = Fields("run_transaction", ("steps", steps), ("admin_token", Token)).ToJsonString();
+        Assert.Equal(Code.Ok, await SendAsync(handlers, json, source));
+
+        var (refusal, step) = Begin();
+        await Wait.UntilAsync(() => IsCollected(step), "the collection of the steps");
+        (await accounts.TakeTurnAsync(Actor.NetworkAdmin(new((ushort)net), version: 1), CancellationToken.None).WaitAsync(Wait.Limit)).Turn.Release();
+
+        Assert.False(refusal.IsCompleted);
+        await Wait.UntilAsync(() => HasEndedAfterASecond(refusal), "the refusal");
+        Assert.Equal(Code.RateLimited, (await refusal).Code);
+
+        (Task<RegistryAnswer>, WeakReference) Begin()
+        {
+            var read = ReadRequest.Of(Encoding.UTF8.GetBytes(json), handlers.Parser);
+            var first = new WeakReference(((MutationCommand)read.Request!.Command).Steps[0].Mutation);
+            return (handlers.HandleAsync(read, source, position: null, CancellationToken.None).AsTask(), first);
+        }
+
+        bool HasEndedAfterASecond(Task task)
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return task.IsCompleted;
+        }
+
+        static bool IsCollected(WeakReference reference)
+        {
+            GC.Collect();
+            return !reference.IsAlive;
+        }
     }
 
     [Fact]
