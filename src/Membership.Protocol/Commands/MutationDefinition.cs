@@ -73,7 +73,9 @@ internal sealed class Change<TIn, T, TOut>(
         var parsed = request(f);
         var reason = new Fields<string?>(f.Message, f.Message.AuditReason).Filled(Field.AuditReason, static reason => reason);
         var mutation = reason is null ? parsed.Mutation : (Mutation)parsed.Mutation with { AuditReason = reason };
-        return new(this, mutation, parsed.Complete, parsed.Challenge) { CarriesToken = parsed.CarriesToken, Steps = parsed.Steps ?? [] };
+
+        // A step has no legacy signature, and its challenge would keep the whole parsed JSON in memory.
+        return new(this, mutation, parsed.Complete, f.Message.Links is null ? parsed.Challenge : null) { CarriesToken = parsed.CarriesToken, Steps = parsed.Steps ?? [] };
     }
 }
 

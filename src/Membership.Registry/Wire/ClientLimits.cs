@@ -26,6 +26,9 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
     /// <summary>Limits the work of each node and of each network's admin token.</summary>
     public WorkAccounts Work { get; } = new(options.GetWorkLimits().PerSecond, options.GetWorkLimits().Burst, time);
 
+    /// <summary>Limits the processors that parse large requests.</summary>
+    public LargeRequests Large { get; } = new();
+
     /// <summary>Limits the connections, and each source address.</summary>
     public SourceLimits Sources { get; } = new(options);
 

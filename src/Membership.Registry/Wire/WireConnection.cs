@@ -172,7 +172,8 @@ internal sealed class WireConnection : IDisposable
             return true;
         }
 
-        var request = ReadRequest.Of(content, _services.Parser);
+        var request = await _services.Limits.Large.ParseAsync(content.Length, (content, _services.Parser), static of => ReadRequest.Of(of.content, of.Parser))
+            .ConfigureAwait(false);
         var order = RequestOrders.Of(request);
         if (order == RequestOrder.Unordered)
         {

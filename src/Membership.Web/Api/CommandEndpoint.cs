@@ -59,7 +59,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
             using var body = new RequestBody(context.Request, Limits);
             var shown = RequestBody.ReadToken(context);
             var refusal = await body.ReadAsync(() => ProveAsync(context, shown, source, token), token);
-            var request = refusal is null ? body.Parse(command, shown, _handlers.Value.Parser.Strict) : default;
+            var request = refusal is null ? await body.ParseAsync(command, shown, _handlers.Value.Parser.Strict) : default;
             if (!EventIds.TryResume(context.Request, request.Request)) refusal = ErrorContent.Of(new(Code.InvalidArgument) { Field = EventIds.Header });
             var answer = refusal ?? await _handlers.Value.HandleAsync(
                 request, source with { SendPage = page => SendPageAsync(context, page, history) }, position: null, command, token);

@@ -92,7 +92,16 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
     /// <param name="command">The command in the address.</param>
     /// <param name="token">The token in the header; null for none.</param>
     /// <param name="parser">The parser.</param>
-    public ReadRequest Parse(string command, string? token, RequestParser parser)
+    public ValueTask<ReadRequest> ParseAsync(string command, string? token, RequestParser parser) =>
+        limits.Large.ParseAsync(_content.Length, (Body: this, command, token, parser), static of => of.Body.Parse(of.command, of.token, of.parser));
+
+    public void Dispose()
+    {
+        limits.Buffers.Release(_held);
+        _content.Dispose();
+    }
+
+    private ReadRequest Parse(string command, string? token, RequestParser parser)
     {
         ReadOnlyMemory<byte> body = _content.Length == 0 ? "{}"u8.ToArray() : _content.GetBuffer().AsMemory(0, (int)_content.Length);
         if (!JsonObject.TryParse(body, out var fields)) return ReadRequest.Of(body, parser);
@@ -116,12 +125,6 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
                 body = (byte[])[.. body.Span[..unset.Start], .. Encoding.UTF8.GetBytes(Field(name, value)), .. body.Span[unset.End..]];
             else added.Add(Field(name, value));
         }
-    }
-
-    public void Dispose()
-    {
-        limits.Buffers.Release(_held);
-        _content.Dispose();
     }
 
     // A caller relies on these headers to prevent a change. So a header that can have no effect is refused.
