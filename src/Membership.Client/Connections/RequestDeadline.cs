@@ -4,14 +4,13 @@ namespace Membership.Client;
 /// Ends the wait for a request when its time limit has passed or the caller cancels the request. The limit applies to all attempts together.
 /// </summary>
 /// <remarks>
-/// Most requests only wait for an answer. They need neither a timer nor a <see cref="CancellationTokenSource"/> of their own. Thread-safe, but only the
-/// waiting caller may call <see cref="Dispose"/>.
+/// The deadline is its own source of a token, and usually has no timer, so a request needs one object. Thread-safe, but only the waiting caller may dispose
+/// it, and only <see cref="Expire"/> may cancel it.
 /// </remarks>
-internal sealed class RequestDeadline : IExpiring, IDisposable
+internal sealed class RequestDeadline : CancellationTokenSource, IExpiring
 {
-    private readonly Lock _gate = new();
     private CancellationTokenRegistration _ofCaller;
-    private CancellationTokenSource? _source;
+    private ITimer? _timer;
     private PendingAnswer? _awaited;
     private bool _isOver;
 
@@ -22,78 +21,46 @@ internal sealed class RequestDeadline : IExpiring, IDisposable
     {
         var deadline = new RequestDeadline();
         if (limit == queue.Limit) queue.Add(deadline);
-        else deadline._source = deadline.CreateSource(limit, queue.Time);
-        if (cancel.CanBeCanceled) deadline._ofCaller = cancel.UnsafeRegister(static self => ((RequestDeadline)self!).Expire(), deadline);
+        else if (limit == TimeSpan.Zero) deadline.Expire();
+        else deadline._timer = queue.Time.CreateTimer(ExpireOne, deadline, limit, Timeout.InfiniteTimeSpan);
+        if (cancel.CanBeCanceled) deadline._ofCaller = cancel.UnsafeRegister(ExpireOne, deadline);
         return deadline;
     }
 
-    bool IExpiring.IsWaiting => !Volatile.Read(ref _isOver);
+    bool IExpiring.IsWaiting => !IsOver;
 
-    // A source with its own timer is cancelled shortly before it calls Expire.
-    public bool IsOver => Volatile.Read(ref _isOver) || Volatile.Read(ref _source) is { IsCancellationRequested: true };
-
-    /// <summary>
-    /// A token that is cancelled when the time is over. Reading this property allocates a source, so use it only for rare waits, such as the wait for a
-    /// connection.
-    /// </summary>
-    public CancellationToken Token
-    {
-        get
-        {
-            lock (_gate)
-            {
-                _source ??= new();
-                if (_isOver) _source.Cancel();
-                return _source.Token;
-            }
-        }
-    }
+    public bool IsOver => Volatile.Read(ref _isOver);
 
     /// <summary>Stops waiting for this answer when the time is over.</summary>
     public void WaitFor(PendingAnswer pending)
     {
-        lock (_gate)
-        {
-            _awaited = pending;
-            if (!_isOver) return;
-        }
-
-        pending.Abandon();
+        Interlocked.Exchange(ref _awaited, pending);
+        if (IsOver) AbandonAnswer();
     }
 
     public void Expire()
     {
-        PendingAnswer? awaited;
-        lock (_gate)
-        {
-            if (_isOver) return;
-            _isOver = true;
-            awaited = _awaited;
+        if (Interlocked.Exchange(ref _isOver, true)) return;
 
-            // The callbacks of the token run on another thread, without this lock.
-            if (_source is { IsCancellationRequested: false }) _ = _source.CancelAsync();
-        }
-
-        awaited?.Abandon();
+        // The callbacks of the token run on another thread.
+        _ = CancelAsync();
+        AbandonAnswer();
     }
 
-    public void Dispose()
+    protected override void Dispose(bool disposing)
     {
         _ofCaller.Dispose();
-        lock (_gate)
-        {
-            _isOver = true;
-            _source?.Dispose();
+        _timer?.Dispose();
 
-            // The queue forgets this object only later, and must not keep the answer in memory.
-            _awaited = null;
-        }
+        // The queue forgets this object only later, and must not keep the answer in memory.
+        _awaited = null;
+        Volatile.Write(ref _isOver, true);
+
+        // The source itself has nothing to release, and another thread may be about to cancel it.
+        base.Dispose(disposing: false);
     }
 
-    private CancellationTokenSource CreateSource(TimeSpan limit, TimeProvider time)
-    {
-        var source = new CancellationTokenSource(limit, time);
-        source.Token.UnsafeRegister(static self => ((RequestDeadline)self!).Expire(), this);
-        return source;
-    }
+    private static void ExpireOne(object? deadline) => ((RequestDeadline)deadline!).Expire();
+
+    private void AbandonAnswer() => Interlocked.Exchange(ref _awaited, null)?.Abandon();
 }

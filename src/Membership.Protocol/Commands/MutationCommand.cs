@@ -46,6 +46,9 @@ public sealed record MutationCommand : Command
     /// <summary>True when the command or one of its steps shows a join token. Such a token may be a guess.</summary>
     internal bool ShowsJoinToken => CarriesToken && (Mutation is JoinNetwork or JoinWithKey or EnrolNode || Steps.Any(static step => step.ShowsJoinToken));
 
+    /// <summary>False when <see cref="ReplaceTokens"/> returns the mutation unchanged.</summary>
+    internal bool NeedsInputs => _complete is not null;
+
     /// <summary>The key that the command registers, and that may sign the request; null for none.</summary>
     internal PublicKey? RegisteredKey => Mutation.RegisteredKey;
 

@@ -183,6 +183,7 @@ internal sealed class MutationHandler(
 
     private Task<Outcome> ProposeAsync(in RequestedChange change, Actor actor, ProposalLane? lane, CancellationToken token)
     {
+        if (!change.Command.NeedsInputs) return ProposeAsync(change, change.Command.Mutation, actor, lane, token);
         var inputs = new StateInputs(_credentials, secret, change.JoinKeys);
         var mutation = change.Command.ReplaceTokens(inputs);
         return inputs.HasInvalidToken ? ProposeConfirmedAsync(change, actor, lane, token) : ProposeAsync(change, mutation, actor, lane, token);

@@ -105,8 +105,12 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     }
 
     // Cluster time advances only with entries, so even a confirmed state can be behind the clock.
-    private void Write(MembershipState state, Reading reader) => ((QueryDefinition)reader.Request.Definition).WriteAnswer(
-        reader.Writer, reader.Request, new Viewer(state, reader.Caller.Actor, options.DirectoryAccess).At(time.GetUtcNow().ToUnixTimeMilliseconds()));
+    private void Write(MembershipState state, Reading reader)
+    {
+        var viewer = new Viewer(state, reader.Caller.Actor, options.DirectoryAccess);
+        if (state.DependsOnClock) viewer = viewer.At(time.GetUtcNow().ToUnixTimeMilliseconds());
+        ((QueryDefinition)reader.Request.Definition).WriteAnswer(reader.Writer, reader.Request, viewer);
+    }
 
     private Func<MembershipState, bool> MayRead(Query query, Actor? caller) =>
         kept => !replica.Read(query.Network, (present, network) => LostAccess.Between(kept, present, caller, network, options.DirectoryAccess));

@@ -160,18 +160,15 @@ public sealed partial class RegistryHandlers
         {
             if (source is { Limits: { } limits, History: { } connection } && Authenticator.MayBeGuess(request, connection))
                 await WaitToCheckAsync(request, source.Address, limits, connection, token).ConfigureAwait(false);
-            var identity = FindRefusal(request, source, command, writer);
+            if (FindRefusal(request, source, command, writer) is not { } identity)
+            {
+                // A query waits here and not in its handler, because each further method that waits costs a tenth of a read.
+                if (AsStateQuery(request) is { } query) await _queries.PrepareAsync(request, query, source, writer, token).ConfigureAwait(false);
+                identity = await AnswerAsync(request, source, position, writer, token).ConfigureAwait(false);
+            }
 
-            // A query waits here and not in its handler, because each further method that waits costs a tenth of a read.
-            if (identity is null && AsStateQuery(request) is { } query) await _queries.PrepareAsync(request, query, source, writer, token).ConfigureAwait(false);
-            identity ??= await AnswerAsync(request, source, position, writer, token).ConfigureAwait(false);
             code = writer.Code;
-            if (identity.Code != Code.Ok) LogRefusal(request, source, identity);
-            else if (code == Code.JoinTokenInvalid) LogRefusal(request, source, Identity.Refused(Code.JoinTokenInvalid));
-            else if (identity.HasInvalidToken) LogRefusal(request, source, Identity.Refused(Code.AdminTokenInvalid));
-            else if (IsByToken(identity) && source.History is { } history) history.ValidToken = request.AdminToken;
-            if (code == Code.Ok && request.Command.Network is { } network) _instruments.Count(network);
-            writer.HasShownCredential = identity.Actor is { Kind: not ActorKind.Key };
+            Record(request, source, identity, writer);
             if (code == Code.RateLimited && identity.Actor is { } slowed) await _work.DelayRefusalAsync(request, slowed, source.Work, token).ConfigureAwait(false);
         }
         catch (ReplicaUnavailableException)
@@ -183,6 +180,16 @@ public sealed partial class RegistryHandlers
         {
             measure?.End(code);
         }
+    }
+
+    private void Record(Request request, RequestSource source, in Identity identity, AnswerWriter writer)
+    {
+        if (identity.Code != Code.Ok) LogRefusal(request, source, identity);
+        else if (writer.Code == Code.JoinTokenInvalid) LogRefusal(request, source, Identity.Refused(Code.JoinTokenInvalid));
+        else if (identity.HasInvalidToken) LogRefusal(request, source, Identity.Refused(Code.AdminTokenInvalid));
+        else if (source.History is { } history && IsByToken(identity)) history.ValidToken = request.AdminToken;
+        if (writer.Code == Code.Ok && request.Command.Network is { } network) _instruments.Count(network);
+        writer.HasShownCredential = identity.Actor is { Kind: not ActorKind.Key };
     }
 
     // This is a method of its own, so that other requests do not allocate its closure.

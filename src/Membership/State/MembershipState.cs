@@ -59,6 +59,9 @@ public sealed class MembershipState
         if (TimeToNextEnd == 0 || header.Hold.IsActive) (_expiredNodes, _expiredMembers) = (tables.Ends.ExpiredNodes, tables.CountExpiredMembers());
     }
 
+    /// <summary>False when <see cref="AsOf"/> returns this state for any clock.</summary>
+    internal bool DependsOnClock => TimeToNextEnd is not null || Header.Hold.IsActive;
+
     /// <summary>The limits in force.</summary>
     public Limits Limits { get; }
 
