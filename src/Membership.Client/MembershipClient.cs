@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Membership.Protocol.Answers;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Frames;
 using Membership.Protocol.Requests;
@@ -168,10 +169,10 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     }
 
     /// <summary>Returns an admin's client for a replica in the same process.</summary>
-    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call, Func<string?>? outage = null, TimeSpan? readMax = null)
+    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call, Func<string?>? outage = null, TimeSpan? waitMax = null)
     {
         var options = new MembershipClientOptions { Cluster = cluster, Replicas = [], AnyOrder = true, TimeProvider = time };
-        return new(options, Actor.Admin(), new LocalChannel(call, outage, readMax, options));
+        return new(options, Actor.Admin(), new LocalChannel(call, outage, waitMax, options));
     }
 
     /// <summary>Returns a client whose requests name this cluster, unless they name one already. The endpoints may belong to several clusters by mistake.</summary>
@@ -191,18 +192,39 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         ? identity
         : throw new ArgumentException("A remote client needs a token or a key. An actor is valid only within the process of a replica.", nameof(identity));
 
+    // The time of an embedded change follows the bytes of this method's state. So it keeps few values while it waits, and awaits no value task with a result.
     private async Task<ClientOutcome<T>> SendAsync<T>(Call<T> change, CancellationToken cancel)
     {
         var omitsTime = _clockDoubt.IsActive;
         while (true)
         {
-            var stamp = await _session.BeginAsync(cancel).ConfigureAwait(false) with { OmitsTime = omitsTime };
+            var beginning = _session.BeginAsync(cancel);
+            var stamp = beginning.IsCompletedSuccessfully ? beginning.Result : await beginning.AsTask().ConfigureAwait(false);
+            var (id, turn) = (stamp.Id, stamp.Turn);
             try
             {
-                var key = KeyedId ?? (change.CreatesKey ? RequestId.ForKey(RandomNumberGenerator.GetHexString(32)) : null);
-                var outgoing = new Outgoing(change, Identity) { AuditReason = AuditReason, Cluster = NamedCluster };
-                var request = _channel.Prepare(outgoing, key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
-                var result = await _channel.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
+                var request = Prepare(change, stamp with { OmitsTime = omitsTime });
+                SendResult result;
+                if (_channel is LocalChannel local && local.NeedsNoDeadline(request, LimitOf(request), cancel))
+                {
+                    var answer = AnswerWriter.Typed();
+                    try
+                    {
+                        await local.AttemptAsync(request, answer, cancel).ConfigureAwait(false);
+                    }
+                    catch (OperationCanceledException)
+                    {
+                        answer.WriteError(new(Code.OutcomeUnknown));
+                    }
+
+                    result = LocalChannel.FinalResultOf(answer, mayHaveHappened: false)
+                        ?? await local.TryAgainAsync(request, answer, LimitOf(request), cancel).ConfigureAwait(false);
+                }
+                else
+                {
+                    result = await _channel.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
+                }
+
                 if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
                     return result.ToOutcome(change, new(request, change));
 
@@ -212,10 +234,17 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
             }
             finally
             {
-                _session.End(stamp.Id);
-                stamp.Turn?.Pass();
+                _session.End(id);
+                turn?.Pass();
             }
         }
+    }
+
+    private PreparedRequest Prepare(Call change, RequestStamp stamp)
+    {
+        var key = KeyedId ?? (change.CreatesKey ? RequestId.ForKey(RandomNumberGenerator.GetHexString(32)) : null);
+        var outgoing = new Outgoing(change, Identity) { AuditReason = AuditReason, Cluster = NamedCluster };
+        return _channel.Prepare(outgoing, key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
     }
 
     // Replicas of version 0.1.0 would drop the token and leave the network open, so the client does not send such a request.

@@ -15,7 +15,7 @@ internal interface ICommandChannel : IDisposable
     /// <param name="mayHaveHappened">Whether the mutation was sent earlier and may have taken effect.</param>
     /// <param name="limit">The time for all attempts together.</param>
     /// <param name="cancel">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
-    ValueTask<SendResult> SendAsync(PreparedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel);
+    Task<SendResult> SendAsync(PreparedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel);
 
     /// <summary>Sends a request that has no id: a query, a dry run, or a change of the cluster.</summary>
     ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel);

@@ -10,9 +10,9 @@ namespace Membership.Client;
 /// <summary>Carries calls to a replica in the same process. A request is JSON only for a signature or an idempotency key, and an answer never is.</summary>
 /// <param name="call">Makes one attempt.</param>
 /// <param name="outage">Returns the reason why further attempts are useless; null while they may succeed.</param>
-/// <param name="readMax">The time after which the replica ends a linearizable read; null when it is unknown.</param>
+/// <param name="waitMax">The time after which the replica ends a wait for a read or for a proposal; null when it is unknown.</param>
 /// <param name="options">The clock and the pauses.</param>
-internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, TimeSpan? readMax, MembershipClientOptions options) : ICommandChannel
+internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, TimeSpan? waitMax, MembershipClientOptions options) : ICommandChannel
 {
     private readonly DeadlineQueue _deadlines = new(options.RequestLimit, options.TimeProvider);
     private long _retryCount;
@@ -26,8 +26,8 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
         SealedAt = options.TimeProvider.GetTimestamp(),
     };
 
-    public ValueTask<SendResult> SendAsync(PreparedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel) =>
-        RepeatAsync(((Prepared)mutation).Request, renew: null, begun: null, mayHaveHappened, limit, cancel);
+    public Task<SendResult> SendAsync(PreparedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel) =>
+        RepeatAsync(((Prepared)mutation).Request, renew: null, begun: null, mayHaveHappened, limit, cancel).AsTask();
 
     public ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel)
     {
@@ -48,9 +48,25 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
     /// <remarks>Such an attempt needs no deadline. A deadline and each further method that waits would cost a tenth of the read.</remarks>
     public Task<ClientOutcome<T>>? TryRead<T>(in Outgoing query, Call<T> typed, TimeSpan limit, CancellationToken cancel) =>
         query is { Call.Definition: QueryDefinition { ReadsState: true }, Options: null or { Consistency: Consistency.Linearizable, AtRevision: null } }
-        && limit > 2 * readMax && !cancel.IsCancellationRequested && !query.Identity.Signs(stamp: null)
+        && limit > 2 * waitMax && !cancel.IsCancellationRequested && !query.Identity.Signs(stamp: null)
             ? ReadAsync(Make(query, stamp: null, out _), typed, limit, cancel)
             : null;
+
+    /// <summary>Returns true for a change whose first attempt the replica ends within the limit: a proposal, and up to two reads for its answer.</summary>
+    /// <remarks>
+    /// Such an attempt needs no deadline. The caller awaits <see cref="AttemptAsync"/> itself, because a deadline and a further method that waits
+    /// would cost a tenth of the change.
+    /// </remarks>
+    public bool NeedsNoDeadline(PreparedRequest mutation, TimeSpan limit, CancellationToken cancel) =>
+        ((Prepared)mutation).Request.Valid is { Command: MutationCommand { NeedsInputs: false }, Caller: not null, RequestId.IsOfKey: false }
+        && limit >= 3 * waitMax && !cancel.IsCancellationRequested;
+
+    /// <summary>Makes the first attempt of a change that <see cref="NeedsNoDeadline"/>.</summary>
+    public ValueTask AttemptAsync(PreparedRequest mutation, AnswerWriter answer, CancellationToken cancel) => call(((Prepared)mutation).Request, answer, cancel);
+
+    /// <summary>Makes further attempts of such a change in the rest of its limit.</summary>
+    public Task<SendResult> TryAgainAsync(PreparedRequest mutation, AnswerWriter first, TimeSpan limit, CancellationToken cancel) =>
+        TryAgainAsync(((Prepared)mutation).Request, first, limit - options.TimeProvider.GetElapsedTime(mutation.SealedAt), cancel);
 
     public ICommandChannel OpenAnother(TimeSpan answerLimit) => this;
 
@@ -62,8 +78,8 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
     {
     }
 
-    // Returns null when another attempt may succeed.
-    private static SendResult? FinalResultOf(AnswerWriter answer, bool mayHaveHappened)
+    /// <summary>Returns the result of an attempt; null when another attempt may succeed.</summary>
+    public static SendResult? FinalResultOf(AnswerWriter answer, bool mayHaveHappened)
     {
         if (answer.Error is not { } error) return new SendResult(answer.Result, answer.Revision, null) { Age = answer.Age };
         return Rejection.From(error) is { IsTransient: false } reason ? SendResult.Of(reason, mayHaveHappened) : null;
@@ -107,13 +123,17 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
         var (answer, began) = (AnswerWriter.Typed(), options.TimeProvider.GetTimestamp());
         await call(request, answer, cancel).ConfigureAwait(false);
         var result = FinalResultOf(answer, mayHaveHappened: false)
-            ?? await ReadAgainAsync(request, answer, limit - options.TimeProvider.GetElapsedTime(began), cancel).ConfigureAwait(false);
+            ?? await TryAgainAsync(request, answer, limit - options.TimeProvider.GetElapsedTime(began), cancel).ConfigureAwait(false);
         return result.ToOutcome(query, sent: null);
     }
 
-    private async Task<SendResult> ReadAgainAsync(LocalRequest request, AnswerWriter first, TimeSpan left, CancellationToken cancel) => left > TimeSpan.Zero
-        ? await RepeatAsync(request, renew: null, new(Task.CompletedTask, first), mayHaveHappened: false, left, cancel).ConfigureAwait(false)
-        : SendResult.Of(Rejection.From(first.Error!), mayHaveHappened: false);
+    private async Task<SendResult> TryAgainAsync(LocalRequest request, AnswerWriter first, TimeSpan left, CancellationToken cancel)
+    {
+        var mayHaveHappened = first.Code == Code.OutcomeUnknown && request.Valid?.RequestId is not null;
+        return left > TimeSpan.Zero
+            ? await RepeatAsync(request, renew: null, new(Task.CompletedTask, first), mayHaveHappened, left, cancel).ConfigureAwait(false)
+            : SendResult.Of(Rejection.From(first.Error!), mayHaveHappened);
+    }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SendResult> RepeatAsync(

@@ -3,7 +3,7 @@ using Membership.Protocol.Commands;
 
 namespace Membership.Registry.Tests.Client;
 
-/// <summary>An embedded read keeps its time limit, although its first attempt has no deadline.</summary>
+/// <summary>An embedded call keeps its time limit, although its first attempt has no deadline.</summary>
 public sealed class LocalChannelTests
 {
     private static readonly TimeSpan ReadMax = TimeSpan.FromSeconds(10);
@@ -49,5 +49,57 @@ public sealed class LocalChannelTests
         Assert.True(reading.IsCanceled);
     }
 
-    private MembershipClient Client(InProcessCall call) => MembershipClient.InProcess("alpha", _time, call, readMax: ReadMax);
+    [Theory]
+    [InlineData(Code.OutcomeUnknown, 10, Code.OutcomeUnknown)]
+    [InlineData(Code.OutcomeUnknown, 30, Code.OutcomeUnknown)]
+    [InlineData(Code.Overloaded, 30, Code.Overloaded)]
+    public async Task The_first_attempt_of_a_change_counts_towards_the_limit_and_the_outcome(Code first, int seconds, Code expected)
+    {
+        var (attempts, start) = (0, _time.GetUtcNow());
+        var changing = Client((_, answer, _) =>
+        {
+            var isFirst = Interlocked.Increment(ref attempts) == 1;
+            if (isFirst) _time.Advance(TimeSpan.FromSeconds(seconds));
+            answer.WriteError(new(isFirst ? first : Code.Unavailable));
+            return default;
+        }).DeregisterNodeAsync(new NodeId(1));
+        Assert.Equal(seconds == 30, changing.IsCompleted);
+
+        _time.SetUtcNow(start.AddSeconds(30));
+        Assert.Equal(expected, (await changing.WaitAsync(Wait.Limit)).Code);
+    }
+
+    [Fact]
+    public async Task A_change_that_the_replica_gives_up_is_repeated_with_its_id()
+    {
+        List<RequestId?> ids = [];
+        var changing = Client((request, answer, _) =>
+        {
+            ids.Add(request.Valid!.RequestId);
+            if (ids.Count == 1) throw new OperationCanceledException();
+            answer.WriteError(new(Code.NodeNotFound));
+            return default;
+        }).DeregisterNodeAsync(new NodeId(1));
+        _time.Advance(TimeSpan.FromSeconds(5));
+
+        var outcome = await changing.WaitAsync(Wait.Limit);
+        Assert.Equal(Code.NodeNotFound, outcome.Code);
+        Assert.Equal([outcome.RequestId, outcome.RequestId], ids);
+    }
+
+    [Fact]
+    public async Task A_short_limit_and_the_caller_end_the_first_attempt_of_a_change()
+    {
+        using var cancel = new CancellationTokenSource();
+        var client = Client((_, _, token) => new(Task.Delay(Timeout.InfiniteTimeSpan, _time, token)));
+        var (limited, cancelled) = (client.Within(2 * ReadMax).DeregisterNodeAsync(new NodeId(1)), client.DeregisterNodeAsync(new NodeId(1), cancel: cancel.Token));
+
+        _time.Advance(2 * ReadMax);
+        await cancel.CancelAsync();
+
+        Assert.Equal(Code.OutcomeUnknown, (await limited.WaitAsync(Wait.Limit)).Code);
+        Assert.Equal(cancel.Token, (await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled.WaitAsync(Wait.Limit))).CancellationToken);
+    }
+
+    private MembershipClient Client(InProcessCall call) => MembershipClient.InProcess("alpha", _time, call, waitMax: ReadMax);
 }
