@@ -32,8 +32,7 @@ internal sealed class WorkAdmission(MembershipReplica replica, TimeProvider time
     public Task DelayRefusalAsync(Request request, Actor actor, WorkAccounts? accounts, CancellationToken token)
     {
         if (accounts is null || request.Command is not MutationCommand { Mutation: RunTransaction transaction } command) return Task.CompletedTask;
-        var parts = transaction.Steps.Length + transaction.Conditions.Length + (request.Content.Parts.Sum(static part => part.Length) >> 10);
-        var pause = accounts.CountRefusal(actor, parts);
+        var pause = accounts.CountRefusal(actor, transaction.Steps.Length + transaction.Conditions.Length, request.Content.Parts.Sum(static part => part.Length));
         if (pause == TimeSpan.Zero) return Task.CompletedTask;
 
         // Waiting steps would survive garbage collections, and so lengthen their pauses for all callers.

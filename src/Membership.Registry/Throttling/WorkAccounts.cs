@@ -24,6 +24,9 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
     private const double RefusalPauseMax = 1;
     private const double RefusalWaitMax = 4;
 
+    // A client waits 4 s longer for each MB of its request. Half of this time extends both limits, because a larger request costs more to refuse.
+    private const double RefusalExtensionPerByte = 2e-6;
+
     private readonly Lock _sync = new();
     private readonly Dictionary<(ActorKind, uint), WorkAccount> _accounts = [];
     private readonly long _begun = time.GetTimestamp();
@@ -69,13 +72,17 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
     }
 
     /// <summary>Counts a refused transaction, and returns the delay of its answer.</summary>
-    public TimeSpan CountRefusal(Actor caller, int parts)
+    /// <param name="caller">The caller.</param>
+    /// <param name="parts">The number of steps and conditions.</param>
+    /// <param name="bytes">The size of the request.</param>
+    public TimeSpan CountRefusal(Actor caller, int parts, int bytes = 0)
     {
+        var (cost, extension) = ((parts + (bytes >> 10)) * RefusedPart, bytes * RefusalExtensionPerByte);
         lock (_sync)
         {
             var (account, now) = (Open(caller), Now);
             var before = Math.Max(0, account.RefusedUntil - now) - RefusalAllowance;
-            var wait = Math.Min(before + (parts * RefusedPart), Math.Min(Math.Max(0, before) + RefusalPauseMax, RefusalWaitMax));
+            var wait = Math.Min(before + cost, Math.Min(Math.Max(0, before) + RefusalPauseMax, RefusalWaitMax) + extension);
             account.RefusedUntil = now + RefusalAllowance + wait;
             return TimeSpan.FromSeconds(Math.Max(0, wait));
         }

@@ -141,9 +141,10 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     }
 
     [Theory]
-    [InlineData(2, 15)]
-    [InlineData(600, 1.1)]
-    public void Four_connections_get_few_refusals_a_second(int parts, double rateMax)
+    [InlineData(2, 0, 15)]
+    [InlineData(600, 0, 1.1)]
+    [InlineData(44, 3, 0.5)]
+    public void Four_connections_get_few_refusals_a_second(int parts, int megabytes, double rateMax)
     {
         var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
         using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
@@ -152,8 +153,8 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
         for (var i = 0; i < 200 && answers.TryDequeue(out var connection, out var answered); i++)
         {
             time.SetUtcNow(answered);
-            var wait = accounts.CountRefusal(node, parts);
-            Assert.InRange(wait.TotalSeconds, 0, 4);
+            var wait = accounts.CountRefusal(node, parts, megabytes * 1_000_000);
+            Assert.InRange(wait.TotalSeconds, 0, 4 + (2 * megabytes));
             answers.Enqueue(connection, answered + wait);
         }
 
