@@ -55,10 +55,10 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
     /// <summary>Returns true for a change whose first attempt the replica ends within the limit: a proposal, and up to two reads for its answer.</summary>
     /// <remarks>
     /// Such an attempt needs no deadline. The caller awaits <see cref="AttemptAsync"/> itself, because a deadline and a further method that waits
-    /// would cost a tenth of the change.
+    /// would cost a tenth of the change. Other callers than an admin keep their deadline, because a replaced credential causes a second proposal.
     /// </remarks>
     public bool NeedsNoDeadline(PreparedRequest mutation, TimeSpan limit, CancellationToken cancel) =>
-        ((Prepared)mutation).Request.Valid is { Command: MutationCommand { NeedsInputs: false }, Caller: not null, RequestId.IsOfKey: false }
+        ((Prepared)mutation).Request.Valid is { Command: MutationCommand { NeedsInputs: false }, Caller.IsAdmin: true, RequestId.IsOfKey: false }
         && limit >= 3 * waitMax && !cancel.IsCancellationRequested;
 
     /// <summary>Makes the first attempt of a change that <see cref="NeedsNoDeadline"/>.</summary>

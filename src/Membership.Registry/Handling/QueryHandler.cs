@@ -33,7 +33,6 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     public ValueTask<Identity> HandleAsync(Request request, Query query, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
         if (writer.Error is not null) return new(Identity.Nobody);
-        if (request.Caller is { IsAdmin: true } admin) return AnswerAsync(Identity.Proven(admin), request, source, writer, token);
         var identifying = IdentifyAsync(request, query, token);
         return identifying.IsCompletedSuccessfully
             ? AnswerAsync(identifying.Result, request, source, writer, token)

@@ -101,5 +101,14 @@ public sealed class LocalChannelTests
         Assert.Equal(cancel.Token, (await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled.WaitAsync(Wait.Limit))).CancellationToken);
     }
 
+    [Fact]
+    public async Task The_usual_limit_ends_the_first_attempt_of_a_node()
+    {
+        var client = Client((_, _, token) => new(Task.Delay(Timeout.InfiniteTimeSpan, _time, token))).As(Actor.ForNode(new(1)));
+        var changing = client.DeregisterNodeAsync(new NodeId(1));
+        _time.Advance(3 * ReadMax);
+        Assert.Equal(Code.OutcomeUnknown, (await changing.WaitAsync(Wait.Limit)).Code);
+    }
+
     private MembershipClient Client(InProcessCall call) => MembershipClient.InProcess("alpha", _time, call, waitMax: ReadMax);
 }
