@@ -28,12 +28,17 @@ internal abstract class QueryDefinition(string name, string summary, CommandOrde
     protected static Query TakeOptions(Query query, Message message)
     {
         if (message is { HasSender: true, Options: null }) return query;
+
+        // Each value of these types is valid, so typed options need no check.
+        if (message is { IsWriting: false, Options: { } typed })
+        {
+            query.SetOptions(Named(typed.Consistency), typed.MaxLagMs, typed.MinRevision, typed.AtRevision);
+            return query;
+        }
+
         var f = new Fields<QueryOptions>(message, message.Options!);
         query.SetOptions(
-            message is { HasSender: true, IsWriting: false } ? Named(message.Options!.Consistency) : TakeConsistency(f),
-            f.Maybe(Field.MaxLagMs, o => o.MaxLagMs),
-            f.Maybe(Field.MinRevision, o => o.MinRevision),
-            f.Maybe(Field.AtRevision, o => o.AtRevision));
+            TakeConsistency(f), f.Maybe(Field.MaxLagMs, o => o.MaxLagMs), f.Maybe(Field.MinRevision, o => o.MinRevision), f.Maybe(Field.AtRevision, o => o.AtRevision));
 
         // A client writes the page with the other options, and a replica checks it among the fields of the list.
         if (message is { IsWriting: true, Options: ListOptions page })

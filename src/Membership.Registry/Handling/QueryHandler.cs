@@ -15,6 +15,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan WaitStep = TimeSpan.FromMilliseconds(10);
     private readonly PinnedStates _held = new(replica, time);
+    private readonly double _timestampsPerMs = time.TimestampFrequency / 1000.0;
 
     // The timestamp at which the last confirmation for a bounded read began; 0 for none.
     private long _confirmedAt;
@@ -210,7 +211,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     // clock, because cluster time then does not show the age of the state. A reader measures the age of its state, and needs no cluster time.
     private bool IsWithinLag(uint? maxLagMs) =>
         maxLagMs is not { } max
-        || (Volatile.Read(ref _confirmedAt) is not 0 and var confirmed && time.GetElapsedTime(confirmed).TotalMilliseconds < max)
+        || (Volatile.Read(ref _confirmedAt) is not 0 and var confirmed && time.GetTimestamp() - confirmed < max * _timestampsPerMs)
         || (replica.StateAge?.TotalMilliseconds
             ?? Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - replica.Read(0, static (state, _) => state.ClusterTime))) <= max;
 

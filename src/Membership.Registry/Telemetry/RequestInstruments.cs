@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Membership.Protocol.Requests;
@@ -16,7 +15,7 @@ internal sealed class RequestInstruments
     private readonly TimeProvider _time;
     private readonly GuardedHistogram<double> _duration;
     private readonly GuardedCounter<long> _refused;
-    private readonly ConcurrentDictionary<NetworkId, Counted> _ofNetworks = [];
+    private readonly NetworkCounts _ofNetworks = new();
 
     /// <summary>Adds the instruments to the replica's meter.</summary>
     public RequestInstruments(MembershipReplica replica, TimeProvider time)
@@ -38,10 +37,10 @@ internal sealed class RequestInstruments
         : null;
 
     /// <summary>Counts a request of a network. Call it only for existing networks, so that the number of counters stays bounded.</summary>
-    public void Count(NetworkId network) => Interlocked.Increment(ref _ofNetworks.GetOrAdd(network, static _ => new()).Count);
+    public void Count(NetworkId network) => _ofNetworks.Increment(network);
 
     /// <summary>Returns the number of counted requests of a network.</summary>
-    public long CountOf(NetworkId network) => _ofNetworks.TryGetValue(network, out var counted) ? Interlocked.Read(ref counted.Count) : 0;
+    public long CountOf(NetworkId network) => _ofNetworks[network];
 
     /// <summary>Counts an invalid credential.</summary>
     public void CountRefused(Code code) => _refused.Add(1, new KeyValuePair<string, object?>(MembershipTelemetry.CodeTag, code.ToName()));
@@ -61,17 +60,17 @@ internal sealed class RequestInstruments
     private List<Measurement<long>> Observe()
     {
         ForgetDeleted();
-        return [.. _ofNetworks.Select(network => new Measurement<long>(
-            Interlocked.Read(ref network.Value.Count), new KeyValuePair<string, object?>("membership.network.id", (int)network.Key.Value)))];
+        return [.. _ofNetworks.Counted().Select(network => new Measurement<long>(
+            _ofNetworks[network], new KeyValuePair<string, object?>("membership.network.id", (int)network.Value)))];
     }
 
     private void ForgetDeleted()
     {
         try
         {
-            foreach (var (network, _) in _ofNetworks)
+            foreach (var network in _ofNetworks.Counted())
             {
-                if (!_replica.Read(network, static (state, id) => new Viewer(state, Actor.Admin()).GetNetwork(id).IsOk)) _ofNetworks.TryRemove(network, out _);
+                if (!_replica.Read(network, static (state, id) => new Viewer(state, Actor.Admin()).GetNetwork(id).IsOk)) _ofNetworks.Forget(network);
             }
         }
         catch (ReplicaUnavailableException)
@@ -85,10 +84,5 @@ internal sealed class RequestInstruments
     {
         /// <summary>Ends the measurement. The code is null when the request was cancelled without an answer.</summary>
         public void End(Code? code) => instruments.End(request, trace, began, code);
-    }
-
-    private sealed class Counted
-    {
-        public long Count;
     }
 }
