@@ -22,6 +22,8 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     /// <summary>The maximum number of open requests on a connection. A replica stops reading from a connection with this number of open requests.</summary>
     public const int InFlightMax = 64;
 
+    private const int JoinedBytesKept = 64 * 1024;
+
     private readonly Stream _stream;
     private readonly AnswerBuffer _input = new();
     private readonly Watchdog _watchdog;
@@ -31,6 +33,7 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
     private readonly Queue<ReadOnlyMemory<byte>> _unsent = new();
     private readonly Action _onRead;
     private ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter _read;
+    private ArrayBufferWriter<byte>? _joined;
     private FollowingAnswers? _following;
     private bool _isWriting;
     private bool _isPaused;
@@ -196,10 +199,13 @@ internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
         {
             _isWriting = _unsent.TryDequeue(out frames);
             if (_unsent.Count == 0) return _isWriting;
-            var all = new ArrayBufferWriter<byte>(frames.Length + _unsent.Sum(frame => frame.Length));
+
+            // The previous write has ended, so its memory is free.
+            var all = _joined ?? new();
+            all.ResetWrittenCount();
             all.Write(frames.Span);
             while (_unsent.TryDequeue(out var frame)) all.Write(frame.Span);
-            frames = all.WrittenMemory;
+            (frames, _joined) = (all.WrittenMemory, all.Capacity <= JoinedBytesKept ? all : null);
             return true;
         }
     }

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Membership.Protocol.Requests;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Signing;
 
 namespace Membership.Client;
@@ -93,15 +93,14 @@ public abstract class ClientIdentity
         internal override SealedRequest Seal(Outgoing request, RequestStamp? stamp, string cluster, TimeProvider time)
         {
             if (!Signs(stamp)) return Anonymous.Seal(request, stamp, cluster, time);
-            var payload = RequestWriter.Write(
-                request,
-                fields => fields
-                    .Write(FieldNames.Signer, node.Value)
-                    .Write(FieldNames.Cluster, cluster)
-                    .Write(FieldNames.RequestId, stamp?.Id.ToString())
-                    .Write(FieldNames.IssuedAt, (ulong)time.GetUtcNow().ToUnixTimeSeconds())
-                    .Write(FieldNames.Settled, stamp?.Settled?.ToString("x16", null)),
-                json => json.ToArray());
+            using var writer = RequestWriter.Begin(request);
+            var payload = writer
+                .Write(Field.Signer, node.Value)
+                .Write(Field.Cluster, cluster)
+                .WriteId(stamp?.Id)
+                .Write(Field.IssuedAt, (ulong)time.GetUtcNow().ToUnixTimeSeconds())
+                .WriteSettled(stamp?.Settled)
+                .End().ToArray();
             var content = new ArrayBufferWriter<byte>();
             SignedEnvelope.Sign(payload, node, key).WriteTo(content);
             return new(request.Call.Definition, stamp, content.WrittenSpan) { IsSigned = true, ShowsToken = request.Call.ShowsKey, SealedAt = time.GetTimestamp() };
@@ -114,17 +113,16 @@ public abstract class ClientIdentity
 
         public override string ToString() => name;
 
-        internal override SealedRequest Seal(Outgoing request, RequestStamp? stamp, string cluster, TimeProvider time) => RequestWriter.Write(
-            request,
-            fields => fields
-                .Write(FieldNames.RequestId, stamp?.Id.ToString())
-                .Write(FieldNames.Settled, stamp?.Settled?.ToString("x16", null))
-                .Write(FieldNames.IssuedAt, stamp is { OmitsTime: false } ? (ulong)time.GetUtcNow().ToUnixTimeSeconds() : null)
-                .Write(FieldNames.AdminToken, token),
-            json => new SealedRequest(request.Call.Definition, stamp, json.Span)
-            {
-                ShowsToken = token is not null || request.Call.ShowsKey,
-                SealedAt = time.GetTimestamp(),
-            });
+        internal override SealedRequest Seal(Outgoing request, RequestStamp? stamp, string cluster, TimeProvider time)
+        {
+            using var writer = RequestWriter.Begin(request);
+            var json = writer
+                .WriteId(stamp?.Id)
+                .WriteSettled(stamp?.Settled)
+                .Write(Field.IssuedAt, stamp is { OmitsTime: false } ? (ulong)time.GetUtcNow().ToUnixTimeSeconds() : null)
+                .Write(Field.AdminToken, token)
+                .End();
+            return new(request.Call.Definition, stamp, json) { ShowsToken = token is not null || request.Call.ShowsKey, SealedAt = time.GetTimestamp() };
+        }
     }
 }

@@ -1,7 +1,9 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Forms;
 using Membership.Protocol.Frames;
+using Membership.Protocol.Json;
 using Membership.Protocol.Requests;
 
 namespace Membership.Client;
@@ -18,47 +20,59 @@ internal sealed class RequestWriter : IDisposable
 
     private RequestWriter() => _json = new(_frame, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
 
-    /// <summary>Writes a whole request: the fields of the command, and then the fields of the client's identity.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="more">Writes the fields of the identity.</param>
-    /// <param name="make">Creates the result from the JSON. The memory is valid only during this call.</param>
-    public static T Write<T>(in Outgoing request, Action<RequestWriter> more, Func<ReadOnlyMemory<byte>, T> make)
+    /// <summary>Writes a request up to the fields of the client's identity.</summary>
+    public static RequestWriter Begin(in Outgoing request)
     {
-        // The cached writer is removed from the field while it is in use. After an exception, the writer can contain half a request, so it is not put back.
+        // The cached writer is removed from the field while it is in use.
         var writer = _spare ?? new();
         _spare = null;
         writer._json.WriteStartObject();
-        writer.Write(FieldNames.Type, request.Call.Definition.Name);
+        writer.Write(Field.Type, request.Call.Definition.Name);
         request.Call.Send(Message.Sending(writer._json, request.Options, request.AuditReason));
-        writer.Write(FieldNames.RememberedSigner, request.RememberedSigner?.Value).Write(FieldNames.RememberSigner, request.RememberOn);
+        writer.Write(Field.RememberedSigner, request.RememberedSigner?.Value).Write(Field.RememberSigner, request.RememberOn);
         if (request.WantsEndPoints) writer._json.WriteBoolean(FieldNames.EndPoints, true);
-        more(writer.Write(FieldNames.Cluster, request.Cluster));
-        writer._json.WriteEndObject();
-        writer._json.Flush();
-        var made = make(writer._frame.Content);
-        writer._frame.Clear();
-        writer._json.Reset();
-        _spare = writer;
-        return made;
+        return writer.Write(Field.Cluster, request.Cluster);
     }
 
+    /// <summary>Ends the request, and returns its JSON. The memory is valid until the writer is disposed.</summary>
+    public ReadOnlySpan<byte> End()
+    {
+        _json.WriteEndObject();
+        _json.Flush();
+        return _frame.Content.Span;
+    }
+
+    /// <summary>Keeps the writer for the thread's next request.</summary>
     public void Dispose()
     {
-        _json.Dispose();
-        _frame.Dispose();
+        _frame.Clear();
+        _json.Reset();
+        _spare = this;
     }
 
     /// <summary>Writes a field unless its value is null.</summary>
-    public RequestWriter Write(string name, ulong? number)
+    public RequestWriter Write(NamedField field, ulong? number)
     {
-        if (number is { } some) _json.WriteNumber(name, some);
+        if (number is { } some) _json.WriteNumber(field.Key, some);
         return this;
     }
 
-    /// <inheritdoc cref="Write(string, ulong?)"/>
-    public RequestWriter Write(string name, string? text)
+    /// <inheritdoc cref="Write(NamedField, ulong?)"/>
+    public RequestWriter Write(NamedField field, string? text)
     {
-        if (text is not null) _json.WriteString(name, text);
+        if (text is not null) _json.WriteString(field.Key, text);
+        return this;
+    }
+
+    /// <inheritdoc cref="Write(NamedField, ulong?)"/>
+    public RequestWriter WriteId(RequestId? id) => id is { } some ? WriteHex(Field.RequestId, some.Client, some.Sequence) : this;
+
+    /// <inheritdoc cref="Write(NamedField, ulong?)"/>
+    public RequestWriter WriteSettled(ulong? sequence) => sequence is { } some ? WriteHex(Field.Settled, some) : this;
+
+    private RequestWriter WriteHex(NamedField field, params ReadOnlySpan<ulong> numbers)
+    {
+        HexNumbers.Write(_json, field.Key, numbers);
         return this;
     }
 }

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using Membership.Events;
 using Membership.Protocol.Commands;
@@ -33,7 +32,7 @@ public sealed partial class AnswerWriter : IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(bytesMax, 1024);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(bytesMax, Frames.Frame.BytesMax);
-        _wire = new(bytesMax);
+        _wire = new WireParts(bytesMax);
     }
 
     private AnswerWriter(WireParts? wire) => _wire = wire;
@@ -97,11 +96,11 @@ public sealed partial class AnswerWriter : IDisposable
     /// <summary>The current answer if it is an error; otherwise null.</summary>
     internal ErrorAnswer? Error { get; private set; }
 
-    private FrameBuffer Buffer => _wire!.Buffer;
+    private FrameBuffer Buffer => _wire!.Text.Buffer;
 
-    private Utf8JsonWriter Text => _wire!.Text;
+    private Utf8JsonWriter Text => _wire!.Text.Json;
 
-    private Message Form => _wire?.Form ?? Message.DirectAnswer;
+    private Message Form => _wire?.Text.Form ?? Message.DirectAnswer;
 
     /// <summary>Returns a writer for a caller within the process.</summary>
     internal static AnswerWriter Typed() => new(wire: null);
@@ -176,12 +175,7 @@ public sealed partial class AnswerWriter : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        if (IsTyped) return;
-        Text.Dispose();
-        Buffer.Dispose();
-    }
+    public void Dispose() => _wire?.Dispose();
 
     /// <summary>Returns the current answer in a new array, which this writer does not reuse.</summary>
     internal byte[] Take() => _wire is null ? [] : _wire.Finished ??= Json.ToArray();
@@ -198,7 +192,7 @@ public sealed partial class AnswerWriter : IDisposable
     {
         Clear();
         (EndPoints, IgnoredFields) = (null, null);
-        Buffer.Dispose();
+        _wire?.Dispose();
     }
 
     /// <summary>Begins a successful answer, and returns the message for its form. Afterwards, call <see cref="End"/> with the form's result.</summary>
@@ -238,10 +232,7 @@ public sealed partial class AnswerWriter : IDisposable
     private void Clear()
     {
         (Code, Error, Result) = (Code.Ok, null, null);
-        if (_wire is null) return;
-        _wire.Finished = null;
-        Text.Reset();
-        Buffer.Clear();
+        _wire?.Clear();
     }
 
     private void Close()
@@ -255,19 +246,11 @@ public sealed partial class AnswerWriter : IDisposable
         Text.Flush();
     }
 
-    private sealed class WireParts
+    private sealed class WireParts(int bytesMax) : IDisposable
     {
-        public WireParts(int bytesMax)
-        {
-            Text = new(Buffer, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
-            Form = Message.WrittenAnswer(Text, bytesMax);
-        }
+        private AnswerText? _text;
 
-        public FrameBuffer Buffer { get; } = new();
-
-        public Utf8JsonWriter Text { get; }
-
-        public Message Form { get; }
+        public AnswerText Text => _text ??= AnswerText.Rent(bytesMax);
 
         public byte[]? Finished { get; set; }
 
@@ -280,5 +263,17 @@ public sealed partial class AnswerWriter : IDisposable
         public NodeId? RememberedSigner { get; set; }
 
         public string? ConnectionId { get; set; }
+
+        public void Clear()
+        {
+            Finished = null;
+            _text?.Clear();
+        }
+
+        public void Dispose()
+        {
+            _text?.Dispose();
+            _text = null;
+        }
     }
 }

@@ -180,7 +180,7 @@ internal static class JoinCommands
             Enrols = a.IfTrue(Field.Enrols, x => x.Mutation.Enrols),
             NodeLifetime = Lifetime(a.NodeLifetimeS(x => x.Mutation.NodeLifetimeS)),
         };
-        a.Give(Field.Tags, x => [.. x.Mutation.Tags.Distinct(StringComparer.Ordinal)]);
+        a.Give(Field.Tags, x => Mutations.TagChange.WithoutDuplicates(x.Mutation.Tags));
         return created;
     }
 }

@@ -122,7 +122,7 @@ internal static class MemberCommands
             };
         },
         answer: a => new(
-            a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Take(Field.Tags, x => [.. x.Mutation.Tags.Distinct(StringComparer.Ordinal)])));
+            a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Take(Field.Tags, x => Mutations.TagChange.WithoutDuplicates(x.Mutation.Tags))));
 
     public static readonly Change<Tagged, AddMemberTags, TargetOfNetwork> AddMemberTags = new(
         "add_member_tags", "Adds tags to a member.", Credential.Any, CommandOrder.Pipelined,

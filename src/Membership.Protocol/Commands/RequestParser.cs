@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using System.Text.Json;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Forms;
@@ -22,8 +21,6 @@ public sealed class RequestParser
 {
     // A log entry cannot contain a later time.
     private const ulong IssuedAtMax = FieldTypes.SecondsMax;
-
-    private const int SequenceDigits = 16;
 
     private static readonly FrozenDictionary<string, CommandDefinition> Commands = ByName(AllCommands.Rows);
     private static readonly FrozenDictionary<string, CommandDefinition> StockCommands = ByName([.. AllCommands.Rows, .. AllCommands.StockRows]);
@@ -255,10 +252,11 @@ public sealed class RequestParser
     private static (RequestId? Id, ulong? Settled) ReadIdentity(Message f)
     {
         RequestId? id = null;
-        if (Optional(f, Field.RequestId) is { } idText)
+        Span<ulong> halves = stackalloc ulong[2];
+        if (f.Has(Field.RequestId))
         {
-            if (!RequestId.TryParse(idText, out var parsed)) f.Refuse(FieldNames.RequestId);
-            id = parsed;
+            if (!HexNumbers.TryRead(f.Peek(FieldNames.RequestId), halves)) f.Refuse(FieldNames.RequestId);
+            id = new(halves[0], halves[1]);
         }
 
         if (Optional(f, Field.IdempotencyKey) is { } key)
@@ -268,16 +266,11 @@ public sealed class RequestParser
             id = ofKey;
         }
 
-        ulong? settled = null;
-        if (Optional(f, Field.Settled) is { } settledText)
-        {
-            // A sequence is the second half of a request id.
-            var isNumber = ulong.TryParse(settledText, NumberStyles.AllowHexSpecifier, NumberFormatInfo.InvariantInfo, out var sequence);
-            if (!isNumber || settledText.Length != SequenceDigits || id is null || sequence >= id.Value.Sequence) f.Refuse(FieldNames.Settled);
-            settled = sequence;
-        }
+        if (!f.Has(Field.Settled)) return (id, null);
 
-        return (id, settled);
+        // A sequence is the second half of a request id.
+        if (!HexNumbers.TryRead(f.Peek(FieldNames.Settled), halves[1..]) || id is null || halves[1] >= id.Value.Sequence) f.Refuse(FieldNames.Settled);
+        return (id, halves[1]);
     }
 
     private static bool HasFault(Message f, ref RequestFault fault)

@@ -13,7 +13,7 @@ namespace Membership.Protocol.Commands;
 internal static class TransactionCommands
 {
     /// <summary>These fields belong to the request as a whole. In a step, they would lose their effect in silence.</summary>
-    internal static readonly IReadOnlyList<string> RequestFieldNames =
+    internal static readonly ImmutableArray<string> RequestFieldNames =
         [FieldNames.AdminToken, FieldNames.Signature, FieldNames.RequestId, FieldNames.IdempotencyKey, FieldNames.Conditions, FieldNames.DryRun,
             Field.AuditReason.Name, FieldNames.Cluster, FieldNames.Signer];
 

@@ -217,7 +217,7 @@ internal sealed class Message
         }
 
         var items = new JsonArray(list);
-        while (_fault is null && items.TryRead(out var item)) EndObject(Part(item) is { } part ? visit(part, default!) : RequestFault.Argument(field.Name));
+        while (_fault is null && items.TryReadObject(out var item)) EndObject(item is null ? RequestFault.Argument(field.Name) : visit(Reading(item), default!));
     }
 
     // An answer that is sent has no faults, so its parts need no state of their own.

@@ -26,10 +26,10 @@ internal sealed class JsonObject
     /// <summary>The largest number of keys that are compared with each other.</summary>
     public const int FieldsComparedMax = 16;
 
-    private const int FieldsFirst = 8;
-
+    // All bytes of the reader. The object may be a part of them.
     private readonly ReadOnlyMemory<byte> _json;
-    private Field[] _fields = new Field[FieldsFirst];
+    private Range _raw = Range.All;
+    private Field[] _fields = [];
     private int _count;
 
     // Maps keys to indexes. Created only when the object has too many keys to compare each with the others, or a key that is not plain ASCII.
@@ -38,7 +38,7 @@ internal sealed class JsonObject
     private JsonObject(ReadOnlyMemory<byte> json) => _json = json;
 
     /// <summary>The bytes of the object.</summary>
-    public ReadOnlyMemory<byte> Raw => _json;
+    public ReadOnlyMemory<byte> Raw => _json[_raw];
 
     /// <summary>The number of fields.</summary>
     public int Count => _count;
@@ -69,6 +69,17 @@ internal sealed class JsonObject
         return false;
     }
 
+    /// <summary>Reads the object at which a reader stands, and moves the reader to its end.</summary>
+    /// <param name="reader">The reader.</param>
+    /// <param name="json">All bytes of the reader, which are a value of a checked object.</param>
+    public static JsonObject? ReadPart(ref Utf8JsonReader reader, ReadOnlyMemory<byte> json)
+    {
+        var (part, start) = (new JsonObject(json), (int)reader.TokenStartIndex);
+        if (!part.TryReadFields(ref reader)) return null;
+        part._raw = start..(int)reader.BytesConsumed;
+        return part;
+    }
+
     /// <summary>The value of a key. If the object does not have the key, <see cref="JsonValue.IsAbsent"/> of the value is true.</summary>
     public JsonValue this[string key]
     {
@@ -81,53 +92,61 @@ internal sealed class JsonObject
         }
     }
 
-    /// <summary>Returns the position of a field, from the quote of its key to the end of its value. Null when the object does not have the key.</summary>
-    public Range? RangeOf(string key) => PlaceOf(key) is var place and >= 0 ? _fields[place].KeyStart..(Index)_fields[place].End : null;
+    /// <summary>Returns the position of a field in <see cref="Raw"/>, from the quote of its key to the end of its value. Null for a missing key.</summary>
+    public Range? RangeOf(string key) =>
+        PlaceOf(key) is var place and >= 0 ? (_fields[place].KeyStart - _raw.Start.Value)..(Index)(_fields[place].End - _raw.Start.Value) : null;
 
     private bool TryRead(int levelsMax)
     {
         var reader = new Utf8JsonReader(_json.Span, new JsonReaderOptions { MaxDepth = levelsMax });
-        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) return false;
-        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-        {
-            if (!TryReadField(ref reader)) return false;
-        }
 
         // The reader throws when anything follows the object.
-        return !reader.Read();
+        return reader.Read() && reader.TokenType == JsonTokenType.StartObject && TryReadFields(ref reader) && !reader.Read();
     }
 
-    private bool TryReadField(ref Utf8JsonReader reader)
+    // The fields of a small object are collected on the stack, so that their array has the exact size.
+    private bool TryReadFields(ref Utf8JsonReader reader)
     {
-        if (!JsonText.HasPairedSurrogates(reader)) return false;
-        var (keyStart, keyLength) = ((int)reader.TokenStartIndex, reader.ValueSpan.Length);
-        if (!IsNew(ref reader)) return false;
-        reader.Read();
-        var (token, start) = (reader.TokenType, (int)reader.TokenStartIndex);
-        if (!NestedJson.TrySkip(ref reader, _json.Span)) return false;
-        if (_count == _fields.Length) Array.Resize(ref _fields, 2 * _count);
-        _fields[_count++] = new(token, keyStart, keyLength, start, (int)reader.BytesConsumed);
+        var json = _json.Span;
+        Span<Field> fields = stackalloc Field[FieldsComparedMax];
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var (keyStart, keyLength) = ((int)reader.TokenStartIndex, reader.ValueSpan.Length);
+            if (!JsonText.HasPairedSurrogates(reader) || !IsNew(ref reader, json, fields[.._count])) return false;
+            reader.Read();
+            var (token, start) = (reader.TokenType, (int)reader.TokenStartIndex);
+            if (!NestedJson.TrySkip(ref reader, json)) return false;
+            if (_count == fields.Length)
+            {
+                fields.CopyTo(_fields = new Field[2 * _count]);
+                fields = _fields;
+            }
+
+            fields[_count++] = new(token, keyStart, keyLength, start, (int)reader.BytesConsumed);
+        }
+
+        if (_count <= FieldsComparedMax) _fields = fields[.._count].ToArray();
         return true;
     }
 
-    private bool IsNew(ref Utf8JsonReader reader)
+    private bool IsNew(ref Utf8JsonReader reader, ReadOnlySpan<byte> json, scoped ReadOnlySpan<Field> earlier)
     {
         var key = reader.ValueSpan;
         if (_places is not null || _count == FieldsComparedMax || reader.ValueIsEscaped || !Ascii.IsValid(key))
-            return (_places ??= PlaceAll()).TryAdd(reader.GetString()!, _count);
+            return (_places ??= PlaceAll(earlier)).TryAdd(reader.GetString()!, _count);
 
-        foreach (ref readonly var field in _fields.AsSpan(0, _count))
+        foreach (ref readonly var field in earlier)
         {
-            if (field.KeyLength == key.Length && KeyOf(field).SequenceEqual(key)) return false;
+            if (field.KeyLength == key.Length && json.Slice(field.KeyStart + 1, key.Length).SequenceEqual(key)) return false;
         }
 
         return true;
     }
 
-    private Dictionary<string, int> PlaceAll()
+    private Dictionary<string, int> PlaceAll(ReadOnlySpan<Field> fields)
     {
         var places = new Dictionary<string, int>(StringComparer.Ordinal);
-        for (var i = 0; i < _count; i++) places.Add(Encoding.UTF8.GetString(KeyOf(_fields[i])), i);
+        for (var i = 0; i < fields.Length; i++) places.Add(Encoding.UTF8.GetString(KeyOf(fields[i])), i);
         return places;
     }
 

@@ -99,4 +99,14 @@ internal ref struct JsonArray
         value = new(token, _raw[start..(int)_reader.BytesConsumed]);
         return true;
     }
+
+    /// <summary>Reads the next value as an object. Returns false at the end of the list.</summary>
+    /// <param name="item">The object; null for any other value, after which the list must not be read further.</param>
+    public bool TryReadObject(out JsonObject? item)
+    {
+        item = null;
+        if (!_reader.Read() || _reader.TokenType == JsonTokenType.EndArray) return false;
+        if (_reader.TokenType == JsonTokenType.StartObject) item = JsonObject.ReadPart(ref _reader, _raw);
+        return true;
+    }
 }

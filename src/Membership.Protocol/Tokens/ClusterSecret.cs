@@ -31,6 +31,8 @@ public sealed class ClusterSecret : IDisposable
     // Two secrets in base64, with their line ends.
     private const int FileBytesMax = 4 * Bytes;
 
+    private const int JoinedBytesMax = 512;
+
     private static readonly Blake2bMac LongMac = new(Bytes, TokenMac.Length);
     private static readonly Blake2bMac ShortMac = new(Bytes, Fingerprint.Length);
     private readonly Key _longKey;
@@ -125,9 +127,18 @@ public sealed class ClusterSecret : IDisposable
     public Fingerprint FingerprintOf(RequestContent content)
     {
         ArgumentNullException.ThrowIfNull(content);
+        Span<byte> bytes = stackalloc byte[Fingerprint.Length];
+        Span<byte> joined = stackalloc byte[JoinedBytesMax];
+
+        // For a small request, each call of libsodium costs more than the copy.
+        if (content.TryCopyTo(joined, out var length))
+        {
+            ShortMac.Mac(_shortKey, joined[..length], bytes);
+            return Fingerprint.FromBytes(bytes);
+        }
+
         IncrementalMac.Initialize(_shortKey, out var mac);
         for (var i = 0; i < content.Parts.Count; i++) IncrementalMac.Update(ref mac, content.Parts[i].Span);
-        Span<byte> bytes = stackalloc byte[Fingerprint.Length];
         IncrementalMac.Finalize(ref mac, bytes);
         return Fingerprint.FromBytes(bytes);
     }

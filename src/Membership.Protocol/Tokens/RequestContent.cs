@@ -51,5 +51,17 @@ public sealed class RequestContent
     internal static RequestContent OfTexts(IEnumerable<string> texts) =>
         new([.. texts.Select(static text => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"text {text.Length}:{text}")))]);
 
+    /// <summary>Copies all parts. Returns false when they do not fit.</summary>
+    internal bool TryCopyTo(Span<byte> destination, out int length)
+    {
+        length = 0;
+        for (var i = 0; i < Parts.Count; length += Parts[i++].Length)
+        {
+            if (!Parts[i].Span.TryCopyTo(destination[length..])) return false;
+        }
+
+        return true;
+    }
+
     private static ReadOnlyMemory<byte>[] Without(ReadOnlyMemory<byte> json, Range field) => [json[..field.Start], json[field.End..]];
 }

@@ -40,7 +40,7 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
     {
         null => null,
         { IsReadOnly: true } when !OnlyReads(command) => Identity.Refused(Code.ReadOnly),
-        var found => Identity.Proven(Actor.Admin(found.Id)),
+        var found => found.Identity,
     };
 
     public bool IsAdmin(string token) => Find(token) is { IsReadOnly: false };
@@ -88,7 +88,7 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
         return present.Tokens;
     }
 
-    private IEnumerable<Token> TokensOf(string[] texts, bool isReadOnly) => texts.Select(text => new Token(HashOf(text), secret.AdminTokenId(text), isReadOnly));
+    private IEnumerable<Token> TokensOf(string[] texts, bool isReadOnly) => texts.Select(text => new Token(text, secret.AdminTokenId(text), isReadOnly));
 
     private void LogChange(AdminTokensFile? file, FileContent before, FileContent now)
     {
@@ -96,22 +96,18 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
         if (now.Tokens != before.Tokens) logger.AdminTokensChanged(file!.FilePath, now.Tokens.Length);
     }
 
-    // The hash of each token is compared. The time therefore reveals neither the length of a configured token nor which one is equal.
+    // All tokens are compared, so that the time does not reveal which one is equal.
     private Token? Find(string token)
     {
-        if (token.Length == 0 || Encoding.UTF8.GetByteCount(token) > ClusterSecret.TokenBytesMax) return null;
-        var given = HashOf(token);
+        if (!PaddedToken.TryCreate(token, out var given)) return null;
         Token? found = null;
         foreach (var valid in ValidTokens())
         {
-            if (CryptographicOperations.FixedTimeEquals(given, valid.Hash)) found = valid;
+            if (valid.Matches(given)) found = valid;
         }
 
         return found;
     }
-
-    // Each request with a token needs this hash, and SHA-256 of the platform has a far higher cost for each call.
-    private static byte[] HashOf(string token) => NSec.Cryptography.HashAlgorithm.Blake2b_256.Hash(Encoding.UTF8.GetBytes(token));
 
     // For an unknown network name, returns the backbone, because it has no token.
     private static NetworkId? NetworkOf(Command command, CredentialRecords records) => command switch
@@ -127,7 +123,18 @@ internal sealed class AdminTokens(RegistryOptions options, ClusterSecret secret,
         return ValidTokens().IsEmpty && !couldBeOfNetwork ? Code.AdminDisabled : Code.AdminTokenInvalid;
     }
 
-    private sealed record Token(byte[] Hash, uint Id, bool IsReadOnly);
+    private sealed class Token(string text, uint id, bool isReadOnly)
+    {
+        private readonly PaddedToken _padded = PaddedToken.TryCreate(text, out var padded) ? padded : default;
+
+        public uint Id { get; } = id;
+
+        public bool IsReadOnly => isReadOnly;
+
+        public Identity Identity { get; } = Identity.Proven(Actor.Admin(id));
+
+        public bool Matches(in PaddedToken given) => _padded.Matches(given);
+    }
 
     private sealed record TokenCache(ImmutableArray<Token> Tokens, FileContent Admins, FileContent Readers);
 

@@ -128,8 +128,8 @@ public sealed partial class RegistryHandlers
         ArgumentNullException.ThrowIfNull(source);
         using var writer = new AnswerWriter { Call = read.Call };
         if (read.Request is { } request) await RunAsync(request, source, position, command, writer, token).ConfigureAwait(false);
-        else RefuseUnreadable(ErrorAnswer.From(read.Fault), writer);
-        var closes = read.Fault.EndsConnection || (writer.Code == Code.Unavailable && source.History is { IsStale: true });
+        else RefuseUnreadable(read.Fault!, writer);
+        var closes = read.EndsConnection || (writer.Code == Code.Unavailable && source.History is { IsStale: true });
         return new(writer.Take(), closes, writer.HasShownCredential) { Code = writer.Code };
     }
 

@@ -1,3 +1,4 @@
+using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 
 namespace Membership.Registry;
@@ -15,11 +16,14 @@ public readonly record struct RegistryAnswer(ReadOnlyMemory<byte> Content, bool 
 /// <summary>The content of a frame after parsing: a request, or the reason why it is invalid.</summary>
 /// <param name="Content">The received bytes.</param>
 /// <param name="Request">The request; null when it is invalid.</param>
-/// <param name="Fault">The reason when the request is invalid.</param>
+/// <param name="Fault">The answer when the request is invalid; otherwise null.</param>
 /// <param name="Call">The number by which the client matches the answer to the request; null for none.</param>
-internal readonly record struct ReadRequest(ReadOnlyMemory<byte> Content, Request? Request, RequestFault Fault, ulong? Call)
+internal readonly record struct ReadRequest(ReadOnlyMemory<byte> Content, Request? Request, ErrorAnswer? Fault, ulong? Call)
 {
+    /// <inheritdoc cref="RequestFault.EndsConnection"/>
+    public bool EndsConnection => Fault is { } fault && new RequestFault(fault.Code).EndsConnection;
+
     /// <summary>Parses the content of a frame.</summary>
     public static ReadRequest Of(ReadOnlyMemory<byte> content, RequestParser parser) =>
-        parser.TryParse(content, out var request, out var fault, out var call) ? new(content, request, default, call) : new(content, null, fault, call);
+        parser.TryParse(content, out var request, out var fault, out var call) ? new(content, request, null, call) : new(content, null, ErrorAnswer.From(fault), call);
 }

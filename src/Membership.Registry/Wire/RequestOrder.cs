@@ -30,7 +30,7 @@ internal static class RequestOrders
 {
     public static RequestOrder Of(in ReadRequest read)
     {
-        if (read.Request is not { } request) return read.Call is null || read.Fault.EndsConnection ? RequestOrder.Exclusive : RequestOrder.Unordered;
+        if (read.Request is not { } request) return read.Call is null || read.EndsConnection ? RequestOrder.Exclusive : RequestOrder.Unordered;
         var order = request.Order;
         if (order == CommandOrder.Exclusive) return RequestOrder.Exclusive;
         if (order == CommandOrder.Waiting) return RequestOrder.Waiting;

@@ -106,8 +106,8 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
         ReadOnlyMemory<byte> body = _content.Length == 0 ? "{}"u8.ToArray() : _content.GetBuffer().AsMemory(0, (int)_content.Length);
         if (!JsonObject.TryParse(body, out var fields)) return ReadRequest.Of(body, parser);
         if (token is not null && !fields[FieldNames.AdminToken].IsAbsent)
-            return new(body, Request: null, RequestFault.Argument(FieldNames.AdminToken), Call: null);
-        if ((FindHeaderFault(fields) ?? FindAddressFault()) is { } fault) return new(body, Request: null, fault, Call: null);
+            return new(body, Request: null, ErrorAnswer.From(RequestFault.Argument(FieldNames.AdminToken)), Call: null);
+        if ((FindHeaderFault(fields) ?? FindAddressFault()) is { } fault) return new(body, Request: null, ErrorAnswer.From(fault), Call: null);
 
         // An empty last item adds a comma before the fields of the body.
         List<string> added = [];

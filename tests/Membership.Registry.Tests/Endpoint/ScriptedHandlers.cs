@@ -78,7 +78,7 @@ internal sealed class ScriptedHandlers
     private static RegistryAnswer Refuse(in ReadRequest read)
     {
         using var writer = new AnswerWriter { Call = read.Call };
-        writer.WriteError(ErrorAnswer.From(read.Fault));
-        return new(writer.Json.ToArray(), read.Fault.EndsConnection, false);
+        writer.WriteError(read.Fault!);
+        return new(writer.Json.ToArray(), read.EndsConnection, false);
     }
 }

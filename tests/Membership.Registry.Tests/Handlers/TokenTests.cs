@@ -36,6 +36,16 @@ public sealed class TokenTests(SharedReplica shared)
         Ok(await rotated.SendAsync(Fields("get_audit", ("admin_token", "the-new-one"), ("limit", 1))));
     }
 
+    [Fact]
+    public async Task Each_byte_of_the_longest_token_counts()
+    {
+        var longest = string.Concat(Enumerable.Repeat("0123456789abcdef", 16));
+        var client = _host.Client(null, longest);
+        Ok(await client.SendAsync(Fields("get_audit", ("admin_token", longest), ("limit", 1))));
+        foreach (var wrong in Enumerable.Range(0, longest.Length).Select(i => $"{longest[..i]}x{longest[(i + 1)..]}").Append(longest[..^1]))
+            Refused(Code.AdminTokenInvalid, await client.SendAsync(Fields("get_audit", ("admin_token", wrong))));
+    }
+
     [Theory]
     [InlineData("the-admin-toke")]
     [InlineData("the-admin-tokenx")]

@@ -1,5 +1,6 @@
 using System.Text;
 using Membership.Protocol.Tokens;
+using NSec.Cryptography;
 
 namespace Membership.Registry.Tests.Tokens;
 
@@ -80,6 +81,19 @@ public sealed class ClusterSecretTests : IDisposable
         Assert.Equal(areSame, one == two);
         using var other = new ClusterSecret(new byte[32]);
         Assert.NotEqual(one, other.FingerprintOf(Wire.Read(first).Content));
+    }
+
+    [Fact]
+    public void The_fingerprint_is_the_keyed_hash_of_the_content_at_every_size()
+    {
+        var algorithm = new Blake2bMac(ClusterSecret.Bytes, Fingerprint.Length);
+        using var key = Key.Import(algorithm, "0123456789abcdef0123456789ABCDEF"u8, KeyBlobFormat.RawSymmetricKey);
+        for (var size = 0; size < 1100; size++)
+        {
+            var (before, after) = ($$"""{"type":"status","x":"{{new string('x', size / 2)}}",""", $$""","y":"{{new string('y', (size + 1) / 2)}}"}""");
+            var request = Wire.Read($"{before}\"admin_token\":\"a\"{after}");
+            Assert.Equal(Fingerprint.FromBytes(algorithm.Mac(key, Encoding.UTF8.GetBytes(before + after))), _secret.FingerprintOf(request.Content));
+        }
     }
 
     [Fact]

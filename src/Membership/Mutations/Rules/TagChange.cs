@@ -37,6 +37,9 @@ internal readonly record struct TagChange(NetworkId Network, NodeId Target, Immu
         w.Write(Node);
     }
 
+    /// <summary>Keeps the first of equal tags.</summary>
+    public static ImmutableArray<string> WithoutDuplicates(ImmutableArray<string> tags) => tags.Length > 1 ? [.. tags.Distinct(StringComparer.Ordinal)] : tags;
+
     /// <summary>Checks the command, and gives the member its new tags.</summary>
     /// <param name="c">The mutation's context.</param>
     /// <param name="combine">Returns the new tags from the member's tags and those of the request. Duplicates are dropped afterwards.</param>
@@ -46,8 +49,7 @@ internal readonly record struct TagChange(NetworkId Network, NodeId Target, Immu
         if (Check(Tags, c.Limits) is var code and not Code.Ok) return code;
         if (!c.State.TryGetMember(Network, Target, out var member)) return Code.NotAMember;
 
-        var tags = combine(member.Tags, Tags);
-        if (tags.Length > 1) tags = [.. tags.Distinct(StringComparer.Ordinal)];
+        var tags = WithoutDuplicates(combine(member.Tags, Tags));
         if (tags.Length > c.Limits.TagsMax) return Code.TooManyTags;
         if (tags.AsSpan().SequenceEqual(member.Tags.AsSpan())) return Code.Ok;
 
