@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using Membership.Benchmarks.Replicas;
 using Membership.Client;
@@ -19,6 +20,9 @@ internal sealed class BusyNetwork(string kind, NetworkId network, NodeId owner, 
     private const int TokenStepsMax = 1_000;
     private const int NodeStepsMax = 600;
     private const string Token = "token-of-the-busy-network";
+
+    private readonly ConcurrentDictionary<bool, byte[]> _steps = [];
+    private readonly byte[] _introduction = ToFrame(JsonSerializer.SerializeToUtf8Bytes(new { type = "get_network", network_id = network.Value, admin_token = Token }));
 
     public static string[] Kinds { get; } = ["deletions", "dry_runs", "steps", "keys", "values"];
 
@@ -55,7 +59,7 @@ internal sealed class BusyNetwork(string kind, NetworkId network, NodeId owner, 
         await client.ConnectAsync(ReplicaPlan.Loopback(port), CancellationToken.None);
 
         // A large request needs an earlier one with a credential.
-        await AskAsync(client.GetStream(), ToFrame(JsonSerializer.SerializeToUtf8Bytes(new { type = "get_network", network_id = network.Value, admin_token = Token })));
+        await AskAsync(client.GetStream(), _introduction);
         while (!end.IsCancellationRequested)
         {
             var code = await AskAsync(client.GetStream(), frame);
@@ -82,19 +86,19 @@ internal sealed class BusyNetwork(string kind, NetworkId network, NodeId owner, 
         return frame;
     }
 
+    // Serializing the steps takes up to 8 ms, in the process that also measures. So only the few other fields are written for each request.
     private byte[] Prepare(bool isOwner)
     {
-        var request = new Dictionary<string, object>
-        {
-            ["type"] = kind == "dry_runs" ? "dry_run" : "run_transaction",
-            ["steps"] = Steps(isOwner).ToArray(),
-            ["idempotency_key"] = $"{Guid.NewGuid()}",
-        };
-        if (!isOwner) return ToFrame(JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, object>(request) { ["admin_token"] = Token }));
+        var credential = isOwner
+            ? FormattableString.Invariant($"\"signer\":{owner.Value},\"cluster\":\"{ReplicaPlan.ClusterId}\",\"issued_at\":{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}")
+            : $"\"admin_token\":\"{Token}\"";
+        var fields = $"{{\"type\":\"{(kind == "dry_runs" ? "dry_run" : "run_transaction")}\",\"idempotency_key\":\"{Guid.NewGuid()}\",{credential},\"steps\":";
+        var steps = _steps.GetOrAdd(isOwner, _ => JsonSerializer.SerializeToUtf8Bytes(Steps(isOwner).ToArray()));
+        byte[] request = [.. Encoding.UTF8.GetBytes(fields), .. steps, (byte)'}'];
+        if (!isOwner) return ToFrame(request);
 
-        (request["signer"], request["cluster"], request["issued_at"]) = (owner.Value, ReplicaPlan.ClusterId, DateTimeOffset.UtcNow.ToUnixTimeSeconds());
         var envelope = new ArrayBufferWriter<byte>();
-        SignedEnvelope.Sign(JsonSerializer.SerializeToUtf8Bytes(request), owner, key).WriteTo(envelope);
+        SignedEnvelope.Sign(request, owner, key).WriteTo(envelope);
         return ToFrame(envelope.WrittenSpan);
     }
 
