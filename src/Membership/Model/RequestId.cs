@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
@@ -72,17 +73,15 @@ public readonly record struct RequestId(ulong Client, ulong Sequence) : ISpanPar
     public static bool TryParse(ReadOnlySpan<char> s, IFormatProvider? provider, out RequestId result)
     {
         result = default;
-        if (s.Length != TextLength || !TryParseHalf(s[..16], out var client) || !TryParseHalf(s[16..], out var sequence)) return false;
-        result = new(client, sequence);
+        Span<byte> bytes = stackalloc byte[TextLength / 2];
+        if (s.Length != TextLength || Convert.FromHexString(s, bytes, out _, out _) != OperationStatus.Done) return false;
+        result = new(BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[sizeof(ulong)..]));
         return true;
     }
 
     /// <summary>Parses 32 hex digits in either case.</summary>
     /// <returns>False when the text is not a request id.</returns>
     public static bool TryParse([NotNullWhen(true)] string? text, out RequestId id) => TryParse(text.AsSpan(), provider: null, out id);
-
-    private static bool TryParseHalf(ReadOnlySpan<char> digits, out ulong value) =>
-        ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, NumberFormatInfo.InvariantInfo, out value);
 }
 
 /// <summary>

@@ -9,8 +9,8 @@ namespace Membership.Cluster.Tests.Replicas;
 [Trait("Category", "Slow")]
 public sealed class ElectionTests(ITestOutputHelper output)
 {
-    private const int LongMs = 60_000;
-    private const int LimitMs = 5_000;
+    // A timeout that is drawn up to this bound is almost always longer than the time limit of the test.
+    private const int LongMs = 6_000_000;
 
     [Fact]
     public async Task A_voter_grants_its_vote_long_before_its_own_election_timeout()
@@ -23,11 +23,16 @@ public sealed class ElectionTests(ITestOutputHelper output)
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         if (leader.Status.ReplicaId == "r3") await leader.TransferLeadershipAsync("r1");
-        await Wait.UntilAsync(() => Leader() is "r1" or "r2", "another leader than r3");
-        var (lost, next) = Leader() == "r1" ? ("r1", "r2") : ("r2", "r1");
-        group.Links.Isolate(lost, Traffic.Raft);
-        await Wait.UntilAsync(() => group[next].Status.Role == ReplicaRole.Leader, "the next leader", TimeSpan.FromMilliseconds(LimitMs));
+        var lost = await Wait.ForAsync(() => LeaderExcept("r3"), "another leader than r3");
+        var next = group[lost == "r1" ? "r2" : "r1"];
 
-        string? Leader() => group.Running.FirstOrDefault(replica => replica.Status.Role == ReplicaRole.Leader)?.Status.ReplicaId;
+        // With a longer log than the candidate, r3 would have to refuse its vote. So it is cut off first, and the candidate gets one more entry.
+        group.Links.Cut(lost, "r3", Traffic.Raft);
+        await next.RegisterAsync();
+        group.Links.Isolate(lost, Traffic.Raft);
+
+        await group.UntilAsync(() => LeaderExcept(lost) is not null, "the next leader");
+
+        string? LeaderExcept(string id) => group.Running.Select(replica => replica.Status).FirstOrDefault(s => s.Role == ReplicaRole.Leader && s.ReplicaId != id)?.ReplicaId;
     }
 }

@@ -259,12 +259,13 @@ public sealed class PeerChannelTests
     }
 
     [Fact]
-    public async Task Connection_attempts_are_spaced()
+    public async Task Connection_attempts_are_spaced_and_each_caller_learns_the_reason()
     {
         using var taken = new Socket(SocketType.Stream, ProtocolType.Tcp);
         taken.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var time = new FakeTimeProvider();
         await using var client = new PeerClient(new("r1", taken.LocalEndPoint!), PeerPair.ClientIdentity, time: time);
+        HashSet<Exception> causes = [];
         Assert.Equal(1, await AttemptsInAsync(20));
         time.Advance(TimeSpan.FromMilliseconds(50));
         Assert.Equal(1, await AttemptsInAsync(20));
@@ -272,14 +273,15 @@ public sealed class PeerChannelTests
         time.Advance(TimeSpan.FromMilliseconds(49));
         Assert.Equal(0, await AttemptsInAsync(1));
 
-        // Counts the calls that tried to connect: only their errors contain the reason.
+        // Counts the calls that tried to connect: only their errors have a new cause.
         async Task<int> AttemptsInAsync(int calls)
         {
             var attempts = 0;
             for (var i = 0; i < calls; i++)
             {
                 var error = await Assert.ThrowsAsync<PeerUnavailableException>(() => client.GetClockAsync());
-                if (error.Message.Contains("cannot be reached: ", StringComparison.Ordinal)) attempts++;
+                Assert.Contains("cannot be reached: ", error.Message, StringComparison.Ordinal);
+                if (causes.Add(error.GetBaseException())) attempts++;
             }
 
             return attempts;

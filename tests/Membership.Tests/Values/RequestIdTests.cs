@@ -34,6 +34,7 @@ public sealed class RequestIdTests
     [InlineData("0011223344556677000000000000001 ")]
     [InlineData("-0112233445566770000000000000001")]
     [InlineData("00112233445566770000000000000001\n")]
+    [InlineData("00112233445566770000000000001\0\0\0")]
     public void Invalid_texts_are_rejected(string? text)
     {
         Assert.False(RequestId.TryParse(text, out var id));

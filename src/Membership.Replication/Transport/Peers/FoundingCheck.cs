@@ -18,6 +18,9 @@ internal sealed class FoundingCheck(Func<ulong> own)
     /// <summary>Called before a Raft connection from another founding is refused. The caller has this replica among its voters.</summary>
     public Action? ForeignVoterCalled { get; set; }
 
+    /// <summary>The reason for the last refusal of a replica that this replica has called. It is set before <see cref="IsForeign"/> returns true.</summary>
+    public string? LastRefusal { get; private set; }
+
     /// <summary>Returns a founding id as operators see it; null for none.</summary>
     public static string? ToText(ulong id) => id == 0 ? null : $"{id:x16}";
 
@@ -28,7 +31,10 @@ internal sealed class FoundingCheck(Func<ulong> own)
     /// <exception cref="PreambleException">The peer belongs to another founding.</exception>
     public void CheckCalled(PeerIdentity peer, ulong theirs)
     {
-        if (_isForeign[peer.ReplicaId] = Differs(theirs)) throw Refusal(peer, theirs);
+        var refusal = Differs(theirs) ? Refusal(peer, theirs) : null;
+        if (refusal is not null) LastRefusal = refusal.Message;
+        _isForeign[peer.ReplicaId] = refusal is not null;
+        if (refusal is not null) throw refusal;
     }
 
     /// <summary>Checks a replica that calls this replica.</summary>

@@ -239,7 +239,11 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
             if (_connection is { IsCompleted: false } opening) return opening.WaitAsync(cancellationToken);
             if (_connection is { IsCompletedSuccessfully: true } open && open.Result.IsOpen) return open;
             if (_time.GetTimestamp() < _attemptAt)
-                throw new PeerUnavailableException($"{Address} cannot be reached", _connection?.Exception?.InnerException);
+            {
+                // Another caller may have made the failed attempt, so this caller learns its reason here.
+                var failure = _connection?.Exception?.InnerException;
+                throw new PeerUnavailableException(failure?.Message ?? $"{Address} cannot be reached", failure);
+            }
 
             // Set the back-off in advance, and clear it only when a call is answered. So the back-off also applies to a peer that accepts connections but then
             // drops them.
