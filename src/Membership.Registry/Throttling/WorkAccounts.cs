@@ -20,6 +20,9 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
     private const double RefusedPart = 0.04;
     private const double RefusalAllowance = 25;
 
+    // The check of the credential and the answer cost more than parsing this many steps, however small the transaction is.
+    private const int RefusedPartsMin = 25;
+
     // Concurrent refusals wait one after another, but not as long as a client waits for an answer.
     private const double RefusalPauseMax = 1;
     private const double RefusalWaitMax = 4;
@@ -77,7 +80,7 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
     /// <param name="bytes">The size of the request.</param>
     public TimeSpan CountRefusal(Actor caller, int parts, int bytes = 0)
     {
-        var (cost, extension) = ((parts + (bytes >> 10)) * RefusedPart, bytes * RefusalExtensionPerByte);
+        var (cost, extension) = (Math.Max(RefusedPartsMin, parts + (bytes >> 10)) * RefusedPart, bytes * RefusalExtensionPerByte);
         lock (_sync)
         {
             var (account, now) = (Open(caller), Now);

@@ -132,8 +132,9 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     {
         var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
         using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
-        for (var i = 0; i < 300; i++) Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
-        Assert.Equal(TimeSpan.FromSeconds(1), accounts.CountRefusal(node, parts: 1_000));
+        for (var i = 0; i < 25; i++) Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
+        Assert.Equal(TimeSpan.FromSeconds(1), accounts.CountRefusal(node, parts: 2));
+        Assert.Equal(TimeSpan.FromSeconds(1), accounts.CountRefusal(Actor.ForNode(new(3)), parts: 1_000));
         Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(Actor.ForNode(new(2)), parts: 2));
 
         time.Advance(TimeSpan.FromSeconds(2));
@@ -141,7 +142,7 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     }
 
     [Theory]
-    [InlineData(2, 0, 15)]
+    [InlineData(2, 0, 1.1)]
     [InlineData(600, 0, 1.1)]
     [InlineData(44, 3, 0.5)]
     public void Four_connections_get_few_refusals_a_second(int parts, int megabytes, double rateMax)
