@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -78,17 +79,10 @@ public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mut
         var done = new EarlierSteps(Steps);
         for (var i = 0; i < Steps.Length; i++)
         {
-            // Join order, token versions and inbox order depend on the revision, so each step has its own.
-            if (i > 0) c.State.Header.Revision++;
-            var code = i == 0 || ActorGate.IsCurrent(c) ? done.Resolve(Steps[i]).Apply(c) : Code.NotAuthorized;
-            if (code != Code.Ok)
-            {
-                if (saved is not null) c.State.RollBack(saved);
-                return Reject(c, code, new() { FailedStep = i });
-            }
-
-            done.Add(c.Results);
-            c.EndStep();
+            var code = ApplyStep(c, done, i);
+            if (code == Code.Ok) continue;
+            if (saved is not null) c.State.RollBack(saved);
+            return Reject(c, code, new() { FailedStep = i });
         }
 
         c.Transaction = new() { Steps = done.TakeResults() };
@@ -99,6 +93,19 @@ public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mut
     {
         c.Transaction = place;
         return code;
+    }
+
+    // The runtime optimizes a long loop on the thread that runs it. With the step inlined, that stops all mutations for tens of milliseconds.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private Code ApplyStep(MutationContext c, EarlierSteps done, int index)
+    {
+        // Join order, token versions and inbox order depend on the revision, so each step has its own.
+        if (index > 0) c.State.Header.Revision++;
+        var code = index == 0 || ActorGate.IsCurrent(c) ? done.Resolve(Steps[index]).Apply(c) : Code.NotAuthorized;
+        if (code != Code.Ok) return code;
+        done.Add(c.Results);
+        c.EndStep();
+        return Code.Ok;
     }
 
     private ShapeFault? CheckShapeOf(int index) => Steps[index] switch

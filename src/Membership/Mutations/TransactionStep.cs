@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -35,6 +36,8 @@ public sealed record TransactionStep(Mutation Mutation)
     /// <summary>Returns the index of the step for which an id stands; null for an ordinary id.</summary>
     internal static int? StepOf(NodeId node) => node.Value >= FirstPlaceholder ? (int)(node.Value - FirstPlaceholder) : null;
 
+    // For the lack of inlining here and in Read, see RunTransaction.ApplyStep.
+    [MethodImpl(MethodImplOptions.NoInlining)]
     internal void Write(ref FieldWriter w)
     {
         w.WriteArrayHeader(3);
@@ -43,6 +46,7 @@ public sealed record TransactionStep(Mutation Mutation)
         Mutation.WriteFields(ref w);
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     internal static TransactionStep Read(ref FieldReader r)
     {
         r.ReadArrayHeaderOf(3);
