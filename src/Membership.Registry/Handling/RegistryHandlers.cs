@@ -169,7 +169,12 @@ public sealed partial class RegistryHandlers
 
             code = writer.Code;
             Record(request, source, identity, writer);
-            if (code == Code.RateLimited && identity.Actor is { } slowed) await _work.DelayRefusalAsync(request, slowed, source.Work, token).ConfigureAwait(false);
+            if (code == Code.RateLimited && identity.Actor is { } slowed)
+            {
+                // The next mutation of the connection may be a renewal, so it must not wait for the delay.
+                position?.MarkProposed();
+                await _work.DelayRefusalAsync(request, slowed, source.Work, token).ConfigureAwait(false);
+            }
         }
         catch (ReplicaUnavailableException)
         {

@@ -20,8 +20,8 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
     private const double RefusedPart = 0.04;
     private const double RefusalAllowance = 25;
 
-    // The check of the credential and the answer cost more than parsing this many steps, however small the transaction is.
-    private const int RefusedPartsMin = 25;
+    // Within the allowance, the pause grows to this time. Hundreds of small refusals would otherwise take a processor without a break.
+    private const double AllowedPauseMax = 0.1;
 
     // Concurrent refusals wait one after another, but not as long as a client waits for an answer.
     private const double RefusalPauseMax = 1;
@@ -80,14 +80,15 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
     /// <param name="bytes">The size of the request.</param>
     public TimeSpan CountRefusal(Actor caller, int parts, int bytes = 0)
     {
-        var (cost, extension) = (Math.Max(RefusedPartsMin, parts + (bytes >> 10)) * RefusedPart, bytes * RefusalExtensionPerByte);
+        var (cost, extension) = ((parts + (bytes >> 10)) * RefusedPart, bytes * RefusalExtensionPerByte);
         lock (_sync)
         {
             var (account, now) = (Open(caller), Now);
-            var before = Math.Max(0, account.RefusedUntil - now) - RefusalAllowance;
+            var used = Math.Max(0, account.RefusedUntil - now);
+            var before = used - RefusalAllowance;
             var wait = Math.Min(before + cost, Math.Min(Math.Max(0, before) + RefusalPauseMax, RefusalWaitMax) + extension);
             account.RefusedUntil = now + RefusalAllowance + wait;
-            return TimeSpan.FromSeconds(Math.Max(0, wait));
+            return TimeSpan.FromSeconds(Math.Max(AllowedPauseMax * Math.Min(1, used / RefusalAllowance), wait));
         }
     }
 

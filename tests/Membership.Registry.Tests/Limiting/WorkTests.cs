@@ -1,6 +1,7 @@
 using System.Text;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
+using Membership.Registry.Requests;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
@@ -128,21 +129,45 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     }
 
     [Fact]
+    public async Task A_delayed_refusal_does_not_delay_the_next_mutation_of_its_connection()
+    {
+        await using var host = await ReplicaHost.StartAsync();
+        var (client, time) = (host.Client(), new FakeTimeProvider(host.Time.GetUtcNow()));
+        var node = await client.RegisterAsync();
+        var handlers = new RegistryHandlers(host.Replica, new(), host.Secret, time);
+        using var accounts = new WorkAccounts(perSecond: 1, burst: 100, time);
+        accounts.Charge(Actor.ForNode(node.Id), 1_000, TimeSpan.Zero);
+        var steps = Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 750);
+        var read = ReadRequest.Of(Encoding.UTF8.GetBytes(Sign(node, client.Payload(node, "run_transaction", ("steps", steps)))), handlers.Parser);
+        var position = new PipelinePosition(new(max: 1), earlier: 0, Task.CompletedTask);
+
+        var refusal = handlers.HandleAsync(read, Source with { Work = accounts }, position, CancellationToken.None).AsTask();
+        await position.Proposed.WaitAsync(Wait.Limit);
+
+        Assert.False(refusal.IsCompleted);
+        Assert.Equal(Code.RateLimited, (await time.RunUntilAsync(refusal, step: TimeSpan.FromSeconds(1))).Code);
+    }
+
+    [Fact]
     public void Refusals_are_quick_until_they_add_up()
     {
         var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
         using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
-        for (var i = 0; i < 25; i++) Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
-        Assert.Equal(TimeSpan.FromSeconds(1), accounts.CountRefusal(node, parts: 2));
-        Assert.Equal(TimeSpan.FromSeconds(1), accounts.CountRefusal(Actor.ForNode(new(3)), parts: 1_000));
+        var pauses = Enumerable.Range(0, 300).Select(_ => accounts.CountRefusal(node, parts: 2).TotalMilliseconds).ToArray();
+        Assert.Equal(pauses.Order(), pauses);
+        Assert.Equal(0, pauses[0]);
+        Assert.InRange(pauses[^1], 90, 100);
+        Assert.Equal(TimeSpan.FromSeconds(1), accounts.CountRefusal(node, parts: 1_000));
         Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(Actor.ForNode(new(2)), parts: 2));
 
         time.Advance(TimeSpan.FromSeconds(2));
+        Assert.InRange(accounts.CountRefusal(node, parts: 2).TotalMilliseconds, 0, 100);
+        time.Advance(TimeSpan.FromSeconds(25));
         Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
     }
 
     [Theory]
-    [InlineData(2, 0, 1.1)]
+    [InlineData(2, 0, 15)]
     [InlineData(600, 0, 1.1)]
     [InlineData(44, 3, 0.5)]
     public void Four_connections_get_few_refusals_a_second(int parts, int megabytes, double rateMax)
