@@ -103,7 +103,7 @@ public sealed class FoundingTests(ITestOutputHelper output)
         Assert.Equal(20, (await next.ReadAsync()).NodeCount);
         Assert.Equal(ReplicaRole.Standby, group[wiped].Status.Role);
         await next.RemoveReplicaAsync(wiped);
-        await next.AddReplicaAsync(group.AddressOf(wiped));
+        await AddAsync(next, group.AddressOf(wiped));
         await group.AgreeAsync(20);
     }
 
@@ -173,7 +173,7 @@ public sealed class FoundingTests(ITestOutputHelper output)
         var back = await group.StartAsync("r1");
         Assert.Equal(ReplicaRole.Standby, back.Status.Role);
         await group["r2"].RemoveReplicaAsync("r1");
-        await group["r2"].AddReplicaAsync(group.AddressOf("r1"));
+        await AddAsync(group["r2"], group.AddressOf("r1"));
         await group.AgreeAsync(2);
         Assert.Equal(2, back.State.NodeCount);
     }
@@ -226,10 +226,13 @@ public sealed class FoundingTests(ITestOutputHelper output)
         foreach (var id in others)
         {
             await group.StartAsync(id, bootstrap: false);
-            await Wait.UntilAcceptedAsync(
-                () => first.AddReplicaAsync(group.AddressOf(id)), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady } or ReplicaUnavailableException, "the add");
+            await AddAsync(first, group.AddressOf(id));
         }
 
         await group.AgreeAsync(1);
     }
+
+    // The leader may still be in its back-off after the time in which the replica was down.
+    private static Task AddAsync(MembershipReplica through, ReplicaAddress added) => Wait.UntilAcceptedAsync(
+        () => through.AddReplicaAsync(added), e => e is ClusterChangeException { Code: Code.NotCaughtUp or Code.ReplicaNotReady } or ReplicaUnavailableException, "the add");
 }

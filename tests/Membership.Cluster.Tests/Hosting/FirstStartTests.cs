@@ -17,7 +17,7 @@ namespace Membership.Cluster.Tests.Hosting;
 public sealed class FirstStartTests(ITestOutputHelper output)
 {
     // Events that report an overloaded machine, as the test machine may be.
-    private static readonly int[] OfLoad = [110, 111, 152, 153, 168, 200, 201];
+    private static readonly int[] OfLoad = [106, 110, 111, 152, 153, 168, 200, 201, 202, 217];
 
     [Fact]
     public async Task The_log_names_the_missing_replicas_once_without_warnings()

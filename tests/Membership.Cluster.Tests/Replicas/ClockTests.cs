@@ -122,8 +122,8 @@ public sealed class ClockTests(ITestOutputHelper output)
         using var closedOfR3 = new ClosedPort();
         group.Configure = options =>
         {
-            options.RequestLimitMs = 3_000;
             if (options.ReplicaId != "r1") return;
+            options.RequestLimitMs = 3_000;
             options.Replicas[1] = options.Replicas[1] with { PeerEndPoint = closedOfR2.EndPoint };
             options.Replicas[2] = options.Replicas[2] with { PeerEndPoint = closedOfR3.EndPoint };
         };

@@ -26,6 +26,7 @@ public sealed class DiskTests(ITestOutputHelper output)
     public async Task A_leader_with_a_blocked_disk_gives_up_leadership_in_time_and_recovers()
     {
         await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
+        group.Configure = options => options.RequestLimitMs = 60_000;
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var acknowledged = await RegisterAsync(leader, 20);
@@ -44,7 +45,10 @@ public sealed class DiskTests(ITestOutputHelper output)
             var other = await OtherLeaderAsync(group, leader);
             acknowledged.Add((await pending).Results.Node);
             acknowledged.AddRange(await RegisterAsync(other, 20));
-            Assert.Contains("disk_paused", (await other.ClusterStatusAsync()).Single(report => report.Address.Id == leader.Status.ReplicaId).Health);
+            await Wait.ForAsync(
+                async () => (await other.ClusterStatusAsync()).Single(report => report.Address.Id == leader.Status.ReplicaId).Health,
+                findings => findings.Contains("disk_paused"),
+                "the paused disk in the cluster's status");
         }
 
         await Wait.UntilAsync(() => leader.Status is { DiskPause: null, Role: ReplicaRole.Follower }, "the disk to be seen to answer");

@@ -25,8 +25,6 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
     {
         await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
         await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        var before = leader.Status;
 
         // The stranger is told that the others of its cluster moved to the addresses of this group, so it asks them for votes.
         await using var stranger = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts, clusterId: "beta");
@@ -38,6 +36,8 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
         options.Replicas[1] = group.Addresses[1];
         options.Replicas[2] = group.Addresses[2];
         options.RequestLimitMs = 1_000;
+        var leader = await group.LeaderAsync();
+        var before = leader.Status;
         await using var replica = new MembershipReplica(options, stranger.Log.For("beta r1"));
         await replica.StartAsync();
         await Wait.UntilAsync(

@@ -56,6 +56,9 @@ public sealed class LinkTests(ITestOutputHelper output)
             await givesUp.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
             foreach (var read in others) await Assert.ThrowsAsync<ReplicaUnavailableException>(() => read);
+
+            // Without a successor, the old leader could win the next election.
+            await Wait.UntilAsync(() => group.Running.Any(replica => replica != old && replica.Status.Role == ReplicaRole.Leader), "another leader");
             group.Links.Mend();
             await Wait.UntilAsync(() => old.Status is { Role: ReplicaRole.Follower, Leader: not null }, "the old leader to follow");
         }
