@@ -20,8 +20,8 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
     private const double RefusedPart = 0.04;
     private const double RefusalAllowance = 25;
 
-    // Within the allowance, the pause grows to this time. Hundreds of small refusals would otherwise take a processor without a break.
-    private const double AllowedPauseMax = 0.1;
+    // The allowance covers hundreds of small refusals. Without this time between them, a few connections would take a whole processor.
+    private const double RefusalSpacing = 0.004;
 
     // Concurrent refusals wait one after another, but not as long as a client waits for an answer.
     private const double RefusalPauseMax = 1;
@@ -84,11 +84,11 @@ internal sealed class WorkAccounts(int perSecond, int burst, TimeProvider time) 
         lock (_sync)
         {
             var (account, now) = (Open(caller), Now);
-            var used = Math.Max(0, account.RefusedUntil - now);
-            var before = used - RefusalAllowance;
+            var before = Math.Max(0, account.RefusedUntil - now) - RefusalAllowance;
             var wait = Math.Min(before + cost, Math.Min(Math.Max(0, before) + RefusalPauseMax, RefusalWaitMax) + extension);
             account.RefusedUntil = now + RefusalAllowance + wait;
-            return TimeSpan.FromSeconds(Math.Max(AllowedPauseMax * Math.Min(1, used / RefusalAllowance), wait));
+            account.LastRefusalAt = Math.Clamp(account.LastRefusalAt + RefusalSpacing, now, now + RefusalPauseMax);
+            return TimeSpan.FromSeconds(Math.Max(account.LastRefusalAt - now, wait));
         }
     }
 
@@ -149,6 +149,9 @@ internal sealed class WorkAccount
 
     /// <summary>The time at which the allowance for refusals is whole again.</summary>
     public double RefusedUntil { get; set; }
+
+    /// <summary>The earliest time for the answer to the latest refusal.</summary>
+    public double LastRefusalAt { get; set; } = double.NegativeInfinity;
 
     /// <summary>The number of transactions that have the turn or wait for it.</summary>
     public int Users { get; set; }

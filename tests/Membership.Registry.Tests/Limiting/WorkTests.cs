@@ -153,17 +153,19 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     {
         var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
         using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
-        var pauses = Enumerable.Range(0, 300).Select(_ => accounts.CountRefusal(node, parts: 2).TotalMilliseconds).ToArray();
-        Assert.Equal(pauses.Order(), pauses);
-        Assert.Equal(0, pauses[0]);
-        Assert.InRange(pauses[^1], 90, 100);
+        for (var i = 0; i < 300; i++, time.Advance(TimeSpan.FromMilliseconds(5))) Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
         Assert.Equal(TimeSpan.FromSeconds(1), accounts.CountRefusal(node, parts: 1_000));
         Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(Actor.ForNode(new(2)), parts: 2));
 
         time.Advance(TimeSpan.FromSeconds(2));
-        Assert.InRange(accounts.CountRefusal(node, parts: 2).TotalMilliseconds, 0, 100);
-        time.Advance(TimeSpan.FromSeconds(25));
         Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
+    }
+
+    [Fact]
+    public void Simultaneous_small_refusals_are_spread_over_at_most_a_second()
+    {
+        using var accounts = new WorkAccounts(perSecond: 10, burst: 100, new FakeTimeProvider());
+        for (var i = 0; i < 300; i++) Assert.Equal(Math.Min(4 * i, 1_000), accounts.CountRefusal(Actor.ForNode(new(1)), parts: 1).TotalMilliseconds, tolerance: 0.01);
     }
 
     [Theory]
