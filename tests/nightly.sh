@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the third tier of tests: random seeds and large sizes.
 # tests/nightly.sh DURATION [CLUSTERS] runs for 30s, 10m or 2h: half of the time the random tests and the simulator, then the fault harness on one or several clusters.
-# Between the two, tests/distant-readers.sh takes about four minutes more.
+# Between the two, tests/Scripts/distant-readers.sh takes about four minutes more.
 # tests/nightly.sh --faults DURATION [CLUSTERS] runs only the fault harness. MEMBERSHIP_VOTERS=5 gives its clusters five voters instead of three.
 # tests/nightly.sh --seed SEED repeats one run of the fault harness.
 # After a failure the exit code is 1. A failed test prints its seed, and artifacts/faults/SEED-TIME contains the files of a violation.
@@ -49,9 +49,9 @@ for ((turn = RANDOM; SECONDS < seconds / 2; turn++)); do
   echo "== $settings dotnet test tests/Membership.$tests --filter '$filter'"
   # shellcheck disable=SC2086 # The settings are separate words.
   env $settings dotnet test "tests/Membership.$tests" -c Release --no-build --nologo --filter "$filter" || status=1
-  dotnet run --project tests/Membership.Simulator -c Release --no-build -- seeds "$((RANDOM * 32768 + RANDOM))" 200 || status=1
+  dotnet run --project tests/Programs/Membership.Simulator -c Release --no-build -- seeds "$((RANDOM * 32768 + RANDOM))" 200 || status=1
 done
 
-tests/distant-readers.sh --no-build || status=1
+tests/Scripts/distant-readers.sh --no-build || status=1
 faults "$((seconds / 2))" "${2:-1}" || status=1
 exit "$status"

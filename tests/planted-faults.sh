@@ -9,8 +9,8 @@ commands_max=12
 rm -rf "$copy"
 mkdir -p "$copy"
 tar -c --exclude bin --exclude obj ./*.props ./*.targets global.json LICENSE src samples tests | tar -x -C "$copy"
-dotnet run --project tests/Membership.Simulator -p:RunAnalyzers=false -- plant "$copy/src" > "$copy/rules"
-dotnet build "$copy/tests/Membership.Simulator" --nologo -v q -c Release -p:RunAnalyzers=false -o "$copy/program"
+dotnet run --project tests/Programs/Membership.Simulator -p:RunAnalyzers=false -- plant "$copy/src" > "$copy/rules"
+dotnet build "$copy/tests/Programs/Membership.Simulator" --nologo -v q -c Release -p:RunAnalyzers=false -o "$copy/program"
 status=0
 "$copy/program/Membership.Simulator" faults "${1:-2000}" "${2:-}" || status=1
 

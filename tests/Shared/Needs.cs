@@ -12,7 +12,7 @@ internal static class Needs
     public const string Unix = "a Unix system";
     public const string FullDevice = "/dev/full";
     public const string SecondLoopback = "the address 127.0.0.2";
-    public const string OwnNamespaces = "the namespaces of tests/pods.sh";
+    public const string OwnNamespaces = "the namespaces of tests/Scripts/pods.sh";
     public const string IPv6 = "the address ::1";
 
     private static readonly ConcurrentDictionary<string, bool> Known = new();

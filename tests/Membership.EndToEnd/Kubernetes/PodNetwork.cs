@@ -11,7 +11,7 @@ namespace Membership.EndToEnd.Kubernetes;
 
 /// <summary>
 /// Runs the pods of a manifest as a kubelet would: each in namespaces of its own, with a new address, its volumes and its account. A name server publishes
-/// the addresses. This process must have its own network and mounts: see <c>tests/pods.sh</c>.
+/// the addresses. This process must have its own network and mounts: see <c>tests/Scripts/pods.sh</c>.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class PodNetwork(Manifest manifest, string folder) : IAsyncDisposable

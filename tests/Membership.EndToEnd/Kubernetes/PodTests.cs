@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 
 namespace Membership.EndToEnd.Kubernetes;
 
-/// <summary>The life of a cluster that runs as the manifest describes it. <c>tests/pods.sh</c> runs this test.</summary>
+/// <summary>The life of a cluster that runs as the manifest describes it. <c>tests/Scripts/pods.sh</c> runs this test.</summary>
 [Trait("Category", "Pods")]
 [SupportedOSPlatform("linux")]
 [SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Membership.EndToEnd.Replica;
 
-/// <summary>The command <c>init</c>. <c>tests/walk-through.sh</c> starts a cluster with its files.</summary>
+/// <summary>The command <c>init</c>. <c>tests/Scripts/walk-through.sh</c> starts a cluster with its files.</summary>
 public sealed class InitCommandTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("membership-init-");

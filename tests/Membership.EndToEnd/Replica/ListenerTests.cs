@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Membership.EndToEnd.Replica;
 
-/// <summary>The ports for HTTPS and for probes. <c>tests/pods.sh</c> reaches them from other machines.</summary>
+/// <summary>The ports for HTTPS and for probes. <c>tests/Scripts/pods.sh</c> reaches them from other machines.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class ListenerTests : IAsyncLifetime
 {

@@ -52,7 +52,7 @@ find_etcd
 dotnet build -c Release -v quiet --nologo "$project" || exit 1
 # The native build needs a C compiler. Without one, the benchmark measures the .NET build.
 [[ " $benchmarks " == *" start "* ]] &&
-  dotnet publish "$project/../../src/Membership.Cli" -c Release --use-current-runtime -p:Native=true -o "$folder/tool" -v quiet --nologo >/dev/null &&
+  dotnet publish "$project/../../../src/Membership.Cli" -c Release --use-current-runtime -p:Native=true -o "$folder/tool" -v quiet --nologo >/dev/null &&
   export MEMBERSHIP_TOOL="$folder/tool/membership"
 
 # A start and an election run code for the first time. So these benchmarks use a precompiled build, as the manual does.

@@ -6,7 +6,7 @@ if (args is not [var name, var congestionControl, var bytesText, var secondsText
     || !int.TryParse(bytesText, out var valueBytes) || !int.TryParse(secondsText, out var seconds)
     || NetworkInterface.GetAllNetworkInterfaces().Any(device => device.OperationalStatus != OperationalStatus.Down))
 {
-    Console.Error.WriteLine("usage: tests/distant-readers.sh [star] [tree] [chain]");
+    Console.Error.WriteLine("usage: tests/Scripts/distant-readers.sh [star] [tree] [chain]");
     return 2;
 }
 

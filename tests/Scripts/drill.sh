@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # An operator's worst day with programs as users get them: back up, lose the folder, restore, recover and move. The drill uses fixed ports, so it gets a
-# network of its own. Usage: tests/drill.sh SERVER TOOL
+# network of its own. Usage: tests/Scripts/drill.sh SERVER TOOL
 set -eu -o pipefail
 
 if [ -z "${OWN_NAMESPACES:-}" ]; then

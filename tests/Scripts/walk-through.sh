@@ -10,7 +10,7 @@ if [ -z "${OWN_NAMESPACES:-}" ]; then
   OWN_NAMESPACES=yes exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$@"
 fi
 
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 root=$PWD
 manual=("$root"/src/docs/operate/{install,secure,back-up,repair,upgrade,monitor}.md "$root/src/docs/call/http.md")
 former=${1:-}

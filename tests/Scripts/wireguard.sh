@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Three machines in network namespaces enrol with one key at the sample WebApplication, and reach each other through WireGuard. Then one is kicked.
-# Usage: tests/wireguard.sh FOLDER-OF-THE-PUBLISHED-APPLICATION AGENT. Where the test cannot run, it prints the reason and exits with 77.
+# Usage: tests/Scripts/wireguard.sh FOLDER-OF-THE-PUBLISHED-APPLICATION AGENT. Where the test cannot run, it prints the reason and exits with 77.
 set -eu -o pipefail
 
 cannot() { echo "$1"; exit 77; }

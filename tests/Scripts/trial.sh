@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Installs the server and the tool from packages, outside the checkout, and runs the README's commands for a trial, and then the drill. The trial uses fixed
-# ports, so it gets a network of its own. Usage: tests/trial.sh FOLDER-OF-PACKAGES
+# ports, so it gets a network of its own. Usage: tests/Scripts/trial.sh FOLDER-OF-PACKAGES
 set -eu -o pipefail
 
 if [ -z "${OWN_NAMESPACES:-}" ]; then
   OWN_NAMESPACES=yes exec unshare --map-root-user --net --pid --fork --kill-child --mount-proc "$0" "$(realpath "${1:?name the folder of the packages}")"
 fi
 
-readme=$(realpath "$(dirname "$0")/../README.md")
+readme=$(realpath "$(dirname "$0")/../../README.md")
 ip link set lo up
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -40,4 +40,4 @@ membership member list ops | grep -q owner
 echo "The trial works."
 
 kill $! && wait $!
-"$(dirname "$readme")/tests/drill.sh" "$(command -v membership-server)" "$(command -v membership)"
+"$(dirname "$readme")/tests/Scripts/drill.sh" "$(command -v membership-server)" "$(command -v membership)"

@@ -102,5 +102,5 @@ void PrintFailure(int seed, string violation)
     Simulation.Run(seed, folder, trace);
     foreach (var line in trace.ToString().TrimEnd().Split('\n').TakeLast(LastLines)) Console.WriteLine(line);
     Console.WriteLine($"Seed {seed} failed: {violation.Split('\n')[0]}");
-    Console.WriteLine($"The whole trace: dotnet run --project tests/Membership.Simulator -- trace {seed}");
+    Console.WriteLine($"The whole trace: dotnet run --project tests/Programs/Membership.Simulator -- trace {seed}");
 }

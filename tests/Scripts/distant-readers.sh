@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Measures ten readers behind slow links that lose packets: see tests/Membership.DistantReaders/DESIGN.md. Without root or TUN devices, it does nothing.
-# Usage: tests/distant-readers.sh [--no-build] [star] [tree] [chain]
+# Measures ten readers behind slow links that lose packets: see tests/Programs/Membership.DistantReaders/DESIGN.md.
+# Without root or TUN devices, it does nothing.
+# Usage: tests/Scripts/distant-readers.sh [--no-build] [star] [tree] [chain]
 # The exit code is 1 after a wrong result. A high lag is only printed.
 set -eu
-cd "$(dirname "$0")/.."
-project=tests/Membership.DistantReaders
+cd "$(dirname "$0")/../.."
+project=tests/Programs/Membership.DistantReaders
 
 if ! unshare --net ip tuntap add mode tun 2>/dev/null; then
   echo "Skipped: the distant readers need root, /dev/net/tun, unshare and ip."

@@ -57,7 +57,7 @@ catch (FormatException e)
 static int Usage()
 {
     Console.Error.WriteLine($"""
-        usage: dotnet run -c Release --project tests/Membership.Benchmarks -- <benchmark> [options]
+        usage: dotnet run -c Release --project tests/Programs/Membership.Benchmarks -- <benchmark> [options]
 
           embedded  IMembership in hosts, compared with MembershipReplica and with etcd
           real      ratios to etcd with TLS, a credential for each client, and clients at all replicas
