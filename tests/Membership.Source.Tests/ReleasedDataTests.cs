@@ -19,6 +19,7 @@ public sealed class ReleasedDataTests
         ["0.6.0/folders.tar.br"] = "896b697bdf4089cf7c055f826b61693b985e7e5045f32f01227079d09235397e",
         ["0.6.0/peer-calls.txt"] = "0b754055ac4602d29b8cc29aef424eb4ed0b519796e9a206842ddd661063fdeb",
         ["0.6.0/proposal-hashes.txt"] = "6bb75c16125536ae3443dd80d8ddedc2487eebed9fcd8e4b9e4b551ec0e49b37",
+        ["0.6.1/folders.tar.br"] = "66284899c1bc8d7c790d169a3fa41bcf5f57a84c61d47d99a72b4f5819abb477",
     };
 
     [Fact]
