@@ -9,7 +9,6 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>A leader without a connection to the others must refuse requests. Repeated requests are later applied exactly once.</summary>
-[Trait("Category", "Slow")]
 public sealed class CutOffLeaderTests(ITestOutputHelper output)
 {
     private const int Count = 10;
@@ -17,11 +16,10 @@ public sealed class CutOffLeaderTests(ITestOutputHelper output)
     [Fact]
     public async Task An_isolated_leader_confirms_nothing_and_repeated_requests_are_applied_once()
     {
-        await using var group = await ServedGroup.StartAsync(output, Real.Timeouts, replicas: options => options.RequestLimitMs = 3_000);
-        var replicas = group.Replicas;
-        var old = await replicas.LeaderAsync();
+        await using var group = await ServedGroup.StartAsync(output, replicas: options => options.RequestLimitMs = options.ReplicaId == "r1" ? 1_000 : 60_000);
+        var (replicas, old) = (group.Replicas, group.Replicas["r1"]);
         var others = replicas.Running.Where(replica => replica != old).ToArray();
-        Assert.True((await old.RegisterAsync()).IsOk);
+        Assert.True((await others[0].RegisterAsync()).IsOk);
 
         replicas.Links.Isolate(old.Status.ReplicaId);
 
@@ -39,32 +37,32 @@ public sealed class CutOffLeaderTests(ITestOutputHelper output)
         foreach (var wave in asked) await wave.AssertIsSettledOnceAsync(group, others);
         await replicas.AgreeAsync(others[0].Status.Revision);
         Assert.All(replicas.Running, replica => Assert.Equal(2 + 2 * 2 * Count, replica.State.NodeCount));
-        Assert.True((await old.RegisterAsync()).IsOk);
+        await Wait.ForAsync(old.RegisterAsync, outcome => outcome.IsOk, "the old leader to serve");
     }
 
     [Fact]
     public async Task An_isolated_leader_refuses_clients_early_and_their_changes_are_applied_once_elsewhere()
     {
-        await using var group = await ServedGroup.StartAsync(output, Real.Timeouts, replicas: options => options.RequestLimitMs = 60_000);
-        var replicas = group.Replicas;
-        var old = await replicas.LeaderAsync();
-        var other = replicas.Running.First(replica => replica != old);
+        await using var group = await ServedGroup.StartAsync(output);
+        var (replicas, old, other) = (group.Replicas, group.Replicas["r1"], group.Replicas["r2"]);
         Assert.True((await old.RegisterAsync()).IsOk);
-        replicas.Links.Isolate(old.Status.ReplicaId, Traffic.Raft);
+        replicas.Links.CutsBreak = true;
+        replicas.Links.Isolate("r1", Traffic.Raft);
+        await replicas.UntilAsync(() => old.Status.Leader is null, "the leader to step down");
 
-        // This request is sent first, so it may be in progress when the leader gives up.
+        // The replica has known no leader for an hour, and its wall clock stays right. The simulator checks a request that is in progress meanwhile.
+        replicas.Clocks["r1"].Advance(TimeSpan.FromHours(1));
+        replicas.Clocks["r1"].Offset = TimeSpan.FromHours(-1);
         var request = Admin("register_node", ("public_key", WireNode.NewKey().PublicKey.ToString()), ("request_id", $"{0xc0:x16}{1:x16}"));
         using var writer = await group.ConnectAsync(old);
         using var reader = await group.ConnectAsync(old);
         await writer.SendAsync(request);
-        Assert.True(CodeOf(await writer.ReceiveAsync()) is "outcome_unknown" or "unavailable");
+        Assert.Equal("unavailable", CodeOf(await writer.ReceiveAsync()));
         var waiting = old.RegisterAsync();
         await reader.SendAsync(Admin("list_nodes", ("network_id", 0)));
         Assert.Equal("unavailable", CodeOf(await reader.ReceiveAsync()));
         Assert.False(waiting.IsCompleted);
 
-        // After a split vote, the others have no leader yet, and refuse clients, too.
-        await Wait.UntilAsync(() => other.Status.Leader is { } leader && leader != old.Status.ReplicaId, "another leader");
         using var elsewhere = await group.ConnectAsync(other);
         Assert.Equal("register_node_ok", (await elsewhere.AskAsync(request)).GetProperty("type").GetString());
         replicas.Links.Mend();

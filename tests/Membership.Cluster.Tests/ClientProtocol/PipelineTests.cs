@@ -99,7 +99,7 @@ public sealed class PipelineTests(ITestOutputHelper output)
     public async Task The_order_holds_over_changes_of_leader()
     {
         const int Rounds = 4;
-        await using var group = await ServedGroup.StartAsync(output, Real.Timeouts, replicas: options => options.RequestLimitMs = 60_000);
+        await using var group = await ServedGroup.StartAsync(output);
         var followers = group.Replicas.Running.Where(replica => replica.Status.Role != ReplicaRole.Leader).ToArray();
         var clients = await Task.WhenAll(followers.SelectMany(replica => new[] { group.ConnectAsync(replica), group.ConnectAsync(replica) }));
         using var stop = new CancellationTokenSource();
@@ -108,7 +108,7 @@ public sealed class PipelineTests(ITestOutputHelper output)
         {
             var leader = await group.Replicas.LeaderAsync();
             group.Replicas.Links.Isolate(leader.Status.ReplicaId, Traffic.Raft);
-            await Wait.UntilAsync(() => leader.Status.Role != ReplicaRole.Leader, "the leader to step down");
+            await Wait.ForAsync(group.Replicas.LeaderAsync, next => next != leader, "another leader");
             group.Replicas.Links.Mend();
             var before = leader.State.Revision;
             await Wait.UntilAsync(() => group.Replicas.Running.All(r => r.State.Revision > before + Ahead), "load under another leader");

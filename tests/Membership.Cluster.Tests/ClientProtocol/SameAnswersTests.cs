@@ -46,8 +46,8 @@ public sealed class SameAnswersTests(ITestOutputHelper output)
     [Fact]
     public async Task A_follower_that_cannot_complete_an_answer_returns_unknown_and_a_repetition_succeeds()
     {
-        await using var group = await ServedGroup.StartAsync(output, replicas: options => options.RequestLimitMs = 3_000);
-        var (leader, follower) = (await group.Replicas.LeaderAsync(), await group.Replicas.FollowerAsync());
+        await using var group = await ServedGroup.StartAsync(output, replicas: options => options.RequestLimitMs = options.ReplicaId == "r3" ? 1_000 : 60_000);
+        var (leader, follower) = (group.Replicas["r1"], group.Replicas["r3"]);
         using var there = await group.ConnectAsync(leader);
         using var here = await group.ConnectAsync(follower);
         var (owner, member) = (await there.RegisterAsync(), await there.RegisterAsync());

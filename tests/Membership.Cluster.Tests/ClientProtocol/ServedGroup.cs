@@ -26,14 +26,14 @@ internal sealed class ServedGroup : IAsyncDisposable
 
     public ReplicaGroup Replicas { get; }
 
-    /// <summary>Starts the replicas, and returns when there is a leader that the others follow.</summary>
+    /// <summary>Starts the replicas, and returns when <c>r1</c> leads and the others follow.</summary>
     public static async Task<ServedGroup> StartAsync(
         ITestOutputHelper output, Real real = Real.None, Action<RegistryOptions>? configure = null, WireOptions? wire = null,
         Action<MembershipReplicaOptions>? replicas = null, bool keepsPorts = false)
     {
         var group = new ServedGroup(new(output, 3, real) { Configure = replicas }, configure, wire);
         foreach (var address in keepsPorts ? group.Replicas.Addresses : []) group._keptPorts[address.Id] = LoopbackPorts.Take(1)[0];
-        await group.Replicas.StartAllAsync();
+        await group.Replicas.FoundAsync();
         foreach (var replica in group.Replicas.Running) await group.ServeAsync(replica);
         return group;
     }

@@ -18,7 +18,7 @@ public sealed class ChangeTurnTests
         var (began, end) = (new TaskCompletionSource(), new TaskCompletionSource());
         using var giveUp = new CancellationTokenSource();
         var given = _turn.RunAsync(add, _ => Begin(began, end.Task), giveUp.Token);
-        await began.Task.WaitAsync(TimeSpan.FromSeconds(15));
+        await began.Task.WaitAsync(Wait.Limit);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => given);
 
@@ -40,10 +40,10 @@ public sealed class ChangeTurnTests
         }
 
         var first = _turn.RunAsync(add, Run, default);
-        await began.Task.WaitAsync(TimeSpan.FromSeconds(15));
+        await began.Task.WaitAsync(Wait.Limit);
         var second = _turn.RunAsync(add with { }, Run, default);
         end.SetResult();
-        await Task.WhenAll(first, second).WaitAsync(TimeSpan.FromSeconds(15));
+        await Task.WhenAll(first, second).WaitAsync(Wait.Limit);
         Assert.Equal(1, count);
     }
 
@@ -53,11 +53,11 @@ public sealed class ChangeTurnTests
         using var giveUp = new CancellationTokenSource();
         var began = new TaskCompletionSource();
         var given = _turn.RunAsync(add, abandoned => Begin(began, Task.Delay(Timeout.Infinite, abandoned)), giveUp.Token);
-        await began.Task.WaitAsync(TimeSpan.FromSeconds(15));
+        await began.Task.WaitAsync(Wait.Limit);
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => given);
         var isAnew = false;
-        await _turn.RunAsync(add, _ => { isAnew = true; return Task.CompletedTask; }, default).WaitAsync(TimeSpan.FromSeconds(15));
+        await _turn.RunAsync(add, _ => { isAnew = true; return Task.CompletedTask; }, default).WaitAsync(Wait.Limit);
         Assert.True(isAnew);
     }
 

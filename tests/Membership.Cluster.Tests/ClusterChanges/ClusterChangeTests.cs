@@ -35,23 +35,6 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
         Assert.Equal("removed", (await client.GetStatusAsync()).Fault);
     }
 
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task A_replica_removed_while_it_was_away_is_notified_when_it_returns()
-    {
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        var id = (await group.FollowerAsync()).Status.ReplicaId;
-        await group.StopAsync(id);
-        await leader.RemoveReplicaAsync(id);
-        var term = leader.Status.Term;
-
-        var back = await group.StartAsync(id, bootstrap: false);
-        Assert.Equal(ReplicaFaultKind.Removed, (await back.Fault.WaitAsync(Wait.Limit)).Kind);
-        Assert.Equal((ReplicaRole.Leader, term), (leader.Status.Role, leader.Status.Term));
-    }
-
     [Fact]
     public async Task Invalid_changes_are_refused()
     {
@@ -107,35 +90,6 @@ public sealed class ClusterChangeTests(ITestOutputHelper output)
         await Wait.UntilAsync(() => group["r4"].Status.Role == ReplicaRole.Follower, "r4 to vote");
         await group.AgreeAsync((ulong)outdated.Length);
         Assert.Equal(outdated.Length, group["r4"].State.NodeCount);
-    }
-
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task A_wiped_replica_has_no_vote_until_it_is_added_again()
-    {
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        group.Configure = options => options.SnapshotBytes = 64 << 10;
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        var id = (await group.FollowerAsync()).Status.ReplicaId;
-        await group.StopAsync(id);
-        group.Wipe(id);
-        await leader.FillAsync(snapshots: 4);
-
-        // The others still have its name in their list of voters.
-        var wiped = await group.StartAsync(id);
-        Assert.True((await leader.RegisterAsync()).IsOk);
-        Assert.Equal(ReplicaRole.Standby, wiped.Status.Role);
-        foreach (var asked in group.Running)
-            await Wait.ForAsync(() => asked.ClusterStatusAsync(), all => all.Single(report => report.Address.Id == id).Health.Contains("no_vote"), "the report");
-
-        // Without the vote of the wiped replica, the remaining one has no majority when the leader disappears.
-        group.Links.Isolate(leader.Status.ReplicaId, Traffic.Raft);
-        await group.StopAsync(leader.Status.ReplicaId);
-        var left = group.Running.Single(replica => replica != wiped);
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(4));
-        Assert.NotEqual(Code.Ok, (await left.ProposeAsync(Registrations.New(), Actor.Admin(), limit.Token)).Code);
-        Assert.Equal((ReplicaRole.Follower, ReplicaRole.Standby), (left.Status.Role, wiped.Status.Role));
     }
 
     private static async Task AssertRefusedAsync(Code code, Func<Task> change) =>

@@ -100,38 +100,6 @@ public sealed class FoundingIdTests(ITestOutputHelper output)
         Assert.Contains(Refusal, fault.Message, StringComparison.Ordinal);
     }
 
-    // With a hold, the second cluster has no founding id, so it passes the handshake.
-    [Trait("Category", "Slow")]
-    [Theory]
-    [InlineData(null)]
-    [InlineData(8u)]
-    public async Task A_voter_without_a_majority_does_not_take_the_voters_of_a_second_cluster(uint? holdOfSecond)
-    {
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        await group.StartAllAsync();
-        await group["r1"].RemoveReplicaAsync("r3");
-        await group.StopAsync("r3");
-        group.Wipe("r3");
-        var added = group.NewReplica("r4", group.AddressOf("r3"));
-        group.Configure = options =>
-        {
-            options.HoldStateVersion = holdOfSecond;
-            foreach (var other in options.Replicas.Where(replica => replica.Id is "r1" or "r2").ToArray()) options.Replicas.Remove(other);
-        };
-        var second = await group.StartAsync("r3");
-        await group.StartAsync("r4", bootstrap: false);
-        while (second.Status.AppliedIndex <= group["r1"].Status.AppliedIndex) await second.RegisterAsync();
-        await second.AddReplicaAsync(added);
-        group.Configure = null;
-
-        await group.KillAsync("r2");
-        await Task.Delay(TimeSpan.FromSeconds(5));
-        await Task.WhenAll(group.KillAsync("r3"), group.KillAsync("r4"));
-        await group.StartAsync("r2", bootstrap: false);
-
-        Assert.Equal(0, (await (await group.LeaderAsync()).ReadAsync()).NodeCount);
-    }
-
     private static PeerIdentity IdentityOf(string id, Func<ulong> founding) => new("alpha", id, 1) { Proof = new(new byte[32], () => true), Founding = new(founding) };
 
     private static async Task AssertAsync(Task step, bool passes)

@@ -30,8 +30,8 @@ public sealed class ReplacementTests(ITestOutputHelper output)
             }
 
             await load.AdvanceAsync(200);
-            (done, var unknown, var gap) = await load.EndAsync();
-            output.WriteLine($"{done} acknowledged, {unknown} unknown, longest pause {gap.TotalMilliseconds:0} ms");
+            (done, var unknown) = await load.EndAsync();
+            output.WriteLine($"{done} acknowledged, {unknown} unknown");
             await group.AgreeAsync((ulong)done);
             Assert.All(group.Running, replica => Assert.InRange(replica.State.NodeCount, done, done + unknown));
         }
@@ -49,84 +49,6 @@ public sealed class ReplacementTests(ITestOutputHelper output)
         // Replicas that were notified of their removal refuse their old folders.
         foreach (var id in new[] { "r1", "r2", "r3" })
             Assert.Equal("folder_removed", (await Assert.ThrowsAsync<DataFolderException>(() => group.StartAsync(id))).Code);
-    }
-
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task A_member_that_was_away_learns_new_addresses_and_a_removed_one_learns_of_its_removal()
-    {
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        await group.StartAllAsync();
-        await group.LeaderAsync();
-        await group.StopAsync("r3");
-        var r4 = group.NewReplica("r4", group.AddressOf("r2"));
-        await group.StartAsync("r4", bootstrap: false);
-        await group.StopAsync("r1");
-        await group.StartAsync("r1", bootstrap: false);
-        await RemoveAsync(group["r1"], "r3");
-        await AddAsync(group["r2"], r4);
-        await group.StopAsync("r2");
-        await Wait.UntilAsync(() => group["r4"].Status.Role is ReplicaRole.Leader or ReplicaRole.Follower, "r4 to vote");
-        Assert.True((await group["r1"].RegisterAsync()).IsOk);
-        await group.StartAsync("r2", bootstrap: false);
-        await Wait.UntilAsync(() => group["r2"].Status.Leader is not null, "r2 to follow");
-
-        // r3 does not know this and returns with its old data and its old vote.
-        var leader = await group.LeaderAsync();
-        var term = leader.Status.Term;
-        var r3 = await group.StartAsync("r3", bootstrap: false);
-        Assert.Equal(ReplicaFaultKind.Removed, (await r3.Fault.WaitAsync(Limit)).Kind);
-        Assert.Equal((ReplicaRole.Leader, term), (leader.Status.Role, leader.Status.Term));
-        await group.StopAsync("r3");
-        var refused = await Assert.ThrowsAsync<DataFolderException>(() => group.StartAsync("r3", bootstrap: false));
-        Assert.Equal(DataFolderProblem.Removed, refused.Problem);
-        Assert.True((await leader.RegisterAsync()).IsOk);
-    }
-
-    [Fact]
-    public async Task A_member_that_was_away_finds_the_cluster_after_former_voters_have_replaced_all_others()
-    {
-        await using var group = new ReplicaGroup(output, 5, Real.Timeouts);
-        await group.StartAllAsync();
-        await group.LeaderAsync();
-        foreach (var id in new[] { "r4", "r5" }) await RetireAsync(group, "r1", id);
-        await Wait.ForAsync(() => group["r3"].ClusterStatusAsync(), reports => reports.Count(report => report.IsVoter) == 3, "r3 to know three voters");
-        await group.StopAsync("r3");
-
-        foreach (var id in new[] { "r4", "r5" })
-        {
-            // The leader pauses between its attempts to reach the replica that had this address.
-            await group.StartAsync(id, bootstrap: false);
-            await Wait.UntilAcceptedAsync(() => AddAsync(group["r1"], group.AddressOf(id)), e => e is ClusterChangeException { Code: Code.ReplicaNotReady }, id);
-        }
-
-        foreach (var id in new[] { "r1", "r2" }) await RetireAsync(group, "r4", id);
-        var revision = (await group["r4"].RegisterAsync()).Revision;
-        await group.StartAsync("r3", bootstrap: false);
-
-        await group.AgreeAsync(revision);
-    }
-
-    [Fact]
-    public async Task A_member_that_was_away_finds_the_cluster_by_a_new_voter_in_its_options()
-    {
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        await group.StartAllAsync();
-        await group.LeaderAsync();
-        await group.StopAsync("r3");
-        ReplicaAddress[] added = [group.NewReplica("r4", group.AddressOf("r1")), group.NewReplica("r5", group.AddressOf("r1"))];
-        foreach (var replica in added)
-        {
-            await group.StartAsync(replica.Id, bootstrap: false);
-            await AddAsync(group["r1"], replica);
-        }
-
-        foreach (var id in new[] { "r1", "r2" }) await RetireAsync(group, "r4", id);
-        var revision = (await group["r4"].RegisterAsync()).Revision;
-        group.Configure = options => options.Replicas.Add(added[0]);
-        await group.StartAsync("r3", bootstrap: false);
-
-        await group.AgreeAsync(revision);
     }
 
     [Fact]
@@ -221,12 +143,5 @@ public sealed class ReplacementTests(ITestOutputHelper output)
         using var limit = new CancellationTokenSource(Limit);
         await Wait.UntilAcceptedAsync(
             () => change(limit.Token), e => e is ClusterChangeException { Code: Code.NotCaughtUp } or ReplicaUnavailableException, "the change before to be applied");
-    }
-
-    private static async Task RetireAsync(ReplicaGroup group, string at, string id)
-    {
-        await RemoveAsync(group[at], id);
-        await group.StopAsync(id);
-        group.Wipe(id);
     }
 }

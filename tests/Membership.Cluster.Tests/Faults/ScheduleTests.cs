@@ -13,6 +13,14 @@ public sealed class ScheduleTests
     [InlineData("transfer")]
     [InlineData("read")]
     [InlineData("expiry")]
+    [InlineData("timeout")]
+    [InlineData("disk")]
+    [InlineData("link")]
+    [InlineData("clock")]
+    [InlineData("voters")]
+    [InlineData("founding")]
+    [InlineData("address")]
+    [InlineData("version")]
     public async Task Each_schedule_causes_its_expected_behaviour(string group)
     {
         var (_, lines) = await Run.Value;

@@ -12,53 +12,31 @@ namespace Membership.Cluster.Tests.Hosting;
 /// <summary>A replica in a .NET host: configuration, start and stop.</summary>
 public sealed class HostTests(ITestOutputHelper output)
 {
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_leader_hands_over_before_its_host_stops_serving_clients()
     {
-        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
         var witness = new Witness();
-        IHost BuildOf(string id)
-        {
-            var settings = ReplicaHosts.SettingsOf(group, id);
-            settings["Membership:HandOverLimitMs"] = "20000";
-            return ReplicaHosts.Build(settings, group.Log.For(id), services => services.AddSingleton<IHostedService>(
-                provider => new StopWitness(provider.GetRequiredService<MembershipReplica>(), witness)));
-        }
+        await using var hosts = new HostedGroup(
+            output, services => services.AddSingleton<IHostedService>(provider => new StopWitness(provider.GetRequiredService<MembershipReplica>(), witness)));
+        await Task.WhenAll(hosts.Ids.Select(id => hosts.StartAsync(id)));
+        Assert.True((await hosts["r1"].RegisterAsync()).IsOk);
+        var leader = await hosts.LeaderAsync();
 
-        var hosts = group.Addresses.Select(address => BuildOf(address.Id)).ToArray();
-        try
-        {
-            await Task.WhenAll(hosts.Select(host => host.StartAsync()));
-            var replicas = hosts.Select(host => host.Services.GetRequiredService<MembershipReplica>()).ToArray();
-            await Wait.UntilAsync(() => replicas.All(replica => replica.Status.Leader is not null), "all to know a leader");
-            Assert.True((await replicas[0].RegisterAsync()).IsOk);
-            var index = Array.FindIndex(replicas, replica => replica.Status.Role == ReplicaRole.Leader);
-            await hosts[index].StopAsync();
+        await hosts.StopAsync(leader);
 
-            // The witness stops after the replica has given up its leadership and before the replica itself stops.
-            Assert.Equal(ReplicaRole.Follower, witness.RoleAtStop);
-            Assert.NotEqual(replicas[index].Status.ReplicaId, witness.LeaderAtStop);
-            var name = group.Addresses[index].Id;
-            Assert.Contains(group.Log.Lines, line => line.Contains($"{name} MembershipReplica Information: Transferred leadership", StringComparison.Ordinal));
-            var left = replicas.Where(replica => replica != replicas[index]).ToArray();
-            Assert.True((await left[0].RegisterAsync()).IsOk);
-            Assert.Equal(2, (await left[1].ReadAsync()).NodeCount);
-        }
-        finally
-        {
-            foreach (var host in hosts)
-            {
-                await host.StopAsync();
-                host.Dispose();
-            }
-        }
+        // The witness stops after the replica has given up its leadership and before the replica itself stops.
+        Assert.Equal(ReplicaRole.Follower, witness.RoleAtStop);
+        Assert.NotEqual(leader, witness.LeaderAtStop);
+        Assert.Contains(hosts.Log.Events, entry => entry.Replica == leader && entry.Message.StartsWith("Transferred leadership", StringComparison.Ordinal));
+        var left = hosts.Ids.Except([leader]).ToArray();
+        Assert.True((await hosts[left[0]].RegisterAsync()).IsOk);
+        Assert.Equal(2, (await hosts[left[1]].ReadAsync()).NodeCount);
     }
 
     [Fact]
     public async Task All_wrong_options_are_reported_before_the_folder_is_opened()
     {
-        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         var settings = ReplicaHosts.SettingsOf(group, "r1");
         settings["Membership:ClusterId"] = "Not An Id";
         settings["Membership:ElectionTimeoutMinMs"] = "10";
@@ -81,7 +59,7 @@ public sealed class HostTests(ITestOutputHelper output)
     [Fact]
     public async Task Unreadable_and_unknown_settings_are_reported_with_their_paths()
     {
-        await using var group = new ReplicaGroup(output, 1, Real.Sockets | Real.Timeouts);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         var settings = ReplicaHosts.SettingsOf(group, "r1");
         settings["Membership:QueueLengthMax"] = "many";
         settings["Membership:Bootsrap"] = "true";
@@ -102,7 +80,7 @@ public sealed class HostTests(ITestOutputHelper output)
     [Fact]
     public async Task A_replica_started_without_a_host_reports_the_same_mistakes()
     {
-        await using var group = new ReplicaGroup(output, 1, Real.Sockets | Real.Timeouts) { Configure = options => (options.QueueLengthMax, options.ReadyLagMax) = (0, 0) };
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets) { Configure = options => (options.QueueLengthMax, options.ReadyLagMax) = (0, 0) };
         var refused = await Assert.ThrowsAsync<ArgumentException>(() => group.StartAsync("r1"));
         Assert.Equal("QueueLengthMax is 0: set it to 1 or more. ReadyLagMax is 0: set it to 1 or more.", refused.Message);
     }
@@ -110,7 +88,7 @@ public sealed class HostTests(ITestOutputHelper output)
     [Fact]
     public async Task Two_registrations_configure_the_same_replica()
     {
-        await using var group = new ReplicaGroup(output, 1, Real.Sockets | Real.Timeouts);
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
         using var host = ReplicaHosts.Build(
             ReplicaHosts.SettingsOf(group, "r1"), more: services => services.AddMembershipReplica(options => options.ReadyLagMax = 7));
         Assert.Equal(7, host.Services.GetRequiredService<MembershipReplica>().ReadyLagMax);

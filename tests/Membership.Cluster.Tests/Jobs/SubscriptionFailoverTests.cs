@@ -4,7 +4,6 @@ using Membership.Cluster.Tests.Replicas;
 using Membership.Cluster.Tests.Watch;
 using Membership.Replication;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -71,44 +70,27 @@ public sealed class SubscriptionFailoverTests(ITestOutputHelper output)
     [Fact]
     public async Task Whole_hosts_continue_a_subscription_when_the_leader_s_host_stops()
     {
-        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
         var receiver = new Receiver();
-        var hosts = group.Addresses.ToDictionary(address => address.Id, address => Build(address.Id));
-        try
+        await using var hosts = new HostedGroup(
+            output, services => services.AddSingleton(receiver).AddMembershipSubscription<Receiver.Subscriber>(SubscribedGroup.Name));
+        await Task.WhenAll(hosts.Ids.Select(id => hosts.StartAsync(id)));
+        for (var round = 0; round < 4; round++)
         {
-            await Task.WhenAll(hosts.Values.Select(host => host.StartAsync()));
-            for (var round = 0; round < 4; round++)
-            {
-                var id = await Wait.ForAsync(() => hosts.Keys.FirstOrDefault(id => ReplicaOf(id).Status.Role == ReplicaRole.Leader), "a leader");
-                var other = ReplicaOf(hosts.Keys.First(other => other != id));
-                await receiver.WaitForAsync(await other.LiveAsync($"before-{round}", rounds: 1));
-                var changing = other.LiveAsync($"during-{round}", rounds: 3);
-                using (var stopping = hosts[id]) await stopping.StopAsync();
-                await (hosts[id] = Build(id)).StartAsync();
-                await changing;
-            }
-
-            var last = (await ReplicaOf("r1").ChangeAsync(Registrations.New())).Revision;
-            await receiver.WaitForAsync(last);
-            await ReplicaOf("r1").ReadAsync();
-            receiver.AssertHasAllOf(ReplicaOf("r1"));
-            Assert.InRange(receiver.Deliveries.DistinctBy(one => one.Replica).Count(), 2, 3);
-            Assert.DoesNotContain(group.Log.Lines, line => line.Contains("BackgroundService failed", StringComparison.Ordinal));
-        }
-        finally
-        {
-            foreach (var host in hosts.Values)
-            {
-                using (host) await host.StopAsync();
-            }
+            var id = await hosts.LeaderAsync();
+            var other = hosts[hosts.Ids.First(other => other != id)];
+            await receiver.WaitForAsync(await other.LiveAsync($"before-{round}", rounds: 1));
+            var changing = other.LiveAsync($"during-{round}", rounds: 3);
+            await hosts.StopAsync(id);
+            await hosts.StartAsync(id);
+            await changing;
         }
 
-        MembershipReplica ReplicaOf(string id) => hosts[id].Services.GetRequiredService<MembershipReplica>();
-
-        IHost Build(string id) => ReplicaHosts.Build(
-            ReplicaHosts.SettingsOf(group, id),
-            group.Log.For(id),
-            services => services.AddSingleton(receiver).AddMembershipSubscription<Receiver.Subscriber>(SubscribedGroup.Name));
+        var last = (await hosts["r1"].ChangeAsync(Registrations.New())).Revision;
+        await receiver.WaitForAsync(last);
+        await hosts["r1"].ReadAsync();
+        receiver.AssertHasAllOf(hosts["r1"]);
+        Assert.InRange(receiver.Deliveries.DistinctBy(one => one.Replica).Count(), 2, 3);
+        Assert.DoesNotContain(hosts.Log.Lines, line => line.Contains("BackgroundService failed", StringComparison.Ordinal));
     }
 
     // Each change has events, so its revision must reach the receiver.

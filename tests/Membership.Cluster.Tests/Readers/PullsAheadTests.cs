@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Membership.Cluster.Tests.Replicas;
 using Membership.Replication.Readers;
 using Membership.Replication.Transport;
@@ -11,7 +10,6 @@ namespace Membership.Cluster.Tests.Readers;
 /// <summary>A distant reader sends pulls before it has the answers to the earlier ones.</summary>
 public sealed class PullsAheadTests(ITestOutputHelper output)
 {
-    private const int SourceFails = 223;
 
     private static readonly PullRequest First = new(0, 0, 1 << 10);
     private static readonly PullRequest Ahead = First with { PauseMs = 1 };
@@ -96,65 +94,6 @@ public sealed class PullsAheadTests(ITestOutputHelper output)
                 await Wait.ForAsync(() => group["r1"].RegisterAsync(), outcome => outcome.IsOk && reader.Status.Revision > seen, "the next answer");
             }
         }
-    }
-
-    [Fact]
-    public async Task A_distant_reader_gets_several_answers_without_a_new_pull()
-    {
-        await using var group = new ReplicaGroup(output, 1);
-        await group.StartAllAsync();
-        group.Links.Delay(TimeSpan.FromMilliseconds(25), to: "far");
-        var reader = await group.AddReaderAsync("far");
-
-        // An answer without entries ends the pulls ahead. A pause of a busy machine can cause one, so the test tries again.
-        await Wait.ForAsync(
-            async () =>
-            {
-                group.Links.Mend();
-                if (!await ArriveAsync(changes: 6)) return false;
-                group.Links.Cut("far", "r1");
-                return await ArriveAsync(changes: 3);
-            },
-            haveArrived => haveArrived,
-            "three answers while no pull reaches the source");
-        group.Links.Mend();
-
-        // Each change is made after the previous one has arrived, so each needs its own answer.
-        async Task<bool> ArriveAsync(int changes)
-        {
-            for (var i = 0; i < changes; i++)
-            {
-                var revision = (await group["r1"].RegisterAsync()).Revision;
-                var since = Stopwatch.GetTimestamp();
-                await Wait.UntilAsync(() => reader.Status.Revision >= revision || Stopwatch.GetElapsedTime(since).TotalSeconds > 1, "the change");
-                if (reader.Status.Revision < revision) return false;
-            }
-
-            return true;
-        }
-    }
-
-    // The link needs 9 s for the burst, and a call may take 5 s.
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task A_burst_of_changes_does_not_overfill_a_slow_link()
-    {
-        await using var group = new ReplicaGroup(output, 1, Real.Timeouts);
-        await group.StartAllAsync();
-        group.Links.Delay(TimeSpan.FromMilliseconds(25), to: "far");
-        group.Links.Throttle("r1", bytesPerSecond: 100_000);
-        var reader = await group.AddReaderAsync("far");
-        for (var answers = 0; answers < 15; answers++)
-        {
-            var seen = reader.Status.Revision;
-            await Wait.ForAsync(() => group["r1"].RegisterAsync(), _ => reader.Status.Revision > seen, "the next answer");
-        }
-
-        var before = group.Log.Events.Count;
-        for (var i = 0; i < 300; i++) await group["r1"].ProposeAsync(Registrations.Ballast(3_000), Actor.Admin());
-
-        await group.AgreeAsync((await group["r1"].RegisterAsync()).Revision);
-        Assert.DoesNotContain(group.Log.Events.Skip(before), line => line.Id == SourceFails);
     }
 
     // Returns an open connection of a listed reader to a source with several answers' worth of entries.

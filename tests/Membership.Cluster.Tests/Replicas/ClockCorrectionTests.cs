@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -11,7 +10,6 @@ namespace Membership.Cluster.Tests.Replicas;
 [Trait("Category", "Slow")]
 public sealed class ClockCorrectionTests(ITestOutputHelper output)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
     private ulong _sequence;
 
     [Theory]
@@ -32,7 +30,7 @@ public sealed class ClockCorrectionTests(ITestOutputHelper output)
         await UntilAsync(async () => (await RegisterSignedAsync(group.Running.First())).IsOk, "a signed change to be accepted");
         await Wait.UntilAsync(
             () => group.Running.All(replica => Math.Abs(replica.Status.ClusterTime - DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) < 10_000),
-            "all to have the right cluster time", Limit);
+            "all to have the right cluster time");
     }
 
     [Fact]
@@ -45,35 +43,6 @@ public sealed class ClockCorrectionTests(ITestOutputHelper output)
         SetAll(group, 0);
         await Wait.UntilAsync(
             () => replica.Status.ClusterTime < DateTimeOffset.UtcNow.AddSeconds(1).ToUnixTimeMilliseconds(), "the right cluster time");
-    }
-
-    [Theory]
-    [InlineData(10)]
-    [InlineData(365 * 24 * 60)]
-    public async Task A_change_with_a_lost_answer_is_applied_once_although_cluster_time_jumps_before_the_retry(double minutes)
-    {
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        var node = (await leader.RegisterAsync()).Results.Node;
-        var byClient = new Proposal(new(7, 1), default, Actor.Admin(), Rotation(node));
-        Assert.Equal(2u, (await leader.ProposeAsync(byClient)).Results.Number);
-
-        // The leader's entries arrive, but the answers do not. The next leader has the change, and its clock was changed in the meantime.
-        var others = group.Running.Where(replica => replica != leader).ToArray();
-        foreach (var other in others) group.Links.Cut(other.Status.ReplicaId, leader.Status.ReplicaId, Traffic.Raft);
-        var change = leader.ProposeAsync(Rotation(node), Actor.Admin());
-        SetAll(group, minutes);
-        await Wait.UntilAsync(() => others.Any(replica => replica.Status.Role == ReplicaRole.Leader), "another leader", Limit);
-        group.Links.Mend();
-        var outcome = await change;
-        Assert.Equal((Code.Ok, 3u), (outcome.Code, outcome.Results.Number));
-
-        // A client's own retry is not applied again either, although it is not signed.
-        var next = others.First(replica => replica.Status.Role == ReplicaRole.Leader);
-        Assert.True(next.Status.ClusterTime > DateTimeOffset.UtcNow.AddMinutes(minutes - 1).ToUnixTimeMilliseconds());
-        var again = await next.ProposeAsync(byClient);
-        Assert.Equal((Code.Ok, true, 2u), (again.Code, again.Repeated, again.Results.Number));
     }
 
     [Fact]
@@ -99,18 +68,12 @@ public sealed class ClockCorrectionTests(ITestOutputHelper output)
         await UntilAsync(async () => (await RegisterSignedAsync(replica)).IsOk, "a signed change of a right clock");
     }
 
-    private static async Task UntilAsync(Func<Task<bool>> condition, string what)
-    {
-        for (var since = Stopwatch.StartNew(); !await condition(); await Task.Delay(50))
-            Assert.True(since.Elapsed < Limit, $"Timed out waiting for {what}.");
-    }
+    private static Task<bool> UntilAsync(Func<Task<bool>> condition, string what) => Wait.ForAsync(condition, holds => holds, what);
 
     private static void SetAll(ReplicaGroup group, double minutes)
     {
         foreach (var clock in group.Clocks.Values) clock.Offset = TimeSpan.FromMinutes(minutes);
     }
-
-    private static RotateNodeKey Rotation(NodeId node) => new(node, Registrations.NewKey());
 
     // Sends a signed request from a client whose clock is wrong by the given number of minutes.
     private Task<Outcome> RegisterSignedAsync(MembershipReplica replica, double minutes = 0)

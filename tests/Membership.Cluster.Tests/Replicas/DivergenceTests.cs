@@ -253,7 +253,7 @@ public sealed class DivergenceTests(ITestOutputHelper output)
     private static async Task<ReplicaDivergence> SeenAsync(MembershipReplica replica)
     {
         ReplicaDivergence? seen = null;
-        await Task.Run(() => Wait.UntilAsync(() => (seen = replica.Status.Divergence) is { Stage: DivergenceStage.Diverged }, "the divergence", TimeSpan.FromSeconds(30)));
+        await Task.Run(() => Wait.UntilAsync(() => (seen = replica.Status.Divergence) is { Stage: DivergenceStage.Diverged }, "the divergence"));
         return seen!;
     }
 

@@ -1,7 +1,5 @@
-using System.Diagnostics;
 using Membership.Protocol.Answers;
 using Membership.Replication;
-using Membership.Replication.Transport;
 using Membership.State;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
@@ -91,43 +89,6 @@ public sealed class FiveReplicasTests(ITestOutputHelper output)
         }
 
         await group.AgreeAsync((ulong)group.Running.Count);
-    }
-
-    [Fact]
-    public async Task A_late_request_of_the_former_leader_does_not_stop_its_successor()
-    {
-        await using var group = new ReplicaGroup(output, 5);
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        var (next, status) = (FollowersOf(group, leader)[0], leader.Status);
-        var late = new RaftRequest(RaftRequestKind.Append, leader.Engine.Cluster.Id, status.Term, leader.Engine.Log.ReadLastEntry());
-
-        // The pre-vote of the successor needs several round trips, so it is under way when the request arrives.
-        group.Links.Delay(TimeSpan.FromMilliseconds(100), Traffic.Raft);
-        var transfer = leader.TransferLeadershipAsync(next);
-        await group.UntilAsync(() => group.Log.Lines.Any(line => line.Contains("Starting an election at the request", StringComparison.Ordinal)), "the pre-vote");
-        await Task.Delay(150);
-        await group[next].Engine.Cluster.AnswerAsync(status.ReplicaId, late, CancellationToken.None);
-
-        await transfer.WaitAsync(Wait.Limit);
-        Assert.Equal(next, (await group.LeaderAsync()).Status.ReplicaId);
-    }
-
-    [Fact]
-    public async Task A_removal_is_reported_when_a_majority_of_the_remaining_voters_has_applied_it()
-    {
-        await using var group = new ReplicaGroup(output, 5);
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        var followers = FollowersOf(group, leader);
-        var began = Stopwatch.StartNew();
-
-        await leader.RemoveReplicaAsync(followers[0]);
-
-        // The leader waits at most 1.5 s for this.
-        var version = leader.Engine.Cluster.VotersVersion;
-        var statuses = await Task.WhenAll(followers[1..].Select(id => group[id].Engine.GetPeerStatusAsync(CancellationToken.None).AsTask()));
-        Assert.True(statuses.Count(status => status.ConfigurationIndex >= version) >= 2 || began.Elapsed.TotalSeconds >= 1.5);
     }
 
     [Fact]

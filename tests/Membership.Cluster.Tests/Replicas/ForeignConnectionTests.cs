@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -5,6 +6,7 @@ using Membership.Cluster.Tests.Support;
 using Membership.Replication;
 using Membership.Replication.Offline;
 using Membership.Replication.Transport;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -23,11 +25,11 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
     [Fact]
     public async Task A_replica_of_another_cluster_is_refused_without_changing_term_or_leader()
     {
-        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         await group.StartAllAsync();
 
         // The stranger is told that the others of its cluster moved to the addresses of this group, so it asks them for votes.
-        await using var stranger = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts, clusterId: "beta");
+        await using var stranger = new ReplicaGroup(output, 3, Real.Sockets, clusterId: "beta");
         await stranger.StartAllAsync();
         await stranger.LeaderAsync();
         foreach (var address in stranger.Addresses) await stranger.StopAsync(address.Id);
@@ -35,7 +37,8 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
         var options = stranger.OptionsOf("r1");
         options.Replicas[1] = group.Addresses[1];
         options.Replicas[2] = group.Addresses[2];
-        options.RequestLimitMs = 1_000;
+        (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs, options.RequestTimeoutMs, options.RequestLimitMs) = (500, 1_000, null, 1_000);
+        options.HeartbeatThreshold = 0.3;
         var leader = await group.LeaderAsync();
         var before = leader.Status;
         await using var replica = new MembershipReplica(options, stranger.Log.For("beta r1"));
@@ -66,13 +69,13 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
     [Fact]
     public async Task A_replica_that_was_never_added_gets_no_vote_and_changes_neither_term_nor_leader()
     {
-        await using var group = new ReplicaGroup(output, 3, Real.Sockets | Real.Timeouts);
+        await using var group = new ReplicaGroup(output, 3, Real.Sockets);
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         var before = leader.Status;
 
         // Its options name two members of the cluster, which do not know it.
-        await using var stranger = new ReplicaGroup(output, 1, Real.Sockets | Real.Timeouts);
+        await using var stranger = new ReplicaGroup(output, 1, Real.Sockets);
         var r9 = stranger.NewReplica("r9", group.Addresses[1]);
         var options = stranger.OptionsOf("r9");
         options.Replicas.Add(group.Addresses[2]);
@@ -86,20 +89,25 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
         Assert.DoesNotContain(await leader.ClusterStatusAsync(), report => report.Address == r9);
     }
 
-    [Trait("Category", "Slow")]
     [Theory]
     [InlineData("")]
     [InlineData("M")]
     [InlineData("GET / HTTP/1.1\r\n\r\n")]
     public async Task A_connection_without_an_identity_is_closed_within_the_limit_of_a_handshake(string bytes)
     {
-        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
-        group.Configure = options => options.Peers = options.Peers with { HandshakeTimeout = TimeSpan.FromSeconds(2) };
-        var replica = await group.StartAsync("r1");
+        var (limit, time) = (TimeSpan.FromMilliseconds(1_234), new WatchedTime());
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets | Real.Timeouts);
+        group.Configure = options => options.Peers = options.Peers with { HandshakeTimeout = limit };
+        await using var replica = new MembershipReplica(group.OptionsOf("r1"), group.Log.For("r1"), time);
+        await replica.StartAsync();
         using var socket = await ConnectAsync(group);
         if (bytes.Length > 0) await socket.SendAsync(Encoding.ASCII.GetBytes(bytes));
-        Assert.True(await IsClosedAsync(socket, TimeSpan.FromSeconds(4)));
-        Assert.True((await replica.RegisterAsync()).IsOk);
+        await Wait.UntilAsync(() => time.Timers.Contains(limit), "the handshake to begin");
+
+        time.Advance(limit);
+
+        Assert.True(await IsClosedAsync(socket));
+        Assert.Null(replica.Status.Fault);
     }
 
     [Trait("Category", "Slow")]
@@ -128,7 +136,7 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
         await using var stream = new NetworkStream(socket);
         var twin = new PeerIdentity("alpha", "r1", 1);
         await Preamble.ConnectAsync(stream, PreambleProtocol.Raft, twin, "r1", Wait.Limit, TimeProvider.System, default);
-        Assert.True(await IsClosedAsync(socket, Wait.Limit));
+        Assert.True(await IsClosedAsync(socket));
     }
 
     private static async Task<Socket> ConnectAsync(ReplicaGroup group)
@@ -138,16 +146,29 @@ public sealed class ForeignConnectionTests(ITestOutputHelper output)
         return socket;
     }
 
-    private static async Task<bool> IsClosedAsync(Socket socket, TimeSpan limit)
+    private static async Task<bool> IsClosedAsync(Socket socket)
     {
         try
         {
-            using var end = new CancellationTokenSource(limit);
+            using var end = new CancellationTokenSource(Wait.Limit);
             return await socket.ReceiveAsync(new byte[1], end.Token) == 0;
         }
         catch (SocketException)
         {
             return true;
+        }
+    }
+
+    /// <summary>A fake clock that records the times of its timers.</summary>
+    private sealed class WatchedTime() : FakeTimeProvider(DateTimeOffset.UtcNow)
+    {
+        public ConcurrentQueue<TimeSpan> Timers { get; } = [];
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            Timers.Enqueue(dueTime);
+            return timer;
         }
     }
 }

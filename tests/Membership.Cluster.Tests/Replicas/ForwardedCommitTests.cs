@@ -1,4 +1,3 @@
-using Membership.Replication;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -36,23 +35,5 @@ public sealed class ForwardedCommitTests(ITestOutputHelper output)
         Assert.True((await reader.RegisterAsync()).IsOk);
 
         Assert.InRange(reader.Engine.Log.ReportedCommitIndex, before + 1, group["r1"].Status.LastIndex);
-    }
-
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task A_replica_that_is_cut_off_after_the_report_sends_the_client_elsewhere()
-    {
-        await using var group = new ReplicaGroup(output, 1, Real.Timeouts);
-        await group.StartAllAsync();
-        var reader = await group.AddReaderAsync("far");
-        group.Links.Isolate("far");
-        var revision = (await group["r1"].RegisterAsync()).Revision;
-        reader.Engine.Log.NoteCommit(group["r1"].Engine.Log.ReadLastCommitted());
-
-        var refusal = await Assert.ThrowsAsync<ReplicaUnavailableException>(
-            async () => await reader.ReadNetworkAsync(new(1), revision, canGoElsewhere: true, CancellationToken.None));
-
-        Assert.Contains("knows no leader", refusal.Message, StringComparison.Ordinal);
-        group.Links.Mend();
     }
 }

@@ -8,67 +8,11 @@ namespace Membership.Cluster.Tests.Replicas;
 [Trait("Category", "Slow")]
 public sealed class LinkTests(ITestOutputHelper output)
 {
-    [Fact]
-    public async Task An_isolated_leader_confirms_no_read_and_follows_later()
-    {
-        await using var group = Group();
-        await group.StartAllAsync();
-        var old = await group.LeaderAsync();
-        var others = group.Running.Where(replica => replica != old).ToArray();
-        Assert.True((await old.RegisterAsync()).IsOk);
-        group.Links.Isolate(old.Status.ReplicaId, Traffic.Raft);
-        var read = old.ReadAsync();
-        await Wait.UntilAsync(() => others.Any(replica => replica.Status.Role == ReplicaRole.Leader), "a new leader");
-        var leader = others.First(replica => replica.Status.Role == ReplicaRole.Leader);
-        Assert.True((await leader.RegisterAsync()).IsOk);
-
-        // The peer channel still works, so the old leader may ask the new one. It must not confirm the read by itself.
-        try
-        {
-            Assert.Equal(2, (await read).NodeCount);
-        }
-        catch (ReplicaUnavailableException)
-        {
-        }
-
-        group.Links.Mend();
-        await group.AgreeAsync(2);
-        Assert.Single(group.Running, replica => replica.Status.Role == ReplicaRole.Leader);
-    }
-
-    [Fact]
-    public async Task A_cancelled_read_on_an_isolated_leader_confirms_no_other_read()
-    {
-        await using var group = Group(options => options.RequestLimitMs = 1_500);
-        await group.StartAllAsync();
-
-        // Several attempts: the fault only affects reads that arrive before their common round begins.
-        for (var attempt = 0; attempt < 4; attempt++)
-        {
-            var old = await group.LeaderAsync();
-            Assert.True((await old.RegisterAsync()).IsOk);
-            for (var i = 0; i < 50; i++) await Task.WhenAll(Enumerable.Range(0, 9).Select(_ => old.ReadAsync()).ToArray());
-            group.Links.Isolate(old.Status.ReplicaId);
-            using var givesUp = new CancellationTokenSource();
-            var first = old.ReadAsync(givesUp.Token);
-            var others = Enumerable.Range(0, 8).Select(_ => old.ReadAsync()).ToArray();
-            await Task.Delay(20);
-            await givesUp.CancelAsync();
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
-            foreach (var read in others) await Assert.ThrowsAsync<ReplicaUnavailableException>(() => read);
-
-            // Without a successor, the old leader could win the next election.
-            await Wait.UntilAsync(() => group.Running.Any(replica => replica != old && replica.Status.Role == ReplicaRole.Leader), "another leader");
-            group.Links.Mend();
-            await Wait.UntilAsync(() => old.Status is { Role: ReplicaRole.Follower, Leader: not null }, "the old leader to follow");
-        }
-    }
-
     [Trait("Category", "Heavy")]
     [Fact]
     public async Task Under_load_and_repeated_cuts_each_acknowledged_change_is_applied_once()
     {
-        await using var group = Group();
+        await using var group = new ReplicaGroup(output, 3);
         await group.StartAllAsync();
         await group.LeaderAsync();
         using var stop = new CancellationTokenSource();
@@ -102,16 +46,5 @@ public sealed class LinkTests(ITestOutputHelper output)
         await group.AgreeAsync((ulong)done);
         output.WriteLine($"{done} acknowledged, {unknown} unknown");
         Assert.InRange(group.Running.First().State.NodeCount, done, done + unknown);
-    }
-
-    private ReplicaGroup Group(Action<MembershipReplicaOptions>? configure = null)
-    {
-        var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        group.Configure = options =>
-        {
-            options.RequestLimitMs = 5_000;
-            configure?.Invoke(options);
-        };
-        return group;
     }
 }

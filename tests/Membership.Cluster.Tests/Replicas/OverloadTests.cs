@@ -1,68 +1,12 @@
-using Membership.Cluster.Tests.Support;
-using Membership.Replication;
 using Membership.Replication.Raft;
-using Membership.Replication.Transport;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Replicas;
 
-/// <summary>Replicas whose answers exceed the usual timeouts.</summary>
-public sealed class OverloadTests(ITestOutputHelper output)
+/// <summary>The rule for the timeouts of replicas whose answers are late. The simulator has the schedules for whole clusters.</summary>
+public sealed class OverloadTests
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
-
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task Timeouts_grow_until_a_leader_is_elected_and_shrink_when_answers_are_fast_again()
-    {
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        group.Links.ConnectsAtOnce = true;
-        group.Links.Delay(TimeSpan.FromMilliseconds(350), Traffic.Raft);
-        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (600, 1_200);
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        for (var i = 0; i < 5; i++) Assert.True((await leader.RegisterAsync()).IsOk);
-
-        group.Links.Delay(TimeSpan.Zero);
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Engine.Cluster.Stretch == 1), "the usual timeouts", TimeSpan.FromMinutes(1));
-    }
-
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task A_replica_that_alone_misses_the_leader_keeps_its_timeouts()
-    {
-        const int AsksForPreVotes = 203;
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (300, 600);
-        await group.StartAllAsync();
-        var (leader, other) = (await group.LeaderAsync(), await group.FollowerAsync());
-        var (there, here) = (leader.Status.ReplicaId, other.Status.ReplicaId);
-        group.Links.Cut(there, here, Traffic.Raft);
-        group.Links.Cut(here, there, Traffic.Raft);
-
-        // The log reports elections every ten seconds. That is much longer than the replica needs to find its timeouts too short.
-        var told = CountElections();
-        await Wait.UntilAsync(() => CountElections() >= told + 2, "elections to fail", TimeSpan.FromMinutes(1));
-        Assert.Equal(1, other.Engine.Cluster.Stretch);
-        Assert.Equal(ReplicaRole.Leader, leader.Status.Role);
-
-        int CountElections() => group.Log.Events.Count(entry => entry.Replica == here && entry.Id == AsksForPreVotes);
-    }
-
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task Replicas_with_slow_peer_channels_replace_a_lost_leader()
-    {
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        group.Configure = options => options.HandOverLimitMs = 0;
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        group.Links.ConnectsAtOnce = true;
-        group.Links.Delay(TimeSpan.FromMilliseconds(700), Traffic.Peers);
-        await group.StopAsync(leader.Status.ReplicaId);
-        Assert.True((await (await group.LeaderAsync()).RegisterAsync()).IsOk);
-    }
 
     [Fact]
     public void Timeouts_grow_while_elections_fail_or_leaders_are_lost()

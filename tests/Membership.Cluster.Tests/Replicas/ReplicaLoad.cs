@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
 using Xunit;
@@ -11,9 +10,6 @@ internal sealed class ReplicaLoad : IAsyncDisposable
     private readonly ReplicaGroup _group;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task[] _callers;
-    private readonly Lock _sync = new();
-    private long _lastDone = Stopwatch.GetTimestamp();
-    private long _gap;
     private int _done;
     private int _unknown;
 
@@ -30,14 +26,12 @@ internal sealed class ReplicaLoad : IAsyncDisposable
         return Wait.UntilAsync(() => Volatile.Read(ref _done) >= goal, $"{count} further changes");
     }
 
-    /// <summary>
-    /// Stops the callers. Returns the numbers of acknowledged and unknown changes, and the longest time without an acknowledgement.
-    /// </summary>
-    public async Task<(int Done, int Unknown, TimeSpan Gap)> EndAsync()
+    /// <summary>Stops the callers. Returns the numbers of acknowledged and unknown changes.</summary>
+    public async Task<(int Done, int Unknown)> EndAsync()
     {
         await _stop.CancelAsync();
         await Task.WhenAll(_callers);
-        return (_done, _unknown, Stopwatch.GetElapsedTime(0, _gap));
+        return (_done, _unknown);
     }
 
     public async ValueTask DisposeAsync()
@@ -52,7 +46,7 @@ internal sealed class ReplicaLoad : IAsyncDisposable
         {
             var running = _group.Running.Where(replica => !replica.Fault.IsCompleted).ToArray();
             var outcome = await running[caller % running.Length].RegisterAsync();
-            if (outcome.IsOk) NoteDone();
+            if (outcome.IsOk) Interlocked.Increment(ref _done);
             else await BackOffAsync(outcome.Code);
         }
     }
@@ -63,16 +57,5 @@ internal sealed class ReplicaLoad : IAsyncDisposable
         Assert.True(code is Code.OutcomeUnknown or Code.Unavailable, $"{code}");
         if (code == Code.OutcomeUnknown) Interlocked.Increment(ref _unknown);
         return Task.Delay(TimeSpan.FromMilliseconds(20), CancellationToken.None);
-    }
-
-    private void NoteDone()
-    {
-        lock (_sync)
-        {
-            var now = Stopwatch.GetTimestamp();
-            _gap = Math.Max(_gap, now - _lastDone);
-            _lastDone = now;
-            _done++;
-        }
     }
 }

@@ -16,29 +16,6 @@ public sealed class SilentReplicaTests(ITestOutputHelper output)
     private static readonly EndPoint One = new IPEndPoint(IPAddress.Loopback, 1);
     private static readonly EndPoint Two = new IPEndPoint(IPAddress.Loopback, 2);
 
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task A_leader_whose_followers_become_silent_one_by_one_gives_up_in_time()
-    {
-        // A request to a silent follower waits for the shorter of these timeouts. Twelve such requests in sequence would take half a minute.
-        await using var group = new ReplicaGroup(output, 3, Real.Timeouts);
-        group.Configure = options => (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs) = (3_000, 3_500);
-        await group.StartAllAsync();
-        var leader = await group.LeaderAsync();
-        var id = leader.Status.ReplicaId;
-        var (slow, last) = id == "r1" ? ("r2", "r3") : ("r1", id == "r2" ? "r3" : "r2");
-        Assert.True((await leader.RegisterAsync()).IsOk);
-
-        group.Links.Isolate(slow, Traffic.Raft);
-        for (var i = 0; i < 12; i++) Assert.True((await leader.RegisterAsync()).IsOk);
-        group.Links.Isolate(id, Traffic.Raft);
-        await Wait.UntilAsync(() => leader.Status.Role != ReplicaRole.Leader, "a leader without a majority to give up", TimeSpan.FromSeconds(10));
-        group.Links.Mend();
-        await group.LeaderAsync();
-        Assert.True((await leader.RegisterAsync()).IsOk);
-        await group.AgreeAsync(leader.Status.Revision);
-    }
-
     [Fact]
     public async Task Waiting_requests_are_notified_only_when_another_leader_is_known()
     {
@@ -65,15 +42,19 @@ public sealed class SilentReplicaTests(ITestOutputHelper output)
     [Fact]
     public async Task Waiting_requests_are_notified_when_there_is_no_leader_for_long()
     {
+        var time = new FakeTimeProvider();
         EndPoint? leader = One;
-        using var leaderTracker = new LeaderTracker(() => leader, () => TimeSpan.FromMilliseconds(200), TimeProvider.System, CancellationToken.None);
+        using var leaderTracker = new LeaderTracker(() => leader, () => TimeSpan.FromMilliseconds(200), time, CancellationToken.None);
         leaderTracker.Refresh();
         var leaderChanged = leaderTracker.LeaderChanged;
         Assert.False(leaderTracker.HasNoLeader);
         leader = null;
         leaderTracker.Refresh();
-        await Wait.UntilAsync(() => leaderChanged.IsCancellationRequested, "the end of the leaderChanged");
-        await Wait.UntilAsync(() => leaderTracker.HasNoLeader, "the leader to be out of leaderTracker");
+        time.Advance(TimeSpan.FromMilliseconds(199));
+        Assert.False(leaderChanged.IsCancellationRequested);
+        time.Advance(TimeSpan.FromMilliseconds(2));
+        await Wait.UntilAsync(() => leaderChanged.IsCancellationRequested, "the notification");
+        Assert.True(leaderTracker.HasNoLeader);
         leader = One;
         leaderTracker.Refresh();
         Assert.False(leaderTracker.HasNoLeader);

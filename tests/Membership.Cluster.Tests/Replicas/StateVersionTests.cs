@@ -11,7 +11,6 @@ public sealed class StateVersionTests(ITestOutputHelper output)
 {
     private readonly HashSet<string> _upgraded = [];
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task The_state_version_rises_when_all_voters_know_it_and_never_falls()
     {
@@ -19,7 +18,7 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         Assert.True((await leader.RegisterAsync()).IsOk);
-        await StayAsync(group, version: 1);
+        Assert.Equal(1u, leader.Status.StateVersion);
 
         // After the last upgrade the version rises without a request. Any replica may lead.
         await RestartAsync(group, "r3", isUpgraded: true);
@@ -42,21 +41,6 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         await RestartAsync(group, "r3", isUpgraded: true);
         await group.AgreeAsync(3);
         Assert.All(group.Running, replica => Assert.Equal(2u, replica.State.Version));
-    }
-
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task A_voter_that_does_not_answer_keeps_the_state_version()
-    {
-        await using var group = NewGroup("r1", "r2");
-        await group.StartAllAsync();
-        await group.StopAsync("r3");
-        var leader = await group.LeaderAsync();
-        Assert.True((await leader.RegisterAsync()).IsOk);
-        await StayAsync(group, version: 1);
-
-        await RestartAsync(group, "r3", isUpgraded: true);
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.Status.StateVersion == 2), "the version to rise");
     }
 
     [Fact]
@@ -130,19 +114,6 @@ public sealed class StateVersionTests(ITestOutputHelper output)
         if (group.Running.Any(replica => replica.Status.ReplicaId == id)) await group.StopAsync(id);
         if (isUpgraded) _upgraded.Add(id);
         await group.StartAsync(id);
-    }
-
-    // The leader asks once per second, so it has had time to ask twice.
-    private static async Task StayAsync(ReplicaGroup group, uint version)
-    {
-        var since = DateTime.UtcNow;
-        await Wait.UntilAsync(
-            () =>
-            {
-                Assert.All(group.Running, replica => Assert.Equal(version, replica.Status.StateVersion));
-                return DateTime.UtcNow - since > TimeSpan.FromSeconds(2.5);
-            },
-            "the time to pass");
     }
 
     /// <summary>

@@ -63,7 +63,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
         using var socket = new TcpClient();
         await socket.ConnectAsync((IPEndPoint)group.AddressOf("r1").RaftEndPoint);
         await Preamble.ConnectAsync(
-            socket.GetStream(), PreambleProtocol.Raft, new("alpha", "web", 1), "r1", TimeSpan.FromSeconds(10), TimeProvider.System, default);
+            socket.GetStream(), PreambleProtocol.Raft, new("alpha", "web", 1), "r1", Wait.Limit, TimeProvider.System, default);
         Assert.Equal(0, await socket.GetStream().ReadAsync(new byte[1]));
 
         // The replica closes the connection before it logs the reason.

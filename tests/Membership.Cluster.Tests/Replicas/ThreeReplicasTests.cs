@@ -41,7 +41,7 @@ public sealed class ThreeReplicasTests(ITestOutputHelper output)
         group.Configure = options => options.RequestLimitMs = 60_000;
         await group.StartAllAsync();
         var follower = await group.FollowerAsync();
-        Assert.True((await follower.RegisterAsync().WaitAsync(TimeSpan.FromSeconds(30))).IsOk);
+        Assert.True((await follower.RegisterAsync().WaitAsync(Wait.Limit)).IsOk);
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class ThreeReplicasTests(ITestOutputHelper output)
     [Fact]
     public async Task Without_a_majority_no_change_or_read_is_confirmed()
     {
-        await using var group = new ReplicaGroup(output, 3) { Configure = options => options.RequestLimitMs = 2_000 };
+        await using var group = new ReplicaGroup(output, 3) { Configure = options => options.RequestLimitMs = 500 };
         await group.StartAllAsync();
         var leader = await group.LeaderAsync();
         foreach (var other in group.Running.Where(replica => replica != leader).Select(r => r.Status.ReplicaId).ToArray())

@@ -11,34 +11,6 @@ public sealed class VersionHoldTests(ITestOutputHelper output)
 {
     private const uint Held = 8;
 
-    [Trait("Category", "Slow")]
-    [Fact]
-    public async Task One_voter_holds_the_cluster_also_while_it_is_down()
-    {
-        await using var group = new ReplicaGroup(output, 3) { Configure = options => options.HoldStateVersion = options.ReplicaId == "r3" ? Held : null };
-        await group.StartAllAsync();
-        Assert.Equal([null, null, Held], (await group["r1"].ClusterStatusAsync()).Select(report => report.HeldStateVersion));
-        foreach (var leader in new[] { "r3", "r1" })
-        {
-            await group["r1"].TransferLeadershipAsync(leader);
-            await AssertHeldAsync();
-        }
-
-        await group.StopAsync("r3");
-        await AssertHeldAsync();
-
-        group.Configure = null;
-        await group.StartAsync("r3");
-        await Wait.UntilAsync(() => group.Running.All(replica => replica.State is { Version: MembershipState.NewestVersion, FoundingId: not 0 }), "the rise");
-
-        async Task AssertHeldAsync()
-        {
-            await Task.Delay(2 * Replication.Requests.VersionUpgrade.Period);
-            await group.AgreeAsync((await group["r1"].RegisterAsync()).Revision);
-            Assert.All(group.Running, replica => Assert.Equal((Held, 0ul), (replica.State.Version, replica.State.FoundingId)));
-        }
-    }
-
     [Fact]
     public async Task A_late_hold_leaves_the_version_and_the_replica_serves()
     {

@@ -1,7 +1,9 @@
 using Membership.Replication;
 using Membership.Replication.Engine;
+using Membership.Replication.Hosting;
 using Membership.Replication.Storage;
 using Membership.Simulator.World;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Membership.Simulator.Cluster;
 
@@ -16,7 +18,7 @@ internal sealed class Life
         Disk = new(Process, machine.LogWrites, machine.VoteWrites);
         Network = new(cluster.Network.For(machine.Id, machine.RaftPort), Process, to => new RaftTap(this, cluster.MachineAt(to)));
         options.LogScheduler = Disk;
-        options.Peers = new() { Network = Network };
+        options.Peers = options.Peers with { Network = Network };
         options.Joined = engine => Engine = (ReplicaEngine)engine;
         Replica = new(options, cluster.Trace.LoggersOf(machine.Id), Process);
         cluster.OnStarting(this);
@@ -52,6 +54,13 @@ internal sealed class Life
     /// <summary>Returns whether the disk has an entry, or a snapshot that includes its index.</summary>
     public bool HasOnDisk(LogEntry entry) => Engine is { Log: var log }
         && (log.Find(entry.Index) is { } own ? own.Term == entry.Term && own.End <= log.Durable : entry.Index <= log.LastEntryIndex);
+
+    /// <summary>Runs the readiness check.</summary>
+    public Task<HealthCheckResult> CheckReadyAsync()
+    {
+        var check = new ReplicaReadyCheck(Replica);
+        return check.CheckHealthAsync(new() { Registration = new("ready", check, HealthStatus.Unhealthy, null) });
+    }
 
     public void Kill()
     {

@@ -7,7 +7,7 @@ namespace Membership.Simulator.Cluster;
 /// <summary>A machine with a data folder, a wall clock, and at most one running replica.</summary>
 internal sealed class Machine(SimulatedCluster cluster, int number)
 {
-    private ReplicaAddress[] _replicas = [];
+    private Machine[] _replicas = [];
     private bool _bootstrap;
     private int _wipes;
 
@@ -15,9 +15,17 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
 
     public string Id { get; } = $"r{number}";
 
-    public int RaftPort => 10 * number;
+    public int RaftPort { get; set; } = 10 * number;
 
-    public ReplicaAddress Address => new(Id, new IPEndPoint(IPAddress.Loopback, RaftPort), new IPEndPoint(IPAddress.Loopback, RaftPort + 1));
+    public int PeerPort { get; set; } = 10 * number + 1;
+
+    public ReplicaAddress Address => new(Id, new IPEndPoint(IPAddress.Loopback, RaftPort), new IPEndPoint(IPAddress.Loopback, PeerPort));
+
+    /// <summary>The data folder. Each installation has a new one.</summary>
+    public string Folder => Path.Combine(cluster.Folder, $"{Id}-{_wipes}");
+
+    /// <summary>The fault, other than a removal, with which a schedule expects the replica to stop.</summary>
+    public ReplicaFaultKind? ExpectedFault { get; set; }
 
     /// <summary>The replica that runs or is paused; null while the machine is down.</summary>
     public Life? Life { get; private set; }
@@ -49,7 +57,7 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
     public void Install(IEnumerable<Machine> replicas, bool bootstrap)
     {
         Retire();
-        (_replicas, _bootstrap, IsInUse) = ([.. replicas.Select(machine => machine.Address)], bootstrap, true);
+        (_replicas, _bootstrap, IsInUse) = ([.. replicas], bootstrap, true);
         _wipes++;
         Start();
     }
@@ -70,7 +78,7 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
         {
             ClusterId = "simulated",
             ReplicaId = Id,
-            DataFolder = Path.Combine(cluster.Folder, $"{Id}-{_wipes}"),
+            DataFolder = Folder,
             Bootstrap = _bootstrap,
             Reader = IsReader,
             SegmentBytes = 128 << 10,
@@ -79,8 +87,9 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
             RequestLimitMs = cluster.Setting.RequestLimitMs,
             WatchEventsMax = 64,
         };
-        foreach (var replica in _replicas) options.Replicas.Add(replica);
+        foreach (var replica in _replicas) options.Replicas.Add(replica.Address);
         if (Source is not null) options.ReaderSources.Add(Source.Id);
+        cluster.Configure?.Invoke(options);
         Lives.Add(Life = new(this, options));
     }
 

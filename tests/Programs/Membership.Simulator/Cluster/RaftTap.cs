@@ -17,8 +17,8 @@ internal sealed class RaftTap(Life life, Machine? to) : ITap
     {
         _cluster.Trace.AddToHash(life.Machine.RaftPort + (bytes.Length << 16));
 
-        // The preamble comes first, and each request is one write.
-        if (to is null || ++_writes == 1) return;
+        // The preamble comes first, and each request is one write. TLS hides them.
+        if (to is null || life.Options.Tls is not null || ++_writes == 1) return;
         var reader = new RaftReader(new MemoryStream(bytes.ToArray()));
         _request = reader.WaitAsync(CancellationToken.None).AsTask().Result ? reader.ReadAsync(CancellationToken.None).AsTask().Result : null;
         _folder = to.Life?.Folder;

@@ -24,10 +24,10 @@ internal sealed record Setting
     public int Founders { get; }
 
     /// <summary>The longest usual time of a message beyond the first millisecond.</summary>
-    public int NetworkMsMax { get; }
+    public int NetworkMsMax { get; init; }
 
     /// <summary>The longest usual time of a write.</summary>
-    public int WriteMsMax { get; }
+    public int WriteMsMax { get; init; }
 
     public long SnapshotBytes { get; }
 

@@ -45,7 +45,10 @@ internal sealed class SimulatedCluster
 
     public string Folder { get; }
 
-    public Setting Setting { get; }
+    public Setting Setting { get; set; }
+
+    /// <summary>Changes the options of each replica that starts later.</summary>
+    public Action<MembershipReplicaOptions>? Configure { get; set; }
 
     public MemoryNetwork Network { get; }
 

@@ -1,5 +1,4 @@
 using Membership.Replication;
-using Membership.Replication.Hosting;
 using Membership.Simulator.Actors;
 using Membership.Simulator.Cluster;
 using Membership.Simulator.World;
@@ -114,10 +113,9 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
     private async Task RequireNotReadyAsync(Probe probe, TimeSpan since)
     {
         if (probe.Machine is not { Life: { Serves: true, Process.IsRunning: true, Engine.Cluster.Stretch: 1 } life, LogWrites.Delay.Ticks: 0 } machine) return;
-        var check = new ReplicaReadyCheck(life.Replica);
         for (var looks = 0; looks < 10; looks++)
         {
-            var health = await check.CheckHealthAsync(new() { Registration = new("ready", check, HealthStatus.Unhealthy, null) });
+            var health = await life.CheckReadyAsync();
             if (health.Status == HealthStatus.Unhealthy || probe.HasServedSince(since)) return;
             await cluster.WaitAsync(300, 500);
         }

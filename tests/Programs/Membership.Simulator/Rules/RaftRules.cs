@@ -56,7 +56,8 @@ internal sealed class RaftRules
     private static void CheckHealth(Life life)
     {
         if (life.Started.Exception?.InnerException is { } failure && !IsRemoval(failure)) throw new ViolationException($"{life.Machine} does not start: {failure}");
-        if (life.Engine?.Fault.Current is { Kind: not ReplicaFaultKind.Removed } fault) throw new ViolationException($"{life.Machine} has stopped: {fault}");
+        if (life.Engine?.Fault.Current is { Kind: not ReplicaFaultKind.Removed } fault && fault.Kind != life.Machine.ExpectedFault)
+            throw new ViolationException($"{life.Machine} has stopped: {fault}");
         if (life.Engine?.Quarantine.Current is { } divergence) throw new ViolationException($"{life.Machine} is in quarantine: {divergence.Message}");
     }
 

@@ -1,3 +1,4 @@
+using Membership.Replication;
 using Membership.Replication.Transport;
 using static Membership.Simulator.Schedules.Stage;
 
@@ -14,7 +15,7 @@ internal static class DisruptionSchedules
         new("3 voters protect a living leader", stage => ProtectAsync(stage, 3)),
         new("5 voters protect a living leader", stage => ProtectAsync(stage, 5)),
         new("a voter with a higher term and an outdated log rejoins", FreeStuckAsync),
-        new("a voter that has missed its removal causes no election", IgnoreRemovedAsync),
+        new("a voter that has missed its removal learns of it, and causes no election", IgnoreRemovedAsync),
         new("a voter that has missed the replacement of all others helps to elect a leader", RejoinStrangersAsync),
         new("replicas without a vote do not stand", StayPassiveAsync),
     ];
@@ -81,11 +82,14 @@ internal static class DisruptionSchedules
         await leader.Life!.Replica.RemoveReplicaAsync(removed.Id);
         removed.Start();
         await stage.KeepLeaderAsync(leader, term);
+        await stage.UntilAsync(() => FaultOf(removed) == ReplicaFaultKind.Removed, "the removed voter stops");
         await stage.ServeAsync(leader, followers[1]);
 
         // Together with the last voter, the removed one would be a majority of its own list.
         leader.Crash();
         await stage.KeepAsync(() => !followers.Any(Leads) && TermOf(followers) == term, "the removed voter neither stands nor votes");
+
+        await removed.RequireRefusedFolderAsync();
     }
 
     private static async Task RejoinStrangersAsync(Stage stage)

@@ -10,6 +10,7 @@ internal static class ElectionSchedules
     [
         .. Enumerable.Range(1, 5).Select(voters => new Schedule($"of {voters} voters, only a majority elects a leader", stage => NeedMajorityAsync(stage, voters))),
         new("each voter can lead in turn", CycleAsync),
+        new("a voter grants its vote long before its own timeout", GrantEarlyAsync),
         new("simultaneous candidates settle on one", DuelAsync),
         new("candidates that cannot reach each other settle on one", DuelAcrossCutAsync),
         new("the longest log wins although its term is smaller", WinWithSmallerTermAsync),
@@ -48,6 +49,22 @@ internal static class ElectionSchedules
             leader.Start();
             leader = await stage.ServeAsync(stage.Voters);
         }
+    }
+
+    // The timeout of the third voter does not end during the schedule. The candidate needs one timeout of its own, and a few round trips.
+    private static async Task GrantEarlyAsync(Stage stage)
+    {
+        var (leader, candidate, patient) = (stage.Cluster.Machines[0], stage.Cluster.Machines[1], stage.Cluster.Machines[2]);
+        stage.RemoveJitter();
+        stage.Cluster.Configure = options => options.ElectionTimeoutMaxMs *= options.ReplicaId == patient.Id ? 10_000 : 1;
+        await stage.FoundAsync(3);
+        await stage.TransferAsync(leader);
+        await stage.ServeAsync(stage.Voters);
+        var term = TermOf(leader);
+
+        stage.Separate(leader);
+        await stage.UntilAsync(() => Leads(candidate), "the candidate leads", timeouts: 2);
+        Require(TermOf(candidate) == term + 1, "the first vote succeeds");
     }
 
     // Both timeouts end during a pause, and the delay lets the requests cross.

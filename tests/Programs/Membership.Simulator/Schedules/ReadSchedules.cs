@@ -15,6 +15,8 @@ internal static class ReadSchedules
         new("a partitioned leader of 5 and its follower answer none", stage => RefuseInMinorityAsync(stage, 5)),
         new("a deposed leader of 3 answers none", stage => RefuseWhenDeposedAsync(stage, 3)),
         new("a deposed leader of 5 and its follower answer none", stage => RefuseWhenDeposedAsync(stage, 5)),
+        new("a cancelled one at a partitioned leader confirms no other", CancelOneAsync),
+        new("a leader that only the peer channel reaches answers no old state", AskSuccessorAsync),
         new("each has the last change while the voters change", ReadDuringChangesAsync),
         new("a majority of the former voters answers none", RefuseFormerMajorityAsync),
     ];
@@ -71,6 +73,29 @@ internal static class ReadSchedules
         foreach (var machine in minority) machine.Life!.Process.Resume(stage.Cluster.Chance);
         await stage.RefuseReadsAsync(minority);
         await RejoinAsync(stage, minority, name);
+    }
+
+    // The reads share one confirmation.
+    private static async Task CancelOneAsync(Stage stage)
+    {
+        var (leader, _) = await stage.FoundAsync(3);
+        stage.Separate(leader);
+        using var cancel = new CancellationTokenSource(ElectionTimeout / 30, stage.Cluster.Time);
+        var first = leader.Life!.Replica.ReadAsync(cancel.Token);
+        await stage.RefuseReadsAsync([.. Enumerable.Repeat(leader, 8)]);
+        Require(first.IsCanceled, "the first read is cancelled");
+    }
+
+    // The former leader may ask its successor. It must not confirm a read by itself.
+    private static async Task AskSuccessorAsync(Stage stage)
+    {
+        var (leader, _) = await stage.FoundAsync(3);
+        stage.Links.Isolate(leader.Id, Traffic.Raft);
+        leader.Life!.Process.Pause();
+        var name = await ChangeWithoutAsync(stage, [leader]);
+        leader.Life.Process.Resume(stage.Cluster.Chance);
+        await stage.RefuseReadsAsync(leader);
+        await RejoinAsync(stage, [leader], name);
     }
 
     private static async Task ReadDuringChangesAsync(Stage stage)

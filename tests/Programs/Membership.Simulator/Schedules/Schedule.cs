@@ -13,14 +13,21 @@ internal sealed record Schedule(string Name, Func<Stage, Task> Play)
     public static IReadOnlyList<Schedule> All { get; } =
     [
         .. Group("election", ElectionSchedules.All), .. Group("disruption", DisruptionSchedules.All), .. Group("transfer", TransferSchedules.All),
-        .. Group("read", ReadSchedules.All), .. Group("expiry", ExpirySchedules.All),
+        .. Group("read", ReadSchedules.All), .. Group("expiry", ExpirySchedules.All), .. Group("timeout", TimeoutSchedules.All),
+        .. Group("disk", DiskSchedules.All), .. Group("link", LinkSchedules.All), .. Group("clock", ClockSchedules.All),
+        .. Group("voters", VoterSchedules.All), .. Group("founding", FoundingSchedules.All), .. Group("address", AddressSchedules.All),
+        .. Group("version", VersionSchedules.All),
     ];
+
+    /// <summary>True when the schedule founds a second cluster. The safety rules describe one cluster, so they are not checked.</summary>
+    public bool HasTwoClusters { get; init; }
 
     /// <summary>Plays the schedule under the safety rules. The parameters are those of <see cref="Simulation.Run(int, string, TextWriter)"/>.</summary>
     public SimulationResult Run(int seed, string folder, TextWriter? output) => Simulation.Run(seed, folder, output, hasReaders: true, cluster =>
     {
         var (stage, rules, readerRules) = (new Stage(cluster), new RaftRules(cluster), new ReaderRules(cluster));
         Task? story = null;
+        cluster.Trace.Log = [];
         cluster.Time.After(TimeSpan.Zero, () =>
         {
             cluster.Chance.SeedShared();
@@ -28,7 +35,7 @@ internal sealed record Schedule(string Name, Func<Stage, Task> Play)
         });
         cluster.Time.Run(() =>
         {
-            rules.Check();
+            if (!HasTwoClusters) rules.Check();
             readerRules.Check();
             stage.AfterStep();
             if (cluster.Time.Now > LengthMax) throw new ViolationException("The schedule does not end.");

@@ -8,13 +8,13 @@ using Membership.Testing.Transport;
 
 namespace Membership.Simulator.Schedules;
 
-/// <summary>The cluster as a schedule sees it: the replicas' status, their answers, and their requests for votes. Each failed expectation ends the schedule.</summary>
+/// <summary>The cluster as a schedule sees it: the replicas' status, their answers and logs, and their requests for votes.</summary>
+/// <remarks>Each failed expectation ends the schedule.</remarks>
 internal sealed class Stage(SimulatedCluster cluster)
 {
     /// <summary>The longest election timeout of a cluster without load.</summary>
     public static readonly TimeSpan ElectionTimeout = TimeSpan.FromMilliseconds(new MembershipReplicaOptions().ElectionTimeoutMaxMs);
 
-    private const int TimeoutsToWait = 10;
     private const int TimeoutsToKeep = 4;
 
     private (Func<bool> IsMet, TimeSpan Limit, TaskCompletionSource<bool> Ended)? _wait;
@@ -28,11 +28,21 @@ internal sealed class Stage(SimulatedCluster cluster)
     /// <summary>The requests for votes and pre-votes so far.</summary>
     public List<(Machine From, RaftRequest Request)> Candidacies { get; } = [];
 
+    /// <summary>The number of election timeouts after which a wait fails, unless it has its own limit.</summary>
+    public int TimeoutsToWait { get; set; } = 10;
+
+    public LinkFaults Links => cluster.Network.Links;
+
+    /// <summary>The log of all replicas so far.</summary>
+    public List<LogLine> Log => cluster.Trace.Log!;
+
     public static ReplicaStatus StatusOf(Machine machine) => machine.Life!.Replica.Status;
 
     public static long TermOf(params Machine[] machines) => machines.Where(machine => machine.Life is { Serves: true }).Max(machine => StatusOf(machine).Term);
 
     public static bool Leads(Machine machine) => machine.Life is { Serves: true } && StatusOf(machine).Role == ReplicaRole.Leader;
+
+    public static ReplicaFaultKind? FaultOf(Machine machine) => machine.Life?.Engine?.Fault.Current?.Kind;
 
     public static bool Has(MembershipState state, string name) => new Viewer(state, Actor.Admin()).GetValue(Scope.Cluster, name).IsOk;
 
@@ -41,14 +51,18 @@ internal sealed class Stage(SimulatedCluster cluster)
         if (!isTrue) throw new ViolationException($"Expected: {expectation}.");
     }
 
+    /// <summary>Sets a fast network and fast disks, for a schedule that brings its own delays.</summary>
+    public void RemoveJitter() => cluster.Setting = cluster.Setting with { NetworkMsMax = 0, WriteMsMax = 1 };
+
     /// <summary>Founds a cluster, and waits until it serves. A cluster with an even number of voters is founded with one more.</summary>
     public async Task<(Machine Leader, Machine[] Followers)> FoundAsync(int voters)
     {
         Voters = [.. cluster.Machines.Take(voters | 1)];
         foreach (var machine in Voters) machine.Install(Voters, bootstrap: true);
-        await UntilAsync(() => Voters.All(machine => machine.Life!.Serves && StatusOf(machine).StateVersion == MembershipState.NewestVersion), "the cluster is founded");
+        var version = Voters.Min(machine => machine.Life!.Options.AllowedStateVersion);
+        await UntilAsync(() => Voters.All(machine => machine.Life!.Serves && StatusOf(machine).StateVersion == version), "the cluster is founded");
         var leader = await ServeAsync(Voters);
-        if (Voters.Length > voters) await RemoveAsync(leader, Voters.Last(machine => machine != leader));
+        if (Voters.Length > voters) await RetireAsync(leader, Voters.Last(machine => machine != leader));
         Candidacies.RemoveAll(one => one.Request.Kind == RaftRequestKind.PreVote);
         return (leader, [.. Voters.Except([leader])]);
     }
@@ -89,6 +103,11 @@ internal sealed class Stage(SimulatedCluster cluster)
     }
 
     public void Mend() => cluster.Network.Links.Mend();
+
+    public bool HasLogged(Machine machine, int id) => Log.Exists(line => line.Replica == machine.Id && line.Id == id);
+
+    public bool HasLogged(Machine machine, string text) =>
+        Log.Exists(line => line.Replica == machine.Id && line.Message.Contains(text, StringComparison.Ordinal));
 
     public bool HasAsked(Machine machine) => Candidacies.Exists(one => one.From == machine && one.Request.Kind == RaftRequestKind.PreVote);
 
@@ -144,10 +163,27 @@ internal sealed class Stage(SimulatedCluster cluster)
     public Task KeepLeaderAsync(Machine leader, long term) => KeepAsync(() => Leads(leader) && TermOf(Voters) == term, $"{leader} leads in term {term}");
 
     /// <summary>Continues after the first step that meets a condition, before any further message arrives.</summary>
-    public async Task UntilAsync(Func<bool> isMet, string expectation, int timeouts = TimeoutsToWait) => Require(await WaitAsync(isMet, timeouts), expectation);
+    public async Task UntilAsync(Func<bool> isMet, string expectation, int? timeouts = null) =>
+        Require(await WaitAsync(isMet, timeouts ?? TimeoutsToWait), expectation);
 
     /// <summary>Requires a condition after each step, for several election timeouts.</summary>
-    public async Task KeepAsync(Func<bool> holds, string expectation) => Require(!await WaitAsync(() => !holds(), TimeoutsToKeep), expectation);
+    public async Task KeepAsync(Func<bool> holds, string expectation, int timeouts = TimeoutsToKeep) =>
+        Require(!await WaitAsync(() => !holds(), timeouts), expectation);
+
+    /// <summary>Repeats an attempt until it succeeds.</summary>
+    public async Task RepeatAsync(Func<Task<bool>> attempt, string expectation)
+    {
+        var limit = cluster.Time.Now + TimeoutsToWait * ElectionTimeout;
+        while (!await attempt())
+        {
+            Require(cluster.Time.Now < limit, expectation);
+            await cluster.WaitAsync(10, 50);
+        }
+
+        await cluster.WaitAsync(TimeSpan.Zero);
+    }
+
+    public Proposal NewProposal(string name) => new(new(1, ++_sequence), default, Actor.Admin(), new SetValue(Scope.Cluster, name, "set"));
 
     public void AfterStep()
     {
@@ -158,26 +194,12 @@ internal sealed class Stage(SimulatedCluster cluster)
         cluster.Time.After(TimeSpan.Zero, () => ended.SetResult(met));
     }
 
-    private async Task RemoveAsync(Machine leader, Machine voter)
+    private async Task RetireAsync(Machine leader, Machine voter)
     {
         await leader.Life!.Replica.RemoveReplicaAsync(voter.Id);
         Voters = [.. Voters.Except([voter])];
         await ServeAsync(Voters);
         voter.Retire();
-    }
-
-    private Proposal NewProposal(string name) => new(new(1, ++_sequence), default, Actor.Admin(), new SetValue(Scope.Cluster, name, "set"));
-
-    private async Task RepeatAsync(Func<Task<bool>> attempt, string expectation)
-    {
-        var limit = cluster.Time.Now + TimeoutsToWait * ElectionTimeout;
-        while (!await attempt())
-        {
-            Require(cluster.Time.Now < limit, expectation);
-            await cluster.WaitAsync(10, 50);
-        }
-
-        await cluster.WaitAsync(TimeSpan.Zero);
     }
 
     private Task<bool> WaitAsync(Func<bool> isMet, int timeouts)

@@ -18,6 +18,9 @@ internal sealed class Trace(VirtualTime time, TextWriter? output)
     /// <summary>Counts the kinds of things that happened, to show what the runs reached.</summary>
     public SortedDictionary<string, long> Counts { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The log of all replicas; null when it is not kept.</summary>
+    public List<LogLine>? Log { get; set; }
+
     public void Count(string kind) => Counts[kind] = Counts.GetValueOrDefault(kind) + 1;
 
     public void AddToHash(long value) => Hash = (((Hash ^ (ulong)time.Now.Ticks) * Prime) ^ (ulong)value) * Prime;
@@ -34,11 +37,14 @@ internal sealed class Trace(VirtualTime time, TextWriter? output)
     {
         public ILogger CreateLogger(string categoryName) => this;
 
-        public bool IsEnabled(LogLevel logLevel) => trace.IsOn && logLevel >= LogLevel.Information;
+        public bool IsEnabled(LogLevel logLevel) => (trace.IsOn || trace.Log is not null) && logLevel >= LogLevel.Information;
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (IsEnabled(logLevel)) trace.Write(who, $"{formatter(state, exception)} {exception?.Message}");
+            if (!IsEnabled(logLevel)) return;
+            var line = new LogLine(who, logLevel, eventId.Id, formatter(state, exception), exception);
+            trace.Log?.Add(line);
+            trace.Write(who, $"{line.Message} {exception?.Message}");
         }
 
         public IDisposable? BeginScope<TState>(TState state)
@@ -51,3 +57,6 @@ internal sealed class Trace(VirtualTime time, TextWriter? output)
         }
     }
 }
+
+/// <summary>An event in the log of a replica.</summary>
+internal sealed record LogLine(string Replica, LogLevel Level, int Id, string Message, Exception? Exception);

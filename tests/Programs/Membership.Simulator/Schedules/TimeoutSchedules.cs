@@ -1,0 +1,107 @@
+using Membership.Replication;
+using Membership.Simulator.Cluster;
+using Membership.Testing.Transport;
+using static Membership.Simulator.Schedules.Stage;
+
+namespace Membership.Simulator.Schedules;
+
+/// <summary>Replicas wait as long as their timeouts say. The timeouts grow only while a majority is too slow for them.</summary>
+internal static class TimeoutSchedules
+{
+    public static IEnumerable<Schedule> All =>
+    [
+        new("they grow until a leader is elected, and shrink when answers are fast again", GrowAndShrinkAsync),
+        new("a follower that alone misses the leader keeps them", KeepAloneAsync),
+        new("voters with slow peer channels replace a lost leader", ReplaceOverSlowChannelsAsync),
+        new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
+        new("an isolated leader sends clients elsewhere long before their limit", RefuseEarlyAsync),
+        new("a reader that is cut off after the report of a commit sends the client elsewhere", RefuseAtReaderAsync),
+    ];
+
+    private static int StretchOf(Machine machine) => machine.Life!.Engine!.Cluster.Stretch;
+
+    // A round trip takes longer than the timeout of a request.
+    private static async Task GrowAndShrinkAsync(Stage stage)
+    {
+        stage.Cluster.Configure = options => options.RequestLimitMs = 10_000;
+        await stage.FoundAsync(3);
+        stage.Links.ConnectsAtOnce = true;
+        stage.Links.Delay(ElectionTimeout * 0.3, Traffic.Raft);
+        foreach (var machine in stage.Voters) machine.Crash();
+        foreach (var machine in stage.Voters) await machine.StartAsync();
+        await stage.UntilAsync(() => stage.Voters.Any(Leads), "a voter leads", timeouts: 40);
+        var leader = await stage.ServeAsync(stage.Voters);
+        Require(StretchOf(leader) > 1, "the timeouts have grown");
+
+        stage.Links.Delay(SimulatedCluster.UsualDelay);
+        await stage.UntilAsync(() => stage.Voters.All(machine => StretchOf(machine) == 1), "the timeouts shrink", timeouts: 100);
+    }
+
+    private static async Task KeepAloneAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        var term = TermOf(leader);
+        stage.Cut(leader, followers[0], Traffic.Raft);
+        await stage.KeepAsync(() => StretchOf(followers[0]) == 1 && Leads(leader) && TermOf(stage.Voters) == term, "timeouts and leader stay", timeouts: 35);
+        Require(stage.HasAsked(followers[0]), "the follower has stood");
+    }
+
+    private static async Task ReplaceOverSlowChannelsAsync(Stage stage)
+    {
+        stage.Cluster.Configure = options => options.RequestLimitMs = 10_000;
+        var (leader, followers) = await stage.FoundAsync(3);
+        stage.Links.ConnectsAtOnce = true;
+        stage.Links.Delay(TimeSpan.FromMilliseconds(700), Traffic.Peers);
+        leader.Crash();
+        await stage.UntilAsync(() => followers.Any(Leads), "a voter leads", timeouts: 50);
+        await stage.ChangeAsync(followers.First(Leads));
+    }
+
+    // Each change sends a request to the silent follower. The leader must not wait for these requests one after another.
+    private static async Task StepDownInTimeAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        stage.Links.Isolate(followers[0].Id, Traffic.Raft);
+        for (var i = 0; i < 12; i++) await stage.ChangeAsync(leader);
+        stage.Links.Isolate(leader.Id, Traffic.Raft);
+        await stage.UntilAsync(() => !Leads(leader), "the leader steps down", timeouts: 2);
+        stage.Mend();
+        await stage.ServeAsync(stage.Voters);
+    }
+
+    // A client can go to another replica. An embedded caller cannot, so it waits.
+    private static async Task RefuseEarlyAsync(Stage stage)
+    {
+        stage.Cluster.Configure = options => options.RequestLimitMs = 60_000;
+        var (leader, followers) = await stage.FoundAsync(3);
+        var replica = leader.Life!.Replica;
+        stage.Links.Isolate(leader.Id, Traffic.Raft);
+        var change = replica.ProposeAsync(stage.NewProposal("of-client"), canGoElsewhere: true, CancellationToken.None);
+        var embedded = stage.ProposeAsync(leader, "embedded");
+        await stage.UntilAsync(() => change.IsCompleted, "the client gets an answer", timeouts: 6);
+        Require((await change).Code is Code.OutcomeUnknown or Code.Unavailable, "the change is not acknowledged");
+        var read = replica.ConfirmForClientAsync(CancellationToken.None);
+        await stage.UntilAsync(() => read.Exception?.InnerException is ReplicaUnavailableException, "a read is refused", timeouts: 1);
+        await stage.ServeAsync(followers);
+        Require(!embedded.IsCompleted, "the embedded caller waits");
+
+        stage.Mend();
+        Require((await embedded).IsOk, "the embedded change succeeds");
+    }
+
+    private static async Task RefuseAtReaderAsync(Stage stage)
+    {
+        stage.Cluster.Configure = options => options.RequestLimitMs = 60_000;
+        var (leader, _) = await stage.FoundAsync(1);
+        var reader = await stage.AddReaderAsync(leader);
+        stage.Separate(reader);
+        await stage.ChangeAsync(leader);
+        reader.Life!.Engine!.Log.NoteCommit(leader.Life!.Engine!.Log.ReadLastCommitted());
+
+        var read = reader.Life.Replica.ReadNetworkAsync(new(1), StatusOf(leader).Revision, canGoElsewhere: true, CancellationToken.None).AsTask();
+
+        await stage.UntilAsync(() => read.IsCompleted, "the client gets an answer", timeouts: 20);
+        var refusal = read.Exception?.InnerException as ReplicaUnavailableException;
+        Require(refusal?.Message.Contains("knows no leader", StringComparison.Ordinal) is true, "the reader names the missing leader");
+    }
+}
