@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the third tier of tests: random seeds and large sizes.
 # tests/nightly.sh DURATION [CLUSTERS] runs for 30s, 10m or 2h: half of the time the random tests and the simulator, then the fault harness on one or several clusters.
-# Between the two, tests/Scripts/distant-readers.sh takes about four minutes more.
+# Between the two, the upgrades from the other releases and tests/Scripts/distant-readers.sh take about ten minutes more.
 # tests/nightly.sh --faults DURATION [CLUSTERS] runs only the fault harness. MEMBERSHIP_VOTERS=5 gives its clusters five voters instead of three.
 # tests/nightly.sh --seed SEED repeats one run of the fault harness.
 # After a failure the exit code is 1. A failed test prints its seed, and artifacts/faults/SEED-TIME contains the files of a violation.
@@ -50,6 +50,14 @@ for ((turn = RANDOM; SECONDS < seconds / 2; turn++)); do
   # shellcheck disable=SC2086 # The settings are separate words.
   env $settings dotnet test "tests/Membership.$tests" -c Release --no-build --nologo --filter "$filter" || status=1
   dotnet run --project tests/Programs/Membership.Simulator -c Release --no-build -- seeds "$((RANDOM * 32768 + RANDOM))" 200 || status=1
+  dotnet run --project tests/Programs/Membership.Simulator -c Release --no-build -- schedules "$((RANDOM * 32768 + RANDOM))" 2 || status=1
+done
+
+# .ci/run upgrades from the oldest and the latest release.
+. tests/Scripts/releases.sh
+for commit in "${releases[@]:1:${#releases[@]}-2}"; do
+  build_release "$commit" || [ $? = 77 ] || status=1
+  upgrade_from "$commit" dotnet test -c Release --nologo || status=1
 done
 
 tests/Scripts/distant-readers.sh --no-build || status=1

@@ -3,9 +3,8 @@
 # network of its own. Usage: tests/Scripts/drill.sh SERVER TOOL
 set -eu -o pipefail
 
-if [ -z "${OWN_NAMESPACES:-}" ]; then
-  OWN_NAMESPACES=yes exec unshare --map-root-user --net --pid --fork --kill-child --mount-proc "$0" "$(realpath "${1:?name the server}")" "$(realpath "${2:?name the tool}")"
-fi
+. "$(dirname "$0")/namespaces.sh"
+enter_namespaces "$(realpath "${1:?name the server}")" "$(realpath "${2:?name the tool}")"
 
 server=$1 tool=$2
 ip link set lo up

@@ -3,9 +3,8 @@
 # ports, so it gets a network of its own. Usage: tests/Scripts/trial.sh FOLDER-OF-PACKAGES
 set -eu -o pipefail
 
-if [ -z "${OWN_NAMESPACES:-}" ]; then
-  OWN_NAMESPACES=yes exec unshare --map-root-user --net --pid --fork --kill-child --mount-proc "$0" "$(realpath "${1:?name the folder of the packages}")"
-fi
+. "$(dirname "$0")/namespaces.sh"
+enter_namespaces "$(realpath "${1:?name the folder of the packages}")"
 
 readme=$(realpath "$(dirname "$0")/../../README.md")
 ip link set lo up

@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
 # Runs every command of the operator's pages, as it stands there, on four machines: network namespaces with an address, a data folder and a home
-# each. Needs root, and the programs as `dotnet build` leaves them. The first argument is a folder with an older RegistryReplica, from which the cluster is
-# upgraded; without it that chapter is left out. RESULTS names a file for the counters. MEMBERSHIP_TOOL names another build of the tool; the
-# native one starts much faster.
+# each. Needs root, and the programs as `dotnet build` leaves them. The first argument is the program RegistryReplica of the oldest release, from which the
+# cluster is upgraded. Without it, the script skips that chapter and ends with 77. MEMBERSHIP_TOOL names another build of the tool; the native one starts much
+# faster.
 set -u -o pipefail
 
-if [ -z "${OWN_NAMESPACES:-}" ]; then
-  # All processes end with this shell, and the host sees none of the addresses.
-  OWN_NAMESPACES=yes exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$@"
-fi
+. "$(dirname "$0")/namespaces.sh"
+require_root
+enter_namespaces "$@"
 
 cd "$(dirname "$0")/../.."
 root=$PWD
@@ -16,8 +15,6 @@ manual=("$root"/src/docs/operate/{install,secure,back-up,repair,upgrade,monitor}
 former=${1:-}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-passed=0
-skipped=0
 declare -A machine address
 
 # The programs end before optimized code would pay for its compilation. The threshold is hexadecimal.
@@ -149,24 +146,16 @@ healthy() {
 
 has_ops() { on a "membership network list" | grep -q ops; }
 
-finish() {
-  [ -z "${RESULTS:-}" ] || printf '<TestRun xmlns="http://microsoft.com/schemas/VisualStudio/TeamTest/2010"><ResultSummary outcome="%s"><Counters %s /></ResultSummary></TestRun>\n' \
-    "$([ "$1" = 0 ] && echo Completed || echo Failed)" \
-    "total=\"$((passed + $1 + skipped))\" executed=\"$((passed + $1))\" passed=\"$passed\" failed=\"$1\"" >"$RESULTS"
-  exit "$1"
-}
-
 # A step of the walk; the first that fails ends it.
 step() {
   local title=$1
   shift
   if "$@"; then
-    passed=$((passed + 1))
     echo "done: $title"
   else
     echo "failed: $title"
     tail -n 15 "$work"/*/home/log | cut -c 1-300
-    finish 1
+    exit 1
   fi
 }
 
@@ -268,7 +257,7 @@ upgrade() {
   stop a b c || return 1
   for name in a b c; do
     rm -rf "$work/$name/disk/"*
-    PROGRAM=$former/RegistryReplica MORE=--bootstrap start "$name" ops "$(members a b c)" || return 1
+    PROGRAM=$former MORE=--bootstrap start "$name" ops "$(members a b c)" || return 1
   done
   healthy && fill && has_ops || return 1
   for name in c b a; do stop "$name" && start "$name" ops "$(members a b c)" && healthy && has_ops || return 1; done
@@ -288,7 +277,6 @@ step "Move one machine" move_one
 step "Move all machines" move_all
 step "Correct the clocks" on a "$(block "Correct the clocks" 1)"
 step "Ask over HTTP" over_http
-if [ -n "$former" ]; then PEER_PORT=7003 step "Upgrade" upgrade; else skipped=1; fi
 
 all_commands_ran() {
   local missing
@@ -296,4 +284,5 @@ all_commands_ran() {
   [ -z "$missing" ] || { printf 'Commands of the pages that were not run:\n%s\n' "$missing"; return 1; }
 }
 step "Every command of the pages ran" all_commands_ran
-finish 0
+[ -f "$former" ] || cannot "there is no program of a former release for the upgrade"
+PEER_PORT=7003 step "Upgrade" upgrade

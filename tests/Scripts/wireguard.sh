@@ -3,12 +3,10 @@
 # Usage: tests/Scripts/wireguard.sh FOLDER-OF-THE-PUBLISHED-APPLICATION AGENT. Where the test cannot run, it prints the reason and exits with 77.
 set -eu -o pipefail
 
-cannot() { echo "$1"; exit 77; }
-if [ -z "${OWN_NAMESPACES:-}" ]; then
-  for program in ip wg ping curl; do command -v $program >/dev/null || cannot "$program is not installed"; done
-  unshare --net --mount --pid --fork --mount-proc true 2>/dev/null || cannot "this account cannot make namespaces"
-  OWN_NAMESPACES=yes exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$(realpath "${1:?name the folder}")" "$(realpath "${2:?name the agent}")"
-fi
+. "$(dirname "$0")/namespaces.sh"
+for program in wg ping curl; do command -v $program >/dev/null || cannot "$program is not installed"; done
+require_root
+enter_namespaces "$(realpath "${1:?name the folder}")" "$(realpath "${2:?name the agent}")"
 
 # All processes, interfaces and files end with the namespaces.
 mount -t tmpfs none /run || cannot "this account cannot mount a folder"

@@ -1,0 +1,39 @@
+# shellcheck shell=bash
+# The commands of the stages. A failed step is recorded, and the stage continues. Any other failure ends the stage.
+
+results=$PWD/artifacts/results
+
+# Runs a command, and records its verdict and its time: KIND NAME COMMAND... The exit code 77 says that the command cannot run here.
+record() {
+  local began=$SECONDS status=0 verdict
+  echo "== $2"
+  "${@:3}" </dev/null || status=$?
+  case $status in 0) verdict=passed ;; 77) verdict=skipped ;; *) verdict=failed ;; esac
+  printf '%s\t%s\t%4d s\t%s\n' "$1" "$verdict" $((SECONDS - began)) "$2" | tee -a "$results/steps.tsv"
+}
+
+# A build, or a run that writes its own result file.
+step() { record step "$@"; }
+
+# A script that counts as one test.
+check() { record check "$@"; }
+
+# A test that hangs ends the run of its project, and the output names it.
+tests() { dotnet test --nologo --logger trx --results-directory "$results" --blame-hang-timeout 5m --blame-hang-dump-type none "$@"; }
+
+# Runs "dotnet build", "pack" or "publish". The stage "test" runs the analyzers.
+compile() { dotnet "$@" --nologo -v q -p:RunAnalyzers=false; }
+
+# Installs the Debian packages of missing programs: PROGRAM[=PACKAGE]... That needs root. A test whose program stays missing is skipped.
+require() {
+  local need packages=()
+  for need; do
+    command -v "${need%=*}" >/dev/null || packages+=("${need#*=}")
+  done
+  [ "${#packages[@]}" = 0 ] || apt_get install --no-install-recommends "${packages[@]}" || echo "Not installed: ${packages[*]}"
+}
+
+apt_get() {
+  command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] &&
+    { timeout 120 apt-get update -q && DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -q -y "$@"; } >/dev/null </dev/null
+}

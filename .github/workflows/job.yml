@@ -1,0 +1,44 @@
+name: Job
+
+on:
+  workflow_call:
+    inputs:
+      name:
+        type: string
+        required: true
+      command:
+        type: string
+        required: true
+      minutes:
+        type: number
+        required: true
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.minutes }}
+    # The scripts install Debian's packages as root. Namespaces, mounts and strace need the privileges.
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates curl git iproute2 libicu72 procps
+      # The upgrades build earlier releases from the history.
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: ${{ inputs.command }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: ${{ inputs.name }}
+          path: |
+            artifacts/results
+            artifacts/faults

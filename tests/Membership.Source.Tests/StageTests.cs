@@ -1,0 +1,29 @@
+using Membership.Tests;
+
+namespace Membership.Source.Tests;
+
+/// <summary>A stage or a release that one list lacks would silently go untested.</summary>
+public sealed class StageTests
+{
+    [Fact]
+    public void The_script_and_the_workflow_run_every_stage()
+    {
+        var files = Directory.GetFiles(Path.Combine(SourceTree.Root, ".ci", "stages")).Select(Path.GetFileNameWithoutExtension).Order();
+
+        Assert.Equal(files, ListIn(".ci/run", "stages=(").Order());
+        Assert.Equal(files, ListIn(".github/workflows/ci.yml", "stage: [").Order());
+    }
+
+    [Fact]
+    public void The_upgrades_begin_at_each_release_of_the_manual()
+    {
+        var rows = LinesOf("src/docs/reference/formats.md").Where(line => line.StartsWith("| 0.", StringComparison.Ordinal));
+
+        Assert.Equal(rows.Select(row => row.Split('|')[2].Trim()), ListIn("tests/Scripts/releases.sh", "releases=("));
+    }
+
+    private static IEnumerable<string> LinesOf(string file) => File.ReadLines(Path.Combine(SourceTree.Root, file)).Select(line => line.Trim());
+
+    private static string[] ListIn(string file, string start) =>
+        LinesOf(file).Single(line => line.StartsWith(start, StringComparison.Ordinal))[start.Length..^1].Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+}

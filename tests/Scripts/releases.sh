@@ -1,0 +1,29 @@
+# shellcheck shell=bash
+# The releases from which clusters are upgraded. A script reads this file in the root of the checkout.
+
+# The oldest comes first. The first two have no way back after an upgrade.
+releases=(b35f737 7e156d51 b8f5f488 4ee4b205 c87a7b54 d038c747)
+
+program_of() { echo "$PWD/artifacts/releases/$1/program/RegistryReplica"; }
+
+# Builds the replica of a release, unless it is built. Returns 77 in a checkout without history.
+build_release() {
+  local at=artifacts/releases/$1
+  [ ! -f "$at/built" ] || return 0
+  git cat-file -e "$1^{commit}" 2>/dev/null || { echo "This checkout lacks commit $1."; return 77; }
+  rm -rf "$at"
+  mkdir -p "$at/source"
+
+  # A release cannot react to a later advisory about one of its packages, so the audit is off.
+  git archive "$1" | tar -x -C "$at/source" &&
+    dotnet build "$at/source/samples/RegistryReplica" --nologo -v q -p:RunAnalyzers=false -p:NuGetAudit=false -o "$at/program" && touch "$at/built"
+}
+
+# Replaces the replicas of a built release one by one under load. The further arguments are the command that runs tests. Without the program, the test is
+# skipped.
+upgrade_from() {
+  local test=A_held_upgrade former=
+  [[ " ${releases[*]:0:2} " != *" $1 "* ]] || test=A_rolling_upgrade
+  [ ! -f "artifacts/releases/$1/built" ] || former=$(program_of "$1")
+  MEMBERSHIP_FORMER=$former "${@:2}" tests/Membership.Cluster.Tests --no-build --filter "FullyQualifiedName~RollingUpgradeTests.$test"
+}
