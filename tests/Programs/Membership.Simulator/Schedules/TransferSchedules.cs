@@ -164,6 +164,7 @@ internal static class TransferSchedules
         Require(await successor.Life.Engine.Voter!.Elections.SucceedAsync(term, CancellationToken.None), "the successor accepts the call");
 
         Require(await transfer, "the transfer succeeds");
+        Require(stage.Candidacies.Count(one => one.Request.Kind == RaftRequestKind.PreVote) <= followers.Length, "no second pre-vote begins");
         await RequireLeaderAsync(stage, successor, term + 1);
     }
 
