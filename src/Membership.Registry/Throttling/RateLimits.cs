@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Threading.RateLimiting;
 
 namespace Membership.Registry.Throttling;
 
@@ -8,39 +7,22 @@ namespace Membership.Registry.Throttling;
 /// <remarks>
 /// Counts only mutations of authenticated nodes, so a client cannot use up the limit of another node. Idle nodes are removed. Thread-safe.
 /// </remarks>
-internal sealed class NodeMutationRate : IDisposable
+/// <param name="perSecond">The average number of mutations a second.</param>
+/// <param name="burst">The number of mutations that a node may send at once after a pause.</param>
+/// <param name="time">The clock.</param>
+internal sealed class NodeMutationRate(int perSecond, int burst, TimeProvider time)
 {
-    // The limiter has a timer, so it is created at its first use.
-    private readonly Lazy<PartitionedRateLimiter<Payer>> _limiter;
-
-    /// <param name="perSecond">The average number of mutations a second.</param>
-    /// <param name="burst">The number of mutations that a node may send at once after a pause.</param>
-    public NodeMutationRate(int perSecond, int burst)
-    {
-        Burst = burst;
-        var bucket = new TokenBucketRateLimiterOptions
-        {
-            TokenLimit = burst,
-            TokensPerPeriod = 1,
-            ReplenishmentPeriod = TimeSpan.FromSeconds(1.0 / perSecond),
-        };
-        _limiter = new(() => PartitionedRateLimiter.Create<Payer, Payer>(payer => RateLimitPartition.GetTokenBucketLimiter(payer, _ => bucket)));
-    }
+    private readonly TokenBuckets<Payer> _buckets = new(perSecond, burst, time);
 
     /// <summary>The number of mutations that a node may send at once.</summary>
-    public int Burst { get; }
+    public int Burst => burst;
 
     /// <summary>Counts mutations. Returns false when there were too many.</summary>
     /// <param name="node">The node; 0 for a mutation that counts only for its source.</param>
     /// <param name="source">The address, to count the node's mutations from each address separately; null to count them together.</param>
     /// <param name="count">The number of mutations, at most <see cref="Burst"/>.</param>
-    public bool TryTake(NodeId node, IPAddress? source = null, int count = 1)
-    {
-        using var lease = _limiter.Value.AttemptAcquire(new(node, source is null ? null : SourceLimits.NetworkOf(source)), count);
-        return lease.IsAcquired;
-    }
-
-    public void Dispose() => _limiter.Value.Dispose();
+    public bool TryTake(NodeId node, IPAddress? source = null, int count = 1) =>
+        _buckets.TryTake(new(node, source is null ? null : SourceLimits.NetworkOf(source)), count);
 
     private readonly record struct Payer(NodeId Node, IPAddress? Source);
 }

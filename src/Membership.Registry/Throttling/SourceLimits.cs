@@ -16,7 +16,6 @@ internal sealed class SourceLimits : IDisposable
     public const string Evicted = "The connection has shown no credential, and its place is needed.";
 
     private const int NetworkBytes = 8;
-    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     // After too many failures, the replica checks only 100 tokens a second for a source. Guessing a random token of eight lower-case letters then takes
     // decades.
@@ -30,8 +29,9 @@ internal sealed class SourceLimits : IDisposable
     private readonly Lock _sync = new();
     private readonly Dictionary<IPAddress, SourceUse> _connected = [];
 
-    // A limiter has a timer, so it is created at its first use.
-    private readonly Lazy<PartitionedRateLimiter<IPAddress>> _failures;
+    private readonly TokenBuckets<IPAddress> _failures;
+
+    // The limiter has a timer, so it is created at its first use. It runs in real time, because waiting checks must go on while a test's clock stands still.
     private readonly Lazy<PartitionedRateLimiter<IPAddress>> _checks;
     private readonly ConcurrentDictionary<IPAddress, long> _slowed = [];
     private readonly TimeProvider _time;
@@ -48,14 +48,7 @@ internal sealed class SourceLimits : IDisposable
         _time = time ?? TimeProvider.System;
         _options = options;
         RequestsMax = options.InFlightPerSourceMax;
-        var failures = new TokenBucketRateLimiterOptions
-        {
-            TokenLimit = options.FailedCredentialsPerMinute,
-            TokensPerPeriod = 1,
-            ReplenishmentPeriod = Minute / options.FailedCredentialsPerMinute,
-        };
-        _failures = new(() => PartitionedRateLimiter.Create<IPAddress, IPAddress>(
-            address => RateLimitPartition.GetTokenBucketLimiter(NetworkOf(address), _ => failures)));
+        _failures = new(options.FailedCredentialsPerMinute / 60.0, options.FailedCredentialsPerMinute, _time);
         var checks = new TokenBucketRateLimiterOptions
         {
             TokenLimit = ChecksPerTenth,
@@ -164,9 +157,7 @@ internal sealed class SourceLimits : IDisposable
     /// <summary>Counts an invalid credential.</summary>
     public void CountFailure(IPAddress? address)
     {
-        if (address is null) return;
-        using var counted = _failures.Value.AttemptAcquire(address);
-        if (counted.IsAcquired) return;
+        if (address is null || _failures.TryTake(NetworkOf(address))) return;
         foreach (var (source, since) in _slowed)
         {
             if (_time.GetElapsedTime(since) >= SlowFor) _slowed.TryRemove(source, out _);
@@ -175,11 +166,7 @@ internal sealed class SourceLimits : IDisposable
         _slowed[NetworkOf(address)] = _time.GetTimestamp();
     }
 
-    public void Dispose()
-    {
-        _failures.Value.Dispose();
-        _checks.Value.Dispose();
-    }
+    public void Dispose() => _checks.Value.Dispose();
 
     /// <summary>Returns the address that identifies a source: the IPv4 address itself, or the /64 network of an IPv6 address.</summary>
     internal static IPAddress NetworkOf(IPAddress address)

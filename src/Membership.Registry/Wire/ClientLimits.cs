@@ -21,7 +21,7 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
     public BufferedBytes Buffers { get; } = new(options.UnansweredBytesMax);
 
     /// <summary>Limits the mutations of each node.</summary>
-    public NodeMutationRate Rate { get; } = new(options.NodeMutationsPerSecond, options.NodeMutationsBurst);
+    public NodeMutationRate Rate { get; } = new(options.NodeMutationsPerSecond, options.NodeMutationsBurst, time);
 
     /// <summary>Limits the work of each node and of each network's admin token.</summary>
     public WorkAccounts Work { get; } = new(options.GetWorkLimits().PerSecond, options.GetWorkLimits().Burst, time);
@@ -30,7 +30,7 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
     public LargeRequests Large { get; } = new();
 
     /// <summary>Limits the connections, and each source address.</summary>
-    public SourceLimits Sources { get; } = new(options);
+    public SourceLimits Sources { get; } = new(options, time);
 
     /// <summary>The option, within the range of a timer.</summary>
     public TimeSpan StallTimeout => options.StallTimeout < TimerMax ? options.StallTimeout : TimerMax;
@@ -89,7 +89,6 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
 
     public void Dispose()
     {
-        Rate.Dispose();
         Work.Dispose();
         Sources.Dispose();
     }

@@ -60,7 +60,7 @@ public sealed class LimitTests
     [Fact]
     public async Task A_client_that_reads_slowly_receives_a_large_answer()
     {
-        await using var server = await TestServer.StartAsync();
+        await using var server = await TestServer.StartAsync(time: _time);
         using var client = await server.ConnectAsync(receiveBytes: 4096);
         server.Handlers.Padding = 4_000_000;
         Assert.Equal(4_000_000, (await client.AskAsync(Json.Status(1))).Text("padding")!.Length);
@@ -69,7 +69,7 @@ public sealed class LimitTests
     [Fact]
     public async Task A_connection_beyond_the_limit_receives_overloaded()
     {
-        await using var server = await TestServer.StartAsync(Options with { ConnectionsMax = 2 });
+        await using var server = await TestServer.StartAsync(Options with { ConnectionsMax = 2, StallTimeout = Wait.Limit });
         using (var first = await server.ConnectAsync())
         using (var second = await server.ConnectAsync())
         {
@@ -124,23 +124,43 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public Task Each_node_has_its_own_burst_and_rate() => Promptly.CheckAsync(TimeSpan.FromSeconds(1), () =>
+    public void Each_node_has_its_own_burst_and_rate()
     {
-        using var rate = new NodeMutationRate(perSecond: 1, burst: 5);
+        var rate = new NodeMutationRate(perSecond: 1, burst: 5, _time);
         for (var i = 0; i < 5; i++) Assert.True(rate.TryTake(new(1)));
         Assert.False(rate.TryTake(new(1)));
         Assert.True(rate.TryTake(new(2)));
-        return Task.CompletedTask;
-    });
+    }
 
     [Fact]
-    public Task A_node_can_send_again_after_a_pause() => Promptly.CheckAsync(TimeSpan.FromMilliseconds(20), async () =>
+    public void A_node_can_send_again_after_a_pause()
     {
-        using var rate = new NodeMutationRate(perSecond: 50, burst: 2);
-        Assert.True(rate.TryTake(new(1)) && rate.TryTake(new(1)));
+        var rate = new NodeMutationRate(perSecond: 50, burst: 2, _time);
+        Assert.True(rate.TryTake(new(1), count: 2));
+        _time.Advance(TimeSpan.FromMilliseconds(19));
         Assert.False(rate.TryTake(new(1)));
-        await Wait.UntilAsync(() => rate.TryTake(new(1)), "another mutation");
-    });
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal((false, true, false), (rate.TryTake(new(1), count: 2), rate.TryTake(new(1)), rate.TryTake(new(1))));
+
+        // A long pause restores one burst only.
+        _time.Advance(TimeSpan.FromHours(1));
+        Assert.Equal((true, false), (rate.TryTake(new(1), count: 2), rate.TryTake(new(1))));
+    }
+
+    [Fact]
+    public void Only_full_buckets_are_forgotten()
+    {
+        var buckets = new TokenBuckets<int>(perSecond: 1, size: 100, _time);
+        Assert.True(buckets.TryTake(0, count: 100));
+        for (var key = 1; key <= 10_000; key++)
+        {
+            Assert.True(buckets.TryTake(key));
+            if (key % 500 == 0) _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.InRange(buckets.Count, 1, 1_024);
+        Assert.Equal((false, true), (buckets.TryTake(0, count: 21), buckets.TryTake(0, count: 20)));
+    }
 
     private static WireOptions Options => new() { EndPoint = TestServer.Loopback };
 }

@@ -17,7 +17,7 @@ public sealed class SourceLimitTests(SharedReplica shared)
     [FactNeeding(Needs.SecondLoopback)]
     public async Task A_source_has_a_limited_number_of_connections()
     {
-        await using var server = await TestServer.StartAsync(Options with { ConnectionsPerSourceMax = 2 });
+        await using var server = await TestServer.StartAsync(Options with { ConnectionsPerSourceMax = 2, StallTimeout = Wait.Limit });
         using (var first = await server.ConnectAsync())
         using (var second = await server.ConnectAsync())
         {
@@ -87,10 +87,16 @@ public sealed class SourceLimitTests(SharedReplica shared)
     [Fact]
     public async Task After_many_invalid_credentials_checks_are_slowed_down()
     {
-        using var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 3 });
+        using var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 3 }, new FakeTimeProvider());
         for (var i = 0; i < 4; i++) limits.CountFailure(Other);
-        var tries = Enumerable.Range(0, 100).Select(_ => limits.WaitToCheckAsync(Other, new(1, 1), Never, default).AsTask()).ToArray();
-        Assert.Contains(tries, attempt => !attempt.IsCompleted);
+        var tries = new List<Task>();
+        await Wait.UntilAsync(
+            () =>
+            {
+                for (var i = 0; i < 20; i++) tries.Add(limits.WaitToCheckAsync(Other, new(1, 1), Never, default).AsTask());
+                return tries.Any(attempt => !attempt.IsCompleted);
+            },
+            "a check that must wait");
         Assert.True(limits.WaitToCheckAsync(IPAddress.Loopback, new(1, 1), Never, default).AsTask().IsCompleted);
 
         // A connection waits for one check at a time. A token that the connection has already proven needs no check.
@@ -126,7 +132,11 @@ public sealed class SourceLimitTests(SharedReplica shared)
     {
         var time = new FakeTimeProvider();
         using var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 600 }, time);
-        for (var i = 0; i < 700; i++) limits.CountFailure(Other);
+        for (var i = 0; i < 600; i++) limits.CountFailure(Other);
+        time.Advance(TimeSpan.FromMilliseconds(100));
+        limits.CountFailure(Other);
+        Assert.True(limits.MayCheckAtOnce(Other));
+        limits.CountFailure(Other);
         Assert.False(limits.MayCheckAtOnce(Other));
         Assert.True(limits.MayCheckAtOnce(IPAddress.Loopback));
         time.Advance(TimeSpan.FromMinutes(10));
