@@ -36,5 +36,12 @@ public sealed class AdminTokensFile
     /// <summary>The reason why the last read failed; null when it succeeded.</summary>
     internal string? Problem => _tokens.Problem;
 
+    /// <inheritdoc cref="WatchedFiles{T}.FileClock"/>
+    internal TimeProvider FileClock
+    {
+        get => _tokens.FileClock;
+        init => _tokens.FileClock = value;
+    }
+
     private ImmutableArray<string> ReadTokens() => [.. File.ReadLines(FilePath).Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#')];
 }

@@ -8,6 +8,7 @@ public sealed class AdminTokensFileTests : IAsyncLifetime
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(2);
 
     private readonly string _file = Path.GetTempFileName();
+    private readonly FakeTimeProvider _fileClock = new();
     private ReplicaHost _host = null!;
 
     public async Task InitializeAsync() => _host = await ReplicaHost.StartAsync();
@@ -46,7 +47,10 @@ public sealed class AdminTokensFileTests : IAsyncLifetime
     {
         Save("lasting");
         var client = Client();
+
+        // An editor has just emptied the file.
         File.WriteAllText(_file, "");
+        File.SetLastWriteTimeUtc(_file, _fileClock.GetUtcNow().UtcDateTime);
         _host.Time.Advance(LookAgain);
         await AcceptsAsync(client, "lasting");
         File.Delete(_file);
@@ -76,13 +80,14 @@ public sealed class AdminTokensFileTests : IAsyncLifetime
         Assert.Equal(Code.StaleCredential, (await waiting).Code);
     }
 
-    private RegistryClient Client() => _host.Client(new() { AdminTokensFile = new(_file, _host.Time) }, "");
+    private RegistryClient Client() => _host.Client(new() { AdminTokensFile = new(_file, _host.Time) { FileClock = _fileClock } }, "");
 
     // The replica reads a changed file only if its time is at least a second old.
     private void Save(string text)
     {
         File.WriteAllText(_file, text);
-        File.SetLastWriteTimeUtc(_file, DateTime.UtcNow - TimeSpan.FromSeconds(5 + (text.Length % 3)));
+        File.SetLastWriteTimeUtc(_file, _fileClock.GetUtcNow().UtcDateTime);
+        _fileClock.Advance(TimeSpan.FromSeconds(1));
         _host.Time.Advance(LookAgain);
     }
 

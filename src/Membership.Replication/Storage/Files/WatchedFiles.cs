@@ -33,6 +33,9 @@ internal sealed class WatchedFiles<T>
         _checkedAt = _time.GetTimestamp();
     }
 
+    /// <summary>The clock with which the file system dates the files. Only a test that dates them itself replaces the system clock.</summary>
+    public TimeProvider FileClock { get; set; } = TimeProvider.System;
+
     /// <summary>The last valid content.</summary>
     public T Content
     {
@@ -80,10 +83,9 @@ internal sealed class WatchedFiles<T>
 
     // Returns true when no file was changed recently. A modification time in the future means that the file comes from a machine with another clock. Such a
     // file can be read at once.
-    private static bool IsSettled(FileVersion[] files)
+    private bool IsSettled(FileVersion[] files)
     {
-        // The file system uses the system clock for the times of files.
-        var age = TimeProvider.System.GetUtcNow().UtcDateTime - files.Max(file => file.ChangedAt);
+        var age = FileClock.GetUtcNow().UtcDateTime - files.Max(file => file.ChangedAt);
         return age < TimeSpan.Zero || age >= SettledAfter;
     }
 
