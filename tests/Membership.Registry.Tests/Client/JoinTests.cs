@@ -45,12 +45,12 @@ public sealed class JoinTests
         await using var entrance = await Entrance.OpenAsync(host, way);
         var ((network, _), guest) = (await entrance.CreateAsync(), await entrance.RegisterAsync());
         var key = (await entrance.Admin.CreateJoinKeyAsync(network, new())).Require().Key;
-        var (client, codes) = (host.Client(), new List<Code?>());
+        var (client, codes) = (host.ClientAt(host.StoppedClock()), new List<Code?>());
 
-        for (var i = 0; i < 200 && !codes.Contains(Code.RateLimited); i++)
+        for (var i = 0; i < 11; i++)
             codes.Add((await client.SignedAsync(guest, "join_with_key", ("node_id", guest.Id), ("key", $"{key[..^32]}{i:x32}"))).Code);
 
-        Assert.Equal([Code.JoinTokenInvalid, Code.RateLimited], codes.Distinct());
+        Assert.Equal([.. Enumerable.Repeat<Code?>(Code.JoinTokenInvalid, 10), Code.RateLimited], codes);
     }
 
     [Theory]

@@ -7,9 +7,6 @@ namespace Membership.Registry.Tests.Client;
 /// <summary>A client with one configured replica learns the addresses of the others.</summary>
 public sealed class LearnedReplicaTests
 {
-    // The limit of requests that must fail. They fail in the same way on a busy machine.
-    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(250);
-
     [Fact]
     public async Task Client_learns_other_replicas_from_the_first_answer()
     {
@@ -32,8 +29,8 @@ public sealed class LearnedReplicaTests
         await using var other = ScriptedReplica.Start(request => request.Ok($"\"network_id\":7,{EndPoints(self!)}"));
         self = other;
         var named = ScriptedReplica.Start(request => request.Ok($"\"network_id\":7,{EndPoints(other)}"));
-        var time = new ShiftedTime();
-        await using var client = new MembershipClient(Clients.Options(named) with { TimeProvider = time }, ClientIdentity.AdminToken("secret"));
+        var time = new AttemptClock(int.MaxValue);
+        await using var client = time.Connect(Clients.Options(named));
         Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
         await named.DisposeAsync();
         await RepeatUntilAsync(client, () => other.Requests.Count > 0);
@@ -41,7 +38,7 @@ public sealed class LearnedReplicaTests
         // The client asks for the addresses again after a minute. The other replica reports them, too.
         time.Advance(TimeSpan.FromMinutes(2));
         Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
-        Assert.Equal(Code.Unavailable, (await client.Within(Short).GetStatusAsync()).Code);
+        Assert.Equal(Code.Unavailable, (await time.RunOutAsync(client, limited => limited.GetStatusAsync())).Code);
         Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
     }
 
@@ -75,14 +72,14 @@ public sealed class LearnedReplicaTests
         foreach (var learns in new[] { true, false })
         {
             var named = ScriptedReplica.Start(request => request.Ok($"\"network_id\":7,{EndPoints(other)}"));
-            var options = Clients.Options(named) with { LearnsReplicas = learns };
-            await using var client = new MembershipClient(options, ClientIdentity.AdminToken("secret"));
+            var time = new AttemptClock(int.MaxValue);
+            await using var client = time.Connect(Clients.Options(named) with { LearnsReplicas = learns });
             Assert.Equal(Code.Ok, (await client.DeleteNetworkAsync(Clients.Ops)).Code);
             Assert.Equal(learns, Asks(named.Requests[0]));
             await named.DisposeAsync();
-            await client.Within(Short).GetStatusAsync();
-            Assert.Equal(Code.Unavailable, (await client.Within(Short).GetStatusAsync()).Code);
-            if (!learns) Assert.Equal(Code.Unavailable, (await client.Within(Short).ListNetworksAsync()).Code);
+            await time.RunOutAsync(client, limited => limited.GetStatusAsync());
+            Assert.Equal(Code.Unavailable, (await time.RunOutAsync(client, limited => limited.GetStatusAsync())).Code);
+            if (!learns) Assert.Equal(Code.Unavailable, (await time.RunOutAsync(client, limited => limited.ListNetworksAsync())).Code);
         }
 
         Assert.Empty(other.Requests);

@@ -113,9 +113,20 @@ public sealed class TransactionTests(SharedReplica shared)
     {
         await using var at = await Entrance.OpenAsync(shared.Host, way);
         var ((network, _), guest) = (await at.CreateAsync(JoinRule.Token, "sesame"), await at.RegisterAsync());
-        var (hasty, guess) = (at.As(guest).Within(TimeSpan.FromMilliseconds(300)), new Transaction().JoinNetwork(guest.Id, network, "guess"));
+        var guess = new Transaction().JoinNetwork(guest.Id, network, "guess");
 
-        await Wait.ForAsync(() => hasty.DryRunAsync(guess), outcome => outcome.Code == Code.RateLimited, "the limit of guesses");
+        // An embedded client has the clock of its handlers, and the default pauses.
+        var clock = new AttemptClock(attempts: 1) { Pause = TimeSpan.FromMilliseconds(50) };
+        clock.AdjustTime(shared.Host.Time.GetUtcNow());
+        var handlers = shared.Host.ClientAt(clock).Handlers;
+        await using var server = new RegistryServer(handlers, new() { EndPoint = Endpoint.TestServer.Loopback });
+        await server.StartAsync();
+        var options = Clients.Options() with { Replicas = [new("127.0.0.1", server.EndPoint.Port)] };
+        await using var remote = clock.Connect(options, ClientIdentity.Node(guest.Id, guest.Key));
+        var guesser = way == Way.Remote ? remote : handlers.CreateClient().As(Actor.ForNode(guest.Id));
+
+        for (var i = 0; i < 10; i++) Assert.Equal(Code.JoinTokenInvalid, (await guesser.DryRunAsync(guess)).Code);
+        Assert.Equal(Code.RateLimited, (await clock.RunOutAsync(guesser.DryRunAsync(guess))).Code);
 
         Assert.Equal(Code.NotAMember, (await at.Admin.GetMemberRoleAsync(network, guest.Id)).Code);
     }

@@ -80,10 +80,11 @@ public sealed class FramingTests
     [Fact]
     public async Task A_client_that_sends_a_whole_oversized_frame_receives_the_reason()
     {
-        await using var server = await TestServer.StartAsync();
+        await using var server = await TestServer.StartAsync(time: new FakeTimeProvider());
         using var client = await server.ConnectAsync();
         await client.SendAsync(RawClient.Frame(new byte[1024 * 1024]));
         Assert.Equal(Code.InvalidFrame, (await client.AnswerAsync()).Code);
+        client.EndSending();
         Assert.Null(await client.ReceiveAsync());
     }
 

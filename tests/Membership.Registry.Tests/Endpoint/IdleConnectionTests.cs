@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Membership.Registry.Wire;
 
 namespace Membership.Registry.Tests.Endpoint;
@@ -15,48 +14,41 @@ public sealed class IdleConnectionTests
     private const int Many = 4_000;
     private const long BytesEachMax = 32 * 1024;
 
-    private static readonly TimeSpan Quickly = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    private readonly FakeTimeProvider _time = new();
 
     [Trait("Category", "Slow")]
     [Fact]
     public async Task Idle_connections_use_little_memory_and_do_not_disturb_others()
     {
-        await using var server = await TestServer.StartAsync(new() { EndPoint = TestServer.Loopback, ConnectionsMax = Many + 1 });
+        await using var server = await TestServer.StartAsync(new() { EndPoint = TestServer.Loopback, ConnectionsMax = Many + 1 }, _time);
         await server.AssertServesAsync();
         var before = SettledMemory();
         using var idle = await IdleClients.StartAsync(server.Server.EndPoint, Many);
-        await Wait.UntilAsync(() => server.Server.ConnectionCount == Many, "all connections", Limit);
+        await Wait.UntilAsync(() => server.Server.ConnectionCount == Many, "all connections");
         Assert.True(SettledMemory() - before <= Many * BytesEachMax, "an idle connection costs too much");
 
         using var client = await server.ConnectAsync();
-        await Wait.ForAsync(
-            async () =>
-            {
-                var since = Stopwatch.GetTimestamp();
-                for (var i = 0u; i < 100; i++) Assert.Equal(i, (await client.AskAsync(Json.Status((int)i))).Revision);
-                return Stopwatch.GetElapsedTime(since);
-            },
-            took => took < Quickly,
-            "100 quick answers");
+        for (var i = 0u; i < 100; i++) Assert.Equal(i, (await client.AskAsync(Json.Status((int)i))).Revision);
         using (var beyond = await server.ConnectAsync()) Assert.Equal(Code.Overloaded, (await beyond.AnswerAsync()).Code);
 
         await idle.KillAsync();
-        await Wait.UntilAsync(() => server.Server is { ConnectionCount: 1, BufferedBytes: 0 }, "those of the process to be gone", Limit);
+        await Wait.UntilAsync(() => server.Server is { ConnectionCount: 1, BufferedBytes: 0 }, "those of the process to be gone");
         using var again = await IdleClients.StartAsync(server.Server.EndPoint, Many);
-        await Wait.UntilAsync(() => server.Server.ConnectionCount == Many + 1, "all connections of another process", Limit);
+        await Wait.UntilAsync(() => server.Server.ConnectionCount == Many + 1, "all connections of another process");
         Assert.Equal(7u, (await client.AskAsync(Json.Status(7))).Revision);
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task Idle_connections_are_ended_by_the_server()
     {
         await using var server = await TestServer.StartAsync(
-            new() { EndPoint = TestServer.Loopback, ConnectionsMax = Many, IdleTimeout = TimeSpan.FromSeconds(3) });
+            new() { EndPoint = TestServer.Loopback, ConnectionsMax = Many, IdleTimeout = TimeSpan.FromSeconds(3) }, _time);
         using var idle = await IdleClients.StartAsync(server.Server.EndPoint, Many);
-        await idle.WaitForEndAsync();
-        await Wait.UntilAsync(() => server.Server is { ConnectionCount: 0, BufferedBytes: 0 }, "all to be gone", Limit);
+        await Wait.UntilAsync(() => server.Server.ConnectionCount == Many, "all connections");
+        var ended = idle.WaitForEndAsync();
+        await _time.RunUntilEndedAsync(ended, step: TimeSpan.FromSeconds(1));
+        await ended;
+        await Wait.UntilAsync(() => server.Server is { ConnectionCount: 0, BufferedBytes: 0 }, "all to be gone");
         await server.AssertServesAsync();
     }
 

@@ -76,10 +76,11 @@ public sealed class RealHandlersTests(SharedReplica shared)
     }
 
     [Fact]
-    public Task The_mutation_rate_of_a_node_covers_all_its_connections() => Promptly.CheckAsync(TimeSpan.FromSeconds(1), async () =>
+    public async Task The_mutation_rate_of_a_node_covers_all_its_connections()
     {
         var (busy, other) = (await _client.RegisterAsync(), await _client.RegisterAsync());
-        await using var server = await StartAsync(new() { EndPoint = TestServer.Loopback, NodeMutationsBurst = 3, NodeMutationsPerSecond = 1 });
+        await using var server = await StartAsync(
+            new() { EndPoint = TestServer.Loopback, NodeMutationsBurst = 3, NodeMutationsPerSecond = 1 }, shared.Host.StoppedClock());
         using var first = await RawClient.ConnectAsync(server.EndPoint);
         using var second = await RawClient.ConnectAsync(server.EndPoint);
         string Enable(TestNode node) => Sign(node, _client.Payload(node, "set_task_exec", ("node_id", node.Id), ("enabled", true)));
@@ -93,7 +94,7 @@ public sealed class RealHandlersTests(SharedReplica shared)
         var forged = other with { Key = TestNode.NewKey() };
         for (var i = 0; i < 5; i++) Refused(Code.SignatureInvalid, await second.AskAsync(Enable(forged)));
         Assert.Equal("set_task_exec_ok", (await second.AskAsync(Enable(other))).Type);
-    });
+    }
 
     [Fact]
     public async Task Only_a_valid_credential_allows_a_large_frame()
@@ -125,9 +126,9 @@ public sealed class RealHandlersTests(SharedReplica shared)
         Assert.Null(await client.ReceiveAsync());
     }
 
-    private async Task<RegistryServer> StartAsync(WireOptions? options = null)
+    private async Task<RegistryServer> StartAsync(WireOptions? options = null, TimeProvider? time = null)
     {
-        var server = new RegistryServer(_client.Handlers, options ?? new() { EndPoint = TestServer.Loopback });
+        var server = new RegistryServer(_client.Handlers, options ?? new() { EndPoint = TestServer.Loopback }, time: time);
         await server.StartAsync();
         return server;
     }

@@ -25,9 +25,9 @@ public sealed class RepeatedMutationTests(SharedReplica shared)
         var captured = Sign(node, Enable(node));
         Assert.Equal("set_task_exec_ok", (await own.AskAsync(captured)).Type);
         for (var i = 0; i < Burst; i++) Assert.Equal("set_task_exec_ok", (await thief.AskAsync(captured)).Type);
-        await LimitedAsync(thief, () => captured);
+        Refused(Code.RateLimited, await thief.AskAsync(captured));
         for (var i = 1; i < Burst; i++) Assert.Equal("set_task_exec_ok", (await own.AskAsync(Sign(node, Enable(node)))).Type);
-        await LimitedAsync(own, () => Sign(node, Enable(node)));
+        Refused(Code.RateLimited, await own.AskAsync(Sign(node, Enable(node))));
     }
 
     [FactNeeding(Needs.SecondLoopback)]
@@ -52,7 +52,7 @@ public sealed class RepeatedMutationTests(SharedReplica shared)
         var old = Enable(node);
         old["issued_at"] = shared.Host.Time.UnixSeconds - 300;
         for (var i = 0; i < Burst; i++) Refused(Code.RequestExpired, await thief.AskAsync(Sign(node, old)));
-        await LimitedAsync(thief, () => Sign(node, old));
+        Refused(Code.RateLimited, await thief.AskAsync(Sign(node, old)));
         using var own = await RawClient.ConnectAsync(server.EndPoint);
         for (var i = 0; i < Burst; i++) Assert.Equal("set_task_exec_ok", (await own.AskAsync(Sign(node, Enable(node)))).Type);
     }
@@ -67,19 +67,8 @@ public sealed class RepeatedMutationTests(SharedReplica shared)
         var captured = Fields(
             "set_task_exec", ("node_id", node.Id), ("enabled", true), ("signature", node.Key.SignText(SignedText.SetTaskExec(node.Id)))).ToJsonString();
         for (var i = 0; i < Burst; i++) Assert.Equal("set_task_exec_ok", (await thief.AskAsync(captured)).Type);
-        await LimitedAsync(thief, () => captured);
+        Refused(Code.RateLimited, await thief.AskAsync(captured));
         for (var i = 0; i < Burst; i++) Assert.Equal("set_task_exec_ok", (await own.AskAsync(captured)).Type);
-    }
-
-    // Sends requests until the rate limit refuses one. On a slow machine the node may get another permit in the meantime.
-    private static async Task LimitedAsync(RawClient client, Func<string> request)
-    {
-        for (var attempt = 0; attempt < 50; attempt++)
-        {
-            if ((await client.AskAsync(request())).Code == Code.RateLimited) return;
-        }
-
-        Assert.Fail("There is no limit.");
     }
 
     private System.Text.Json.Nodes.JsonObject Enable(TestNode node) =>
@@ -88,7 +77,7 @@ public sealed class RepeatedMutationTests(SharedReplica shared)
     private async Task<RegistryServer> StartAsync()
     {
         var options = new WireOptions { EndPoint = TestServer.Loopback, NodeMutationsBurst = Burst, NodeMutationsPerSecond = 1 };
-        var server = new RegistryServer(_client.Handlers, options);
+        var server = new RegistryServer(_client.Handlers, options, time: shared.Host.StoppedClock());
         await server.StartAsync();
         return server;
     }

@@ -9,7 +9,7 @@ public sealed class PagesAtRevisionTests
     public async Task Pages_at_a_revision_come_from_one_state()
     {
         await using var host = await ReplicaHost.StartAsync();
-        var client = host.Client();
+        var client = host.ClientAt(host.StoppedClock());
         var owner = await client.RegisterAsync();
         var network = await client.CreateAsync(owner);
         var members = new List<uint> { owner.Id.Value };
@@ -44,7 +44,7 @@ public sealed class PagesAtRevisionTests
     public async Task A_kept_state_does_not_serve_a_node_that_has_lost_its_access(string change, string query, Code code)
     {
         await using var host = await ReplicaHost.StartAsync();
-        var client = host.Client();
+        var client = host.ClientAt(host.StoppedClock());
         var (owner, node) = (await client.RegisterAsync(), await client.RegisterAsync());
         var network = await client.CreateAsync(owner, ("enterprise", true), ("join_rule", "invite"));
         Ok(await client.AdminAsync("set_member", ("network_id", network), ("target_node_id", node.Id), ("role", "admin")));
@@ -63,7 +63,7 @@ public sealed class PagesAtRevisionTests
     public async Task An_unknown_revision_is_refused_and_an_old_state_is_not_shared()
     {
         await using var host = await ReplicaHost.StartAsync();
-        var client = host.Client();
+        var client = host.ClientAt(host.StoppedClock());
         var refused = await client.AdminAsync("list_networks", ("at_revision", 1_000_000));
         Assert.Equal(Code.InvalidArgument, refused.Code);
         Assert.Equal("at_revision", refused.Fields.GetProperty("field").GetString());

@@ -49,7 +49,8 @@ public sealed class RegistrationTests(SharedReplica shared)
     [Fact]
     public async Task The_number_of_registrations_is_an_option()
     {
-        var many = _host.Client(new() { Registration = RegistrationMode.Proof, RegistrationsPerMinute = RegistryOptions.RegistrationsPerMinuteMax + 2 });
+        var many = _host.ClientAt(
+            _host.StoppedClock(), new() { Registration = RegistrationMode.Proof, RegistrationsPerMinute = RegistryOptions.RegistrationsPerMinuteMax + 2 });
         for (var i = 0; i < RegistryOptions.RegistrationsPerMinuteMax + 2; i++) Ok(await RegisterAsync(many, Elsewhere));
         Refused(Code.RateLimited, await RegisterAsync(many, Elsewhere));
     }

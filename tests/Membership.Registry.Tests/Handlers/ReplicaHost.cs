@@ -54,6 +54,9 @@ internal sealed class ReplicaHost : IAsyncDisposable
     /// <summary>Creates handlers with the given options. Without admin tokens they accept <see cref="RegistryClient.AdminToken"/>.</summary>
     public RegistryClient Client(RegistryOptions? options = null, params string[] adminTokens) => ClientAt(Time, options, adminTokens);
 
+    /// <summary>Returns a clock that shows the replica's present time and stands still. With it, no rate recovers and no time limit ends by itself.</summary>
+    public FakeTimeProvider StoppedClock() => new(Time.GetUtcNow());
+
     /// <summary>Creates handlers with a clock of their own.</summary>
     public RegistryClient ClientAt(TimeProvider time, RegistryOptions? options = null, params string[] adminTokens)
     {

@@ -28,16 +28,20 @@ public sealed class SignatureQueueTests
     [Fact]
     public async Task Other_work_overtakes_waiting_checks_and_cancelled_checks_are_skipped()
     {
-        var queue = new SignatureQueue();
-        using var gone = new CancellationTokenSource();
+        var (queue, caller, cancelled) = (new SignatureQueue(), Environment.CurrentManagedThreadId, new TaskCompletionSource());
+        using var gone = new CancellationTokenSource(Wait.Limit);
+        using var release = gone.Token.Register(cancelled.SetResult);
         var checks = Enumerable.Range(0, 5_000 * Environment.ProcessorCount).Select(_ => queue.RunAsync(Check, gone.Token)).ToArray();
+        Volatile.Write(ref caller, 0);
         ThreadPool.QueueUserWorkItem(static source => source.Cancel(), gone, preferLocal: false);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(checks));
-        Assert.InRange(checks.Count(check => check.IsCanceled), checks.Length / 2, checks.Length);
 
-        static Identity Check()
+        // The caller runs the first checks itself. After that, one check for each processor can start.
+        Assert.InRange(checks.Count(check => !check.IsCanceled), 1, 32 + Environment.ProcessorCount);
+
+        Identity Check()
         {
-            Thread.Sleep(5);
+            if (Environment.CurrentManagedThreadId != Volatile.Read(ref caller)) cancelled.Task.Wait();
             return Identity.Nobody;
         }
     }

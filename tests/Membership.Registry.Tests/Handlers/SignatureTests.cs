@@ -128,26 +128,33 @@ public sealed class SignatureTests(SharedReplica shared)
     }
 
     [Theory]
-    [InlineData(-118, null)]
-    [InlineData(-123, Code.RequestExpired)]
-    [InlineData(58, null)]
-    [InlineData(63, Code.RequestFromFuture)]
+    [InlineData(-120, null)]
+    [InlineData(-121, Code.RequestExpired)]
+    [InlineData(60, null)]
+    [InlineData(61, Code.RequestFromFuture)]
     public async Task Mutations_and_queries_expire(int seconds, Code? code)
     {
-        var node = await _client.RegisterAsync();
+        // The replica checks a mutation against cluster time, so its clock must stand still, too.
+        var time = new FakeTimeProvider();
+        await using var group = new ReplicaGroup(null, 1) { PeerKey = null };
+        await using var replica = new Replication.MembershipReplica(group.OptionsOf("r1"), null, time);
+        await replica.StartAsync();
+        var client = new RegistryClient(_host, new(replica, new() { AdminTokens = { AdminToken } }, _host.Secret, time));
+        await replica.ReadAsync();
+        var node = await client.RegisterAsync();
         await CheckAsync("set_task_exec", ("node_id", node.Id), ("enabled", true));
         await CheckAsync("poll_invites", ("node_id", node.Id));
         await CheckAsync("list_networks", ("consistency", "stale"));
         await CheckAsync("status");
 
-        Task CheckAsync(string type, params (string, object?)[] fields) => Promptly.CheckAsync(TimeSpan.FromSeconds(1), async () =>
+        async Task CheckAsync(string type, params (string, object?)[] fields)
         {
-            var payload = _client.Payload(node, type, fields);
-            payload["issued_at"] = _host.Time.UnixSeconds + seconds;
-            var answer = await _client.SendAsync(Sign(node, payload));
+            var payload = client.Payload(node, type, fields);
+            payload["issued_at"] = time.UnixSeconds + seconds;
+            var answer = await client.SendAsync(Sign(node, payload));
             if (code is null) Ok(answer);
             else Refused(code.Value, answer);
-        });
+        }
     }
 
     [Fact]

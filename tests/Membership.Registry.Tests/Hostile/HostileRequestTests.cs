@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Membership.Protocol.Answers;
@@ -92,7 +91,8 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task Parsing_takes_linear_time()
     {
-        const int Bytes = 4 * 1024 * 1024;
+        // At this size, quadratic time would exceed the limit of a wait on any machine.
+        const int Bytes = 16 * 1024 * 1024;
         (string Name, byte[] Json)[] inputs =
         [
             ("keys", Filled("{", i => $"\"{i}\":0,", "\"type\":0}")),
@@ -111,21 +111,15 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
         ];
         foreach (var (name, json) in inputs)
         {
-            Judge(json);
-            var allocated = GC.GetAllocatedBytesForCurrentThread();
-            var took = TimeOf(json);
-            allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
+            var allocated = await Task.Run(() => AllocatedFor(json)).WaitAsync(Wait.Limit);
             Assert.True(allocated < 64L * Bytes, $"{name}: {allocated} bytes");
-
-            // A busy machine can delay one run, but quadratic time would make every run slow.
-            if (took >= TimeSpan.FromSeconds(5)) await Wait.UntilAsync(() => TimeOf(json) < TimeSpan.FromSeconds(5), $"a quick run with {name}");
         }
 
-        TimeSpan TimeOf(byte[] json)
+        long AllocatedFor(byte[] json)
         {
-            var since = Stopwatch.GetTimestamp();
+            var before = GC.GetAllocatedBytesForCurrentThread();
             Judge(json);
-            return Stopwatch.GetElapsedTime(since);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
         }
 
         byte[] Filled(string head, Func<int, string> piece, string tail, int bytes = Bytes)

@@ -27,6 +27,9 @@ internal sealed class Entrance : IAsyncDisposable
 
     public RegistryServer Server => Application.Services.GetRequiredService<RegistryServer>();
 
+    /// <summary>The clock of the limits and the handlers. It stands still unless the test moves it.</summary>
+    public FakeTimeProvider Time => (FakeTimeProvider)Application.Services.GetRequiredService<TimeProvider>();
+
     public static async Task<Entrance> StartAsync(string name, ReplicaHost host, WireOptions limits, HttpProtocols protocols = HttpProtocols.Http1) => new(
         name,
         await ServedApplication.StartAsync(
@@ -37,7 +40,7 @@ internal sealed class Entrance : IAsyncDisposable
                 web.MapMembershipPage();
             },
             wire: limits,
-            add: services => services.Configure<KestrelServerOptions>(
+            add: services => services.AddSingleton<TimeProvider>(host.StoppedClock()).Configure<KestrelServerOptions>(
                 kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits().Protocols = protocols))));
 
     public Task<EntranceClient> ConnectAsync() =>

@@ -70,7 +70,7 @@ public sealed class LimitTableTests(SharedReplica shared)
             nameof(Usual.CallerWorkPerSecond) or nameof(Usual.CallerWorkBurst) =>
                 TryAsync(entrance, Usual with { CallerWorkPerSecond = 1, CallerWorkBurst = 100 }, TokenIsSlowedAsync),
             nameof(Usual.IdleTimeout) => TryAsync(entrance, Usual with { IdleTimeout = Short }, HalfRequestEndsAsync),
-            nameof(Usual.StallTimeout) => TryAsync(entrance, Usual with { StallTimeout = Short }, DeafClientIsDisconnectedAsync),
+            nameof(Usual.StallTimeout) => TryAsync(entrance, Usual with { StallTimeout = Short, IdleTimeout = TimeSpan.MaxValue }, DeafClientIsDisconnectedAsync),
             _ => throw new InvalidOperationException($"The limit {limit} has no row."),
         };
     }
@@ -81,6 +81,7 @@ public sealed class LimitTableTests(SharedReplica shared)
     {
         using var stranger = await at.ConnectAsync();
         await Wait.UntilAsync(() => at.Server.ConnectionCount == 1, "the stranger");
+        at.Time.Advance(Short);
         await ServesAsync(at);
         Assert.Null(await stranger.ReceiveAsync());
     });
@@ -98,7 +99,7 @@ public sealed class LimitTableTests(SharedReplica shared)
         for (var i = 0; i < 4; i++) Assert.Equal(Code.JoinTokenInvalid, await EnrolAsync($"{key[..^32]}{i:x32}"));
         Assert.False(at.Server.Services.Limits.Sources.MayCheckAtOnce(IPAddress.Loopback));
         Assert.Equal(Code.Ok, await EnrolAsync(key));
-        await Wait.ForAsync(() => EnrolAsync(key), code => code == Code.RateLimited, "the burst to be used up");
+        Assert.Equal(Code.RateLimited, await EnrolAsync(key));
 
         Task<Code?> EnrolAsync(string joinKey) => client.AskAsync(
             at.Command("enrol_node", Sign(machine, _client.Payload(machine, "enrol_node", ("public_key", machine.PublicKey), ("key", joinKey))), null));
@@ -152,7 +153,10 @@ public sealed class LimitTableTests(SharedReplica shared)
     {
         using var client = await at.ConnectAsync();
         await client.SendAsync(at.Command("list_networks", """{"consistency":"stale","min_revision":1000000000,"call":1}""", null));
-        Assert.Equal(Code.Unavailable, await client.AskAsync(at.Command("status", """{"call":2}""", null)));
+        await client.SendAsync(at.Command("status", """{"call":2}""", null));
+        using var other = await at.ConnectAsync();
+        for (var i = 0; i < 20; i++) Assert.Equal(Code.Ok, await other.AskAsync(at.Small()));
+        Assert.Equal(Code.Unavailable, await at.Time.RunUntilAsync(client.ReceiveAsync(), step: TimeSpan.FromMilliseconds(50)));
         Assert.Equal(Code.Ok, await client.ReceiveAsync());
     }
 
@@ -210,7 +214,8 @@ public sealed class LimitTableTests(SharedReplica shared)
 
         // The request is large, so that the web server's own minimum rate does not end it.
         await client.SendAsync(at.Padded(200_000, null).AsMemory(..^1));
-        Assert.Null(await client.ReceiveAsync());
+        await Wait.UntilAsync(() => at.Server.BufferedBytes > 199_000, "the start of the request");
+        Assert.Null(await at.Time.RunUntilAsync(client.ReceiveAsync(), Short));
         await Wait.UntilAsync(() => at.Server is { ConnectionCount: 0, BufferedBytes: 0 }, "its memory to be free");
     }
 
@@ -228,8 +233,9 @@ public sealed class LimitTableTests(SharedReplica shared)
         var node = await _client.RegisterAsync();
         using var client = await at.ConnectAsync();
         for (var i = 0; i < 3; i++) Assert.Equal(Code.Ok, await ChangeAsync());
-        await Wait.ForAsync(ChangeAsync, code => code == Code.RateLimited, "the burst to be used up");
-        await Wait.ForAsync(ChangeAsync, code => code == Code.Ok, "the next second");
+        Assert.Equal(Code.RateLimited, await ChangeAsync());
+        at.Time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal((Code.Ok, Code.RateLimited), (await ChangeAsync(), await ChangeAsync()));
 
         Task<Code?> ChangeAsync() =>
             client.AskAsync(at.Command("set_task_exec", Sign(node, _client.Payload(node, "set_task_exec", ("node_id", node.Id), ("enabled", true))), null));
@@ -254,7 +260,8 @@ public sealed class LimitTableTests(SharedReplica shared)
         await Wait.ForAsync(
             async () =>
             {
-                await client.SendAsync(Enumerable.Repeat(large, 200).SelectMany(bytes => bytes).ToArray()).WaitAsync(Wait.Limit);
+                await at.Time.RunUntilEndedAsync(client.SendAsync(Enumerable.Repeat(large, 200).SelectMany(bytes => bytes).ToArray()), Short);
+                at.Time.Advance(Short);
                 return at.Server.ConnectionCount;
             },
             count => count == 0,

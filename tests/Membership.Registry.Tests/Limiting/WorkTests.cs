@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
@@ -16,8 +17,8 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     private const int Invites = 150;
     private const string Token = "token-of-the-network";
 
-    private readonly RegistryClient _client = shared.Host.Client();
-    private readonly WorkAccounts _accounts = new(perSecond: 1, burst: 100, shared.Host.Time);
+    private readonly RegistryClient _client = shared.Host.ClientAt(shared.Host.StoppedClock());
+    private readonly WorkAccounts _accounts = new(perSecond: 1, burst: 100, new FakeTimeProvider());
 
     private RequestSource Source => RequestSource.InProcess with { Work = _accounts };
 
@@ -70,11 +71,15 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     public async Task A_short_debt_delays_a_change_without_refusing_it()
     {
         var net = await _client.CreateAsync(await _client.RegisterAsync(), ("network_admin_token", Token));
-        using var accounts = new WorkAccounts(perSecond: 100, burst: 1, shared.Host.Time);
+        var time = new ManualClock(shared.Host.Time.GetUtcNow());
+        using var accounts = new WorkAccounts(perSecond: 2, burst: 1, time);
+        accounts.Charge(Actor.NetworkAdmin(new((ushort)net), version: 1), 2, TimeSpan.Zero);
         var request = Fields("revoke_join_key", ("network_id", net), ("key_id", 1), ("admin_token", Token)).ToJsonString();
-        var began = shared.Host.Time.GetTimestamp();
-        for (var i = 0; i < 12; i++) Assert.Equal(Code.JoinKeyNotFound, await SendAsync(_client.Handlers, request, Source with { Work = accounts }));
-        Assert.True(shared.Host.Time.GetElapsedTime(began) >= TimeSpan.FromMilliseconds(50));
+
+        var sending = SendAsync(shared.Host.ClientAt(time).Handlers, request, Source with { Work = accounts });
+
+        await time.EndPauseAsync(sending, TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(500));
+        Assert.Equal(Code.JoinKeyNotFound, await sending);
     }
 
     [Fact]
@@ -82,16 +87,19 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     {
         var node = await _client.RegisterAsync();
         _accounts.Charge(Actor.ForNode(node.Id), 1_000, TimeSpan.Zero);
-        var (steps, began) = (Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 750), shared.Host.Time.GetTimestamp());
-        Assert.Equal(Code.RateLimited, await SendAsync(Sign(node, _client.Payload(node, "run_transaction", ("steps", steps)))));
-        Assert.True(shared.Host.Time.GetElapsedTime(began) >= TimeSpan.FromMilliseconds(900));
+        var (steps, time) = (Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 750), new ManualClock(shared.Host.Time.GetUtcNow()));
+
+        var refusal = SendAsync(shared.Host.ClientAt(time).Handlers, Sign(node, _client.Payload(node, "run_transaction", ("steps", steps))), Source);
+
+        await time.EndPauseAsync(refusal, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1.2));
+        Assert.Equal(Code.RateLimited, await refusal);
     }
 
     [Fact]
     public async Task A_delayed_refusal_keeps_neither_its_steps_nor_the_turn_of_its_caller()
     {
         await using var host = await ReplicaHost.StartAsync();
-        var (client, time) = (host.Client(), new FakeTimeProvider(host.Time.GetUtcNow()));
+        var (client, time) = (host.Client(), new ManualClock(host.Time.GetUtcNow()));
         var net = await client.CreateAsync(await client.RegisterAsync(), ("network_admin_token", Token));
         var handlers = new RegistryHandlers(host.Replica, new(), host.Secret, time);
         using var accounts = new WorkAccounts(perSecond: 1, burst: 100, time);
@@ -132,7 +140,7 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     public async Task A_delayed_refusal_does_not_delay_the_next_mutation_of_its_connection()
     {
         await using var host = await ReplicaHost.StartAsync();
-        var (client, time) = (host.Client(), new FakeTimeProvider(host.Time.GetUtcNow()));
+        var (client, time) = (host.Client(), new ManualClock(host.Time.GetUtcNow()));
         var node = await client.RegisterAsync();
         var handlers = new RegistryHandlers(host.Replica, new(), host.Secret, time);
         using var accounts = new WorkAccounts(perSecond: 1, burst: 100, time);
@@ -230,5 +238,27 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
         });
         Ok(await _client.AdminAsync("run_transaction", ("steps", steps)));
         return net;
+    }
+
+    /// <summary>A clock whose pauses end only when the test moves it. With another fake clock, a pause also ends in real time.</summary>
+    private sealed class ManualClock(DateTimeOffset now) : FakeTimeProvider(now), Replication.IRunningClock
+    {
+        private readonly ConcurrentQueue<TimeSpan> _timers = [];
+
+        /// <summary>Checks that the task waits for a timer in the given range, and ends this timer.</summary>
+        public async Task EndPauseAsync(Task task, TimeSpan min, TimeSpan max)
+        {
+            await Wait.UntilAsync(() => task.IsCompleted || _timers.Any(due => due >= min && due <= max), "the pause");
+            Assert.False(task.IsCompleted);
+            Advance(max);
+            await task.WaitAsync(Wait.Limit);
+        }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            _timers.Enqueue(dueTime);
+            return timer;
+        }
     }
 }

@@ -42,16 +42,18 @@ public sealed class TestReaderTests
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         var node = await cluster.AddNodeAsync();
         var reader = await cluster.AddReaderAsync();
-        var kept = await reader.Client.GetNodeAsync(node, Stale with { AtRevision = 0 });
-        await cluster.AdvanceAsync(TimeSpan.FromSeconds(3));
+        var time = new FakeTimeProvider(cluster.Time.GetUtcNow());
+        var client = new RegistryHandlers(reader.Replica, new(), cluster.Secret, time).CreateClient();
+        (await reader.Client.GetNodeAsync(node)).Require();
+        var kept = await client.GetNodeAsync(node, Stale with { AtRevision = 0 });
+        time.Advance(TimeSpan.FromSeconds(3));
         await cluster.AddNodeAsync();
         (await reader.Client.GetNodeAsync(node)).Require();
 
-        var again = await reader.Client.GetNodeAsync(node, Stale with { AtRevision = 0 });
-        var fresh = await reader.Client.GetNodeAsync(node, Stale with { AtRevision = 0, MaxLagMs = 2_000 });
+        var again = await client.GetNodeAsync(node, Stale with { AtRevision = 0 });
+        var fresh = await client.GetNodeAsync(node, Stale with { AtRevision = 0, MaxLagMs = 2_000 });
 
-        // A slow machine may have kept a new state already.
-        Assert.True(again.Revision > kept.Revision || again.Age >= TimeSpan.FromSeconds(3), $"{again.Age}");
+        Assert.Equal((kept.Revision, kept.Age!.Value + TimeSpan.FromSeconds(3)), (again.Revision, again.Age!.Value));
         Assert.True(fresh.Revision > kept.Revision, $"{fresh}");
     }
 }
