@@ -6,7 +6,6 @@ namespace Membership.Cluster.Tests.Log;
 /// </summary>
 internal sealed class FlushStall
 {
-    private static readonly TimeSpan limit = TimeSpan.FromSeconds(30);
     private static readonly AsyncLocal<bool> insideLog = new();
     private volatile TaskCompletionSource? stall;
     private volatile TaskCompletionSource holding = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -53,6 +52,6 @@ internal sealed class FlushStall
         if (stall is not { } current)
             return;
         holding.TrySetResult();
-        current.Task.Wait(limit);
+        current.Task.Wait(Wait.Limit);
     }
 }

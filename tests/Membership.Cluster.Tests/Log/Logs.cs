@@ -4,6 +4,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Membership.Replication.Raft;
 using Membership.Replication.Storage;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static DotNext.Net.Cluster.Consensus.Raft.StateMachine.WriteAheadLog;
 
@@ -24,9 +25,8 @@ internal static class Logs
     public static DurableLog Durable(string location, ListStateMachine machine) =>
         DurableLog.Open(location, machine, beforeWrite: machine.Stall.HoldWriter, segmentBytes: ReplicaGroup.SegmentBytes, callbacks: ForLeader());
 
-    /// <summary>Returns the callbacks with which a log can send its entries to the package's own members.</summary>
-    public static LogCallbacks ForLeader(TimeSpan? requestTimeout = null) =>
-        new() { Sender = new FollowerSender(requestTimeout ?? TimeSpan.FromMilliseconds(500), transfer: null, TimeProvider.System) };
+    /// <summary>Returns the callbacks with which a log can send its entries to the package's own members. Every answer counts as fast.</summary>
+    public static LogCallbacks ForLeader() => new() { Sender = new FollowerSender(Soon, transfer: null, new FakeTimeProvider()) };
 
     public static BinaryLogEntry Entry(long term, string payload) => new() { Term = term, Content = Encoding.UTF8.GetBytes(payload) };
 

@@ -5,6 +5,7 @@ using Membership.Cluster.Tests.Support;
 using Membership.Replication.Raft;
 using Membership.Replication.Storage;
 using Membership.Replication.Transport;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Log;
@@ -16,12 +17,12 @@ public sealed class SendingTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_round_is_limited_to_what_fits_in_one_request()
     {
-        await using var log = await FilledAsync(entries: 400, bytes: 10_000, Logs.ForLeader(TimeSpan.FromMilliseconds(900)));
         var follower = new Follower();
+        var sender = new FollowerSender(TimeSpan.FromMilliseconds(900), transfer: null, follower.Time);
+        await using var log = await FilledAsync(entries: 400, bytes: 10_000, new() { Sender = sender });
         var first = await SendAsync(log, follower);
         Assert.InRange(first, 1, 64 << 10);
 
@@ -84,6 +85,8 @@ public sealed class SendingTests : IDisposable
     {
         public long Bytes { get; private set; }
 
+        public FakeTimeProvider Time { get; } = new();
+
         public TimeSpan Takes { get; set; }
 
         public bool Fails { get; set; }
@@ -100,7 +103,8 @@ public sealed class SendingTests : IDisposable
         {
             if (entries is FollowerIntroduction introduction) return introduction.Answer(new IPEndPoint(IPAddress.Loopback, 1), Term);
             Bytes = entries.Sum(entry => entry.Length ?? 0);
-            await Task.Delay(Takes, token);
+            await Task.Yield();
+            Time.Advance(Takes);
             if (Fails) throw new IOException("No answer in time.");
             return Refuses > 0
                 ? new() { Term = Refuses, Value = new() { LastIndex = 0, Result = HeartbeatResult.Rejected } }

@@ -1,19 +1,13 @@
-using DotNext.Net.Cluster.Consensus.Raft;
 using Membership.Cluster.Tests.Log;
-using Membership.Cluster.Tests.Support;
 using Xunit;
 
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>The package commits the median of the answers that it received. With the log's commit guard, a majority still holds each committed entry.</summary>
 [Trait("Category", "Nightly")]
-[Collection(Alone.Name)]
 public sealed class CommitMajorityTests
 {
-    private const int BacklogMebibytes = 120;
-
-    // Until the follower has this many new entries, the leader still finishes older queued rounds and treats the follower as unavailable.
-    private const int EntriesOfOldRounds = 80;
+    private const int BacklogMebibytes = 8;
 
     [Theory]
     [InlineData(3)]
@@ -21,37 +15,31 @@ public sealed class CommitMajorityTests
     public async Task An_entry_is_committed_only_when_a_majority_holds_it(int voters)
     {
         await using var cluster = await TestCluster.StartAsync(voters);
-        var (leader, behind) = await LeaveBehindAsync(cluster);
-        var start = behind.Log.LastEntryIndex;
-        cluster.Links.Mend();
-        await Wait.UntilAsync(() => behind.Log.LastEntryIndex > start + EntriesOfOldRounds, "the follower to begin to catch up");
-        foreach (var node in cluster.Others(leader, behind).Take(voters / 2)) cluster.Isolate(node);
+        var (leader, behind, silent) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[^(voters / 2)..]);
+        foreach (var node in cluster.Others([behind, .. silent]))
+        {
+            await node.Log.SetTermAsync(1);
+            for (var i = 0; i < BacklogMebibytes; i++) await node.Log.AppendAsync(Logs.Entry(1, new string('b', 1 << 20)));
+        }
+
+        // From the first round on, a majority needs the follower that is behind.
         var holdersMin = voters;
         leader.Machine.Applying = index => holdersMin = int.Min(holdersMin, cluster.Nodes.Count(node => node.Log.LastEntryIndex >= index));
+        leader.Raft.LeaderChanged += (_, _) => Array.ForEach(silent, cluster.Isolate);
 
+        await leader.StandUntilAsync(() => cluster.Links.HoldsRequest(leader.Address, silent[0].Address), "the first round");
+        await Wait.ForAsync(EndRoundAsync, leads => leads, "the first commit");
         await leader.ReplicateAsync("held by a majority").WaitAsync(Wait.Limit);
 
         Assert.Equal(voters / 2 + 1, holdersMin);
         Assert.Equal("held by a majority", leader.Machine.Payloads[^1]);
-    }
 
-    // All nodes write the backlog at once. On a busy disk that can end a leadership, and then the setup starts again.
-    private static async Task<(TestNode Leader, TestNode Behind)> LeaveBehindAsync(TestCluster cluster)
-    {
-        while (true)
+        // The silent voters time out after the others have answered. An earlier timeout would lower the median.
+        async Task<bool> EndRoundAsync()
         {
-            cluster.Links.Mend();
-            var leader = await cluster.LeaderAsync();
-            var behind = cluster.Others(leader)[0];
-            cluster.Isolate(behind);
-            try
-            {
-                await leader.ReplicateBallastAsync(BacklogMebibytes);
-                return (leader, behind);
-            }
-            catch (NotLeaderException)
-            {
-            }
+            foreach (var node in cluster.Others([leader, .. silent])) await leader.AskAsync(node);
+            foreach (var node in silent) cluster.Links.TimeOut(leader.Address, node.Address);
+            return leader.Leads;
         }
     }
 }

@@ -12,7 +12,6 @@ using Xunit;
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>The package's storage of the cluster's configuration, and changes of it.</summary>
-[Trait("Category", "Slow")]
 public sealed class ConfigurationStorageTests
 {
     [Theory]

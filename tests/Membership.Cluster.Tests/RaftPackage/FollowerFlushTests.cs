@@ -45,7 +45,6 @@ public sealed class FollowerFlushTests : IDisposable
         Assert.Equal(1, afterKill.LastEntryIndex);
     }
 
-    [Trait("Category", "Slow")]
     [TheoryNeeding(Needs.Unix)]
     [InlineData(false)]
     [InlineData(true)]

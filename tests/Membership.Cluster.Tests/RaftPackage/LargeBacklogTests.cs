@@ -1,21 +1,18 @@
-using System.Diagnostics;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Membership.Cluster.Tests.Log;
 using Membership.Cluster.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>The leader sends everything that a follower lacks in one request.</summary>
 [Trait("Category", "Nightly")]
-[Collection(Alone.Name)]
-public sealed class LargeBacklogTests(ITestOutputHelper output)
+public sealed class LargeBacklogTests
 {
-    private const int BacklogMebibytes = 100;
-    private const int LinkBytesPerSecond = 64 << 20;
+    private const int BacklogMebibytes = 32;
+    private const int LinkBytesMax = 8 << 20;
 
     [Fact]
     public async Task Follower_far_behind_never_catches_up_with_the_stock_log()
@@ -25,7 +22,9 @@ public sealed class LargeBacklogTests(ITestOutputHelper output)
 
         await follower.StartAsync(cluster.Addresses);
 
-        await Assert.ThrowsAsync<TimeoutException>(() => CaughtUpAsync(leader, follower, TimeSpan.FromSeconds(5)));
+        // Each attempt begins at the same entry. Otherwise these attempts would carry the whole backlog.
+        await Wait.UntilAsync(() => cluster.Links.OversizedRequests >= 10, "ten failed requests");
+        Assert.False(HasCaughtUp(leader, follower));
     }
 
     [Fact]
@@ -36,15 +35,14 @@ public sealed class LargeBacklogTests(ITestOutputHelper output)
         using var stop = new CancellationTokenSource();
         var load = LoadAsync(leader, stop.Token);
 
-        var since = Stopwatch.GetTimestamp();
         await follower.StartAsync(cluster.Addresses);
-        await CaughtUpAsync(leader, follower, TimeSpan.FromSeconds(30));
-        output.WriteLine($"{BacklogMebibytes} MiB behind, back after {Stopwatch.GetElapsedTime(since)}");
+        await Wait.UntilAsync(() => HasCaughtUp(leader, follower), "the follower to catch up");
 
         await stop.CancelAsync();
         var writes = await load;
         await Wait.UntilAsync(() => follower.Machine.Payloads.Contains($"load-{writes - 1}"), "the follower to apply the load");
         Assert.Equal(leader.Machine.Content, follower.Machine.Content);
+        Assert.Equal(0, cluster.Links.OversizedRequests);
     }
 
     /// <summary>
@@ -90,12 +88,11 @@ public sealed class LargeBacklogTests(ITestOutputHelper output)
         var follower = cluster.Others(leader)[0];
         await follower.StopAsync();
         await leader.ReplicateBallastAsync(BacklogMebibytes);
-        cluster.Links.BytesPerSecond = LinkBytesPerSecond;
+        cluster.Links.RequestBytesMax = LinkBytesMax;
         return (leader, follower);
     }
 
-    private static Task CaughtUpAsync(TestNode leader, TestNode follower, TimeSpan limit) =>
-        Wait.UntilAsync(() => follower.Log.LastEntryIndex >= leader.Log.LastCommittedEntryIndex, "the follower to catch up", limit);
+    private static bool HasCaughtUp(TestNode leader, TestNode follower) => follower.Log.LastEntryIndex >= leader.Log.LastCommittedEntryIndex;
 
     private static async Task<int> LoadAsync(TestNode leader, CancellationToken token)
     {

@@ -8,7 +8,6 @@ using Xunit;
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>Which reads confirm the leadership, and how a failed log affects them.</summary>
-[Trait("Category", "Slow")]
 public sealed class LeadershipConfirmationTests
 {
     [Fact]
@@ -25,43 +24,42 @@ public sealed class LeadershipConfirmationTests
 
         Assert.True(leader.Leads);
         Assert.False(strong.IsCompleted);
-        var refusal = await Record.ExceptionAsync(() => strong.WaitAsync(Logs.Soon));
-        Assert.NotNull(refusal);
-        Assert.IsNotType<TimeoutException>(refusal);
+        cluster.Disconnect(leader);
+        await leader.StandUntilAsync(() => strong.IsCompleted, "the barrier to end");
+        Assert.True(strong.IsFaulted);
     }
 
     [Fact]
     public async Task A_cancelled_strong_barrier_lets_others_pass_unconfirmed()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var isConfirmed = false;
-        for (var attempt = 0; attempt < 20 && !isConfirmed; attempt++)
+        var leader = await cluster.LeaderAsync();
+        using var end = new CancellationTokenSource();
+        using var givesUp = new CancellationTokenSource();
+
+        var follower = cluster.Nodes[1];
+        cluster.Isolate(cluster.Nodes[2]);
+        await leader.ReplicateAsync("each round needs the one follower");
+
+        // Only calls that arrive before their round begins pass this way. So they arrive during the last round that gets an answer.
+        Task[] reads = [];
+        cluster.Links.BeforeNextAnswer(() =>
         {
-            var leader = await cluster.LeaderAsync();
-            using var end = new CancellationTokenSource(Logs.Soon);
-            for (var i = 0; i < 100; i++) await PassAsync(leader, end.Token);
+            reads = [PassAsync(givesUp.Token), .. Enumerable.Range(0, 8).Select(_ => PassAsync(end.Token))];
+            cluster.Isolate(follower);
+        });
+        await Wait.UntilAsync(() => cluster.Links.HoldsRequest(leader.Address, follower.Address), "the next round");
+        Assert.DoesNotContain(reads, read => read.IsCompleted);
 
-            // Only calls that arrive before the round begins pass this way. The test cannot control that, so it tries several times.
-            cluster.Isolate(leader);
-            using var givesUp = new CancellationTokenSource();
-            var first = PassAsync(leader, givesUp.Token);
-            var others = Enumerable.Range(0, 8).Select(_ => PassAsync(leader, end.Token)).ToArray();
-            await Task.Delay(20);
-            others = Array.FindAll(others, other => !other.IsCompleted);
-            await givesUp.CancelAsync();
-            await Task.Delay(20);
-            isConfirmed = others.Any(other => other.IsCompletedSuccessfully);
+        await givesUp.CancelAsync();
 
-            // Without cancellation these calls would loop in the package until there is a leader.
-            await end.CancelAsync();
-            await Task.WhenAll([first, .. others]).ContinueWith(static _ => { }, TaskScheduler.Default);
-            await Wait.UntilAsync(() => !leader.Leads, "the leader to give up");
-            cluster.Links.Mend();
-        }
+        await Wait.UntilAsync(() => reads.Any(read => read.IsCompletedSuccessfully), "a read to pass. If none does, the package may be used as it is");
 
-        Assert.True(isConfirmed, "No read was let pass: the package may be used as it is.");
+        // Without cancellation these calls would loop in the package until there is a leader.
+        await end.CancelAsync();
+        await Task.WhenAll(reads).ContinueWith(static _ => { }, TaskScheduler.Default);
 
-        static Task PassAsync(TestNode node, CancellationToken token) => node.Raft.ApplyReadBarrierAsync(ReadBarrierType.Strong, token).AsTask();
+        Task PassAsync(CancellationToken token) => leader.Raft.ApplyReadBarrierAsync(ReadBarrierType.Strong, token).AsTask();
     }
 
     [Fact]
@@ -78,17 +76,18 @@ public sealed class LeadershipConfirmationTests
     }
 
     [Fact]
-    public async Task Leadership_token_throws_once_all_logs_have_failed()
+    public async Task Leadership_token_throws_once_a_node_with_a_failed_log_stands()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var leader = await cluster.LeaderAsync();
-        foreach (var node in cluster.Nodes)
-            node.Machine.Applying = _ => throw new InvalidDataException("broken");
+        var (leader, broken) = (await cluster.LeaderAsync(), cluster.Nodes[1]);
 
-        await Assert.ThrowsAnyAsync<Exception>(() => leader.ReplicateAsync("poison").WaitAsync(Logs.Soon));
+        // The node must hold the last entry, or it would lose the pre-vote.
+        var poison = leader.Log.LastEntryIndex + 1;
+        broken.Machine.Applying = index => _ = index < poison ? index : throw new InvalidDataException("broken");
+        await leader.ReplicateAsync("poison");
+        await Assert.ThrowsAsync<LogFailedException>(() => ((DurableLog)broken.Log).WaitForFailureAsync(CancellationToken.None).WaitAsync(Logs.Soon));
 
-        await Wait.UntilAsync(
-            () => cluster.Nodes.Any(node => Record.Exception(() => node.Raft.LeadershipToken) is UnreachableException), "a token to throw");
+        await broken.StandUntilAsync(() => Record.Exception(() => broken.Raft.LeadershipToken) is UnreachableException, "the token to throw");
     }
 
     [Fact]

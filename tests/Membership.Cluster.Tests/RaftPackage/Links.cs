@@ -8,63 +8,101 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>
-/// The connections of a cluster in one process, which a test can cut. A cut is silent: sent bytes vanish, nothing comes back, and new connections are
-/// not answered. Connections from before the cut stay dead. New connections work once the link is mended.
+/// The connections of a cluster in one process. A link carries the requests from one node to another, and their answers. On a cut link, requests wait. On a
+/// broken link they fail, which the package treats like a timeout.
 /// </summary>
 internal sealed class Links
 {
     private readonly ConcurrentDictionary<(EndPoint From, EndPoint To), Link> links = new();
+    private int oversized;
+    private Action? beforeAnswer;
 
-    /// <summary>The speed limit of new connections in bytes per second; 0 for no limit.</summary>
-    public int BytesPerSecond { get; set; }
+    /// <summary>A larger request fails, as on a link that is too slow for the request timeout.</summary>
+    public long RequestBytesMax { get; set; } = long.MaxValue;
 
-    /// <summary>The request that new connections send in two pieces; null for none.</summary>
-    public RequestSplit? Split { get; set; }
+    /// <summary>The number of requests that have failed for their size.</summary>
+    public int OversizedRequests => Volatile.Read(ref oversized);
 
     /// <summary>The factory with which the node at <paramref name="from"/> connects to the others.</summary>
     public IConnectionFactory FactoryFor(EndPoint from) => new Factory(this, from);
 
-    /// <summary>Cuts the requests from one node to another, including their answers.</summary>
-    public void CutOneWay(EndPoint from, EndPoint to) => Between(from, to).Cut();
+    /// <summary>Makes the requests of a link wait until it is broken or mended.</summary>
+    public void Cut(EndPoint from, EndPoint to) => Between(from, to).Cut();
 
-    /// <summary>Cuts all links between a node and the others.</summary>
-    public void Cut(EndPoint node, params IEnumerable<EndPoint> others)
-    {
-        foreach (var other in others)
-        {
-            CutOneWay(node, other);
-            CutOneWay(other, node);
-        }
-    }
+    /// <summary>Makes the waiting and all later requests of a link fail.</summary>
+    public void Break(EndPoint from, EndPoint to) => Between(from, to).Current.Break();
+
+    /// <summary>Makes the waiting requests of a cut link fail. Later requests wait again.</summary>
+    public void TimeOut(EndPoint from, EndPoint to) => Between(from, to).TimeOut();
+
+    /// <summary>Runs the action once, when the next answer has passed its link and before its node sees it.</summary>
+    public void BeforeNextAnswer(Action action) => Volatile.Write(ref beforeAnswer, action);
+
+    /// <summary>Makes the waiting requests of a link fail. New connections work.</summary>
+    public void Mend(EndPoint from, EndPoint to) => Between(from, to).Mend();
 
     /// <summary>Mends all links.</summary>
     public void Mend()
     {
-        foreach (var link in links.Values)
-            link.Mend();
+        foreach (var link in links.Values) link.Mend();
     }
+
+    /// <summary>Returns whether a request waits on a cut link.</summary>
+    public bool HoldsRequest(EndPoint from, EndPoint to) => Between(from, to).Current.HoldsRequest;
 
     private Link Between(EndPoint from, EndPoint to) => links.GetOrAdd((from, to), _ => new Link());
 
     private sealed class Link
     {
-        private volatile TaskCompletionSource? mended;
-        private int cuts;
+        private volatile Generation current = new();
 
-        public int Cuts => Volatile.Read(ref cuts);
-
-        public Task Open => mended?.Task ?? Task.CompletedTask;
+        public Generation Current => current;
 
         public void Cut()
         {
-            mended ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            Interlocked.Increment(ref cuts);
+            if (current.Broken.IsCompleted) current = new() { IsCut = true };
+            else current.IsCut = true;
         }
+
+        public void TimeOut() => Interlocked.Exchange(ref current, new() { IsCut = true }).Break();
 
         public void Mend()
         {
-            mended?.TrySetResult();
-            mended = null;
+            if (current.IsCut) Interlocked.Exchange(ref current, new()).Break();
+        }
+    }
+
+    /// <summary>The connections that share one fault. They never work again after it.</summary>
+    private sealed class Generation
+    {
+        private readonly TaskCompletionSource broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private volatile bool isCut;
+        private int waiting;
+
+        public bool IsCut
+        {
+            get => isCut;
+            set => isCut = value;
+        }
+
+        public Task Broken => broken.Task;
+
+        public bool HoldsRequest => Volatile.Read(ref waiting) > 0;
+
+        public void Break()
+        {
+            isCut = true;
+            broken.TrySetResult();
+        }
+
+        public async ValueTask PassAsync(CancellationToken token)
+        {
+            if (!isCut) return;
+            Interlocked.Increment(ref waiting);
+            await Broken.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Interlocked.Decrement(ref waiting);
+            token.ThrowIfCancellationRequested();
+            throw new IOException("The link is broken.");
         }
     }
 
@@ -72,13 +110,15 @@ internal sealed class Links
     {
         public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
         {
-            var link = links.Between(from, endpoint);
-            await link.Open.WaitAsync(cancellationToken);
+            var generation = links.Between(from, endpoint).Current;
+            await generation.PassAsync(cancellationToken);
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             try
             {
                 await socket.ConnectAsync(endpoint, cancellationToken);
-                return new Connection(new LinkStream(socket, link, links.BytesPerSecond, links.Split));
+                var stream = new LinkStream(socket, generation, links);
+                _ = generation.Broken.ContinueWith(_ => stream.Dispose(), TaskScheduler.Default);
+                return new StreamConnection(stream);
             }
             catch
             {
@@ -88,94 +128,63 @@ internal sealed class Links
         }
     }
 
-    private sealed class LinkStream(Socket socket, Link link, int bytesPerSecond, RequestSplit? split) : NetworkStream(socket, ownsSocket: true)
+    private sealed class LinkStream(Socket socket, Generation generation, Links links) : NetworkStream(socket, ownsSocket: true)
     {
-        private static readonly TimeSpan slice = TimeSpan.FromMilliseconds(10);
-        private static readonly TaskCompletionSource never = new();
-        private readonly int born = link.Cuts;
-        private readonly long bytesPerSlice = (long)(bytesPerSecond * slice.TotalSeconds);
-        private long bytesInSlice;
-        private bool hasSplit;
-
-        private bool Dead => link.Cuts != born;
+        private long requestBytes;
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            var read = 0;
-            try
-            {
-                read = await base.ReadAsync(buffer, cancellationToken);
-            }
-            finally
-            {
-                if (hasSplit) split!.IsAnswered.TrySetResult(read > 0);
-            }
-
-            if (Dead)
-                await never.Task.WaitAsync(cancellationToken);
+            requestBytes = 0;
+            var read = await base.ReadAsync(buffer, cancellationToken);
+            await generation.PassAsync(cancellationToken);
+            Interlocked.Exchange(ref links.beforeAnswer, null)?.Invoke();
             return read;
         }
 
         public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            if (buffer.Length == split?.Length)
+            await generation.PassAsync(cancellationToken);
+            if ((requestBytes += buffer.Length) > links.RequestBytesMax)
             {
-                await base.WriteAsync(buffer[..split.At], cancellationToken);
-                await Task.Delay(20 * slice, cancellationToken);
-                (buffer, hasSplit) = (buffer[split.At..], true);
+                Interlocked.Increment(ref links.oversized);
+                throw new IOException("The request is too large for the link.");
             }
 
-            if (bytesPerSecond > 0)
-                await PaceAsync(buffer.Length, cancellationToken);
-            if (!Dead)
-                await base.WriteAsync(buffer, cancellationToken);
-        }
-
-        private async ValueTask PaceAsync(int bytes, CancellationToken cancellationToken)
-        {
-            using var timer = new PeriodicTimer(slice);
-            for (bytesInSlice += bytes; bytesInSlice >= bytesPerSlice; bytesInSlice -= bytesPerSlice)
-                await timer.WaitForNextTickAsync(cancellationToken);
-        }
-    }
-
-    private sealed class Connection : ConnectionContext, IDuplexPipe
-    {
-        private readonly LinkStream stream;
-
-        public Connection(LinkStream stream)
-        {
-            this.stream = stream;
-            Input = PipeReader.Create(stream);
-            Output = PipeWriter.Create(stream);
-            Transport = this;
-        }
-
-        public PipeReader Input { get; }
-
-        public PipeWriter Output { get; }
-
-        public override IDuplexPipe Transport { get; set; }
-
-        public override string ConnectionId { get; set; } = Guid.NewGuid().ToString("N");
-
-        public override IFeatureCollection Features { get; } = new FeatureCollection();
-
-        public override IDictionary<object, object?> Items { get; set; } = new Dictionary<object, object?>();
-
-        public override void Abort(ConnectionAbortedException abortReason) => stream.Dispose();
-
-        public override async ValueTask DisposeAsync()
-        {
-            await stream.DisposeAsync();
-            await base.DisposeAsync();
+            await base.WriteAsync(buffer, cancellationToken);
         }
     }
 }
 
-/// <summary>Selects requests by their length, and gives the place at which they are split.</summary>
-internal sealed record RequestSplit(int Length, int At)
+/// <summary>A stream in the form that the package's transport needs.</summary>
+internal sealed class StreamConnection : ConnectionContext, IDuplexPipe
 {
-    /// <summary>Completes when the first such request was answered or given up.</summary>
-    public TaskCompletionSource<bool> IsAnswered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Stream stream;
+
+    public StreamConnection(Stream stream)
+    {
+        this.stream = stream;
+        Input = PipeReader.Create(stream);
+        Output = PipeWriter.Create(stream);
+        Transport = this;
+    }
+
+    public PipeReader Input { get; }
+
+    public PipeWriter Output { get; }
+
+    public override IDuplexPipe Transport { get; set; }
+
+    public override string ConnectionId { get; set; } = Guid.NewGuid().ToString("N");
+
+    public override IFeatureCollection Features { get; } = new FeatureCollection();
+
+    public override IDictionary<object, object?> Items { get; set; } = new Dictionary<object, object?>();
+
+    public override void Abort(ConnectionAbortedException abortReason) => stream.Dispose();
+
+    public override async ValueTask DisposeAsync()
+    {
+        await stream.DisposeAsync();
+        await base.DisposeAsync();
+    }
 }

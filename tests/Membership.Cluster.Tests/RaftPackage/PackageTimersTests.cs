@@ -48,12 +48,15 @@ public sealed class PackageTimersTests(ITestOutputHelper output)
         var (leader, follower) = (await group.LeaderAsync(), await group.FollowerAsync());
         Assert.True((await leader.RegisterAsync()).IsOk);
         var voter = leader.Engine.Cluster.Members.First(member => member.IsRemote);
-        await Wait.UntilAsync(() => voter.SinceAsked > TimeSpan.FromMilliseconds(100), "the cluster to be quiet");
-        var asked = TimeProvider.System.GetTimestamp();
 
-        leader.Engine.Cluster.StartRound();
+        // The registration can leave a few rounds behind, but not this many.
+        for (var round = 0; round < 20; round++)
+        {
+            var asked = TimeProvider.System.GetTimestamp();
+            leader.Engine.Cluster.StartRound();
+            await Wait.UntilAsync(() => TimeProvider.System.GetElapsedTime(asked) > voter.SinceAsked, "a request");
+        }
 
-        await Wait.UntilAsync(() => voter.SinceAsked < TimeProvider.System.GetElapsedTime(asked), "a request");
         Assert.Equal((true, false), (leader.Engine.Cluster.IsElected, follower.Engine.Cluster.IsElected));
     }
 }

@@ -38,12 +38,13 @@ public sealed class PartialSnapshotTests : IDisposable
     public async Task Entries_wait_until_the_snapshot_before_them_is_written()
     {
         await using var machine = new PackageStateMachine(Directory.CreateDirectory(folder["snapshots"]));
-        await using var log = Logs.Stock(folder["log"], machine);
+        var watched = new WatchedStateMachine(machine);
+        await using var log = Logs.Stock(folder["log"], watched);
         await log.FollowAsync(1, 1, 1);
         await log.CommitAsync(2);
 
         await machine.Persisting.Task.WaitAsync(Logs.Soon);
-        await Assert.ThrowsAsync<TimeoutException>(() => log.WaitForApplyAsync(2).AsTask().WaitAsync(TimeSpan.FromMilliseconds(300)));
+        Assert.False((await watched.SecondEntry.Task.WaitAsync(Logs.Soon)).IsCompleted);
 
         machine.Persist.SetResult();
         await log.WaitForApplyAsync(2).AsTask().WaitAsync(Logs.Soon);
@@ -69,6 +70,23 @@ public sealed class PartialSnapshotTests : IDisposable
         }
 
         protected override ValueTask<bool> ApplyAsync(LogEntry entry, CancellationToken token) => ValueTask.FromResult(entry.Index == 1);
+    }
+
+    private sealed class WatchedStateMachine(IStateMachine machine) : IStateMachine
+    {
+        /// <summary>Completes with the call that applies the second entry. The call would complete at once if it did not wait for the snapshot.</summary>
+        public TaskCompletionSource<Task> SecondEntry { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ISnapshot? Snapshot => machine.Snapshot;
+
+        public ValueTask<long> ApplyAsync(LogEntry entry, CancellationToken token)
+        {
+            var applying = machine.ApplyAsync(entry, token).AsTask();
+            if (entry.Index == 2) SecondEntry.SetResult(applying);
+            return new(applying);
+        }
+
+        public ValueTask ReclaimGarbageAsync(long watermark, CancellationToken token) => machine.ReclaimGarbageAsync(watermark, token);
     }
 
     private sealed class BreakingSnapshot : ISnapshot

@@ -6,7 +6,6 @@ using Xunit;
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>After an election, the old leader may already report the new leader's term while it still accepts proposals.</summary>
-[Trait("Category", "Slow")]
 public sealed class ProposalTermTests
 {
     [Theory]
@@ -15,27 +14,21 @@ public sealed class ProposalTermTests
     public async Task A_proposal_must_carry_the_term_of_its_own_leadership(bool ownTerm)
     {
         TermHold hold = null!;
-        var patient = new ClusterSetup
-        {
-            RequestTimeout = TimeSpan.FromSeconds(20),
-            Trail = log => TermHold.Between(log, out hold),
-        };
-        var others = new ClusterSetup { LowerElectionTimeout = 1500 };
-        await using var cluster = await TestCluster.StartAsync(patient, others, others);
-        var old = cluster.Nodes[0];
-        await Wait.UntilAsync(() => old.Leads, "the first node to lead");
+        await using var cluster = await TestCluster.StartAsync(new() { Trail = log => TermHold.Between(log, out hold) }, new(), new());
+        var (old, next) = (await cluster.LeaderAsync(), cluster.Nodes[1]);
         await old.ReplicateAsync("before");
+        await Wait.UntilAsync(() => next.Machine.Payloads.Contains("before"), "the next leader to apply");
         var token = old.Raft.LeadershipToken;
         var term = await old.Log.LastTermAsync();
 
-        // The old leader's requests time out late, so it still leads when the new leader's first request arrives.
+        // The old leader's requests do not fail, so it still leads when the new leader's first request arrives.
         cluster.Isolate(old);
-        var next = await cluster.LeaderAsync(except: old);
+        cluster.Links.Break(next.Address, old.Address);
+        await next.LeadAsync();
         Assert.True(old.Leads);
         hold.HoldNext();
-        cluster.Links.Mend();
+        cluster.Links.Mend(next.Address, old.Address);
 
-        // The term may have risen by more than one, because the others may have needed more than one election.
         var newTerm = await next.Log.LastTermAsync();
         Assert.True(newTerm > term);
         Assert.Equal(newTerm, await hold.Held.WaitAsync(Logs.Soon));

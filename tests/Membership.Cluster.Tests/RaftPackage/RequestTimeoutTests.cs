@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using DotNext.Net.Cluster;
 using Membership.Cluster.Tests.Log;
 using Membership.Cluster.Tests.Support;
 using Xunit;
@@ -6,25 +6,35 @@ using Xunit;
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>The effects of <c>RequestTimeout</c> and of a lost snapshot acknowledgement.</summary>
-[Trait("Category", "Slow")]
 public sealed class RequestTimeoutTests
 {
-    private static readonly TimeSpan longTimeout = TimeSpan.FromSeconds(8);
-
     [Fact]
-    public async Task Failover_is_fast_when_the_request_timeout_is_the_lower_election_timeout()
+    public async Task A_request_to_a_silent_voter_fails_after_the_request_timeout()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartAsync(2, new ClusterSetup { RequestTimeout = TimeSpan.FromMilliseconds(20) });
+        var (node, silent) = (cluster.Nodes[0], cluster.Nodes[1]);
+        cluster.Isolate(silent);
 
-        Assert.InRange(await FailoverAsync(cluster), TimeSpan.Zero, TimeSpan.FromSeconds(10));
+        await Assert.ThrowsAsync<MemberUnavailableException>(() => node.AskAsync(silent));
     }
 
     [Fact]
-    public async Task Failover_takes_at_least_as_long_as_a_longer_request_timeout()
+    public async Task Failover_waits_until_the_request_to_the_former_leader_has_failed()
     {
-        await using var cluster = await TestCluster.StartAsync(3, new ClusterSetup { RequestTimeout = longTimeout });
+        await using var cluster = await TestCluster.StartAsync(3);
+        var (old, next, voter) = (await cluster.LeaderAsync(), cluster.Nodes[1], cluster.Nodes[2]);
+        await old.ReplicateAsync("before");
+        await Wait.UntilAsync(() => cluster.Nodes.All(node => node.Machine.Payloads.Contains("before")), "all to apply");
+        var term = old.Log.Term;
+        cluster.Isolate(old);
 
-        await Assert.ThrowsAsync<TimeoutException>(() => FailoverAsync(cluster, longTimeout / 2));
+        // These requests follow the pre-vote on its connection. Without the wait, the term would rise long before the last one.
+        await next.StandUntilAsync(() => cluster.Links.HoldsRequest(next.Address, old.Address), "the pre-vote");
+        for (var i = 0; i < 200; i++) await next.AskAsync(voter);
+        Assert.Equal(term, next.Log.Term);
+
+        cluster.Disconnect(old);
+        await next.LeadAsync();
     }
 
     [Fact]
@@ -41,8 +51,10 @@ public sealed class RequestTimeoutTests
         await leader.ReplicateAsync("with the next commit what is before the snapshot goes");
 
         var installed = 0;
+        cluster.Disconnect(follower);
         await follower.StartAsync(cluster.Addresses);
         follower.Machine.Applying = index => CutLinkOnce(index == snapshot.Index, cluster, leader, follower, ref installed);
+        cluster.Links.Mend();
         await Wait.UntilAsync(() => follower.Applied >= snapshot.Index, "the follower to install the snapshot");
         await leader.ReplicateAsync("after");
         cluster.Links.Mend();
@@ -53,21 +65,11 @@ public sealed class RequestTimeoutTests
         Assert.Equal(1, installed);
     }
 
-    private static async Task<TimeSpan> FailoverAsync(TestCluster cluster, TimeSpan? limit = null)
-    {
-        var old = await cluster.LeaderAsync();
-        await old.ReplicateAsync("before");
-        var since = Stopwatch.GetTimestamp();
-        cluster.Isolate(old);
-        await Wait.UntilAsync(() => cluster.Others(old).Any(node => node.Leads), "a new leader", limit);
-        return Stopwatch.GetElapsedTime(since);
-    }
-
     private static void CutLinkOnce(bool isSnapshot, TestCluster cluster, TestNode leader, TestNode follower, ref int installed)
     {
         if (!isSnapshot)
             return;
         if (Interlocked.Increment(ref installed) == 1)
-            cluster.Links.CutOneWay(leader.Address, follower.Address);
+            cluster.Links.Cut(leader.Address, follower.Address);
     }
 }

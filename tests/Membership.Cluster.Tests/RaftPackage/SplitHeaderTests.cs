@@ -1,9 +1,11 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
 using Xunit;
 
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>The package waits for bytes that never come when the header of a last, empty entry arrives in two pieces.</summary>
-[Trait("Category", "Slow")]
 public sealed class SplitHeaderTests
 {
     private const int RequestHeaderBytes = 69;
@@ -14,15 +16,68 @@ public sealed class SplitHeaderTests
     [InlineData(10, false)]
     public async Task The_first_entry_of_a_leader_is_answered_only_if_the_first_piece_is_short(int firstBytes, bool isAnswered)
     {
-        // On a busy machine the follower may read both pieces at once, or answer too late. Such a run shows nothing.
-        for (var attempts = 1; await IsAnsweredAsync(firstBytes) != isAnswered; attempts++) Assert.InRange(attempts, 1, 4);
+        await using var listener = new SplittingListener(RequestHeaderBytes + EntryHeaderBytes, RequestHeaderBytes + firstBytes);
+        await using var cluster = await TestCluster.StartAsync(new ClusterSetup(), new ClusterSetup { Listener = listener });
+
+        await cluster.Nodes[0].StandUntilAsync(() => listener.IsAnswered.Task.IsCompleted, "the follower to read the request");
+
+        Assert.Equal(isAnswered, await listener.IsAnswered.Task);
     }
 
-    private static async Task<bool> IsAnsweredAsync(int firstBytes)
+    /// <summary>Gives the server each request of a certain length in two pieces.</summary>
+    private sealed class SplittingListener(int length, int at) : IConnectionListenerFactory, IConnectionListener
     {
-        await using var cluster = new TestCluster(2, new() { LowerElectionTimeout = 1_000, RequestTimeout = TimeSpan.FromSeconds(1) });
-        var split = cluster.Links.Split = new(RequestHeaderBytes + EntryHeaderBytes, RequestHeaderBytes + firstBytes);
-        foreach (var node in cluster.Nodes) await node.StartAsync(cluster.Addresses);
-        return await split.IsAnswered.Task.WaitAsync(Wait.Limit);
+        private TcpListener listener = null!;
+
+        /// <summary>True when the server answers after the second piece, and false when it reads on.</summary>
+        public TaskCompletionSource<bool> IsAnswered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public EndPoint EndPoint => listener.LocalEndpoint;
+
+        public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+        {
+            listener = new((IPEndPoint)endpoint);
+            listener.Start();
+            return new(this);
+        }
+
+        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default) =>
+            new StreamConnection(new SplittingStream(await listener.AcceptSocketAsync(cancellationToken), length, at, IsAnswered));
+
+        public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => default;
+
+        public ValueTask DisposeAsync()
+        {
+            listener.Dispose();
+            return default;
+        }
+    }
+
+    private sealed class SplittingStream(Socket socket, int length, int at, TaskCompletionSource<bool> isAnswered) : NetworkStream(socket, ownsSocket: true)
+    {
+        private byte[]? second;
+        private bool isDelivered;
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            if (second is not null)
+            {
+                second.CopyTo(buffer);
+                (second, isDelivered) = (null, true);
+                return length - at;
+            }
+
+            if (isDelivered) isAnswered.TrySetResult(false);
+            var read = await base.ReadAsync(buffer, cancellationToken);
+            if (read != length) return read;
+            second = buffer[at..length].ToArray();
+            return at;
+        }
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            if (isDelivered) isAnswered.TrySetResult(true);
+            return base.WriteAsync(buffer, cancellationToken);
+        }
     }
 }

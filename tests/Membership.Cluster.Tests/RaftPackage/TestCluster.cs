@@ -1,10 +1,13 @@
 using System.Net;
+using System.Reflection;
+using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Membership.Cluster.Tests.Log;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Storage;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -18,9 +21,11 @@ internal sealed record ClusterSetup
     /// <summary>Opens the log; null for a <see cref="DurableLog"/>.</summary>
     public Func<string, ListStateMachine, IPersistentState>? Log { get; init; }
 
-    public int LowerElectionTimeout { get; init; } = 500;
+    /// <summary>By default, a request fails only when the test breaks its link.</summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromDays(1);
 
-    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
+    /// <summary>Accepts the connections; null for the sockets of ASP.NET Core.</summary>
+    public IConnectionListenerFactory? Listener { get; init; }
 
     public int WarmupRounds { get; init; } = 10;
 
@@ -28,9 +33,13 @@ internal sealed record ClusterSetup
     public Func<IPersistentState, IPersistentState>? Trail { get; init; }
 }
 
-/// <summary>One Raft node on loopback in this process, with its log.</summary>
+/// <summary>One Raft node on loopback in this process, with its log. Its election timeout ends only when the test says so.</summary>
 internal sealed class TestNode(string folder, IPEndPoint address, Links links, ClusterSetup setup) : IAsyncDisposable
 {
+    private const int DayMs = 24 * 60 * 60 * 1000;
+    private const double HeartbeatMs = 20;
+    private const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
+
     private static readonly string ballast = new('b', 1 << 20);
 
     public IPEndPoint Address => address;
@@ -55,17 +64,17 @@ internal sealed class TestNode(string folder, IPEndPoint address, Links links, C
     {
         Machine = new ListStateMachine(snapshot);
         Log = setup.Log?.Invoke(folder, Machine)
-            ?? DurableLog.Open(folder, Machine, beforeWrite: Machine.Stall.HoldWriter, callbacks: Logs.ForLeader(setup.RequestTimeout));
+            ?? DurableLog.Open(folder, Machine, beforeWrite: Machine.Stall.HoldWriter, callbacks: Logs.ForLeader());
         var configuration = new RaftCluster.CustomTransportConfiguration(
             address,
-            new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance),
+            setup.Listener ?? new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance),
             links.FactoryFor(address))
         {
             ConfigurationStorage = storage!,
             ColdStart = coldStart,
-            LowerElectionTimeout = setup.LowerElectionTimeout,
-            UpperElectionTimeout = setup.LowerElectionTimeout * 2,
-            HeartbeatThreshold = 0.2,
+            LowerElectionTimeout = DayMs,
+            UpperElectionTimeout = DayMs,
+            HeartbeatThreshold = HeartbeatMs / DayMs,
             RequestTimeout = setup.RequestTimeout,
             ConnectTimeout = setup.RequestTimeout,
             WarmupRounds = setup.WarmupRounds,
@@ -78,9 +87,41 @@ internal sealed class TestNode(string folder, IPEndPoint address, Links links, C
         }
 
         Raft = new RaftCluster(configuration) { AuditTrail = setup.Trail?.Invoke(Log) ?? Log };
+
+        // Every silence is longer than this timeout of -1 ms, so a follower votes even if it has just heard a leader.
+        PackageField("electionTimeout").SetValue(Raft, Timeout.Infinite);
         await Raft.StartAsync();
         Running = true;
     }
+
+    /// <summary>Ends the election timeout. Does nothing unless the node is a follower that has not begun its pre-vote.</summary>
+    public void Stand()
+    {
+        var state = PackageField("state").GetValue(Raft)!;
+        if (state.GetType().GetProperty("IsExpired", Hidden)?.GetValue(state) is false)
+            state.GetType().GetMethod("StartServing", Hidden)!.Invoke(state, [TimeSpan.Zero]);
+    }
+
+    /// <summary>Ends the election timeout whenever the node is a follower, until the condition holds.</summary>
+    public Task StandUntilAsync(Func<bool> condition, string what) => Wait.UntilAsync(
+        () =>
+        {
+            if (condition()) return true;
+            Stand();
+            return false;
+        },
+        what);
+
+    /// <summary>Makes this node the leader, and returns when its first entry is committed.</summary>
+    public async Task<TestNode> LeadAsync()
+    {
+        await StandUntilAsync(() => Leads, "the node to lead");
+        return this;
+    }
+
+    /// <summary>Sends a request that changes nothing. It follows this node's earlier requests to the other node on the same connection.</summary>
+    public Task AskAsync(TestNode other) =>
+        ((IClusterMember)Raft.Members.Single(member => member.EndPoint.Equals(other.Address))).GetMetadataAsync(refresh: true).AsTask().WaitAsync(Logs.Soon);
 
     /// <summary>Proposes an entry with the last term of this node's log, and returns when the entry is applied here.</summary>
     public async Task ReplicateAsync(string payload, CancellationToken token = default) =>
@@ -102,6 +143,8 @@ internal sealed class TestNode(string folder, IPEndPoint address, Links links, C
     }
 
     public async ValueTask DisposeAsync() => await StopAsync();
+
+    private static FieldInfo PackageField(string name) => typeof(RaftCluster).BaseType!.GetField(name, Hidden)!;
 }
 
 /// <summary>Several nodes with links between them.</summary>
@@ -140,22 +183,33 @@ internal sealed class TestCluster : IAsyncDisposable
         return cluster;
     }
 
-    public async Task<TestNode> LeaderAsync(params TestNode[] except)
-    {
-        TestNode? leader = null;
-        await Wait.UntilAsync(() => (leader = Nodes.FirstOrDefault(node => !except.Contains(node) && node.Leads)) is not null, "a leader");
-        return leader!;
-    }
+    /// <summary>Makes the first node the leader.</summary>
+    public Task<TestNode> LeaderAsync() => Nodes[0].LeadAsync();
 
     public TestNode[] Others(params TestNode[] than) => [.. Nodes.Except(than)];
 
-    public void Isolate(TestNode node) => Links.Cut(node.Address, Others(node).Select(other => other.Address));
+    /// <summary>Makes the requests from and to the node wait.</summary>
+    public void Isolate(TestNode node) => ForLinksOf(node, Links.Cut);
+
+    /// <summary>Makes the requests from and to the node fail, including those that wait.</summary>
+    public void Disconnect(TestNode node) => ForLinksOf(node, Links.Break);
 
     public async ValueTask DisposeAsync()
     {
-        Links.Mend();
+        // The package stops only after its requests have ended.
+        foreach (var node in Nodes)
+            Disconnect(node);
         foreach (var node in Nodes)
             await node.StopAsync();
         folder.Dispose();
+    }
+
+    private void ForLinksOf(TestNode node, Action<EndPoint, EndPoint> change)
+    {
+        foreach (var other in Others(node))
+        {
+            change(node.Address, other.Address);
+            change(other.Address, node.Address);
+        }
     }
 }

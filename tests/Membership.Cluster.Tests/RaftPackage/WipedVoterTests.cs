@@ -4,7 +4,6 @@ using Xunit;
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>A node that restarts with an empty folder under its old address has forgotten what it acknowledged.</summary>
-[Trait("Category", "Slow")]
 public sealed class WipedVoterTests
 {
     [Fact]
@@ -24,7 +23,7 @@ public sealed class WipedVoterTests
         Directory.Delete(wiped.Folder, recursive: true);
         await wiped.StartAsync(cluster.Addresses);
         await behind.StartAsync(cluster.Addresses);
-        var next = await cluster.LeaderAsync();
+        var next = await behind.LeadAsync();
         await next.ReplicateAsync("after");
 
         Assert.DoesNotContain("acknowledged", next.Machine.Payloads);
