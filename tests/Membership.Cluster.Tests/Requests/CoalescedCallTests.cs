@@ -36,10 +36,8 @@ public sealed class CoalescedCallTests
         const int Rounds = 100;
         const int CallsMax = Rounds * 3 / 2;
 
-        // Two alternating halves would need twice as many calls. A busy machine can delay some callers, so one of five attempts must succeed.
-        var calls = await CountCallsAsync(Callers, Rounds);
-        for (var attempt = 2; attempt <= 5 && calls > CallsMax; attempt++) calls = await CountCallsAsync(Callers, Rounds);
-        Assert.InRange(calls, Rounds, CallsMax);
+        // Two alternating halves would need twice as many calls. Only a caller whose continuation has just started can miss a call.
+        Assert.InRange(await Task.Run(() => CountCallsAsync(Callers, Rounds)).WaitAsync(Wait.Limit), Rounds, CallsMax);
     }
 
     [Fact]
@@ -154,22 +152,22 @@ public sealed class CoalescedCallTests
 
     private static async Task<int> CountCallsAsync(int callers, int rounds)
     {
-        var calls = 0;
+        var (calls, left, allAsk) = (0, callers * rounds, new TaskCompletionSource());
         var shared = new CoalescedCall<int>(
             async _ =>
             {
-                Interlocked.Increment(ref calls);
-                await Task.Delay(5, CancellationToken.None);
-                return 0;
+                await allAsk.Task;
+                return Interlocked.Increment(ref calls);
             },
             Long,
-            TimeProvider.System,
+            new FakeTimeProvider(),
             CancellationToken.None);
-        var left = callers * rounds;
-        await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Task.Run(async () =>
+        var asking = Task.WhenAll(Enumerable.Range(0, callers).Select(async _ =>
         {
             while (Interlocked.Decrement(ref left) >= 0) await shared.CallAsync(CancellationToken.None);
-        })));
+        }));
+        allAsk.SetResult();
+        await asking;
         return calls;
     }
 

@@ -9,11 +9,15 @@ public sealed class ReadBarrierTests
     [Fact]
     public async Task A_round_that_completes_immediately_confirms_nothing()
     {
-        var rounds = 0;
-        await ConfirmingRound.WaitAsync(RoundAsync, CancellationToken.None);
+        var (rounds, third) = (0, new TaskCompletionSource());
+        var confirming = ConfirmingRound.WaitAsync(RoundAsync, CancellationToken.None).AsTask();
+        Assert.False(confirming.IsCompleted);
+
+        third.SetResult();
+        await confirming.WaitAsync(Wait.Limit);
         Assert.Equal(3, rounds);
 
-        ValueTask RoundAsync(CancellationToken token) => ++rounds < 3 ? ValueTask.CompletedTask : new(Task.Delay(10, token));
+        ValueTask RoundAsync(CancellationToken token) => ++rounds < 3 ? ValueTask.CompletedTask : new(third.Task);
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Membership.Cluster.Tests.Support;
 using Membership.Replication.Maintenance;
 using Membership.Replication.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Snapshots;
@@ -16,6 +17,7 @@ public sealed class FetchedSnapshotTests
         using var receiver = new SnapshotStore(folder["receiver"], SampleStates.ClusterId);
         var pointer = SnapshotPointer.To(await sender.WriteAsync(SampleStates.After(20)), "127.0.0.1:1");
         using var transfer = new SnapshotTransfer(receiver, TimeProvider.System);
+        var time = new FakeTimeProvider();
         var arrive = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var installer = new SnapshotInstaller(
             transfer,
@@ -24,15 +26,17 @@ public sealed class FetchedSnapshotTests
                 arrive.Task.Wait();
                 return [new StoreSource(sender)];
             },
-            TimeProvider.System, NullLogger.Instance,
+            time, NullLogger.Instance,
             keptFor: TimeSpan.FromMilliseconds(100));
-        await Assert.ThrowsAsync<SnapshotNotReadyException>(() => installer.GetFetchedAsync(pointer).AsTask());
-        Assert.True(installer.IsBusy);
+        var early = installer.GetFetchedAsync(pointer).AsTask();
+        await Assert.ThrowsAsync<SnapshotNotReadyException>(() => time.RunUntilAsync(early, SnapshotInstaller.RetryDelay));
         arrive.SetResult();
-        await Wait.UntilAsync(() => !installer.IsBusy, "the snapshot to leave the memory");
+        await Wait.UntilAsync(() => !installer.IsFetching, "the snapshot to arrive");
+        Assert.True(installer.IsBusy);
+        await time.RunUntilAsync(() => !installer.IsBusy, TimeSpan.FromMilliseconds(100), "the snapshot to leave the memory");
 
         // The file still exists.
-        var loaded = await Retry(() => installer.GetFetchedAsync(pointer).AsTask());
+        var loaded = await installer.GetFetchedAsync(pointer).AsTask().WaitAsync(Wait.Limit);
         Assert.Equal(20, loaded.State.AppliedIndex);
     }
 
@@ -45,29 +49,12 @@ public sealed class FetchedSnapshotTests
         var pointer = SnapshotPointer.To(await sender.WriteAsync(SampleStates.After(20)), "127.0.0.1:1");
         using var transfer = new SnapshotTransfer(receiver, TimeProvider.System);
         StoreSource[] sources = [];
-        await using var installer = new SnapshotInstaller(transfer, _ => sources, TimeProvider.System, NullLogger.Instance);
-        Assert.False(await installer.PrepareAsync(pointer));
+        await using var installer = new SnapshotInstaller(transfer, _ => sources, new FakeTimeProvider(), NullLogger.Instance);
+        Assert.False(await installer.PrepareAsync(pointer).AsTask().WaitAsync(Wait.Limit));
 
-        // The failed fetch may still be under way. The call that sees its end is the only one that leaves the installer idle.
+        // The next attempt needs no pause.
         sources = [new(sender)];
-        var idle = 0;
-        while (!await installer.PrepareAsync(pointer)) idle += installer.IsBusy ? 0 : 1;
-        Assert.InRange(idle, 0, 1);
+        Assert.True(await installer.PrepareAsync(pointer).AsTask().WaitAsync(Wait.Limit));
         Assert.Equal(20, (await installer.GetFetchedAsync(pointer)).State.AppliedIndex);
-    }
-
-    private static async Task<LoadedSnapshot> Retry(Func<Task<LoadedSnapshot>> take)
-    {
-        while (true)
-        {
-            try
-            {
-                return await take();
-            }
-            catch (SnapshotNotReadyException)
-            {
-                // The snapshot is still being read.
-            }
-        }
     }
 }

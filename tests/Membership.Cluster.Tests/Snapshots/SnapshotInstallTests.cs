@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Membership.Cluster.Tests.Support;
@@ -9,6 +8,7 @@ using Membership.Replication.Requests;
 using Membership.Replication.Storage;
 using Membership.Replication.Telemetry;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Snapshots;
@@ -30,7 +30,7 @@ public sealed class SnapshotInstallTests
         await receiver.WriteAsync(newer);
 
         using var transfer = new SnapshotTransfer(receiver, TimeProvider.System);
-        await using var installer = new SnapshotInstaller(transfer, _ => [new StoreSource(sender)], TimeProvider.System, NullLogger.Instance);
+        await using var installer = new SnapshotInstaller(transfer, _ => [new StoreSource(sender)], new FakeTimeProvider(), NullLogger.Instance);
         var fault = new FaultSignal(NullLogger.Instance);
         var store = new MembershipStore(newer);
         using var quarantine = new StateQuarantine(new(Path.Combine(folder["receiver"], "diverged")), NullLogger.Instance);
@@ -39,7 +39,7 @@ public sealed class SnapshotInstallTests
         var host = new StateMachineHost(store, receiver, scheduler, installer, quarantine, checkpoints, store.ReplaceState, _ => { }, fault, NullLogger.Instance);
         await using (var log = DurableLog.Open(folder["log"], host))
         {
-            while (!await TryInstallAsync(log, published)) await Wait.UntilAsync(() => !installer.IsFetching, "the snapshot to be fetched");
+            await ((IAuditTrail<IRaftLogEntry>)log).AppendAsync(published, published.Index).AsTask().WaitAsync(Wait.Limit);
             Assert.Equal((20, 20), (host.Snapshot!.Index, log.LastAppliedIndex));
         }
 
@@ -52,6 +52,7 @@ public sealed class SnapshotInstallTests
         using var folder = new TestFolder();
         using var receiver = new SnapshotStore(folder["receiver"], SampleStates.ClusterId);
         using var transfer = new SnapshotTransfer(receiver, TimeProvider.System);
+        var time = new FakeTimeProvider();
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var installer = new SnapshotInstaller(
             transfer,
@@ -60,23 +61,18 @@ public sealed class SnapshotInstallTests
                 release.Task.Wait();
                 return [];
             },
-            TimeProvider.System, NullLogger.Instance);
-        var asked = Stopwatch.GetTimestamp();
-        await Assert.ThrowsAsync<SnapshotNotReadyException>(() => installer.GetFetchedAsync(new(20, 3, 1000, default, "127.0.0.1:1")).AsTask());
-        Assert.True(Stopwatch.GetElapsedTime(asked) >= SnapshotInstaller.RetryDelay - TimeSpan.FromMilliseconds(5));
-        release.SetResult();
-    }
-
-    private static async Task<bool> TryInstallAsync(DurableLog log, PublishedSnapshot snapshot)
-    {
+            time, NullLogger.Instance);
         try
         {
-            await ((IAuditTrail<IRaftLogEntry>)log).AppendAsync(snapshot, snapshot.Index);
-            return true;
+            var asking = installer.GetFetchedAsync(new(20, 3, 1000, default, "127.0.0.1:1")).AsTask();
+            time.Advance(SnapshotInstaller.RetryDelay - TimeSpan.FromMilliseconds(1));
+            Assert.False(asking.IsCompleted);
+            time.Advance(TimeSpan.FromMilliseconds(1));
+            await Assert.ThrowsAsync<SnapshotNotReadyException>(() => asking.WaitAsync(Wait.Limit));
         }
-        catch (SnapshotNotReadyException)
+        finally
         {
-            return false;
+            release.SetResult();
         }
     }
 }

@@ -15,8 +15,6 @@ internal sealed class HeldWrites : IAsyncDisposable
 
     private const string Flushes = "fsync,fdatasync";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
-
     private readonly Process _strace;
 
     private HeldWrites(Process strace) => _strace = strace;
@@ -57,7 +55,7 @@ internal sealed class HeldWrites : IAsyncDisposable
         try
         {
             // strace prints its first line when it is attached to all threads.
-            var line = await strace.StandardError.ReadLineAsync().WaitAsync(Limit);
+            var line = await strace.StandardError.ReadLineAsync().WaitAsync(Wait.Limit);
             if (line?.Contains(" attached", StringComparison.Ordinal) is not true) throw new InvalidOperationException(line ?? "strace said nothing");
         }
         catch
@@ -74,7 +72,7 @@ internal sealed class HeldWrites : IAsyncDisposable
     {
         // SIGTERM, not SIGKILL: strace must first release the threads that it holds.
         if (!_strace.HasExited) Process.Start("kill", ["-TERM", $"{_strace.Id}"]).Dispose();
-        await _strace.WaitForExitAsync().WaitAsync(Limit);
+        await _strace.WaitForExitAsync().WaitAsync(Wait.Limit);
         _strace.Dispose();
     }
 }

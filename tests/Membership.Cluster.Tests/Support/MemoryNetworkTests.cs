@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Membership.Replication.Transport;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Support;
@@ -58,18 +58,31 @@ public sealed class MemoryNetworkTests
         Assert.Equal(1, await held);
     }
 
-    // A busy machine makes bytes later, but never earlier. Timers may be a few milliseconds early.
     [Fact]
     public async Task Delay_and_rate_add_up()
     {
-        var (near, far) = MemoryConnection.Pair(new("a", "b", Traffic.Raft), _memory.Links);
-        _memory.Links.Delay(TimeSpan.FromMilliseconds(100));
-        _memory.Links.Throttle("b", bytesPerSecond: 1_000_000);
-        var clock = Stopwatch.StartNew();
+        var links = new LinkFaults(new LeapingClock());
+        var (near, far) = MemoryConnection.Pair(new("a", "b", Traffic.Raft), links);
+        links.Delay(TimeSpan.FromMilliseconds(100));
+        links.Throttle("b", bytesPerSecond: 1_000_000);
+        var began = links.Time.GetTimestamp();
         await near.WriteAsync(new byte[100_000]);
         await far.ReadExactlyAsync(new byte[100_000]);
-        Assert.True(clock.ElapsedMilliseconds >= 180, $"{clock.ElapsedMilliseconds} ms");
+
+        // A rate skips a last wait of up to 4 ms.
+        Assert.InRange(links.Time.GetElapsedTime(began).TotalMilliseconds, 196, 200);
     }
 
     private IReplicaNetwork NetworkOf(string replica, bool isTcp) => isTcp ? TcpNetwork.Instance : _memory.For(replica);
+
+    /// <summary>Moves to the end of each timer at once. So the clock shows the sum of all waits.</summary>
+    private sealed class LeapingClock : FakeTimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            Advance(dueTime);
+            return timer;
+        }
+    }
 }

@@ -3,6 +3,7 @@ using Membership.Cluster.Tests.Snapshots;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Storage;
 using Membership.Replication.Transport;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -29,7 +30,7 @@ public sealed class EntryCarrierTests
     public async Task An_older_replica_accepts_no_entries_in_advance()
     {
         await using var older = new OlderPeer();
-        await using var client = new PeerClient(older.Address, PeerPair.ClientIdentity);
+        await using var client = new PeerClient(older.Address, PeerPair.ClientIdentity, options: PeerPair.Patient);
         Assert.Equal(TransferStatus.NotSupported, await BringAsync(new(_ => client, () => 3, TimeProvider.System)));
     }
 
@@ -47,12 +48,11 @@ public sealed class EntryCarrierTests
         await Wait.UntilAsync(() => carrier.OfferSnapshot(link, snapshot) == TransferStatus.Completed, "the follower to have it");
 
         await using var older = new OlderPeer();
-        await using var olderClient = new PeerClient(older.Address, PeerPair.ClientIdentity);
+        await using var olderClient = new PeerClient(older.Address, PeerPair.ClientIdentity, options: PeerPair.Patient);
         carrier = new(_ => olderClient, () => 3, TimeProvider.System);
         await Wait.UntilAsync(() => carrier.OfferSnapshot(link, snapshot) == TransferStatus.NotSupported, "the follower to know nothing of it");
     }
 
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_follower_with_an_unreachable_peer_port_gets_the_pointer_in_a_request()
     {
@@ -61,11 +61,13 @@ public sealed class EntryCarrierTests
         var snapshot = new PublishedSnapshot(await store.WriteAsync(SampleStates.After(20)), "127.0.0.1:1");
         var gone = new OlderPeer();
         await gone.DisposeAsync();
-        await using var client = new PeerClient(gone.Address, PeerPair.ClientIdentity);
+        await using var client = new PeerClient(gone.Address, PeerPair.ClientIdentity, options: PeerPair.Patient);
         var carrier = new FollowerTransfer(_ => client, () => 3, TimeProvider.System);
-        var way = new FollowerLink(link.EndPoint, TimeSpan.FromSeconds(1), TimeProvider.System);
+        var time = new FakeTimeProvider();
+        var way = new FollowerLink(link.EndPoint, TimeSpan.FromSeconds(1), time);
         Assert.Equal(TransferStatus.InProgress, carrier.OfferSnapshot(way, snapshot));
-        await Wait.UntilAsync(() => carrier.OfferSnapshot(way, snapshot) == TransferStatus.NotSupported, "the leader to give the peer port up");
+        await time.RunUntilAsync(
+            () => carrier.OfferSnapshot(way, snapshot) == TransferStatus.NotSupported, TimeSpan.FromSeconds(1), "the leader to give the peer port up");
     }
 
     [Fact]

@@ -108,7 +108,7 @@ public sealed class FormerReleaseTests
         var call = link.Calls.ConfirmReadIndexAsync(given.Token);
         await begun.Task;
         await given.CancelAsync();
-        await ended.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        await ended.Task.WaitAsync(Wait.Limit);
         await Task.WhenAny(call);
         Assert.Equal(1_700_000_000_123, await link.Calls.GetClockAsync(CancellationToken.None));
     }

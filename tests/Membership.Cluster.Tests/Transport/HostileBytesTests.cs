@@ -160,7 +160,7 @@ public sealed class HostileBytesTests
     public async Task A_client_that_finds_an_unexpected_replica_disconnects()
     {
         await using var pair = new PeerPair();
-        await using var client = new PeerClient(new("r3", pair.Server.EndPoint), PeerPair.ClientIdentity);
+        await using var client = new PeerClient(new("r3", pair.Server.EndPoint), PeerPair.ClientIdentity, options: PeerPair.Patient);
         var question = await Assert.ThrowsAsync<PeerUnavailableException>(() => client.GetClockAsync());
         Assert.Contains("r3 expected", question.Message, StringComparison.Ordinal);
     }
@@ -185,7 +185,7 @@ public sealed class HostileBytesTests
     public async Task An_invalid_batch_is_refused()
     {
         await using var pair = new PeerPair();
-        using var link = await PeerConnection.OpenAsync(pair.Address, PeerPair.ClientIdentity, null, new(), TimeProvider.System, CancellationToken.None);
+        using var link = await PeerConnection.OpenAsync(pair.Address, PeerPair.ClientIdentity, null, PeerPair.Patient, TimeProvider.System, default);
         byte[][] batches = [[], [0x90], [0x91, 0x01], [0xdd, 0xff, 0xff, 0xff, 0xff], [0x91, 0xc6, 0xff, 0xff, 0xff, 0xff, 0], [0x91, 0xc4, 0, 0]];
         foreach (var batch in batches)
         {

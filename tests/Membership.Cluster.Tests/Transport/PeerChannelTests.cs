@@ -99,7 +99,7 @@ public sealed class PeerChannelTests
     public async Task A_channel_that_breaks_after_sending_leaves_the_outcome_unknown(bool isReset)
     {
         await using var peer = new SilentPeer { BreaksWhenSentTo = true, Resets = isReset };
-        await using var client = new PeerClient(peer.Address, PeerPair.ClientIdentity);
+        await using var client = new PeerClient(peer.Address, PeerPair.ClientIdentity, options: PeerPair.Patient);
         Assert.Equal(ForwardVerdict.Unknown, (await client.ForwardAsync(PeerPair.Batch(1), PeerPair.Deadline)).Verdict);
         await peer.Closed;
         await Wait.UntilAsync(() => !client.IsConnected, "the end of the connection");
@@ -130,7 +130,7 @@ public sealed class PeerChannelTests
         await Assert.ThrowsAsync<PeerUnavailableException>(() => client.GetClockAsync());
 
         await using var again = new PeerPair(endPoint: endPoint);
-        await UntilAnsweredAsync(client);
+        await Wait.UntilAcceptedAsync(() => client.GetClockAsync(), e => e is PeerUnavailableException, "the new server to answer");
         Assert.Equal(ForwardVerdict.Decided, (await client.ForwardAsync(PeerPair.Batch(1), PeerPair.Deadline)).Verdict);
     }
 
@@ -151,9 +151,11 @@ public sealed class PeerChannelTests
     public async Task A_call_to_a_silent_peer_times_out()
     {
         await using var silent = new SilentPeer();
-        var options = new PeerOptions { CallTimeout = TimeSpan.FromMilliseconds(200) };
-        await using var client = new PeerClient(silent.Address, PeerPair.ClientIdentity, options: options);
-        await Assert.ThrowsAsync<PeerUnavailableException>(() => client.GetClockAsync());
+        var (time, options) = (new FakeTimeProvider(), PeerPair.Patient with { CallTimeout = TimeSpan.FromMilliseconds(200) });
+        await using var client = new PeerClient(silent.Address, PeerPair.ClientIdentity, options: options, time: time);
+        var asking = client.GetClockAsync();
+        await silent.Called.WaitAsync(Wait.Limit);
+        await Assert.ThrowsAsync<PeerUnavailableException>(() => time.RunUntilAsync(asking, step: options.CallTimeout));
         await silent.Closed.WaitAsync(Wait.Limit);
     }
 
@@ -316,21 +318,5 @@ public sealed class PeerChannelTests
         Assert.Single(log.Lines);
         await Assert.ThrowsAsync<PeerUnavailableException>(() => client.GetStatusAsync());
         Assert.Equal(2, log.Lines.Length);
-    }
-
-    private static async Task UntilAnsweredAsync(PeerClient client)
-    {
-        for (var attempt = 0; ; attempt++)
-        {
-            try
-            {
-                await client.GetClockAsync();
-                return;
-            }
-            catch (PeerUnavailableException) when (attempt < 500)
-            {
-                await Task.Delay(10);
-            }
-        }
     }
 }

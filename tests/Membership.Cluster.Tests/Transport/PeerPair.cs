@@ -18,13 +18,19 @@ internal sealed class PeerPair : IAsyncDisposable
 
     public PeerPair(PeerOptions? options = null, ReplicaTls? tls = null, IPEndPoint? endPoint = null, PeerIdentity? identity = null, TimeProvider? time = null)
     {
-        _options = (options ?? new() { CallTimeout = Deadline }) with { ConnectTimeout = Deadline };
+        _options = (options ?? Patient) with { ConnectTimeout = Deadline, CallTimeout = Deadline };
+
+        // A server with a clock of the test keeps the usual limit of handshakes.
+        if (time is null) options = _options.HandshakeTimeout < Deadline ? _options with { HandshakeTimeout = Deadline } : _options;
         _identity = identity ?? ServerIdentity;
         Server = new(endPoint ?? new(IPAddress.Loopback, 0), _identity, Service, tls, options, ServerLog, time);
         Server.Start();
     }
 
-    public static TimeSpan Deadline { get; } = TimeSpan.FromSeconds(30);
+    public static TimeSpan Deadline { get; } = Wait.Limit;
+
+    /// <summary>Options whose time limits only end a test that has failed.</summary>
+    public static PeerOptions Patient { get; } = new() { ConnectTimeout = Deadline, HandshakeTimeout = Deadline, CallTimeout = Deadline };
 
     public ScriptedService Service { get; } = new();
 

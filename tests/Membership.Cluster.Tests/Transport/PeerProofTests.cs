@@ -57,12 +57,13 @@ public sealed class PeerProofTests
     private static PeerServer Serve(byte[]? key, bool isRequired, LineLogger? log = null)
     {
         var service = new ScriptedService { OnStatus = () => new() { ReplicaId = "r1", Incarnation = 1, Term = 7 } };
-        var server = new PeerServer(new(System.Net.IPAddress.Loopback, 0), Identity("r1", key, isRequired), service, logger: log);
+        var server = new PeerServer(new(System.Net.IPAddress.Loopback, 0), Identity("r1", key, isRequired), service, null, PeerPair.Patient, log);
         server.Start();
         return server;
     }
 
-    private static PeerClient Connect(PeerServer server, byte[]? key, bool isRequired) => new(new("r1", server.EndPoint), Identity("r2", key, isRequired));
+    private static PeerClient Connect(PeerServer server, byte[]? key, bool isRequired) =>
+        new(new("r1", server.EndPoint), Identity("r2", key, isRequired), options: PeerPair.Patient);
 
     private static PeerIdentity Identity(string id, byte[]? key, bool isRequired) =>
         new("alpha", id, 1) { Proof = key is null ? null : new(key, () => isRequired) };

@@ -1,5 +1,6 @@
 using Membership.Replication.Storage;
 using Membership.Replication.Transport;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Transport;
@@ -8,6 +9,8 @@ namespace Membership.Cluster.Tests.Transport;
 public sealed class PeerTermTests
 {
     private static readonly TimeSpan Long = Wait.Limit;
+
+    private readonly FakeTimeProvider _time = new();
 
     [Fact]
     public async Task A_peer_returns_its_current_term()
@@ -26,14 +29,22 @@ public sealed class PeerTermTests
         await using var term = Open(peers.Address);
         Assert.Equal(7, await AskUntilAnsweredAsync(term));
         using var free = new ManualResetEventSlim();
+        var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         peers.Service.OnTerm = () =>
         {
+            asked.SetResult();
             free.Wait(Long);
             return 7;
         };
-        Assert.Null(await term.GetAsync(TimeSpan.FromMilliseconds(20), CancellationToken.None));
+        var asking = term.GetAsync(TimeSpan.FromMilliseconds(20), CancellationToken.None).AsTask();
+        await asked.Task.WaitAsync(Long);
+        _time.Advance(TimeSpan.FromMilliseconds(20));
+        Assert.Null(await asking.WaitAsync(Long));
         peers.Service.OnTerm = () => 8;
         free.Set();
+
+        // The client connects again after a pause.
+        _time.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(8, await AskUntilAnsweredAsync(term));
     }
 
@@ -47,7 +58,7 @@ public sealed class PeerTermTests
         Assert.Null(await term.GetAsync(Long, CancellationToken.None));
     }
 
-    private static TermClient Open(PeerAddress peer) => new(peer, PeerPair.ClientIdentity, tls: null, new(), TimeProvider.System);
+    private TermClient Open(PeerAddress peer) => new(peer, PeerPair.ClientIdentity, tls: null, new(), _time);
 
     private static async Task<long> AskUntilAnsweredAsync(TermClient term)
     {

@@ -63,7 +63,8 @@ public sealed class SocketTests
         await using var pair = new PeerPair(endPoint: new(IPAddress.IPv6Any, 0));
         foreach (var address in new[] { IPAddress.Loopback, IPAddress.IPv6Loopback })
         {
-            await using var client = new PeerClient(new("r1", new IPEndPoint(address, pair.Server.EndPoint.Port)), PeerPair.ClientIdentity);
+            var endPoint = new IPEndPoint(address, pair.Server.EndPoint.Port);
+            await using var client = new PeerClient(new("r1", endPoint), PeerPair.ClientIdentity, options: PeerPair.Patient);
             await client.GetClockAsync();
         }
     }
@@ -82,12 +83,12 @@ public sealed class SocketTests
         time.Advance(TimeSpan.FromSeconds(9));
         await using var stream = new NetworkStream(socket);
         var answered = await Preamble.ConnectAsync(
-            stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", TimeSpan.FromSeconds(10), TimeProvider.System, CancellationToken.None);
+            stream, PreambleProtocol.Peer, PeerPair.ClientIdentity, "r1", Limit, TimeProvider.System, CancellationToken.None);
         Assert.Equal(PeerPair.ServerIdentity, answered);
     }
 
     private RaftListener Listen() => new(
-        new(PeerPair.ServerIdentity, null, new(), _ => CallerRank.Member, TimeProvider.System, NullLogger.Instance),
+        new(PeerPair.ServerIdentity, null, PeerPair.Patient, _ => CallerRank.Member, TimeProvider.System, NullLogger.Instance),
         TcpNetwork.Instance.Listen(new(IPAddress.Loopback, 0)),
         new(PeerPair.ServerIdentity, null, _ => null, TimeProvider.System),
         (connection, stop) => _accepted.Writer.TryWrite(connection) ? Task.Delay(Timeout.Infinite, stop) : Task.CompletedTask,

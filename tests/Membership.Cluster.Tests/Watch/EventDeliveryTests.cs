@@ -9,7 +9,7 @@ namespace Membership.Cluster.Tests.Watch;
 /// <summary>Many consumers that wait for events at the same time.</summary>
 public sealed class EventDeliveryTests : IDisposable
 {
-    private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Long = Wait.Limit;
     private readonly EventRing _ring = new(0, 10_000, long.MaxValue);
     private readonly CancellationTokenSource _stop = new();
     private readonly EventDelivery _delivery;
