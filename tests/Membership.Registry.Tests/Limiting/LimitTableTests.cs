@@ -70,7 +70,8 @@ public sealed class LimitTableTests(SharedReplica shared)
             nameof(Usual.CallerWorkPerSecond) or nameof(Usual.CallerWorkBurst) =>
                 TryAsync(entrance, Usual with { CallerWorkPerSecond = 1, CallerWorkBurst = 100 }, TokenIsSlowedAsync),
             nameof(Usual.IdleTimeout) => TryAsync(entrance, Usual with { IdleTimeout = Short }, HalfRequestEndsAsync),
-            nameof(Usual.StallTimeout) => TryAsync(entrance, Usual with { StallTimeout = Short, IdleTimeout = TimeSpan.MaxValue }, DeafClientIsDisconnectedAsync),
+            nameof(Usual.StallTimeout) =>
+                TryAsync(entrance, Usual with { StallTimeout = Short, IdleTimeout = TimeSpan.MaxValue }, DeafClientIsDisconnectedAsync),
             _ => throw new InvalidOperationException($"The limit {limit} has no row."),
         };
     }
