@@ -23,11 +23,14 @@ public sealed class SendingTests : IDisposable
         var follower = new Follower();
         var sender = new FollowerSender(TimeSpan.FromMilliseconds(900), transfer: null, follower.Time);
         await using var log = await FilledAsync(entries: 400, bytes: 10_000, new() { Sender = sender });
+
+        // A slow answer keeps the limit, fast answers increase it, and a missing answer halves it.
+        follower.Takes = TimeSpan.FromMilliseconds(400);
         var first = await SendAsync(log, follower);
         Assert.InRange(first, 1, 64 << 10);
-
-        // Fast answers increase the limit, a slower answer keeps it, and a missing answer halves it.
-        for (var i = 0; i < 8; i++) await SendAsync(log, follower);
+        Assert.Equal(first, await SendAsync(log, follower));
+        follower.Takes = TimeSpan.Zero;
+        for (var i = 0; i < 9; i++) await SendAsync(log, follower);
         var grown = await SendAsync(log, follower);
         Assert.InRange(grown, 8 * first, DurableLog.RequestBytesMax);
         follower.Takes = TimeSpan.FromMilliseconds(400);

@@ -16,9 +16,10 @@ public sealed class CommitMajorityTests
     {
         await using var cluster = await TestCluster.StartAsync(voters);
         var (leader, behind, silent) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[^(voters / 2)..]);
+
+        // Only entries of the leader's own term count for a commit, so the backlog has the term of the first election.
         foreach (var node in cluster.Others([behind, .. silent]))
         {
-            await node.Log.SetTermAsync(1);
             for (var i = 0; i < BacklogMebibytes; i++) await node.Log.AppendAsync(Logs.Entry(1, new string('b', 1 << 20)));
         }
 
@@ -31,7 +32,7 @@ public sealed class CommitMajorityTests
         await Wait.ForAsync(EndRoundAsync, leads => leads, "the first commit");
         await leader.ReplicateAsync("held by a majority").WaitAsync(Wait.Limit);
 
-        Assert.Equal(voters / 2 + 1, holdersMin);
+        Assert.Equal((1, voters / 2 + 1), (leader.Log.Term, holdersMin));
         Assert.Equal("held by a majority", leader.Machine.Payloads[^1]);
 
         // The silent voters time out after the others have answered. An earlier timeout would lower the median.

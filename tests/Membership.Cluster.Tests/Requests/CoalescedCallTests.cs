@@ -152,23 +152,33 @@ public sealed class CoalescedCallTests
 
     private static async Task<int> CountCallsAsync(int callers, int rounds)
     {
-        var (calls, left, allAsk) = (0, callers * rounds, new TaskCompletionSource());
+        var (calls, left, begun, allAsk) = (0, callers * rounds, new TaskCompletionSource(), new TaskCompletionSource());
         var shared = new CoalescedCall<int>(
             async _ =>
             {
+                begun.TrySetResult();
                 await allAsk.Task;
+
+                // The call ends after the continuations of the previous call, because the queue of the thread pool keeps its order.
+                await Task.Yield();
                 return Interlocked.Increment(ref calls);
             },
             Long,
             new FakeTimeProvider(),
             CancellationToken.None);
-        var asking = Task.WhenAll(Enumerable.Range(0, callers).Select(async _ =>
+
+        // The callers begin as two groups.
+        Task[] asking = [.. Enumerable.Range(0, callers / 2).Select(_ => AskAsync())];
+        await begun.Task;
+        asking = [.. asking, .. Enumerable.Range(0, callers / 2).Select(_ => AskAsync())];
+        allAsk.SetResult();
+        await Task.WhenAll(asking);
+        return calls;
+
+        async Task AskAsync()
         {
             while (Interlocked.Decrement(ref left) >= 0) await shared.CallAsync(CancellationToken.None);
-        }));
-        allAsk.SetResult();
-        await asking;
-        return calls;
+        }
     }
 
     private async ValueTask<int> BeginAsync(CancellationToken token)
