@@ -63,8 +63,7 @@ internal sealed class TestNode(string folder, IPEndPoint address, Links links, C
         IEnumerable<EndPoint> members, bool coldStart = false, IClusterConfigurationStorage<EndPoint>? storage = null, ListSnapshot? snapshot = null)
     {
         Machine = new ListStateMachine(snapshot);
-        Log = setup.Log?.Invoke(folder, Machine)
-            ?? DurableLog.Open(folder, Machine, beforeWrite: Machine.Stall.HoldWriter, callbacks: Logs.ForLeader());
+        Log = setup.Log?.Invoke(folder, Machine) ?? Logs.Durable(folder, Machine);
         var configuration = new RaftCluster.CustomTransportConfiguration(
             address,
             setup.Listener ?? new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance),

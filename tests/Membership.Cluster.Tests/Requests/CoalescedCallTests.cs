@@ -32,11 +32,12 @@ public sealed class CoalescedCallTests
     [Fact]
     public async Task Callers_that_are_answered_together_share_the_next_call()
     {
-        const int Callers = 64;
-        const int Rounds = 100;
+        const int Callers = 1_024;
+        const int Rounds = 40;
         const int CallsMax = Rounds * 3 / 2;
 
-        // Two alternating halves would need twice as many calls. Only a caller whose continuation has just started can miss a call.
+        // Two alternating halves would need twice as many calls. Only a caller whose continuation has just started can miss a call, which is at most
+        // one caller for each thread of the pool.
         Assert.InRange(await Task.Run(() => CountCallsAsync(Callers, Rounds)).WaitAsync(Wait.Limit), Rounds, CallsMax);
     }
 
