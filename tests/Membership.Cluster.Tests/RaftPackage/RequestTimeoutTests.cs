@@ -37,6 +37,7 @@ public sealed class RequestTimeoutTests
         await next.LeadAsync();
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task A_follower_whose_snapshot_acknowledgement_was_lost_receives_further_entries()
     {

@@ -4,6 +4,7 @@ using Xunit;
 namespace Membership.Cluster.Tests.RaftPackage;
 
 /// <summary>A node that restarts with an empty folder under its old address has forgotten what it acknowledged.</summary>
+[Trait("Category", "Slow")]
 public sealed class WipedVoterTests
 {
     [Fact]
