@@ -33,7 +33,7 @@ internal sealed record ClusterSetup
     public Func<IPersistentState, IPersistentState>? Trail { get; init; }
 }
 
-/// <summary>One Raft node on loopback in this process, with its log. Its election timeout ends only when the test says so.</summary>
+/// <summary>One Raft node on loopback in this process, with its log. Only the test ends its election timeout.</summary>
 internal sealed class TestNode(string folder, IPEndPoint address, Links links, ClusterSetup setup) : IAsyncDisposable
 {
     private const int DayMs = 24 * 60 * 60 * 1000;
@@ -87,7 +87,7 @@ internal sealed class TestNode(string folder, IPEndPoint address, Links links, C
 
         Raft = new RaftCluster(configuration) { AuditTrail = setup.Trail?.Invoke(Log) ?? Log };
 
-        // Every silence is longer than this timeout of -1 ms, so a follower votes even if it has just heard a leader.
+        // Every silence is longer than this timeout of -1 ms, so a follower votes even right after a request of a leader.
         PackageField("electionTimeout").SetValue(Raft, Timeout.Infinite);
         await Raft.StartAsync();
         Running = true;
