@@ -37,7 +37,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
     private ClusterDemo(string folder, bool pilot)
     {
         (_folder, _pilot) = (folder, pilot);
-        foreach (var (id, ports) in FirstIds.Zip(ReplicaPorts.Free(FirstIds.Length))) _ports[id] = ports;
+        foreach (var id in FirstIds) _ports[id] = ReplicaPorts.Take();
         _clients = new(ClusterId, _ports);
     }
 

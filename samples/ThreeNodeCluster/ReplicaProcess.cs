@@ -1,10 +1,13 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace ThreeNodeCluster;
 
 /// <summary>One replica process.</summary>
 internal sealed class ReplicaProcess : IAsyncDisposable
 {
+    private const int Sigterm = 15;
+
     private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(1);
 
     private readonly Process _process;
@@ -31,42 +34,18 @@ internal sealed class ReplicaProcess : IAsyncDisposable
 
     public bool HasExited => Exit.IsCompleted;
 
-    public int ExitCode => _process.ExitCode;
-
     /// <summary>The file with the output of the process.</summary>
     public string LogFile => DataFolder + ".log";
 
-    /// <summary>The output of the process so far.</summary>
-    public string Log
+    /// <summary>Starts the replica program that was built with this one.</summary>
+    public static ReplicaProcess Start(string id, string dataFolder, IEnumerable<string> arguments)
     {
-        get
-        {
-            using var log = new StreamReader(new FileStream(LogFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
-            return log.ReadToEnd();
-        }
-    }
-
-    /// <summary>Starts the given program, or the replica program that was built with this one.</summary>
-    /// <param name="id">The replica.</param>
-    /// <param name="dataFolder">Its data folder.</param>
-    /// <param name="arguments">The command line.</param>
-    /// <param name="program">The program to start instead.</param>
-    /// <param name="environment">Additional environment variables.</param>
-    public static ReplicaProcess Start(
-        string id, string dataFolder, IEnumerable<string> arguments, string? program = null, IReadOnlyDictionary<string, string>? environment = null)
-    {
-        var start = new ProcessStartInfo(
-            program ?? Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "RegistryReplica.exe" : "RegistryReplica"))
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var argument in arguments) start.ArgumentList.Add(argument);
+        var program = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "RegistryReplica.exe" : "RegistryReplica");
+        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
 
         // The arguments contain all settings, so the settings in this process's environment are removed.
         foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("MEMBERSHIP_", StringComparison.Ordinal)).ToList())
             start.Environment.Remove(name);
-        foreach (var (name, value) in environment ?? new Dictionary<string, string>()) start.Environment[name] = value;
         var log = new StreamWriter(dataFolder + ".log", append: true) { AutoFlush = true };
         var process = new Process { StartInfo = start };
         process.OutputDataReceived += (_, line) => Write(log, line.Data);
@@ -90,7 +69,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         if (!_process.HasExited)
         {
             if (OperatingSystem.IsWindows()) _process.Kill();
-            else UnixSignal.Terminate.SendTo(_process.Id);
+            else _ = SendSignal(_process.Id, Sigterm);
             using var limit = new CancellationTokenSource(StopLimit);
             try
             {
@@ -112,6 +91,9 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         await _process.WaitForExitAsync();
         return _process.ExitCode;
     }
+
+    [DllImport("libc", EntryPoint = "kill")]
+    private static extern int SendSignal(int processId, int signal);
 
     private static void Write(StreamWriter log, string? line)
     {

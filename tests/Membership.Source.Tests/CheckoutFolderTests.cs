@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Membership.Tests;
 
 namespace Membership.Source.Tests;
 

@@ -1,5 +1,4 @@
 using Membership.Simulator;
-using Membership.Tests;
 
 namespace Membership.Source.Tests;
 

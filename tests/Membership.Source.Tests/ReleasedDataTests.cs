@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Membership.Tests;
 
 namespace Membership.Source.Tests;
 

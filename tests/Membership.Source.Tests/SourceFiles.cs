@@ -1,5 +1,3 @@
-using Membership.Tests;
-
 namespace Membership.Source.Tests;
 
 /// <summary>The files of the repository that authors write.</summary>

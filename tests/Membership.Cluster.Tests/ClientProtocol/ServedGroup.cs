@@ -5,7 +5,6 @@ using Membership.Protocol.Tokens;
 using Membership.Registry;
 using Membership.Registry.Wire;
 using Membership.Replication;
-using ThreeNodeCluster;
 using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.ClientProtocol;

@@ -1,5 +1,4 @@
 using Membership.Cluster.Tests.Replicas;
-using ThreeNodeCluster;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -8,7 +8,6 @@ using Membership.Replication;
 using Membership.Replication.Offline;
 using Membership.Replication.Storage;
 using Membership.State;
-using Membership.Tests.Golden;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -32,7 +32,7 @@ public sealed class FiveProcessesTests(ITestOutputHelper output)
             await run.WaitForServiceAsync();
             run.Say($"kill {victims[0].Id} and {victims[1].Id}");
             foreach (var victim in victims) victim.IsSupervised = false;
-            await Task.WhenAll(victims.Select(victim => victim.KillAsync()));
+            await cluster.KillAsync(victims.Select(victim => victim.Id));
 
             await run.WaitForServiceAsync();
             await cluster.WaitForToleranceAsync(new(Voters, HealthyVoters: 3));

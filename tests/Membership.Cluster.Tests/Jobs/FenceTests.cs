@@ -81,7 +81,7 @@ public sealed class FenceTests(ITestOutputHelper output)
     [FactNeeding("kill")]
     public async Task The_job_of_a_paused_leader_changes_nothing_after_it_wakes_up()
     {
-        await using var cluster = await ProcessCluster.StartWithJobAsync("fences");
+        await using var cluster = await PeerCluster.StartWithJobAsync("fences");
         for (var round = 0; round < 3; round++)
         {
             var (former, term) = await WaitForWriterAsync(after: 0);

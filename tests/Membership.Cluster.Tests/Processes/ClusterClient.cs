@@ -79,17 +79,6 @@ internal sealed class ClusterClient(string clusterId, string replicaId, byte[] k
         }
     }
 
-    /// <summary>Returns the replica that reports itself as the leader.</summary>
-    public async Task<string?> FindLeaderAsync()
-    {
-        foreach (var id in _peers.Keys.ToList())
-        {
-            if (await StatusOfAsync(id) is { IsLeader: true }) return id;
-        }
-
-        return null;
-    }
-
     public PeerClient this[string id] => _peers[id];
 
     public async ValueTask DisposeAsync()

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
 using Membership.Replication.Storage;
@@ -12,22 +11,18 @@ namespace Membership.Cluster.Tests.Processes;
 [Collection(Alone.Name)]
 public sealed class FailedFlushTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
-
     [StraceFact]
     public async Task A_replica_stops_when_its_log_cannot_be_flushed_and_repairs_it_at_the_next_start()
     {
-        await using var cluster = await ProcessCluster.StartAsync("failed-flush");
+        await using var cluster = await PeerCluster.StartAsync("failed-flush");
         await using var load = await Load.StartAsync(cluster, workers: 4);
-        await load.WaitForAcknowledgementsAsync(20, Limit);
-        var leader = await cluster.Client.FindLeaderAsync();
+        await load.WaitForAcknowledgementsAsync(20);
+        var leader = await cluster.LeaderAsync();
         var follower = cluster.Ids.First(id => id != leader);
-        var process = cluster.ProcessIdOf(follower).ToString(CultureInfo.InvariantCulture);
-        var log = Path.Combine(cluster.FolderOf(follower), "log");
+        var log = Path.Combine(cluster.DataOf(follower), "log");
         var file = LogSegment.FileOf(log, 1);
         await using (await HeldWrites.FailFlushesAsync(cluster.ProcessIdOf(follower), "EIO", file))
-            await Wait.UntilAsync(() => !Directory.Exists(Path.Combine("/proc", process)), "the replica to stop", Limit);
-        Assert.Equal(ReplicaExitCode.TryAgain, cluster.ExitCodeOf(follower));
+            Assert.Equal(ReplicaExitCode.TryAgain, await cluster.ProcessOf(follower).Exit.WaitAsync(Wait.Limit));
 
         // Readers see a complete log, because the page cache has all bytes.
         var content = LogContent.Read(log);
@@ -39,10 +34,10 @@ public sealed class FailedFlushTests
         Assert.NotEqual(longAgo, File.GetLastWriteTimeUtc(file));
 
         cluster.Restart(follower);
-        await load.WaitForAcknowledgementsAsync(20, Limit);
+        await load.WaitForAcknowledgementsAsync(20);
         await load.StopAsync();
         Assert.Empty(load.Violations);
-        Assert.Single((await cluster.WaitForEqualDigestsAsync(Limit)).Distinct());
+        await cluster.AssertEqualDigestsAsync();
     }
 
     /// <summary>The framework's own flush ignores this error.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
 using Xunit;
@@ -10,33 +9,33 @@ namespace Membership.Cluster.Tests.Processes;
 [Trait("Category", "Heavy")]
 public sealed class FailedVoteTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
-
     [StraceFact]
     public async Task A_replica_that_cannot_store_its_vote_stops_and_recovers_at_the_next_start()
     {
-        await using var cluster = await ProcessCluster.StartAsync("failed-vote");
+        await using var cluster = await PeerCluster.StartAsync("failed-vote");
         await using var load = await Load.StartAsync(cluster, workers: 4);
-        await load.WaitForAcknowledgementsAsync(20, Limit);
-        var leader = await cluster.Client.FindLeaderAsync();
-        Assert.NotNull(leader);
+        await load.WaitForAcknowledgementsAsync(20);
+        var leader = await cluster.LeaderAsync();
         var follower = cluster.Ids.First(id => id != leader);
-        var process = cluster.ProcessIdOf(follower).ToString(CultureInfo.InvariantCulture);
-        await using (await HeldWrites.FailAsync(cluster.ProcessIdOf(follower), VoteOf(cluster, follower)))
+        var (process, others) = (cluster.ProcessOf(follower), cluster.Ids.Where(id => id != follower).ToArray());
+        await using (await HeldWrites.FailAsync(process.Id, VoteOf(cluster, follower)))
         {
+            // An election may have made the follower the leader. Without the others, it does not lead in any case.
+            await cluster.KillAsync(others);
+            await cluster.WaitForPeersAsync(all => process.HasExited || all.Any(status => status is { IsLeader: false }), "a replica without a leader");
+
             // No leader can be elected without this replica's vote, so it must vote or stand for election.
-            await cluster.KillAsync(leader);
-            await Wait.UntilAsync(() => !Directory.Exists(Path.Combine("/proc", process)), "the replica to stop", Limit);
+            cluster.Restart(others[0]);
+            Assert.Equal(ReplicaExitCode.TryAgain, await process.Exit.WaitAsync(Wait.Limit));
         }
 
-        Assert.Equal(ReplicaExitCode.TryAgain, cluster.ExitCodeOf(follower));
-        cluster.Restart(leader);
+        cluster.Restart(others[1]);
         cluster.Restart(follower);
-        await load.WaitForAcknowledgementsAsync(20, Limit);
+        await load.WaitForAcknowledgementsAsync(20);
         await load.StopAsync();
         Assert.Empty(load.Violations);
-        Assert.Single((await cluster.WaitForEqualDigestsAsync(Limit)).Distinct());
+        await cluster.AssertEqualDigestsAsync();
     }
 
-    private static string VoteOf(ProcessCluster cluster, string id) => Membership.Replication.Storage.VoteFile.PathIn(Path.Combine(cluster.FolderOf(id), "log"));
+    private static string VoteOf(PeerCluster cluster, string id) => Replication.Storage.VoteFile.PathIn(Path.Combine(cluster.DataOf(id), "log"));
 }

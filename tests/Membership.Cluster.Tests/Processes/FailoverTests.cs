@@ -7,17 +7,16 @@ public sealed class FailoverTests
 {
     private const int Workers = 16;
     private const int Acknowledgements = 100;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     [Fact]
     public async Task A_killed_leader_is_replaced_restarts_and_installs_a_snapshot()
     {
-        await using var cluster = await ProcessCluster.StartAsync("failover", "--snapshot-bytes", "65536");
+        await using var cluster = await PeerCluster.StartAsync("failover", "--snapshot-bytes", "65536");
         await using var load = await Load.StartAsync(cluster, Workers);
-        await load.WaitForAcknowledgementsAsync(Acknowledgements, Limit);
-        var killed = (await Wait.ForAsync(cluster.Client.FindLeaderAsync, leader => leader is not null, "a leader"))!;
+        await load.WaitForAcknowledgementsAsync(Acknowledgements);
+        var killed = await cluster.LeaderAsync();
         await cluster.KillAsync(killed);
-        await load.WaitForAcknowledgementsAsync(Acknowledgements, Limit);
+        await load.WaitForAcknowledgementsAsync(Acknowledgements);
 
         // After three snapshots, the others no longer have the entries that the killed replica lacks. Large entries fill the log fastest.
         foreach (var other in cluster.Ids.Where(id => id != killed))
@@ -29,9 +28,9 @@ public sealed class FailoverTests
         cluster.Restart(killed);
         await load.StopAsync();
         Assert.Empty(load.Violations);
-        Assert.Single((await cluster.WaitForEqualDigestsAsync(Limit)).Distinct());
-        await Wait.UntilAsync(() => cluster.LogOf(killed).Contains("Installed the snapshot", StringComparison.Ordinal), "the log to name the snapshot");
+        await cluster.AssertEqualDigestsAsync();
+        await cluster.LoggedAsync(killed, "Installed the snapshot");
     }
 
-    private static string[] SnapshotsOf(ProcessCluster cluster, string id) => Directory.GetFiles(Path.Combine(cluster.FolderOf(id), "snapshots"), "*.snapshot");
+    private static string[] SnapshotsOf(PeerCluster cluster, string id) => Directory.GetFiles(Path.Combine(cluster.DataOf(id), "snapshots"), "*.snapshot");
 }

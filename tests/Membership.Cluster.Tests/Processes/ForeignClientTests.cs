@@ -11,7 +11,7 @@ namespace Membership.Cluster.Tests.Processes;
 public sealed class ForeignClientTests : IDisposable
 {
     private const string ClusterId = "foreign-client";
-    private const string AdminToken = "an-admin-token";
+    private const string AdminToken = ProcessCluster.AdminToken;
 
     private readonly TestFolder _folder = new();
     private readonly string _client = RandomNumberGenerator.GetHexString(16, lowercase: true);
@@ -19,15 +19,13 @@ public sealed class ForeignClientTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [OpenSslFact]
+    [FactNeeding("openssl")]
     public async Task A_foreign_client_registers_and_joins_through_a_follower()
     {
-        var tokens = _folder["admin-tokens"];
-        await File.WriteAllTextAsync(tokens, AdminToken);
-        await using var cluster = await ProcessCluster.StartAsync(ClusterId, "--admin-tokens-file", tokens, "--registration", "proof");
-        var leader = await WaitForLeaderAsync(cluster);
-        using var follower = await ForeignClient.ConnectAsync(cluster.WireOf(cluster.Ids.First(id => id != leader)));
-        using var other = await ForeignClient.ConnectAsync(cluster.WireOf(leader));
+        await using var cluster = await PeerCluster.StartAsync(ClusterId, "--registration", "proof");
+        var leader = (await cluster.AgreeAsync())[0].Leader!;
+        using var follower = await ForeignClient.ConnectAsync(cluster.PortsOf(cluster.Ids.First(id => id != leader)).Wire);
+        using var other = await ForeignClient.ConnectAsync(cluster.PortsOf(leader).Wire);
         var (alice, bob) = (await OpenSslKey.MakeAsync(_folder["alice.pem"]), await OpenSslKey.MakeAsync(_folder["bob.pem"]));
 
         var aliceId = await RegisterAsync(follower, alice);
@@ -52,7 +50,7 @@ public sealed class ForeignClientTests : IDisposable
         Assert.Equal("signature_invalid", (await follower.AskAsync(forged)).GetProperty("code").GetString());
         var leave = await ForeignClient.SignAsync(bob, bobId, Payload("leave_network", bobId, $$""" "node_id":{{bobId}},"network_id":{{net}} """));
         Succeeded("leave_network_ok", await follower.AskAsync(leave));
-        Assert.Single((await cluster.WaitForEqualDigestsAsync(TimeSpan.FromSeconds(30))).Distinct());
+        await cluster.AssertEqualDigestsAsync();
     }
 
     private async Task<uint> RegisterAsync(ForeignClient client, OpenSslKey key)
@@ -68,33 +66,5 @@ public sealed class ForeignClientTests : IDisposable
     {
         Assert.True(answer.GetProperty("type").GetString() == type, answer.ToString());
         return answer;
-    }
-
-    private static async Task<string> WaitForLeaderAsync(ProcessCluster cluster)
-    {
-        string? leader = null;
-        using var limit = new CancellationTokenSource(Wait.Limit);
-        while ((leader = await cluster.Client.FindLeaderAsync()) is null) await Task.Delay(50, limit.Token);
-
-        // A replica serves clients shortly after it joins the cluster.
-        foreach (var id in cluster.Ids)
-        {
-            while (!await IsServingAsync(cluster, id)) await Task.Delay(50, limit.Token);
-        }
-
-        return leader;
-    }
-
-    private static async Task<bool> IsServingAsync(ProcessCluster cluster, string id)
-    {
-        try
-        {
-            using var client = await ForeignClient.ConnectAsync(cluster.WireOf(id));
-            return (await client.AskAsync("""{"type":"status"}""")).GetProperty("replica").GetString() == id;
-        }
-        catch (System.Net.Sockets.SocketException)
-        {
-            return false;
-        }
     }
 }

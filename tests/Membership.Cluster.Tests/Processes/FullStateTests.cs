@@ -1,23 +1,16 @@
-using System.Security.Cryptography;
-using Membership.Cluster.Tests.Support;
-using Membership.Protocol.Tokens;
 using Membership.Replication.Transport;
 using Membership.State;
-using ThreeNodeCluster;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>A replica with the heap of the smallest container is filled by each kind of record. It then still deletes, backs up and restarts.</summary>
-public sealed class FullStateTests(ITestOutputHelper output) : IDisposable
+public sealed class FullStateTests(ITestOutputHelper output)
 {
     private const long HeapBytes = 192L << 20;
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
-
-    private readonly TestFolder _folder = new();
-    private readonly ReplicaPorts _ports = ReplicaPorts.Free(1)[0];
 
     public static TheoryData<string> Kinds => [.. Enum.GetNames<RecordKind>()];
 
@@ -34,31 +27,28 @@ public sealed class FullStateTests(ITestOutputHelper output) : IDisposable
     [MemberData(nameof(Kinds))]
     public async Task A_full_replica_deletes_backs_up_and_restarts(string kind)
     {
-        await File.WriteAllBytesAsync(_folder["secret"], RandomNumberGenerator.GetBytes(ClusterSecret.Bytes));
-        using var secret = ClusterSecret.Load(_folder["secret"]);
-        await using var client = new ClusterClient("full", "a", secret.MakePeerKey());
-        client.Add("a", _ports.Peer);
-        PeerStatus full;
-        await using (var replica = Start("--bootstrap"))
+        await using var cluster = new PeerCluster("full", "a")
         {
-            await UntilAsync(replica, async () => await client.StatusOfAsync("a") is { StateBytesMax: > 0 });
-            await FillAsync(client, StateFillers.Preparation);
-            await FillAsync(client, StateFillers.All[Enum.Parse<RecordKind>(kind)]);
-            Assert.Equal(Code.StateFull, await FillAsync(client, StateFillers.Rest));
+            Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:X}" },
+        };
+        var (client, backups) = (cluster.Client, Path.Combine(cluster.Folder, "backups"));
+        cluster.StartAll("full", "--bootstrap", "--backups", backups, "--backup-every", "2s");
+        await cluster.WaitForPeersAsync(all => all is [{ StateBytesMax: > 0 }], "the limit of the state");
+        await FillAsync(client, StateFillers.Preparation);
+        await FillAsync(client, StateFillers.All[Enum.Parse<RecordKind>(kind)]);
+        Assert.Equal(Code.StateFull, await FillAsync(client, StateFillers.Rest));
 
-            Assert.Equal(Code.Ok, (await client.SendAsync(client.Make(Actor.Admin(), new DeregisterNode(new(2))))).Code);
-            await UntilBackupAsync(replica);
-            full = (await client.StatusOfAsync("a"))!;
-            output.WriteLine($"{full.StateBytes >> 10} KiB of {full.StateBytesMax >> 10} KiB");
-            await replica.KillAsync();
-        }
+        Assert.Equal(Code.Ok, (await client.SendAsync(client.Make(Actor.Admin(), new DeregisterNode(new(2))))).Code);
+        await UntilBackupAsync(cluster.ProcessOf("a"), backups);
+        var full = (await cluster.WaitForPeersAsync(all => all is [not null], "the status"))[0]!;
+        output.WriteLine($"{full.StateBytes >> 10} KiB of {full.StateBytesMax >> 10} KiB");
+        await cluster.KillAsync("a");
 
-        await using var restarted = Start();
+        cluster.Restart("a");
+        await UntilBackupAsync(cluster.ProcessOf("a"), backups, count: 1);
         Assert.InRange((await client.SendAsync(client.Make(Actor.Admin(), new DeregisterNode(new(3))))).Revision, full.Revision + 1, ulong.MaxValue);
-        await UntilBackupAsync(restarted);
+        await UntilBackupAsync(cluster.ProcessOf("a"), backups);
     }
-
-    public void Dispose() => _folder.Dispose();
 
     // Returns the first refusal for lack of room. Transactions go one by one, and small requests in batches.
     private static async Task<Code> FillAsync(ClusterClient client, IEnumerable<Proposal> proposals)
@@ -75,32 +65,15 @@ public sealed class FullStateTests(ITestOutputHelper output) : IDisposable
         return Code.Ok;
     }
 
-    private static async Task UntilAsync(ReplicaProcess replica, Func<Task<bool>> isMet)
-    {
-        using var limit = new CancellationTokenSource(Limit);
-        while (true)
-        {
-            Assert.False(replica.HasExited || replica.Log.Contains("OutOfMemory", StringComparison.Ordinal), replica.Log);
-            if (await isMet()) return;
-            await Task.Delay(100, limit.Token);
-        }
-    }
-
-    // The next backup may have begun earlier, so the method waits for two.
-    private Task UntilBackupAsync(ReplicaProcess replica)
+    // The next backup of a running replica may have begun earlier, so the default is to wait for two.
+    private static async Task UntilBackupAsync(ChildProcess replica, string folder, int count = 2)
     {
         var earlier = Backups();
-        return UntilAsync(replica, () => Task.FromResult(Backups().Except(earlier).Count() >= 2));
+        await Wait.UntilAsync(() => HasFailed() || Backups().Except(earlier).Count() >= count, "new backups", Limit);
+        Assert.False(HasFailed(), replica.Log);
 
-        string[] Backups() => Directory.GetFiles(_folder["backups"], "*.snapshot");
+        string[] Backups() => Directory.GetFiles(folder, "*.snapshot");
+
+        bool HasFailed() => replica.HasExited || replica.Lines.Any(line => line.Contains("OutOfMemory", StringComparison.Ordinal));
     }
-
-    private ReplicaProcess Start(params string[] more) => ReplicaProcess.Start(
-        "a",
-        _folder["a"],
-        [
-            "--id", "a", "--cluster", "full", "--replicas", ReplicaPorts.List(new Dictionary<string, ReplicaPorts> { ["a"] = _ports }), "--data", _folder["a"],
-            "--secret-file", _folder["secret"], "--listen-wire", $"{_ports.Wire}", "--backups", _folder["backups"], "--backup-every", "2s", .. more,
-        ],
-        environment: new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:X}" });
 }

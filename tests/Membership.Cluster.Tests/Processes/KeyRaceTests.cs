@@ -9,20 +9,13 @@ namespace Membership.Cluster.Tests.Processes;
 [Trait("Category", "Slow")]
 public sealed class KeyRaceTests
 {
-    private const string Token = "the-admin-token-of-the-race";
     private const int Racers = 100;
 
     [Fact]
     public async Task Exactly_one_node_joins()
     {
-        using var folder = new TestFolder();
-        var tokens = Path.Combine(folder.Path, "tokens");
-        await File.WriteAllTextAsync(tokens, Token);
-        await using var cluster = await ProcessCluster.StartAsync("race", "--admin-tokens-file", tokens);
-        await cluster.WaitForAsync(statuses => statuses.All(status => status is not null), "all replicas", Wait.Limit);
-        var endPoints = cluster.Ids.Select(id => new ReplicaEndPoint("127.0.0.1", cluster.WireOf(id).Port));
-        var options = new MembershipClientOptions { Cluster = "race", Replicas = [.. endPoints], RequestLimit = Wait.Limit };
-        await using var admin = new MembershipClient(options, ClientIdentity.AdminToken(Token));
+        await using var cluster = await PeerCluster.StartAsync("race");
+        await using var admin = cluster.Connect("race");
         var nodes = await Task.WhenAll(Enumerable.Range(0, Racers + 1).Select(async _ =>
         {
             var key = NodeKey.FromSeed(RandomNumberGenerator.GetBytes(NodeKey.SeedBytes));
@@ -34,7 +27,7 @@ public sealed class KeyRaceTests
         {
             var network = (await admin.CreateNetworkAsync(new() { Creator = nodes[0].Node, Name = $"race-{killAfter}" })).Require().Network;
             var key = (await Wait.ForAsync(() => admin.CreateJoinKeyAsync(network, new() { Uses = 1 }), made => made.Code == Code.Ok, "a key")).Require().Key;
-            var leader = (await Wait.ForAsync(cluster.Client.FindLeaderAsync, found => found is not null, "a leader"))!;
+            var leader = await cluster.LeaderAsync();
 
             var joins = nodes[1..(killAfter + 1)].Select(JoinAsync).ToList();
             if (killAfter == Racers) await Task.WhenAny(joins);
@@ -44,7 +37,7 @@ public sealed class KeyRaceTests
 
             var winner = Assert.Single(outcomes, outcome => outcome.Code != Code.JoinTokenInvalid).Require().Address.Node;
             Assert.Equal([nodes[0].Node, winner], (await admin.ListNodesAsync(network)).Require().Items.Select(member => member.Address.Node));
-            Assert.Single((await cluster.WaitForEqualDigestsAsync(Wait.Limit)).Distinct());
+            await cluster.AssertEqualDigestsAsync();
 
             Task<ClientOutcome<Admission>> JoinAsync((NodeKey Key, NodeId Node) racer) =>
                 admin.As(ClientIdentity.Node(racer.Node, racer.Key)).JoinWithKeyAsync(racer.Node, key);

@@ -1,4 +1,3 @@
-using ThreeNodeCluster;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -15,8 +14,6 @@ namespace Membership.Cluster.Tests.Processes;
 [Trait("Category", "Heavy")]
 public sealed class KillLoopTests(ITestOutputHelper output)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
     private static int Kills => Seed.Number("MEMBERSHIP_KILLS") ?? 3;
 
     private static int AcknowledgementsBetweenKills => Seed.Number("MEMBERSHIP_BETWEEN_KILLS") ?? 300;
@@ -28,28 +25,25 @@ public sealed class KillLoopTests(ITestOutputHelper output)
     {
         output.WriteLine(Seed.Repeat(GetType(), "MEMBERSHIP_KILLS"));
         var random = new Random(Seed.Value);
-        await using var cluster = await ProcessCluster.StartAsync("kill-loop");
+        await using var cluster = await PeerCluster.StartAsync("kill-loop");
         await using var load = await Load.StartAsync(cluster, Workers);
         for (var kill = 1; kill <= Kills; kill++)
         {
-            await load.WaitForAcknowledgementsAsync(AcknowledgementsBetweenKills, Limit);
+            await load.WaitForAcknowledgementsAsync(AcknowledgementsBetweenKills);
             var victims = cluster.Ids.OrderBy(_ => random.Next()).Take(1 + kill % 3).ToList();
-            await Task.WhenAll(victims.Select(cluster.KillAsync));
-            var before = load.Clock;
+            await cluster.KillAsync(victims);
+            output.WriteLine($"kill {kill}: {string.Join(", ", victims)}");
 
             // Two replicas must continue without the third. One replica cannot continue alone.
-            if (victims.Count == 1) await load.WaitForAcknowledgementsAsync(AcknowledgementsBetweenKills, Limit);
+            if (victims.Count == 1) await load.WaitForAcknowledgementsAsync(AcknowledgementsBetweenKills);
             foreach (var victim in victims) cluster.Restart(victim);
-            await load.WaitForAcknowledgementsAsync(1, Limit);
-            output.WriteLine($"kill {kill}: {string.Join(", ", victims)}; acknowledging again after {(load.FirstAcknowledgementAfter(before) - before).TotalMilliseconds:F0} ms");
+            await load.WaitForAcknowledgementsAsync(1);
         }
 
-        await load.WaitForAcknowledgementsAsync(AcknowledgementsBetweenKills, Limit);
+        await load.WaitForAcknowledgementsAsync(AcknowledgementsBetweenKills);
         await load.StopAsync();
         output.WriteLine($"{load.AcknowledgedCount} acknowledged, {cluster.Client.RetryCount} sent again");
         Assert.Empty(load.Violations);
-        var digests = await cluster.WaitForEqualDigestsAsync(Limit);
-        Assert.Single(digests.Distinct());
-        Assert.Equal(3, digests.Count);
+        await cluster.AssertEqualDigestsAsync();
     }
 }

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Membership.Cluster.Tests.Replicas;
-using ThreeNodeCluster;
 
 namespace Membership.Cluster.Tests.Processes;
 
@@ -11,29 +9,24 @@ namespace Membership.Cluster.Tests.Processes;
 /// </summary>
 internal sealed class Load : IAsyncDisposable
 {
-    private readonly ProcessCluster _cluster;
+    private readonly PeerCluster _cluster;
     private readonly NetworkId _network;
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly CancellationTokenSource _stop = new();
-    private readonly ConcurrentQueue<TimeSpan> _acknowledgements = new();
     private readonly ConcurrentQueue<string> _violations = new();
-    private readonly Lock _gate = new();
-    private readonly List<(int Count, TaskCompletionSource Reached)> _waiting = [];
     private readonly List<Task> _workers = [];
+    private int _acknowledged;
 
-    private Load(ProcessCluster cluster, NetworkId network)
+    private Load(PeerCluster cluster, NetworkId network)
     {
         _cluster = cluster;
         _network = network;
     }
 
-    public TimeSpan Clock => _clock.Elapsed;
-
-    public int AcknowledgedCount => _acknowledgements.Count;
+    public int AcknowledgedCount => Volatile.Read(ref _acknowledged);
 
     public IReadOnlyCollection<string> Violations => _violations;
 
-    public static async Task<Load> StartAsync(ProcessCluster cluster, int workers)
+    public static async Task<Load> StartAsync(PeerCluster cluster, int workers)
     {
         var ids = new RequestIds();
         var owner = await cluster.Client.SendAsync(ids.Make(Actor.Admin(), new RegisterNode(Registrations.NewKey())));
@@ -44,17 +37,11 @@ internal sealed class Load : IAsyncDisposable
         return load;
     }
 
-    /// <summary>The time of the first acknowledgement after the given moment.</summary>
-    public TimeSpan FirstAcknowledgementAfter(TimeSpan moment) => _acknowledgements.First(at => at > moment);
-
     /// <summary>Waits for the given number of further acknowledgements.</summary>
-    public async Task WaitForAcknowledgementsAsync(int count, TimeSpan limit)
+    public Task WaitForAcknowledgementsAsync(int count)
     {
-        var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_gate) _waiting.Add((AcknowledgedCount + count, reached));
-        await reached.Task.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!reached.Task.IsCompleted)
-            throw new TimeoutException($"Too few acknowledgements until {DateTime.UtcNow:T}.\n{string.Join('\n', _cluster.Ids.Select(_cluster.LogOf))}");
+        var due = AcknowledgedCount + count;
+        return Wait.ForAsync(() => Task.FromResult(AcknowledgedCount), reached => reached >= due, $"{due} acknowledgements", () => _cluster.Logs);
     }
 
     public async Task StopAsync()
@@ -104,13 +91,7 @@ internal sealed class Load : IAsyncDisposable
         var settled = ids.Last;
         var outcome = await _cluster.Client.SendAsync(ids.Make(Actor.Admin(), mutation) with { Settled = settled });
         if (!outcome.IsOk) _violations.Enqueue($"{mutation}: {outcome.Code.ToName()}");
-        _acknowledgements.Enqueue(_clock.Elapsed);
-        lock (_gate)
-        {
-            foreach (var (_, reached) in _waiting.Where(w => w.Count <= AcknowledgedCount)) reached.TrySetResult();
-            _waiting.RemoveAll(w => w.Reached.Task.IsCompleted);
-        }
-
+        Interlocked.Increment(ref _acknowledged);
         return outcome;
     }
 }

@@ -1,7 +1,4 @@
-using System.Diagnostics;
-using System.Globalization;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Membership.Cluster.Tests.Processes;
 
@@ -12,41 +9,27 @@ namespace Membership.Cluster.Tests.Processes;
 /// <remarks><c>MEMBERSHIP_PAUSES</c> sets the number of pauses, and <c>MEMBERSHIP_PAUSE_SECONDS</c> their length.</remarks>
 [Trait("Category", "Slow")]
 [Trait("Category", "Heavy")]
-public sealed class PauseTests(ITestOutputHelper output)
+public sealed class PauseTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
-    [FactNeeding("kill")]
+    [FactNeeding(Needs.Unix)]
     public async Task Paused_replicas_continue_without_losing_acknowledged_changes()
     {
-        var pause = TimeSpan.FromSeconds(Number("MEMBERSHIP_PAUSE_SECONDS", 2));
-        await using var cluster = await ProcessCluster.StartAsync("pauses", "--election-ms", "300-600");
+        var pause = TimeSpan.FromSeconds(Seed.Number("MEMBERSHIP_PAUSE_SECONDS") ?? 2);
+        await using var cluster = await PeerCluster.StartAsync("pauses", "--election-ms", "300-600");
         await using var load = await Load.StartAsync(cluster, workers: 16);
-        for (var i = 1; i <= Number("MEMBERSHIP_PAUSES", 3); i++)
+        for (var i = 1; i <= (Seed.Number("MEMBERSHIP_PAUSES") ?? 3); i++)
         {
-            await load.WaitForAcknowledgementsAsync(100, Limit);
-            await SignalAsync(cluster, "-STOP");
+            await load.WaitForAcknowledgementsAsync(100);
+            foreach (var id in cluster.Ids) cluster.ProcessOf(id).Signal(UnixSignal.Stop);
             await Task.Delay(pause);
-            var before = load.Clock;
-            await SignalAsync(cluster, "-CONT");
-            await load.WaitForAcknowledgementsAsync(1, Limit);
-            output.WriteLine($"pause {i}: acknowledging again after {(load.FirstAcknowledgementAfter(before) - before).TotalMilliseconds:F0} ms");
+            foreach (var id in cluster.Ids) cluster.ProcessOf(id).Signal(UnixSignal.Continue);
+            await load.WaitForAcknowledgementsAsync(1);
         }
 
         await load.StopAsync();
         Assert.Empty(load.Violations);
 
         // All three replicas answer, so none has stopped.
-        Assert.Single((await cluster.WaitForEqualDigestsAsync(Limit)).Distinct());
+        await cluster.AssertEqualDigestsAsync();
     }
-
-    private static async Task SignalAsync(ProcessCluster cluster, string signal)
-    {
-        using var kill = Process.Start("kill", [signal, .. cluster.Ids.Select(id => cluster.ProcessIdOf(id).ToString(CultureInfo.InvariantCulture))]);
-        await kill.WaitForExitAsync();
-        Assert.True(kill.ExitCode == 0, "a replica has ended");
-    }
-
-    private static int Number(string variable, int otherwise) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number) ? number : otherwise;
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using Membership.Replication.Requests;
 using Membership.State;
 using Xunit;
 using Xunit.Abstractions;
@@ -11,27 +9,28 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
 {
     private const int Workers = 4;
     private const int AcknowledgementsBetween = 200;
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+
+    private static readonly string Current = ChildProcess.Built("RegistryReplica");
 
     [Trait("Category", "Slow")]
     [FormerReleaseFact]
     public async Task A_rolling_upgrade_loses_no_acknowledged_change_and_raises_the_state_version()
     {
-        await using var cluster = await ProcessCluster.StartFormerAsync("upgrade", FormerReleaseFactAttribute.Program!);
+        await using var cluster = await PeerCluster.StartAsync("upgrade", [FormerReleaseFactAttribute.Program!], []);
         await using var load = await Load.StartAsync(cluster, Workers);
         var random = new Random(Seed.Value);
         foreach (var id in cluster.Ids.OrderBy(_ => random.Next()).ToArray())
         {
-            await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween, Limit);
-            output.WriteLine($"{id} is upgraded, {await cluster.Client.FindLeaderAsync()} leads");
-            await cluster.UpgradeAsync(id, Limit);
+            await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween);
+            output.WriteLine($"{id} is upgraded, {await cluster.LeaderAsync()} leads");
+            await cluster.ReplaceAsync(id, Current);
         }
 
-        await cluster.WaitForAsync(statuses => statuses.All(status => status?.StateVersion == MembershipState.NewestVersion), "the version to rise", Limit);
-        await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween, Limit);
+        await cluster.WaitForPeersAsync(statuses => statuses.All(status => status?.StateVersion == MembershipState.NewestVersion), "the version to rise");
+        await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween);
         await load.StopAsync();
         Assert.Empty(load.Violations);
-        Assert.Single((await cluster.WaitForEqualDigestsAsync(Limit)).Distinct());
+        await cluster.AssertEqualDigestsAsync();
     }
 
     [Trait("Category", "Slow")]
@@ -39,38 +38,42 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
     public async Task A_held_upgrade_has_a_way_back_and_loses_no_acknowledged_change()
     {
         var former = FormerReleaseFactAttribute.Program!;
-        await using var cluster = await ProcessCluster.StartFormerAsync("held", former, "--snapshot-bytes", "65536");
+        await using var cluster = await PeerCluster.StartAsync("held", [former], ["--snapshot-bytes", "65536"]);
         await using var load = await Load.StartAsync(cluster, Workers);
-        var held = (await cluster.WaitForAsync(all => all.All(s => s is not null && s.StateVersion == s.NewestStateVersion), "the former version", Limit))[0]!.StateVersion;
+        var first = await cluster.WaitForPeersAsync(all => all.All(s => s is not null && s.StateVersion == s.NewestStateVersion), "the former version");
+        var held = first[0]!.StateVersion;
         var random = new Random(Seed.Value);
 
-        await ReplaceAllAsync(program: null, "--hold-state-version", $"{held}");
+        await ReplaceAllAsync(Current, "--hold-state-version", $"{held}");
 
-        // Each replica writes a snapshot with this release, from which the former release must start. The leader has time to raise the version.
-        var (upgraded, since) = ((await cluster.WaitForAsync(all => all.All(s => s?.HeldStateVersion == held), "the hold", Limit)).Max(s => s!.AppliedIndex), Stopwatch.StartNew());
-        var observed = await cluster.WaitForAsync(all => all.All(s => s?.SnapshotIndex > upgraded) && since.Elapsed > 3 * VersionUpgrade.Period, "snapshots", Limit);
-        Assert.All(observed, status => Assert.Equal(held, status!.StateVersion));
+        // Each replica writes a snapshot with this release, from which the former release must start.
+        var upgraded = (await cluster.WaitForPeersAsync(all => all.All(s => s?.HeldStateVersion == held), "the hold")).Max(s => s!.AppliedIndex);
+        var observed = await cluster.WaitForPeersAsync(all => all.All(s => s?.SnapshotIndex > upgraded), "snapshots");
+
+        // The leader raises the version only to the newest one that all voters report.
+        Assert.All(observed, status => Assert.Equal((held, held), (status!.StateVersion, status.NewestStateVersion)));
 
         // A state has the id of its founding since version 9.
         if (held < 9) Assert.All(observed, status => Assert.Equal(0ul, status!.FoundingId));
 
         await ReplaceAllAsync(former);
-        await cluster.WaitForAsync(all => all.All(s => s is { HeldStateVersion: null, Fault: null } && s.StateVersion == held), "the former release", Limit);
-        await ReplaceAllAsync(program: null);
+        await cluster.WaitForPeersAsync(all => all.All(s => s is { HeldStateVersion: null, Fault: null } && s.StateVersion == held), "the former release");
+        await ReplaceAllAsync(Current);
 
-        var risen = await cluster.WaitForAsync(all => all.All(s => s is { StateVersion: MembershipState.NewestVersion, FoundingId: not 0 }), "the version to rise", Limit);
+        var risen = await cluster.WaitForPeersAsync(
+            all => all.All(s => s is { StateVersion: MembershipState.NewestVersion, FoundingId: not 0 }), "the version to rise");
         Assert.Single(risen.DistinctBy(status => status!.FoundingId));
-        await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween, Limit);
+        await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween);
         await load.StopAsync();
         Assert.Empty(load.Violations);
-        Assert.Single((await cluster.WaitForEqualDigestsAsync(Limit)).Distinct());
+        await cluster.AssertEqualDigestsAsync();
 
-        async Task ReplaceAllAsync(string? program, params string[] arguments)
+        async Task ReplaceAllAsync(string program, params string[] arguments)
         {
             foreach (var id in cluster.Ids.OrderBy(_ => random.Next()).ToArray())
             {
-                await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween, Limit);
-                await cluster.ReplaceAsync(id, program, Limit, arguments);
+                await load.WaitForAcknowledgementsAsync(AcknowledgementsBetween);
+                await cluster.ReplaceAsync(id, program, arguments);
             }
         }
     }

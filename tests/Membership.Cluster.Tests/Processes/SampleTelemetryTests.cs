@@ -1,14 +1,11 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Security.Cryptography;
 using System.Text.Json;
 using Membership.Cluster.Tests.ClientProtocol;
 using Membership.Cluster.Tests.Replicas;
-using Membership.Cluster.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Processes;
@@ -18,28 +15,18 @@ namespace Membership.Cluster.Tests.Processes;
 [Trait("Category", "Heavy")]
 public sealed class SampleTelemetryTests
 {
-    private static readonly TimeSpan limit = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task The_sample_serves_metrics_and_health_and_sends_telemetry()
     {
-        using var folder = new TestFolder();
         await using var collector = await Collector.StartAsync();
-        var (ports, metrics) = (ReplicaPorts.Free(2)[0], ReplicaPorts.Free(1)[0].Wire);
-        Directory.CreateDirectory(folder["files"]);
-        await File.WriteAllBytesAsync(Path.Combine(folder["files"], "secret"), RandomNumberGenerator.GetBytes(32));
-        await File.WriteAllTextAsync(Path.Combine(folder["files"], "tokens"), ServedGroup.AdminToken);
-        await using var process = ReplicaProcess.Start(
-            "a",
-            folder["a"],
-            [
-                "--id", "a", "--cluster", "scraped", "--replicas", ReplicaPorts.List([new("a", ports)]), "--data", folder["a"], "--bootstrap",
-                "--secret-file", Path.Combine(folder["files"], "secret"), "--admin-tokens-file", Path.Combine(folder["files"], "tokens"),
-                "--listen-wire", $"{ports.Wire}", "--metrics", $"{metrics}", "--otlp", $"http://{collector.EndPoint}",
-            ]);
+        await using var cluster = new ProcessCluster("a");
+        var metrics = LoopbackPorts.Take(1)[0];
+        await File.WriteAllTextAsync(cluster.TokenFile, ServedGroup.AdminToken);
+        cluster.StartAll("scraped", "--bootstrap", "--metrics", $"{metrics}", "--otlp", $"http://{collector.EndPoint}");
         using var http = new HttpClient { BaseAddress = new($"http://{metrics}") };
-        await UntilAsync(async () => (await http.GetAsync("/health/ready")).StatusCode == HttpStatusCode.OK, "the replica to be ready");
-        using (var client = await WireClient.ConnectAsync(ports.Wire, "scraped"))
+        await Wait.UntilAcceptedAsync(() => http.GetStringAsync("/health/ready"), e => e is HttpRequestException, "the replica to be ready");
+        await cluster.AgreeAsync();
+        using (var client = await WireClient.ConnectAsync(cluster.PortsOf("a").Wire, "scraped"))
         {
             var node = await client.RegisterAsync();
             Assert.Equal("create_network_ok", TypeOf(await client.AskAsync(WireClient.Admin("create_network", ("node_id", node.Id), ("name", "scraped")))));
@@ -66,10 +53,10 @@ public sealed class SampleTelemetryTests
         Assert.Equal("ok", health.RootElement.GetProperty("checks").GetProperty("membership-ready").GetProperty("has_leader").GetString());
         Assert.Equal("Healthy", JsonDocument.Parse(await http.GetStringAsync("/health/live")).RootElement.GetProperty("status").GetString());
 
-        await Wait.UntilAsync(() => collector.BytesOf("/v1/traces") > 0 && collector.BytesOf("/v1/logs") > 0, "traces and logs", limit);
+        await Wait.UntilAsync(() => collector.BytesOf("/v1/traces") > 0 && collector.BytesOf("/v1/logs") > 0, "traces and logs");
 
         // Metrics are sent once a minute and when the process ends.
-        await process.DisposeAsync();
+        await cluster.StopAllAsync();
         Assert.True(collector.BytesOf("/v1/metrics") > 0);
     }
 
@@ -80,20 +67,11 @@ public sealed class SampleTelemetryTests
     [InlineData("--election-ms", "600-300", "ElectionTimeoutMaxMs is 300: set it to more than ElectionTimeoutMinMs, 600.")]
     public async Task Wrong_settings_give_one_line_and_exit_code_64(string setting, string value, string line)
     {
-        using var folder = new TestFolder();
-        var ports = ReplicaPorts.Free(1)[0];
-        await using var process = ReplicaProcess.Start(
-            "a", folder["a"], ["--id", "a", "--cluster", "alpha", "--replicas", ReplicaPorts.List([new("a", ports)]), "--data", folder["a"], setting, value]);
-        await Wait.UntilAsync(() => process.HasExited, "the end of the process", limit);
-        Assert.Equal([line], Lines(process));
-        Assert.Equal(64, process.ExitCode);
-        Assert.False(Directory.Exists(folder["a"]));
-    }
-
-    private static string[] Lines(ReplicaProcess process)
-    {
-        using var log = new StreamReader(new FileStream(process.LogFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
-        return log.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        await using var cluster = new ProcessCluster("a");
+        cluster.StartAll("alpha", setting, value);
+        Assert.Equal(64, await cluster.ProcessOf("a").Exit.WaitAsync(Wait.Limit));
+        Assert.Equal(line, cluster.LogOf("a"));
+        Assert.False(Directory.Exists(cluster.DataOf("a")));
     }
 
     private static string? TypeOf(JsonElement answer) => answer.GetProperty("type").GetString();
@@ -104,26 +82,6 @@ public sealed class SampleTelemetryTests
         var line = Assert.Single(
             figures.Split('\n'), line => line.StartsWith(name + "{", StringComparison.Ordinal) && labels.All(label => line.Contains(label, StringComparison.Ordinal)));
         return double.Parse(line.Split("} ")[1].Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture);
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition, string what)
-    {
-        var since = System.Diagnostics.Stopwatch.GetTimestamp();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        while (true)
-        {
-            try
-            {
-                if (await condition()) return;
-            }
-            catch (HttpRequestException)
-            {
-                // The replica does not listen yet.
-            }
-
-            if (System.Diagnostics.Stopwatch.GetElapsedTime(since) > limit) throw new TimeoutException($"Timed out waiting for {what}.");
-            await timer.WaitForNextTickAsync();
-        }
     }
 
     /// <summary>A fake collector that accepts every request and counts its bytes.</summary>

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Membership.Client;
-using Membership.Cluster.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -9,32 +8,19 @@ namespace Membership.Cluster.Tests.Processes;
 /// <summary>A client watches three processes whose leader is killed repeatedly.</summary>
 [Trait("Category", "Slow")]
 [Trait("Category", "Heavy")]
-public sealed class WatchKillTests(ITestOutputHelper output) : IDisposable
+public sealed class WatchKillTests(ITestOutputHelper output)
 {
     private const string ClusterId = "watch-kills";
-    private const string AdminToken = "an-admin-token";
     private const int Kills = 3;
     private const int ChangesBetweenKills = 60;
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
-    private readonly TestFolder _folder = new();
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task A_watch_receives_each_event_once_in_order_over_changes_of_leader()
     {
-        var tokens = _folder["admin-tokens"];
-        await File.WriteAllTextAsync(tokens, AdminToken);
-        await using var cluster = await ProcessCluster.StartAsync(ClusterId, "--admin-tokens-file", tokens);
-        var options = new MembershipClientOptions
-        {
-            Cluster = ClusterId,
-            Replicas = [.. cluster.Ids.Select(id => new ReplicaEndPoint("127.0.0.1", cluster.WireOf(id).Port))],
-            RequestLimit = TimeSpan.FromMinutes(1),
-        };
-        await using var client = new MembershipClient(options, ClientIdentity.AdminToken(AdminToken));
+        await using var cluster = await PeerCluster.StartAsync(ClusterId);
+        await using var client = cluster.Connect(ClusterId);
         using var limit = new CancellationTokenSource(Limit);
         var heard = new List<WatchedEvent>();
         var last = new TaskCompletionSource<ulong>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -50,7 +36,7 @@ public sealed class WatchKillTests(ITestOutputHelper output) : IDisposable
         {
             for (var i = 0; i < ChangesBetweenKills; i++) await ChangeAsync(client, limit.Token);
             if (kill == Kills) break;
-            var leader = await LeaderAsync(cluster, limit.Token);
+            var leader = await cluster.LeaderAsync();
             await cluster.KillAsync(leader);
             for (var i = 0; i < ChangesBetweenKills; i++) await ChangeAsync(client, limit.Token);
             cluster.Restart(leader);
@@ -73,14 +59,5 @@ public sealed class WatchKillTests(ITestOutputHelper output) : IDisposable
     {
         using var key = Protocol.Signing.NodeKey.FromSeed(RandomNumberGenerator.GetBytes(Protocol.Signing.NodeKey.SeedBytes));
         (await client.RegisterNodeAsync(key.PublicKey, cancel: cancel)).Require();
-    }
-
-    private static async Task<string> LeaderAsync(ProcessCluster cluster, CancellationToken cancel)
-    {
-        while (true)
-        {
-            if (await cluster.Client.FindLeaderAsync() is { } leader) return leader;
-            await Task.Delay(50, cancel);
-        }
     }
 }

@@ -6,7 +6,6 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Membership.Cluster.Tests.Log;
 using Membership.Cluster.Tests.Support;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.Cluster.Tests.RaftPackage;

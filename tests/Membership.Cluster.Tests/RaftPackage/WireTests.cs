@@ -8,7 +8,6 @@ using Membership.Cluster.Tests.Log;
 using Membership.Cluster.Tests.Transport;
 using Membership.Replication.Storage;
 using Membership.Replication.Transport;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.Cluster.Tests.RaftPackage;

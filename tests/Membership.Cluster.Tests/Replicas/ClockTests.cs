@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Membership.Cluster.Tests.Support;
-using Membership.Registry.Tests;
 using Membership.Replication;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Membership.Cluster.Tests.Support;
-using Membership.Registry.Tests;
 using Membership.Replication.Certificates;
 using Membership.Replication.Peers;
 using Microsoft.Extensions.Time.Testing;

@@ -1,7 +1,6 @@
 using System.Net;
 using Membership.Cluster.Tests.Replicas;
 using Membership.Replication.Transport;
-using ThreeNodeCluster;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Membership.Replication.Storage;
 using Membership.Replication.Transport;
-using Membership.Tests.Golden;
 using MessagePack;
 using Xunit;
 

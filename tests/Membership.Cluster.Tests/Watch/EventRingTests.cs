@@ -3,7 +3,6 @@ using FsCheck.Fluent;
 using Membership.Events;
 using Membership.Replication;
 using Membership.Replication.Watch;
-using Membership.Tests.Properties;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Watch;

@@ -13,7 +13,7 @@ public sealed class AnyEndPointTests
     [Fact]
     public async Task One_endpoint_is_enough_even_if_it_is_new_or_dies()
     {
-        await using var replicas = new OwnReplicas("a", "b", "c", "d");
+        await using var replicas = HostedReplica.Cluster("a", "b", "c", "d");
         foreach (var id in Voters) replicas.Start(id, "any", Voters, "--bootstrap");
         replicas.Start("d", "any", ["a", "d"]);
         await Wait.ForAsync(
@@ -27,7 +27,7 @@ public sealed class AnyEndPointTests
         await Tool.RunUntilOkAsync(() => Tool.RunAsync(["network", "list", .. through]));
         (await Tool.RunAsync(["node", "register", "--public-key", Convert.ToBase64String(new byte[32].Select((_, i) => (byte)i).ToArray()), .. through]))
             .Succeeded();
-        (await Tool.RunAsync(["cluster", "correct-time", "--yes", .. through])).Succeeded();
+        (await Tool.RunUntilDecidedAsync(() => Tool.RunAsync(["cluster", "correct-time", "--yes", .. through]))).Succeeded();
         await Tool.RunUntilOkAsync(() => Tool.RunAsync(["cluster", "transfer-leader", .. through]));
         await Tool.RunUntilOkAsync(() => Tool.RunAsync(["cluster", "remove", "c", "--yes", .. through]));
         await Tool.RunUntilOkAsync(() => Tool.RunAsync(["cluster", "add", "d", $"{replicas.PortsOf("d").Raft}", $"{replicas.PortsOf("d").Peer}", .. through]));

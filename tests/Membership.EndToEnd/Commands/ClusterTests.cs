@@ -58,7 +58,7 @@ public sealed class ClusterTests(RunningCluster cluster) : IClassFixture<Running
     private async Task<ToolRun> ReplaceAsync(string id, params string[] more)
     {
         await cluster.Replicas.StopAsync(id);
-        Directory.Delete(cluster.Replicas.DataOf(id), recursive: true);
+        cluster.Replicas.Wipe(id);
         cluster.Start(id);
         return await cluster.Replicas.AddAsync(id, more);
     }
@@ -69,8 +69,7 @@ public sealed class ClusterTests(RunningCluster cluster) : IClassFixture<Running
         seen => seen.Run.ExitCode == ExitCode.Ok && isExpected(seen.Former, seen.Next),
         "the new leader")).Run;
 
-    private Task<ToolRun> RefusedAsync(string words) =>
-        Wait.ForAsync(() => cluster.RunAsync(words), run => run.ExitCode is not (ExitCode.Unavailable or ExitCode.OutcomeUnknown), "a leader to decide");
+    private Task<ToolRun> RefusedAsync(string words) => Tool.RunUntilDecidedAsync(() => cluster.RunAsync(words));
 
     private async Task<string> LeaderAsync() => (await cluster.Replicas.AgreeAsync())[0].Leader!;
 }

@@ -3,7 +3,6 @@ using Membership.Cli.Commands;
 using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
 using Membership.Server.Settings;
-using Membership.Tests;
 using Xunit;
 
 namespace Membership.EndToEnd.Commands;

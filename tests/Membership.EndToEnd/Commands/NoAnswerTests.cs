@@ -1,6 +1,5 @@
 using Membership.Cli.Errors;
 using Membership.EndToEnd.Infrastructure;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Commands;

@@ -10,7 +10,7 @@ public sealed class NoLeaderTests
     [Fact]
     public async Task Stale_reads_work_and_cluster_changes_time_out()
     {
-        await using var replicas = new OwnReplicas("a", "b", "c");
+        await using var replicas = HostedReplica.Cluster("a", "b", "c");
         replicas.StartAll("alone", "--bootstrap");
         await replicas.AgreeAsync();
         (await replicas.RunAsync("node", "register", "--public-key", Convert.ToBase64String(new byte[32].Select((_, i) => (byte)i).ToArray()))).Succeeded();
@@ -31,7 +31,7 @@ public sealed class NoLeaderTests
     [Fact]
     public async Task New_replica_can_be_added_through_its_own_endpoint()
     {
-        await using var replicas = new OwnReplicas("a", "b");
+        await using var replicas = HostedReplica.Cluster("a", "b");
         replicas.Start("b", "joining", replicas.Ids);
         var b = replicas.PortsOf("b");
         string[] add = ["cluster", "add", "b", $"{b.Raft}", $"{b.Peer}", "--token-file", replicas.TokenFile, "--endpoints", $"{b.Wire}"];

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
 using Membership.EndToEnd.Infrastructure;
-using Membership.Tests;
 using Xunit;
 
 namespace Membership.EndToEnd.Commands;

@@ -32,7 +32,7 @@ public sealed class ReadOnlyTokenTests(RunningCluster cluster) : IClassFixture<R
     [InlineData("rotate_signing_key", HttpStatusCode.Forbidden)]
     public async Task Over_HTTP_the_token_only_reads(string command, HttpStatusCode status)
     {
-        using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", OwnReplicas.ReadOnlyToken) } };
+        using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", ProcessCluster.ReadOnlyToken) } };
         using var body = new StringContent("{}", Encoding.UTF8, "application/json");
 
         using var answer = await http.PostAsync(new Uri(cluster.HttpOf("b"), command), body);

@@ -7,24 +7,26 @@ namespace Membership.EndToEnd.Commands;
 /// <summary>Commands that report on the replicas. An election can begin at any time, so the tests wait for a healthy report.</summary>
 public sealed class StatusTests(RunningCluster cluster) : IClassFixture<RunningCluster>
 {
-    // The tool waits this long for a replica when another one has answered.
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
-
+    // The tool waits only briefly for a replica when another one has answered. So the test repeats the command until all have answered.
     [Fact]
     [RunsCommand("status")]
-    public Task Status() => Promptly.CheckAsync(AnswerLimit, async () =>
+    public async Task Status()
     {
-        var table = (await Tool.RunAsync("status", "--endpoints", cluster.EndPoints)).Succeeded().Rows();
+        var table = await Wait.ForAsync(
+            async () => (await Tool.RunAsync("status", "--endpoints", cluster.EndPoints)).Succeeded().Rows(),
+            rows => rows.Skip(1).Select(row => row[1]).ToList() is ["a", "b", "c"],
+            "a row of each replica");
         Assert.Equal(["endpoint", "replica", "leader", "term", "commit", "applied", "revision", "lag_ms", "problem", "cause"], table[0]);
-        Assert.Equal(["a", "b", "c"], table.Skip(1).Select(row => row[1]));
         using var closed = new ClosedPort();
-        var document = (await Tool.RunAsync("status", "--endpoints", $"{cluster.EndPoints},{closed}", "-o", "json")).Document();
-        var replicas = document.GetProperty("replicas").EnumerateArray().ToList();
+        var replicas = await Wait.ForAsync(
+            async () => (await Tool.RunAsync("status", "--endpoints", $"{cluster.EndPoints},{closed}", "-o", "json")).Document()
+                .GetProperty("replicas").EnumerateArray().ToList(),
+            all => all[0].TryGetProperty("cluster", out var id) && id.GetString() == RunningCluster.ClusterId
+                && all[^1].GetProperty("cause").GetString() == $"nothing listens at {closed}",
+            "the cluster of the first replica, and the cause at the closed port");
         Assert.Equal(4, replicas.Count);
-        Assert.Equal(RunningCluster.ClusterId, replicas[0].GetProperty("cluster").GetString());
         Assert.Equal("unavailable", replicas[3].GetProperty("problem").GetString());
-        Assert.Equal($"nothing listens at {closed}", replicas[3].GetProperty("cause").GetString());
-    });
+    }
 
     [Fact]
     [RunsCommand("peers")]

@@ -11,7 +11,7 @@ public sealed class TlsFailureTests
     [Fact]
     public async Task TLS_errors_name_the_cause()
     {
-        await using var replicas = new OwnReplicas("a", "b");
+        await using var replicas = HostedReplica.Cluster("a", "b");
         var (tls, other) = (Path.Combine(replicas.Folder, "tls"), Path.Combine(replicas.Folder, "other"));
         foreach (var folder in new[] { tls, other }) DevelopmentCertificates.Write(folder, ["a"], DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
         replicas.Start("a", "secured", ["a"], "--bootstrap", "--wire-tls-certificate", $"{tls}/a.pem", "--wire-tls-key", $"{tls}/a.key");

@@ -1,7 +1,6 @@
 using Membership.Cli.Errors;
 using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Commands;

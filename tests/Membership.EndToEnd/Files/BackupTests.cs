@@ -19,7 +19,7 @@ public sealed class BackupTests(RunningCluster cluster)
         var key = (await cluster.RunAsync($"join-key create {network}")).Value("key_id");
         var file = cluster.NewPath();
         var saved = (await cluster.RunAsync($"snapshot save {file} -o json")).Document();
-        await using var replicas = new OwnReplicas("a", "b", "c");
+        await using var replicas = HostedReplica.Cluster("a", "b", "c");
         File.Copy(Path.Combine(cluster.Folder, "secret"), replicas.SecretFile, overwrite: true);
         var first = (await RestoreAsync("a", "new")).Succeeded();
         Assert.Equal($"{saved.GetProperty("revision")}", first.Value("revision"));
@@ -64,7 +64,7 @@ public sealed class BackupTests(RunningCluster cluster)
         (await cluster.RunAsync($"join-key create {network}")).Succeeded();
         var file = cluster.NewPath();
         (await cluster.RunAsync($"snapshot save {file}")).Succeeded();
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = HostedReplica.Cluster("a");
         var restored = await Tool.RunAsync(
             "snapshot", "restore", file, "--data", replicas.DataOf("a"), "--cluster-id", "second", "--replica-id", "a", "--replicas", replicas.ListOf("a"),
             "--secret-file", replicas.SecretFile, "--new-secret");

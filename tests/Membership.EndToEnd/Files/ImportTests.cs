@@ -3,10 +3,8 @@ using System.Text.Json;
 using Membership.Cli.Errors;
 using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
-using Membership.Pilot.Tests;
 using Membership.Protocol.Signing;
 using Membership.Replication.Offline;
-using Membership.Tests;
 using Xunit;
 
 namespace Membership.EndToEnd.Files;
@@ -17,7 +15,7 @@ public sealed class ImportTests : IAsyncLifetime, IAsyncDisposable
     // A probable name for the new cluster.
     private const string Cluster = "pilot";
 
-    private readonly OwnReplicas _replicas = new("a", "b", "c");
+    private readonly ProcessCluster _replicas = HostedReplica.Cluster("a", "b", "c");
 
     private string Out => Path.Combine(_replicas.Folder, "backup");
 

@@ -24,18 +24,18 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
     {
         var seed = Seed.Value;
         output.WriteLine($"seed {seed}; replay: MEMBERSHIP_SEED={seed} dotnet test tests/Membership.EndToEnd --filter {nameof(LostQuorumTests)}");
-        await using var replicas = new OwnReplicas("a", "b", "c") { AreProcesses = true };
+        await using var replicas = new ProcessCluster("a", "b", "c");
         replicas.StartAll("old", "--bootstrap", "--snapshot-bytes", "65536");
 
         // All replicas have the first changes. The changes under load are only on a majority, and the survivor may lack some.
         var settled = await RegisterAsync(replicas, Settled);
         await replicas.AgreeAsync();
         var late = await RegisterAsync(replicas, UnderLoad, endAsync: () => replicas.KillAsync(replicas.Ids));
-        replicas.AreProcesses = false;
+        replicas.Launcher = HostedReplica.Launch;
         var ids = replicas.Ids.ToArray();
         new Random(seed).Shuffle(ids);
         var (survivor, others) = (ids[0], ids[1..]);
-        foreach (var other in others) Directory.Delete(replicas.DataOf(other), recursive: true);
+        foreach (var other in others) replicas.Wipe(other);
 
         string[] recover = ["recover", "--force-new-cluster", "--data", replicas.DataOf(survivor), "--cluster-id", "new"];
         (await Tool.RunAsync(recover)).Failed(ExitCode.NotConfirmed, "not_confirmed");
@@ -72,13 +72,13 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
     [Fact]
     public async Task Suggested_commands_create_three_replicas()
     {
-        await using var replicas = new OwnReplicas("a", "b", "c");
+        await using var replicas = HostedReplica.Cluster("a", "b", "c");
         replicas.StartAll("old", "--bootstrap");
         var settled = await RegisterAsync(replicas, 50);
         await replicas.AgreeAsync();
         await replicas.StopAllAsync();
         string[] others = ["b", "c"];
-        foreach (var other in others) Directory.Delete(replicas.DataOf(other), recursive: true);
+        foreach (var other in others) replicas.Wipe(other);
 
         var recovered = await Tool.RunAsync(
             "recover", "--force-new-cluster", "--data", replicas.DataOf("a"), "--cluster-id", "new",
@@ -100,7 +100,7 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
     [Fact]
     public async Task Impossible_recovery_is_refused()
     {
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = HostedReplica.Cluster("a");
         var data = replicas.DataOf("a");
         string[] recover = ["recover", "--force-new-cluster", "--data", data, "--cluster-id", "new", "--yes"];
         (await Tool.RunAsync(recover)).Failed(ExitCode.FileFailed, "folder_missing");
@@ -129,7 +129,7 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
 
     // Registers nodes until enough are acknowledged, and then runs endAsync under load. Returns only acknowledged nodes.
     private static async Task<IReadOnlyDictionary<PublicKey, (NodeId Node, ulong Revision)>> RegisterAsync(
-        OwnReplicas replicas, int count, string cluster = "old", Func<Task>? endAsync = null)
+        ProcessCluster replicas, int count, string cluster = "old", Func<Task>? endAsync = null)
     {
         var acknowledged = new ConcurrentDictionary<PublicKey, (NodeId, ulong)>();
         var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -168,7 +168,7 @@ public sealed class LostQuorumTests(ITestOutputHelper output)
         return key.PublicKey;
     }
 
-    private static async Task<State.MembershipState> SaveAsync(OwnReplicas replicas, string name)
+    private static async Task<State.MembershipState> SaveAsync(ProcessCluster replicas, string name)
     {
         var file = Path.Combine(replicas.Folder, name);
         (await replicas.RunAsync("snapshot", "save", file)).Succeeded();

@@ -16,14 +16,14 @@ public sealed class MovedTests
     public async Task Cluster_continues_at_new_addresses(string list)
     {
         var ids = list.Split(',');
-        await using var replicas = new OwnReplicas(ids);
+        await using var replicas = HostedReplica.Cluster(ids);
         replicas.StartAll("moving", "--bootstrap");
         await Tool.RunUntilOkAsync(() => replicas.RunAsync("node", "register", "--public-key", Key));
         Assert.Equal(ExitCode.Ok, (await replicas.RunAsync("network", "create", "ops", "--owner", "1")).ExitCode);
         await replicas.AgreeAsync();
         await replicas.StopAllAsync();
 
-        replicas.Move();
+        foreach (var id in ids) replicas.Move(id, ReplicaPorts.Take());
         string[] Command(string id, string voters) => ["cluster", "move", "--data", replicas.DataOf(id), "--replicas", voters];
         (await Tool.RunAsync(Command("a", $"{replicas.ListOf(ids)},{replicas.ListOf("a").Replace("a=", "z=", StringComparison.Ordinal)}")))
             .Failed(ExitCode.WrongArgument, "wrong_argument");

@@ -7,7 +7,7 @@ namespace Membership.EndToEnd.Files;
 /// <summary>Commands that read the data folder of a stopped replica.</summary>
 public sealed class OfflineTests : IAsyncLifetime, IAsyncDisposable
 {
-    private readonly OwnReplicas _replicas = new("a");
+    private readonly ProcessCluster _replicas = HostedReplica.Cluster("a");
 
     private string Data => _replicas.DataOf("a");
 

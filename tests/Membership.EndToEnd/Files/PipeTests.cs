@@ -1,7 +1,6 @@
 using Membership.Cli.Errors;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Replication.Offline;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Files;
@@ -44,7 +43,7 @@ public sealed class PipeTests(RunningCluster cluster)
     {
         var (file, data) = (cluster.NewPath(), cluster.NewPath());
         (await cluster.RunAsync($"snapshot save {file}")).Succeeded();
-        string[] first = ["--data", data, "--cluster-id", "other", "--replica-id", "a", "--replicas", ReplicaPorts.List([new("a", ReplicaPorts.Free(1)[0])])];
+        string[] first = ["--data", data, "--cluster-id", "other", "--replica-id", "a", "--replicas", ReplicaPorts.Take().EntryOf("a")];
         (await RunAsync($"cat {file} | \"$@\"", ["snapshot", "restore", "-", "--secret-file", Path.Combine(cluster.Folder, "secret"), .. first])).Succeeded();
         var replayed = await RunAsync("\"$@\" | cat", "replay", data, "--out", "-");
         Assert.Contains("digest", replayed.Error, StringComparison.Ordinal);

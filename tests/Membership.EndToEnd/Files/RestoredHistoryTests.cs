@@ -3,7 +3,6 @@ using Membership.Cli.Errors;
 using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Replication.Offline;
-using Membership.Tests;
 using Xunit;
 
 namespace Membership.EndToEnd.Files;
@@ -20,7 +19,7 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
         var secret = (await cluster.Client.GetClusterStatusAsync()).Require()[0].SecretId!;
         Assert.Equal(secret[..8], (await Tool.RunAsync("snapshot", "inspect", backup)).Value("secret"));
 
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = HostedReplica.Cluster("a");
         (await RestoreAsync(backup, replicas)).Failed(ExitCode.WrongArgument, "other_secret");
         Assert.False(Directory.Exists(replicas.DataOf("a")));
         (await RestoreAsync(backup, replicas, "--new-secret")).Succeeded();
@@ -33,7 +32,7 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
     {
         var (network, node) = await cluster.CreateAsync();
         var backup = await SaveAsync();
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = HostedReplica.Cluster("a");
         (await RestoreAsync(backup, replicas, ["--new-secret", .. more])).Succeeded();
         replicas.StartAll("new");
         await using var client = replicas.Connect("new");
@@ -53,7 +52,7 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
     public async Task Skipped_network_ids_are_issued_when_no_other_id_is_left()
     {
         var (_, node) = await cluster.CreateAsync();
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = HostedReplica.Cluster("a");
         var restored = await RestoreAsync(await SaveAsync(), replicas, "--new-secret", "--skip-network-ids", "65535");
         Assert.Equal(ExitCode.Ok, restored.ExitCode);
         replicas.StartAll("new");
@@ -67,7 +66,7 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
     [Fact]
     public async Task An_imported_registry_keeps_its_next_ids()
     {
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = HostedReplica.Cluster("a");
         var (state, backup) = (Path.Combine(SourceTree.Root, "tests", "Membership.Pilot.Tests", "Files", "state-v1-live.json"), cluster.NewPath());
         Assert.Equal(ExitCode.Ok, (await Tool.RunAsync("import", state, "--secret-file", replicas.SecretFile, "--out", backup)).ExitCode);
         Assert.Equal($"{Backup.Read(backup).State.WithClusterId("new").Digest}", (await RestoreAsync(backup, replicas)).Value("digest"));
@@ -76,7 +75,7 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
     [Fact]
     public async Task A_replica_without_a_quorum_gives_a_backup_that_is_marked_as_possibly_stale()
     {
-        await using var replicas = new OwnReplicas("a", "b", "c");
+        await using var replicas = HostedReplica.Cluster("a", "b", "c");
         replicas.StartAll("alone", "--bootstrap");
         await replicas.AgreeAsync();
         await replicas.StopAsync("b", "c");
@@ -87,7 +86,7 @@ public sealed class RestoredHistoryTests(RunningCluster cluster)
         (await Tool.RunAsync("snapshot", "verify", file)).Succeeded();
     }
 
-    private static Task<ToolRun> RestoreAsync(string backup, OwnReplicas replicas, params string[] more) => Tool.RunAsync(
+    private static Task<ToolRun> RestoreAsync(string backup, ProcessCluster replicas, params string[] more) => Tool.RunAsync(
     [
         "snapshot", "restore", backup, "--data", replicas.DataOf("a"), "--cluster-id", "new", "--replica-id", "a", "--replicas", replicas.ListOf("a"),
         "--secret-file", replicas.SecretFile, .. more,

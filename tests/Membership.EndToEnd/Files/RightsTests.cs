@@ -3,7 +3,6 @@ using Membership.EndToEnd.Infrastructure;
 using Membership.Replication.Peers;
 using Membership.Server.Settings;
 using Microsoft.Extensions.Configuration;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Files;
@@ -27,7 +26,7 @@ public sealed class RightsTests(RunningCluster cluster) : IDisposable
         (await Tool.RunAsync("node", "keygen", key)).Succeeded();
         var secret = Path.Combine(cluster.Folder, "secret");
         string[] first =
-            ["--cluster-id", "other", "--replica-id", "a", "--replicas", ReplicaPorts.List([new("a", ReplicaPorts.Free(1)[0])]), "--secret-file", secret];
+            ["--cluster-id", "other", "--replica-id", "a", "--replicas", ReplicaPorts.Take().EntryOf("a"), "--secret-file", secret];
         (await Tool.RunAsync(["snapshot", "restore", backup, "--data", data, .. first])).Succeeded();
         DevelopmentCertificates.Write(In("tls"), ["a"], DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
         string[] closed =

@@ -1,7 +1,6 @@
 using System.Net;
 using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Front;
@@ -11,14 +10,14 @@ internal sealed class FrontScene : IAsyncDisposable
 {
     private const string ClusterId = "front";
 
-    private readonly OwnReplicas _replicas;
+    private readonly ProcessCluster _replicas;
     private readonly IPEndPoint[] _endPoints = LoopbackPorts.Take(3);
     private readonly HttpClient _http = new();
-    private ReplicaProcess? _front;
+    private ChildProcess? _front;
 
     private FrontScene(bool areProcesses)
     {
-        _replicas = areProcesses ? new("a", "b", "c") { AreProcesses = true } : new("a");
+        _replicas = areProcesses ? new("a", "b", "c") : HostedReplica.Cluster("a");
         Old = new(_endPoints[1]);
         Cluster = _replicas.Connect(ClusterId);
     }
@@ -60,25 +59,17 @@ internal sealed class FrontScene : IAsyncDisposable
     }
 
     /// <summary>Starts the front, and returns its process at once.</summary>
-    public ReplicaProcess LaunchFront(params string[] more)
+    public ChildProcess LaunchFront(params string[] more)
     {
-        var data = _replicas.DataOf("front");
-        return _front = ReplicaProcess.Start(
-            "front",
-            data,
+        return _front = ChildProcess.Start(
             [
-                "--listen", $"{_endPoints[0]}", "--old", $"{_endPoints[1]}", "--replicas", _replicas.EndPoints, "--cluster", ClusterId, "--data", data,
-                "--token-file", _replicas.TokenFile, "--health", $"{_endPoints[2].Port}", .. more,
+                ChildProcess.Built("PilotFront"), "--listen", $"{_endPoints[0]}", "--old", $"{_endPoints[1]}", "--replicas", _replicas.EndPoints,
+                "--cluster", ClusterId, "--data", _replicas.DataOf("front"), "--token-file", _replicas.TokenFile, "--health", $"{_endPoints[2].Port}", .. more,
             ],
-            Path.Combine(AppContext.BaseDirectory, "PilotFront"),
             new Dictionary<string, string> { ["PILOT_FRONT_OLD_TOKEN"] = OldRegistryStandIn.AdminToken });
     }
 
-    public async Task KillFrontAsync()
-    {
-        await _front!.KillAsync();
-        await _front.DisposeAsync();
-    }
+    public Task KillFrontAsync() => _front!.KillAsync();
 
     /// <summary>Deletes the data of the front, which must not run.</summary>
     public void DeleteFrontData() => File.Delete(Path.Combine(_replicas.DataOf("front"), "front.json"));

@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Diagnostics;
 using PilotFront;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Front;
@@ -69,6 +68,7 @@ public sealed class FrontSettingsTests : IDisposable
     {
         var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "PilotFront"), ["--data", _folder.FullName]) { RedirectStandardError = true };
         foreach (var (setting, given) in Complete) start.Environment[setting] = given;
+        foreach (var setting in new[] { "PILOT_FRONT_LISTEN", "PILOT_FRONT_OLD" }) start.Environment[setting] = $"{LoopbackPorts.Take(1)[0]}";
         start.Environment[name] = value;
         using var front = Process.Start(start)!;
         var error = await front.StandardError.ReadToEndAsync();

@@ -120,7 +120,7 @@ public sealed class FrontTests
         Assert.Equal($"[0,{dev}]", (await bob.SendAsync("lookup", ("node_id", id)))["networks"]!.ToJsonString());
 
         // An admin removes a node for good. Its key then belongs to a new node.
-        Assert.Null((await alice.SendAsync("deregister", ("node_id", id), ("admin_token", OwnReplicas.AdminToken)))["error"]);
+        Assert.Null((await alice.SendAsync("deregister", ("node_id", id), ("admin_token", ProcessCluster.AdminToken)))["error"]);
         Assert.True(await bob.RegisterAsync() > id);
         Assert.Equal("[0]", (await bob.SendAsync("lookup", ("node_id", bob.Node)))["networks"]!.ToJsonString());
     }
@@ -132,11 +132,12 @@ public sealed class FrontTests
         using var alice = scene.Connect();
         var ops = await FoundAsync(alice, "ops");
         await scene.KillLeaderAsync();
-        Assert.Equal("promoted", (await SucceedAsync(alice, "rename_network", ("network_id", ops), ("name", "promoted"), ("admin_token", OwnReplicas.AdminToken)))["name"]!.GetValue<string>());
+        var renamed = await SucceedAsync(alice, "rename_network", ("network_id", ops), ("name", "promoted"), ("admin_token", ProcessCluster.AdminToken));
+        Assert.Equal("promoted", renamed["name"]!.GetValue<string>());
 
         scene.Old.Write();
         scene.Old.Crash();
-        await SucceedAsync(alice, "rename_network", ("network_id", ops), ("name", "renamed"), ("admin_token", OwnReplicas.AdminToken));
+        await SucceedAsync(alice, "rename_network", ("network_id", ops), ("name", "renamed"), ("admin_token", ProcessCluster.AdminToken));
         var refused = await alice.SendAsync("heartbeat", ("node_id", alice.Node));
         Assert.Equal("unavailable", $"{refused["code"]}");
         Assert.DoesNotContain("127.0.0.1", $"{refused["error"]}", StringComparison.Ordinal);
@@ -294,13 +295,13 @@ public sealed class FrontTests
             ("join_rule", joinRule),
             ("token", token),
             ("enterprise", true),
-            ("admin_token", OwnReplicas.AdminToken));
+            ("admin_token", ProcessCluster.AdminToken));
         return created["network_id"]!.GetValue<ushort>();
     }
 
     // Stock clients name node 0 when they send an admin token.
     private static Task<JsonObject> ManageAsync(StockClient client, string type, ushort network, StockClient target) =>
-        SucceedAsync(client, type, ("network_id", network), ("node_id", 0), ("target_node_id", target.Node), ("admin_token", OwnReplicas.AdminToken));
+        SucceedAsync(client, type, ("network_id", network), ("node_id", 0), ("target_node_id", target.Node), ("admin_token", ProcessCluster.AdminToken));
 
     private static async Task<JsonObject> SucceedAsync(StockClient client, string type, params IEnumerable<(string Name, JsonNode? Value)> fields)
     {

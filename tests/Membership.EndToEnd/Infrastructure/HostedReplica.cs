@@ -27,6 +27,11 @@ internal sealed class HostedReplica : IRunningReplica
     /// <summary>Completes when the replica listens on all its ports, or has ended.</summary>
     public Task Started => Task.WhenAny(_started.Task, Exit).WaitAsync(Wait.Limit);
 
+    /// <summary>Returns a cluster whose replicas run within this process. They can be stopped, but not killed.</summary>
+    public static ProcessCluster Cluster(params string[] ids) => new(ids) { Launcher = Launch };
+
+    public static HostedReplica Launch(Launch launch) => new(launch.Arguments);
+
     /// <summary>Sets small log files, and no pause before a replica founds a cluster alone.</summary>
     public static void Shrink(MembershipReplicaOptions options) => (options.SegmentBytes, options.FoundingPauseMs) = (1 << 20, 0);
 

@@ -1,5 +1,4 @@
 using Membership.Client;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Infrastructure;
@@ -12,7 +11,7 @@ public class RunningCluster : IAsyncLifetime
 {
     internal const string Name = "a running cluster";
     internal const string ClusterId = "tool";
-    internal const string AdminToken = OwnReplicas.AdminToken;
+    internal const string AdminToken = ProcessCluster.AdminToken;
 
     /// <summary>The replica whose page requires an admin token.</summary>
     internal const string Guarded = "c";
@@ -27,12 +26,12 @@ public class RunningCluster : IAsyncLifetime
 
     private protected RunningCluster(bool areProcesses)
     {
-        Replicas = new("a", "b", "c") { AreProcesses = areProcesses };
+        Replicas = areProcesses ? new("a", "b", "c") : HostedReplica.Cluster("a", "b", "c");
         Client = Replicas.Connect(ClusterId);
         _web = Replicas.Ids.ToDictionary(id => id, _ => (LoopbackPorts.Take(1)[0].Port, LoopbackPorts.Take(1)[0].Port));
     }
 
-    internal OwnReplicas Replicas { get; }
+    internal ProcessCluster Replicas { get; }
 
     /// <summary>An admin's client of all replicas. Tests use it to prepare and check the state.</summary>
     internal MembershipClient Client { get; }
@@ -121,7 +120,7 @@ public class RunningCluster : IAsyncLifetime
 }
 
 /// <summary>Three replicas as processes, which a test can kill.</summary>
-public sealed class ProcessCluster() : RunningCluster(areProcesses: true);
+public sealed class RunningProcesses() : RunningCluster(areProcesses: true);
 
 /// <summary>A registered node and the file with its key.</summary>
 internal sealed record RegisteredNode(NodeId Id, string KeyFile);

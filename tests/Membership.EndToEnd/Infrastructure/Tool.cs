@@ -28,6 +28,18 @@ internal static class Tool
         return new(string.Join(' ', arguments), exitCode, $"{output}", $"{error}");
     }
 
+    /// <summary>Runs the tool as an admin of the registry.</summary>
+    public static Task<ToolRun> RunAsync(this ProcessCluster replicas, params string[] arguments) =>
+        RunAsync([.. arguments, "--endpoints", replicas.EndPoints, "--token-file", replicas.TokenFile]);
+
+    /// <summary>Makes a replica a voter, as soon as it is ready.</summary>
+    public static Task<ToolRun> AddAsync(this ProcessCluster replicas, string id, params string[] more) =>
+        RunUntilOkAsync(() => replicas.RunAsync(["cluster", "add", id, $"{replicas.PortsOf(id).Raft}", $"{replicas.PortsOf(id).Peer}", .. more]));
+
+    /// <summary>Repeats a command until it succeeds or is refused. An election can interrupt it.</summary>
+    public static Task<ToolRun> RunUntilDecidedAsync(Func<Task<ToolRun>> run) =>
+        Wait.ForAsync(run, result => result.ExitCode is not (ExitCode.Unavailable or ExitCode.OutcomeUnknown), "a leader to decide");
+
     /// <summary>Repeats a command until it succeeds. A replica can refuse it while it starts, or during an election.</summary>
     public static Task<ToolRun> RunUntilOkAsync(Func<Task<ToolRun>> run) => Wait.ForAsync(run, result => result.ExitCode == ExitCode.Ok, "a successful run");
 

@@ -1,6 +1,5 @@
 using k8s;
 using k8s.Models;
-using Membership.Tests;
 
 namespace Membership.EndToEnd.Kubernetes;
 

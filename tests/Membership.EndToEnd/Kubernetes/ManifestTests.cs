@@ -1,6 +1,5 @@
 using k8s.Models;
 using Membership.Server.Settings;
-using Membership.Tests;
 using Microsoft.Extensions.Configuration;
 using Xunit;
 
@@ -37,6 +36,10 @@ public sealed class ManifestTests
         Assert.Equal("kubernetes.io/hostname", apart.TopologyKey);
         Assert.Equal(_manifest.Set.Spec.Template.Metadata.Labels, apart.LabelSelector.MatchLabels);
     }
+
+    [Fact]
+    public void A_deleted_pod_serves_until_the_Service_has_dropped_it() => Assert.InRange(
+        _manifest.Container.Lifecycle.PreStop.Sleep.Seconds, 1, _manifest.Pod.TerminationGracePeriodSeconds!.Value - 1);
 
     [Theory]
     [InlineData("install.md")]

@@ -15,8 +15,9 @@ namespace Membership.EndToEnd.Kubernetes;
 [SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class PodTests(ITestOutputHelper output) : IAsyncLifetime
 {
+    private const int RequestsBetween = 20;
+
     private readonly Manifest _manifest = new(Manifest.Text);
-    private readonly string _folder = Directory.CreateTempSubdirectory("membership-pods-").FullName;
 
     // The pods that the Service uses.
     private readonly ConcurrentDictionary<string, IPAddress> _ready = new();
@@ -24,20 +25,16 @@ public sealed class PodTests(ITestOutputHelper output) : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _pods = new(_manifest, _folder);
+        _pods = new(_manifest);
         await _pods.OpenAsync();
-        var files = Path.Combine(_folder, "ops");
+        var files = Path.Combine(_pods.Folder, "ops");
         Assert.Equal(0, InitCommand.Run([files, "ops", .. _manifest.PodNames.Select(pod => $"{pod}={_manifest.HostOf(pod)},{_manifest.ClientHost}")]));
         var secrets = Directory.GetFiles(Path.Combine(files, "tls")).Where(file => !file.EndsWith("ca.key", StringComparison.Ordinal));
         foreach (var file in secrets.Append(Path.Combine(files, "secret")).Append(Path.Combine(files, "tokens")))
             File.Copy(file, Path.Combine(_pods.Secret, Path.GetFileName(file)));
     }
 
-    public async Task DisposeAsync()
-    {
-        await _pods.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
-    }
+    public async Task DisposeAsync() => await _pods.DisposeAsync();
 
     [FactNeeding(Needs.OwnNamespaces, "dnsmasq", "setpriv")]
     public async Task Pods_found_a_cluster_and_survive_restarts_new_addresses_and_a_lost_volume()
@@ -46,7 +43,7 @@ public sealed class PodTests(ITestOutputHelper output) : IAsyncLifetime
         var created = await RestartUnderLoadAsync();
 
         // All machines fail, and all pods return with IPv4 instead of IPv6.
-        foreach (var pod in _manifest.PodNames) await _pods.KillAsync(pod);
+        foreach (var pod in _manifest.PodNames) await _pods.FailAsync(pod);
         _pods.UsesIPv6 = false;
         await StartInAnyOrderAsync();
 
@@ -77,21 +74,25 @@ public sealed class PodTests(ITestOutputHelper output) : IAsyncLifetime
             foreach (var pod in _manifest.PodNames.Reverse())
             {
                 _ready.TryRemove(pod, out _);
+
+                // The pod's hook lets the requests end that the Service has already given to it.
+                await load.WaitForRequestsAsync(RequestsBetween);
                 await _pods.DeleteAsync(pod);
                 await _pods.StartAsync(pod);
                 await AwaitReadinessAsync(pod);
             }
+
+            await load.WaitForRequestsAsync(RequestsBetween);
         }
 
         output.WriteLine($"No request failed: {string.Join(", ", load.Created.CountBy(name => name.Split('-')[0]))}");
-        Assert.All(["tcp-20", "https-20"], name => Assert.Contains(name, load.Created));
         return [.. load.Created];
     }
 
     private async Task ReplaceVolumeAsync(string pod)
     {
-        await _pods.KillAsync(pod);
-        Directory.Delete(_pods.VolumeOf(pod), recursive: true);
+        await _pods.FailAsync(pod);
+        _pods.Wipe(pod);
         await _pods.StartAsync(pod);
         Assert.False(await _pods.ProbeAsync(pod, _manifest.Container.ReadinessProbe));
         await Wait.ForAsync(() => RunAsync("peers"), peers => peers.Output.Contains("standby", StringComparison.Ordinal), "the pod to report its empty volume");

@@ -23,7 +23,8 @@ internal sealed class ServiceLoad : IAsyncDisposable
         var token = File.ReadAllText(Path.Combine(secret, "tokens")).Trim();
         var authority = X509Certificate2.CreateFromPem(File.ReadAllText(Path.Combine(secret, "ca.pem")));
         ReplicaEndPoint[] pods = [.. manifest.PodNames.Select(pod => new ReplicaEndPoint(manifest.HostOf(pod), manifest.PortOf("clients")))];
-        _client = new(new() { Cluster = "ops", Replicas = pods, Tls = new() { Authorities = [authority] } }, ClientIdentity.AdminToken(token));
+        _client = new(
+            new() { Cluster = "ops", Replicas = pods, Tls = new() { Authorities = [authority] }, RequestLimit = Wait.Limit }, ClientIdentity.AdminToken(token));
 
         // Each request has a new connection, so that all pods receive requests.
         var handler = new SocketsHttpHandler { UseProxy = false, PooledConnectionLifetime = TimeSpan.Zero, ConnectCallback = ConnectAsync };
@@ -46,6 +47,15 @@ internal sealed class ServiceLoad : IAsyncDisposable
 
     /// <summary>The names of the acknowledged networks.</summary>
     public ConcurrentQueue<string> Created { get; } = [];
+
+    /// <summary>Waits for this many further requests of each kind. Throws if a request has failed.</summary>
+    public async Task WaitForRequestsAsync(int count)
+    {
+        var before = Created.Count;
+        await Wait.UntilAsync(
+            () => _running.IsCompleted || Created.Skip(before).CountBy(name => name.Split('-')[0]).Count(kind => kind.Value >= count) == 2, "more requests");
+        if (_running.IsCompleted) await _running;
+    }
 
     /// <summary>Ends the load. Throws if a request has failed.</summary>
     public async ValueTask DisposeAsync()
@@ -70,7 +80,12 @@ internal sealed class ServiceLoad : IAsyncDisposable
     {
         for (var number = 0; !_isStopped; number++)
         {
-            if (await create($"{prefix}-{number}") is { } failure) throw new InvalidOperationException($"The request {prefix}-{number} failed: {failure}");
+            if (await create($"{prefix}-{number}") is { } failure)
+            {
+                _isStopped = true;
+                throw new InvalidOperationException($"The request {prefix}-{number} failed: {failure}");
+            }
+
             Created.Enqueue($"{prefix}-{number}");
             await Task.Delay(TimeSpan.FromMilliseconds(10));
         }

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using ThreeNodeCluster;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 
@@ -21,7 +20,7 @@ public sealed class EmbeddedPageTests(PageBrowser browser)
     public async Task Works_below_a_path_with_an_admin_token()
     {
         var folder = Directory.CreateTempSubdirectory("membership-page-").FullName;
-        var ports = ReplicaPorts.Free(1)[0];
+        var ports = ReplicaPorts.Take();
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");

@@ -1,5 +1,4 @@
 using Membership.EndToEnd.Infrastructure;
-using Membership.Tests;
 using Microsoft.Playwright;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
@@ -9,7 +8,7 @@ namespace Membership.EndToEnd.Page;
 /// <summary>The page during the failure of a replica.</summary>
 [Collection(PageBrowser.Name)]
 [Trait("Category", "Slow")]
-public sealed class LeaderDeathTests(ProcessCluster cluster, PageBrowser browser) : IClassFixture<ProcessCluster>
+public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser browser) : IClassFixture<RunningProcesses>
 {
     private const string Name = "gateways-west";
 
@@ -28,9 +27,15 @@ public sealed class LeaderDeathTests(ProcessCluster cluster, PageBrowser browser
         await Expect(dead.Locator(".badge")).ToHaveTextAsync("unreachable");
         await Expect(page[".news"]).ToContainTextAsync($"Replica {leader} is unreachable.");
         await Expect(page[$"#replicas > [data-role=leader]:not([data-key={leader}])"]).ToHaveCountAsync(1);
-        var next = await page["#replicas > [data-role=leader] h3 > span:first-child"].TextContentAsync();
-        await Expect(page[".news"]).ToContainTextAsync($"Replica {next} leads now, in term");
-        await Expect(page["#leadership"]).ToContainTextAsync($"{next} leads in term");
+
+        // Another election can follow at any time, so the three places are read in one step.
+        await page.Page.WaitForFunctionAsync("""
+            () => {
+                const text = selector => [...document.querySelectorAll(selector)].map(element => element.textContent).join();
+                const next = text('#replicas > [data-role=leader] h3 > span:first-child');
+                return next && text('.news').includes(`Replica ${next} leads now, in term`) && text('#leadership').includes(`${next} leads in term`);
+            }
+            """);
 
         // The other replicas still accept changes, and the page shows them.
         var joined = await cluster.JoinAsync(network);

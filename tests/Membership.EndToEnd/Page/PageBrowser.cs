@@ -1,4 +1,3 @@
-using Membership.Tests;
 using Microsoft.Playwright;
 using Xunit;
 

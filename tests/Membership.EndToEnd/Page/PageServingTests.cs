@@ -59,7 +59,7 @@ public sealed class PageServingTests(RunningCluster cluster) : IDisposable
                 Assert.Equal("", await refused.Content.ReadAsStringAsync());
             }
 
-            foreach (var password in new[] { RunningCluster.AdminToken, OwnReplicas.ReadOnlyToken })
+            foreach (var password in new[] { RunningCluster.AdminToken, ProcessCluster.ReadOnlyToken })
             {
                 using var answer = await AskAsync(address, password);
                 Assert.Equal(HttpStatusCode.OK, answer.StatusCode);

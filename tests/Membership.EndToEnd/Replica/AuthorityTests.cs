@@ -12,7 +12,7 @@ public sealed class AuthorityTests
     [Fact]
     public async Task A_certificate_is_taken_only_after_its_authority_and_clients_stay_connected()
     {
-        await using var replicas = new OwnReplicas("a", "b", "c");
+        await using var replicas = HostedReplica.Cluster("a", "b", "c");
         foreach (var folder in new[] { "old", "new", "used" }) Directory.CreateDirectory(In(folder));
         foreach (var set in new[] { "old", "new" }) ReplicaAuthority.Issue(In(set), replicas.Ids.Select(id => new ReplicaHosts(id, [])), DateTimeOffset.UtcNow);
         Write("both.pem", "old/ca.pem", "new/ca.pem");

@@ -18,7 +18,7 @@ public sealed class BackupTests
     [Fact]
     public async Task Newest_backups_are_kept_and_valid()
     {
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = HostedReplica.Cluster("a");
         var folder = Path.Combine(replicas.Folder, "backups");
         Directory.CreateDirectory(folder);
         string[] others = ["ops.b.20200101T000000Z.snapshot", "ops.a.notes.snapshot", "readme"];
@@ -40,7 +40,7 @@ public sealed class BackupTests
     [Fact]
     public async Task Failed_backup_is_logged_and_retried()
     {
-        await using var replicas = new OwnReplicas("a", "b", "c");
+        await using var replicas = HostedReplica.Cluster("a", "b", "c");
         var folder = Path.Combine(replicas.Folder, "backups");
         File.WriteAllText(folder, "a file in the place of the folder");
         string[] more = ["--backups", folder, .. EachSecond];
@@ -56,8 +56,8 @@ public sealed class BackupTests
     [Fact]
     public async Task Retention_deletes_only_superseded_backups()
     {
-        await using var own = new OwnReplicas("a");
-        await using var other = new OwnReplicas("a");
+        await using var own = HostedReplica.Cluster("a");
+        await using var other = HostedReplica.Cluster("a");
         var (first, foreign) = (await GrowAsync(own), await GrowAsync(other));
         var (second, third) = (await GrowAsync(own), await GrowAsync(own));
         var backups = new BackupFolder(Path.Combine(own.Folder, "backups"), "ops", "a");
@@ -77,7 +77,7 @@ public sealed class BackupTests
     [Fact]
     public async Task No_empty_cluster_is_founded_beside_its_backups()
     {
-        await using var lost = new OwnReplicas("a");
+        await using var lost = HostedReplica.Cluster("a");
         var folder = Path.Combine(lost.Folder, "backups");
         new BackupFolder(folder, "ops", "a").Save(await GrowAsync(lost), DateTimeOffset.UtcNow);
         await lost.StopAllAsync();
@@ -90,7 +90,7 @@ public sealed class BackupTests
     [Fact]
     public async Task One_replica_beside_backups_keeps_the_others_from_founding_but_can_be_added()
     {
-        await using var replicas = new OwnReplicas("a", "b", "c");
+        await using var replicas = HostedReplica.Cluster("a", "b", "c");
         replicas.StartAll("ops", "--bootstrap");
         var folder = Path.Combine(replicas.Folder, "backups");
         new BackupFolder(folder, "ops", "b").Save(await GrowAsync(replicas), DateTimeOffset.UtcNow);
@@ -108,7 +108,7 @@ public sealed class BackupTests
             await replicas.StopAsync(ids);
             foreach (var id in ids)
             {
-                Directory.Delete(replicas.DataOf(id), recursive: true);
+                replicas.Wipe(id);
                 replicas.Start(id, "ops", replicas.Ids, id == "a" ? ["--bootstrap", "--backups", folder] : ["--bootstrap"]);
             }
         }
@@ -137,9 +137,9 @@ public sealed class BackupTests
     }
 
     // Registers a node, and returns the state. A single replica is started first, unless it has run.
-    private static async Task<MembershipState> GrowAsync(OwnReplicas replicas)
+    private static async Task<MembershipState> GrowAsync(ProcessCluster replicas)
     {
-        if (replicas.Ids.Count() == 1 && !Directory.Exists(replicas.DataOf("a"))) replicas.StartAll("ops", "--bootstrap");
+        if (replicas.Ids.Count == 1 && !Directory.Exists(replicas.DataOf("a"))) replicas.StartAll("ops", "--bootstrap");
         await replicas.AgreeAsync();
         using var key = NodeKey.Create(new byte[NodeKey.SeedBytes]);
         (await replicas.RunAsync("node", "register", "--public-key", $"{key.PublicKey}")).Succeeded();

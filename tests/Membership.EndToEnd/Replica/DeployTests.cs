@@ -1,12 +1,9 @@
-using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Server.Commands;
 using Membership.Server.Settings;
-using Membership.Tests;
 using Microsoft.Extensions.Configuration;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Replica;
@@ -21,8 +18,8 @@ public sealed partial class DeployTests
     public async Task Alerts_and_dashboard_use_existing_metrics()
     {
         // A replica within this process would also serve the metrics of other tests.
-        await using var replicas = new OwnReplicas("a") { AreProcesses = true };
-        var metrics = ReplicaPorts.Free(1)[0].Wire;
+        await using var replicas = new ProcessCluster("a");
+        var metrics = LoopbackPorts.Take(1)[0];
         var tls = Path.Combine(replicas.Folder, "tls");
         Assert.Equal(0, CertificatesCommand.Run([tls, "a"]));
         replicas.StartAll(
@@ -63,8 +60,8 @@ public sealed partial class DeployTests
     [FactNeeding("promtool")]
     public async Task Alerts_pass_their_tests()
     {
-        await RunAsync("promtool", "check", "rules", Path.Combine(Folder, "alerts.yaml"));
-        await RunAsync("promtool", "test", "rules", Path.Combine(Folder, "alerts.test.yaml"));
+        await ChildProcess.RunAsync("promtool", "check", "rules", Path.Combine(Folder, "alerts.yaml"));
+        await ChildProcess.RunAsync("promtool", "test", "rules", Path.Combine(Folder, "alerts.test.yaml"));
     }
 
     [Trait("Category", "Slow")]
@@ -78,7 +75,7 @@ public sealed partial class DeployTests
             var unit = File.ReadAllText(Path.Combine(Folder, "membership.service"));
             var file = Path.Combine(folder.FullName, "membership.service");
             File.WriteAllText(file, unit.Replace("/opt/membership/membership-server", "/bin/true", StringComparison.Ordinal));
-            Assert.Equal("", await RunAsync("systemd-analyze", "verify", "--man=no", file));
+            Assert.Equal("", await ChildProcess.RunAsync("systemd-analyze", "verify", "--man=no", file));
         }
         finally
         {
@@ -108,7 +105,7 @@ public sealed partial class DeployTests
             .ToDictionary(pair => pair[0], pair => pair[1].Trim('"'));
         Assert.True(variables.Count > 14, $"{variables.Count} variables");
         var folder = Directory.CreateTempSubdirectory("membership-compose-");
-        var ports = ReplicaPorts.Free(1)[0];
+        var ports = ReplicaPorts.Take();
         try
         {
             foreach (var file in variables.Where(pair => pair.Value.Contains("tls/", StringComparison.Ordinal) || pair.Value is "secret" or "tokens" or "a" or "backups").ToList())
@@ -118,10 +115,10 @@ public sealed partial class DeployTests
             File.WriteAllText(variables["MEMBERSHIP_ADMIN_TOKENS_FILE"], "open-sesame-42");
             (variables["MEMBERSHIP_REPLICAS"], variables["MEMBERSHIP_LISTEN"], variables["MEMBERSHIP_LISTEN_PEERS"], variables["MEMBERSHIP_LISTEN_WIRE"]) =
                 ($"a={ports.Raft}/{ports.Peer}", $"{ports.Raft}", $"{ports.Peer}", $"{ports.Wire}");
-            variables["MEMBERSHIP_METRICS"] = $"{ReplicaPorts.Free(1)[0].Wire}";
+            variables["MEMBERSHIP_METRICS"] = $"{LoopbackPorts.Take(1)[0]}";
             var settings = new ConfigurationBuilder().AddInMemoryCollection([new("METRICS", variables["MEMBERSHIP_METRICS"])]).Build();
             Assert.Equal(1, await ProbeCommand.RunAsync([], settings));
-            await using var process = ReplicaProcess.Start("a", Path.Combine(folder.FullName, "process"), [], environment: variables);
+            await using var process = ChildProcess.Start([ChildProcess.Built("RegistryReplica")], variables);
             var backups = Path.Combine(folder.FullName, "backups");
             await Wait.UntilAsync(() => process.HasExited || (Directory.Exists(backups) && Directory.GetFiles(backups, "*Z.snapshot").Length == 1), "a backup");
             Assert.False(process.HasExited);
@@ -152,14 +149,4 @@ public sealed partial class DeployTests
 
     [GeneratedRegex("\\w*membership_\\w+")]
     private static partial Regex Name();
-
-    // Returns the output.
-    private static async Task<string> RunAsync(string program, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        var texts = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, string.Concat(texts));
-        return string.Concat(texts);
-    }
 }

@@ -3,11 +3,9 @@ using System.Net.Sockets;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Replication;
 using Membership.Server.Hosting;
-using Membership.Tests;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Replica;
@@ -19,7 +17,7 @@ public sealed class ExitCodeTests : IDisposable
     private const string Nowhere = "192.0.2.1";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("membership-exit-");
-    private readonly ReplicaPorts _ports = ReplicaPorts.Free(1)[0];
+    private readonly ReplicaPorts _ports = ReplicaPorts.Take();
 
     private string Data => Path.Combine(_folder.FullName, "data");
 
@@ -77,14 +75,13 @@ public sealed class ExitCodeTests : IDisposable
     [SignalFact]
     public async Task Replica_survives_SIGHUP_and_a_second_process_on_its_folder_ends_with_75()
     {
-        string[] command = [.. Signals.Restore, Path.Combine(AppContext.BaseDirectory, "RegistryReplica"), .. Arguments([])];
-        await using var process = ReplicaProcess.Start("a", Data, command[1..], command[0]);
+        await using var process = ChildProcess.Start([.. Signals.Restore, ChildProcess.Built("RegistryReplica"), .. Arguments([])]);
         await Wait.UntilAsync(() => process.Log.Contains("is up", StringComparison.Ordinal), "the replica to start");
-        UnixSignal.HangUp.SendTo(process.ProcessId);
+        process.Signal(UnixSignal.HangUp);
         await Wait.UntilAsync(() => process.Log.Contains("SIGHUP", StringComparison.Ordinal), "a line about SIGHUP");
         Assert.Equal(ReplicaExitCode.TryAgain, await RunAsync());
         Assert.False(process.HasExited);
-        UnixSignal.Terminate.SendTo(process.ProcessId);
+        process.Signal(UnixSignal.Terminate);
         Assert.Equal(0, await process.Exit.WaitAsync(Wait.Limit));
     }
 

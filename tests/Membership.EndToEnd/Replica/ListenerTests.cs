@@ -6,7 +6,6 @@ using System.Security.Cryptography.X509Certificates;
 using Membership.EndToEnd.Infrastructure;
 using Membership.Server.Commands;
 using Microsoft.Extensions.Configuration;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Replica;
@@ -15,8 +14,8 @@ namespace Membership.EndToEnd.Replica;
 [SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class ListenerTests : IAsyncLifetime
 {
-    private readonly OwnReplicas _replicas = new("a");
-    private readonly ReplicaPorts _ports = ReplicaPorts.Free(1)[0];
+    private readonly ProcessCluster _replicas = HostedReplica.Cluster("a");
+    private readonly ReplicaPorts _ports = ReplicaPorts.Take();
 
     private IPEndPoint Https => _ports.Wire;
 
@@ -36,8 +35,8 @@ public sealed class ListenerTests : IAsyncLifetime
     public async Task DisposeAsync() => await _replicas.DisposeAsync();
 
     [Theory]
-    [InlineData("1.1", OwnReplicas.AdminToken, HttpStatusCode.OK)]
-    [InlineData("2.0", OwnReplicas.AdminToken, HttpStatusCode.OK)]
+    [InlineData("1.1", ProcessCluster.AdminToken, HttpStatusCode.OK)]
+    [InlineData("2.0", ProcessCluster.AdminToken, HttpStatusCode.OK)]
     [InlineData("2.0", "another-token", HttpStatusCode.Unauthorized)]
     public async Task Https_checks_the_token(string version, string token, HttpStatusCode status)
     {

@@ -17,14 +17,17 @@ public sealed class LogTests
     // This time zone has an offset of half an hour, so local time cannot be mistaken for UTC.
     private static readonly Dictionary<string, string> FarAway = new() { ["TZ"] = "Asia/Kolkata" };
 
+    // The log has whole milliseconds.
+    private readonly DateTimeOffset _start = DateTimeOffset.UtcNow.AddMilliseconds(-1);
+
     [Trait("Category", "Slow")]
     [Fact]
     public async Task Log_lines_have_UTC_times()
     {
-        await using var replicas = new OwnReplicas("a") { AreProcesses = true, Variables = FarAway };
+        await using var replicas = new ProcessCluster("a") { Variables = FarAway };
         foreach (var line in await RunAsync(replicas, "--bootstrap"))
         {
-            Assert.InRange(TimeOf(line.Split(' ')[0]), DateTimeOffset.UtcNow.AddMinutes(-10), DateTimeOffset.UtcNow);
+            Assert.InRange(TimeOf(line.Split(' ')[0]), _start, DateTimeOffset.UtcNow);
             Assert.True(line.Split(' ')[1] is "info:" or "warn:", line);
         }
     }
@@ -33,11 +36,11 @@ public sealed class LogTests
     [Fact]
     public async Task Log_lines_can_be_JSON()
     {
-        await using var replicas = new OwnReplicas("a") { AreProcesses = true, Variables = FarAway };
+        await using var replicas = new ProcessCluster("a") { Variables = FarAway };
         foreach (var line in await RunAsync(replicas, "--bootstrap", "--log-format", "json"))
         {
             using var entry = JsonDocument.Parse(line);
-            Assert.InRange(TimeOf(entry.RootElement.GetProperty("Timestamp").GetString()!), DateTimeOffset.UtcNow.AddMinutes(-10), DateTimeOffset.UtcNow);
+            Assert.InRange(TimeOf(entry.RootElement.GetProperty("Timestamp").GetString()!), _start, DateTimeOffset.UtcNow);
             Assert.True(entry.RootElement.GetProperty("LogLevel").GetString() is "Information" or "Warning", line);
         }
     }
@@ -46,7 +49,7 @@ public sealed class LogTests
     [Fact]
     public async Task Lower_levels_are_omitted()
     {
-        await using var replicas = new OwnReplicas("a") { AreProcesses = true };
+        await using var replicas = new ProcessCluster("a");
         File.WriteAllText(replicas.TokenFile, "weak\n");
         var lines = await RunAsync(replicas, "--bootstrap", "--log-level", "Warning");
         Assert.All(lines, line => Assert.DoesNotContain("info:", line, StringComparison.Ordinal));
@@ -66,13 +69,13 @@ public sealed class LogTests
     }
 
     // Returns all lines up to the warning about the weak token, which the replica logs after its start.
-    private static async Task<string[]> RunAsync(OwnReplicas replicas, params string[] more)
+    private static async Task<string[]> RunAsync(ProcessCluster replicas, params string[] more)
     {
         File.WriteAllText(replicas.TokenFile, "weak\n");
         replicas.StartAll("logged", more);
         await replicas.LoggedAsync("a", "token is easy to guess");
         await replicas.StopAllAsync();
-        return File.ReadAllText(replicas.DataOf("a") + ".log").Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return replicas.LogOf("a").Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 
     private static DateTimeOffset TimeOf(string text) =>

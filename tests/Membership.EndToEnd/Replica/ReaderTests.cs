@@ -19,7 +19,7 @@ public sealed class ReaderTests
     [RunsCommand("cluster add-reader")]
     public async Task A_reader_is_added_outlives_the_voters_and_is_removed()
     {
-        await using var replicas = new OwnReplicas([.. Voters, "far"]) { AreProcesses = true };
+        await using var replicas = new ProcessCluster([.. Voters, "far"]);
         var tls = Path.Combine(replicas.Folder, "tls");
         Assert.Equal(0, CertificatesCommand.Run([tls, .. replicas.Ids]));
         foreach (var id in Voters) Start(id, Voters, "--bootstrap");

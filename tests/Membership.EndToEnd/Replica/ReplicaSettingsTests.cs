@@ -4,9 +4,7 @@ using Membership.EndToEnd.Infrastructure;
 using Membership.Replication;
 using Membership.Server.Settings;
 using Membership.Server.Web;
-using Membership.Tests;
 using Microsoft.Extensions.Configuration;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Replica;
@@ -69,7 +67,7 @@ public sealed partial class ReplicaSettingsTests : IDisposable
     [Fact]
     public async Task Program_does_not_start_with_a_misspelled_name()
     {
-        var ports = ReplicaPorts.Free(1)[0];
+        var ports = ReplicaPorts.Take();
         string[] arguments =
             ["--id", "a", "--cluster", "alpha", "--replicas", $"a={ports.Raft}/{ports.Peer}", "--data", Path.Combine(_folder.FullName, "data"), "--bootstrap"];
         foreach (var misspelled in SettingTable.All.Select(setting => setting.Name).Select(name => MisspellingsOf(name).Last()))
@@ -81,7 +79,7 @@ public sealed partial class ReplicaSettingsTests : IDisposable
 
         // Only a process shows that the program reads the real environment.
         var environment = new Dictionary<string, string> { ["MEMBERSHIP_PAGE_DEMAND_TOKEN"] = "true" };
-        await using var process = ReplicaProcess.Start("a", Path.Combine(_folder.FullName, "log"), arguments, environment: environment);
+        await using var process = ChildProcess.Start([ChildProcess.Built("RegistryReplica"), .. arguments], environment);
         Assert.Equal(ReplicaExitCode.WrongUsage, await process.Exit.WaitAsync(Wait.Limit));
         Assert.False(Directory.Exists(Path.Combine(_folder.FullName, "data")));
     }
@@ -158,17 +156,10 @@ public sealed partial class ReplicaSettingsTests : IDisposable
     [InlineData("2147483648", "registrations-per-minute: '2147483648' is more than 2147483647")]
     public async Task Invalid_number_of_registrations_prevents_the_start(string number, string expected)
     {
-        var secret = Path.Combine(_folder.FullName, "secret");
-        File.WriteAllBytes(secret, new byte[32]);
-        var ports = ReplicaPorts.Free(1)[0];
-        await using var process = ReplicaProcess.Start("a", Path.Combine(_folder.FullName, "log"),
-        [
-            "--id", "a", "--cluster", "alpha", "--replicas", $"a={ports.Raft}/{ports.Peer}", "--data", Path.Combine(_folder.FullName, "data"),
-            "--listen-wire", $"{ports.Wire}", "--secret-file", secret, "--registrations-per-minute", number,
-        ]);
-        await process.Exit.WaitAsync(Wait.Limit);
-        Assert.Equal(ReplicaExitCode.WrongUsage, process.ExitCode);
-        Assert.StartsWith(expected, process.Log, StringComparison.Ordinal);
+        await using var replicas = new ProcessCluster("a");
+        replicas.StartAll("alpha", "--registrations-per-minute", number);
+        Assert.Equal(ReplicaExitCode.WrongUsage, await replicas.ProcessOf("a").Exit.WaitAsync(Wait.Limit));
+        Assert.StartsWith(expected, replicas.LogOf("a"), StringComparison.Ordinal);
     }
 
     [GeneratedRegex("`MEMBERSHIP_([A-Z_]+)`")]

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Membership.EndToEnd.Infrastructure;
-using ThreeNodeCluster;
 using Xunit;
 
 namespace Membership.EndToEnd.Replica;
@@ -18,20 +17,16 @@ public sealed partial class SampleStopTests : IDisposable
     [SignalFact]
     public async Task The_sample_stops_its_replicas_when_it_is_terminated()
     {
-        using var sample = Process.Start(
-            new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "ThreeNodeCluster"), ["--data", _folder.FullName]) { RedirectStandardOutput = true })!;
-        var replicas = new List<int>();
-        while (await sample.StandardOutput.ReadLineAsync() is { } line && !line.Contains("a leader is elected", StringComparison.Ordinal))
-        {
-            if (Started().Match(line) is { Success: true } match) replicas.Add(int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
-        }
+        await using var sample = ChildProcess.Start([ChildProcess.Built("ThreeNodeCluster"), "--data", _folder.FullName]);
+        await sample.AskAsync(line: null, line => line.Contains("a leader is elected", StringComparison.Ordinal)).WaitAsync(Wait.Limit);
+        sample.Signal(UnixSignal.Terminate);
+        await sample.Exit.WaitAsync(Wait.Limit);
 
-        UnixSignal.Terminate.SendTo(sample.Id);
-        await sample.WaitForExitAsync();
-
+        // The sample may have come as far as its fourth replica.
+        var replicas = Started().Matches(sample.Log).Select(match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)).ToList();
         var left = Process.GetProcesses().Where(process => replicas.Contains(process.Id)).ToList();
         left.ForEach(process => process.Kill());
-        Assert.Equal(3, replicas.Count);
+        Assert.Equal(3, Started().Count(sample.Log.Split("a leader is elected")[0]));
         Assert.Empty(left);
     }
 

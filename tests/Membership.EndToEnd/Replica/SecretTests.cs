@@ -20,7 +20,7 @@ public sealed class SecretTests
     [RunsCommand("secret retire")]
     public async Task Tokens_repetitions_and_certificates_last_until_the_former_secret_is_retired()
     {
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = HostedReplica.Cluster("a");
         var (file, backup) = (replicas.SecretFile, Path.Combine(replicas.Folder, "backup"));
         replicas.StartAll(Cluster, "--bootstrap");
         await replicas.AgreeAsync();
@@ -56,7 +56,7 @@ public sealed class SecretTests
         (await client.SetJoinRuleAsync(network, JoinRule.Token, "sesame")).Require();
         (await replicas.RunAsync("snapshot", "save", backup)).Succeeded();
         Assert.Equal(2, (await Tool.RunAsync("snapshot", "inspect", backup, "-o", "json")).Document().GetProperty("secrets").GetArrayLength());
-        await using var restored = new OwnReplicas("a");
+        await using var restored = HostedReplica.Cluster("a");
         Assert.Empty((await RestoreAsync("both", file)).Succeeded().Error);
         (await RestoreAsync("third", restored.SecretFile)).Failed(ExitCode.WrongArgument, "other_secret");
 
@@ -92,7 +92,7 @@ public sealed class SecretTests
     [InlineData("{0}\n{1}\n{1}\n")]
     public async Task A_file_with_other_content_is_refused_and_kept(string form)
     {
-        await using var replicas = new OwnReplicas();
+        await using var replicas = HostedReplica.Cluster();
         (await Tool.RunAsync("secret", "add", replicas.SecretFile)).Succeeded();
         var text = string.Format(CultureInfo.InvariantCulture, form, [.. await File.ReadAllLinesAsync(replicas.SecretFile)]);
         await File.WriteAllTextAsync(replicas.SecretFile, text);
@@ -103,7 +103,7 @@ public sealed class SecretTests
     [Fact]
     public async Task A_cluster_that_can_go_back_to_an_earlier_release_keeps_its_secret()
     {
-        await using var replicas = new OwnReplicas("a");
+        await using var replicas = HostedReplica.Cluster("a");
         (await Tool.RunAsync("secret", "add", replicas.SecretFile)).Succeeded();
         replicas.StartAll(Cluster, "--bootstrap", "--hold-state-version", "9");
         await Tool.RunUntilOkAsync(() => replicas.RunAsync("network", "list"));

@@ -18,7 +18,7 @@ public sealed class SecretUnderLoadTests(ITestOutputHelper output) : IAsyncLifet
 
     private static readonly string[] Voters = ["a", "b", "c"];
 
-    private readonly OwnReplicas _replicas = new([.. Voters, Reader]) { AreProcesses = true };
+    private readonly ProcessCluster _replicas = new([.. Voters, Reader]);
 
     public async Task InitializeAsync()
     {
@@ -73,9 +73,8 @@ public sealed class SecretUnderLoadTests(ITestOutputHelper output) : IAsyncLifet
 
         // The reader has a valid certificate and is still listed, so only its secret keeps it out.
         await _replicas.KillAsync(Reader);
-        Directory.Delete(_replicas.DataOf(Reader), recursive: true);
+        _replicas.Wipe(Reader);
         File.Copy(In("former"), In($"used/{Reader}.secret"), overwrite: true);
-        File.Delete($"{_replicas.DataOf(Reader)}.log");
         Start(Reader);
         foreach (var voter in Voters) await _replicas.LoggedAsync(Reader, $"{Cluster}/{voter}#", "have different keys");
         Assert.DoesNotContain("copies the log", _replicas.LogOf(Reader), StringComparison.Ordinal);
@@ -123,16 +122,11 @@ public sealed class SecretUnderLoadTests(ITestOutputHelper output) : IAsyncLifet
         }
     }
 
-    private MembershipClient Connect(string first) => new(
-        new()
+    private MembershipClient Connect(string first) => ProcessCluster.Connect(
+        _replicas.ClientOptions(Cluster, [.. _replicas.Ids.OrderBy(id => id != first)]) with
         {
-            Cluster = Cluster,
-            Replicas = [.. _replicas.Ids.OrderBy(id => id != first).Select(id => new ReplicaEndPoint("127.0.0.1", _replicas.PortsOf(id).Wire.Port))],
             Tls = new() { Authorities = [Authority("old"), Authority("new")] },
-            RequestLimit = Wait.Limit,
-            BackOffMax = TimeSpan.FromMilliseconds(200),
-        },
-        ClientIdentity.AdminToken(OwnReplicas.AdminToken));
+        });
 
     // Copies the operator's files to the machine of a replica.
     private void Equip(string id, string authority, string certificates)

@@ -180,17 +180,10 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("Registry", "PageDemandsToken", "Registry:PageDemandsToken is not an option")]
     public async Task Unknown_host_option_prevents_the_start(string section, string option, string expected)
     {
-        File.WriteAllBytes(In("secret"), new byte[32]);
-        var file = Write("appsettings.json", Utf8.GetBytes($$"""{ "{{section}}": { "{{option}}": "1" } }"""));
-        var ports = ThreeNodeCluster.ReplicaPorts.Free(1)[0];
-        await using var process = ThreeNodeCluster.ReplicaProcess.Start("a", In("log"),
-        [
-            "--id", "a", "--cluster", "alpha", "--replicas", $"a={ports.Raft}/{ports.Peer}", "--data", In("data"),
-            "--listen-wire", $"{ports.Wire}", "--secret-file", In("secret"), "--config", file,
-        ]);
-        await process.Exit.WaitAsync(Wait.Limit);
-        Assert.StartsWith(expected, process.Log, StringComparison.Ordinal);
-        Assert.Equal(ReplicaExitCode.WrongUsage, process.ExitCode);
+        await using var replicas = new ProcessCluster("a");
+        replicas.StartAll("alpha", "--config", Write("appsettings.json", Utf8.GetBytes($$"""{ "{{section}}": { "{{option}}": "1" } }""")));
+        Assert.Equal(ReplicaExitCode.WrongUsage, await replicas.ProcessOf("a").Exit.WaitAsync(Wait.Limit));
+        Assert.StartsWith(expected, replicas.LogOf("a"), StringComparison.Ordinal);
     }
 
     private static IConfiguration Read(string file) => ReplicaSettings.Collect(["--config", file], NoVariables) is var all

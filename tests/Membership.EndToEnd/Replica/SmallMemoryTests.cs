@@ -20,9 +20,8 @@ public sealed class SmallMemoryTests
     [Fact]
     public async Task Replica_with_a_long_log_runs_and_restarts_in_256_MB()
     {
-        await using var replicas = new OwnReplicas("a")
+        await using var replicas = new ProcessCluster("a")
         {
-            AreProcesses = true,
             Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:X}" },
         };
         replicas.StartAll("small", "--bootstrap");

@@ -1,6 +1,5 @@
 using Membership.Protocol.Tokens;
 using Membership.Snapshots;
-using Membership.Tests;
 
 namespace Membership.Pilot.Tests.Import;
 

@@ -9,7 +9,6 @@ using System.Text;
 using System.Threading.Channels;
 using Membership.Client;
 using Membership.Protocol.Frames;
-using ThreeNodeCluster;
 
 namespace Membership.Registry.Tests.Client;
 

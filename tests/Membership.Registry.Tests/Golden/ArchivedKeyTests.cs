@@ -5,7 +5,6 @@ using System.Net;
 using Membership.Registry.Tests.Client;
 using Membership.Replication;
 using Membership.Replication.Offline;
-using Membership.Tests.Golden;
 
 namespace Membership.Registry.Tests.Golden;
 

@@ -6,7 +6,6 @@ using Membership.Client;
 using Membership.Protocol.Requests;
 using Membership.Registry.Tests.Client;
 using Membership.Replication;
-using Membership.Tests.Golden;
 
 namespace Membership.Registry.Tests.Golden;
 

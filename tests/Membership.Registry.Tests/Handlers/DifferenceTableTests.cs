@@ -1,6 +1,5 @@
 using System.Reflection;
 using Membership.Registry.Tests.Pilot;
-using Membership.Tests;
 
 namespace Membership.Registry.Tests.Handlers;
 

@@ -1,6 +1,5 @@
 using Membership.Client;
 using Membership.Protocol.Requests;
-using Membership.Tests;
 
 namespace Membership.Registry.Tests.Manual;
 

@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Membership.TestSupport;
-using Membership.Tests;
-using ThreeNodeCluster;
 
 namespace Membership.Registry.Tests.Manual;
 

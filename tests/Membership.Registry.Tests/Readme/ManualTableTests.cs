@@ -1,5 +1,3 @@
-using Membership.Tests;
-
 namespace Membership.Registry.Tests.Readme;
 
 /// <summary>The tables in the manual match the code. With <c>MEMBERSHIP_REWRITE=1</c> the tests write them.</summary>

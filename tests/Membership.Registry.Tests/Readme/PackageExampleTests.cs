@@ -6,7 +6,6 @@ using Membership.Protocol.Requests;
 using Membership.Registry.Tests.Endpoint;
 using Membership.Registry.Tests.Handlers;
 using Membership.State;
-using Membership.Tests;
 
 namespace Membership.Registry.Tests.Readme;
 

@@ -1,5 +1,3 @@
-using Membership.Tests;
-
 namespace Membership.Registry.Tests.Readme;
 
 /// <summary>The first program in the README is the sample <c>Quickstart</c>. The sample uses the packages, so it runs after they are built.</summary>

@@ -1,5 +1,4 @@
 using Membership.Protocol.Commands;
-using Membership.Tests;
 
 namespace Membership.Registry.Tests.Requests;
 

@@ -7,7 +7,6 @@ using System.Text.Json;
 using Membership.Client;
 using Membership.Protocol.Signing;
 using Membership.Testing;
-using Membership.Tests;
 using Membership.Web.Authentication;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;

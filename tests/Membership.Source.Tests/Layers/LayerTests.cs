@@ -1,5 +1,3 @@
-using Membership.Tests;
-
 namespace Membership.Source.Tests.Layers;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Membership.Tests;
 
 namespace Membership.Source.Tests.Text;
 

@@ -1,9 +1,6 @@
-using System.Diagnostics;
-using System.Security.Cryptography;
+using System.Net;
 using Membership.Client;
-using Membership.Protocol.Signing;
 using Membership.State;
-using ThreeNodeCluster;
 
 namespace Membership.DistantReaders;
 
@@ -20,21 +17,28 @@ internal enum Shape
     Chain,
 }
 
+/// <summary>A replica, and a client that asks only this replica.</summary>
+/// <param name="Id">The id of the replica.</param>
+/// <param name="Host">Its number in the <see cref="LossyNetwork"/>.</param>
+/// <param name="Process">Its process.</param>
+/// <param name="Client">The client.</param>
+internal sealed record Server(string Id, int Host, ChildProcess Process, MembershipClient Client);
+
 /// <summary>Three voters in the network namespace of this process, and ten readers in a namespace each. All replicas use TLS.</summary>
 /// <param name="shape">The sources of the readers.</param>
 /// <param name="congestionControl">The algorithm of TCP on all slow links.</param>
-internal sealed class DistantCluster(Shape shape, string congestionControl) : IAsyncDisposable
+internal sealed class DistantCluster(Shape shape, string congestionControl) : ProcessCluster([.. VoterHosts.Concat(ReaderHosts).Select(IdOf)])
 {
+    public const int ClientPort = 7000;
+
     private const int ReaderCount = 10;
     private const int FirstVoter = 101;
+    private const int PeerPort = 7002;
     private const string ClusterId = "distant";
 
     private static readonly int[] VoterHosts = [.. Enumerable.Range(FirstVoter, 3)];
     private static readonly int[] ReaderHosts = [.. Enumerable.Range(1, ReaderCount)];
-    private static readonly string Program = Path.Combine(AppContext.BaseDirectory, "membership-server");
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("membership-distant-").FullName;
-    private readonly string _token = RandomNumberGenerator.GetHexString(32);
+    private static readonly string Program = ChildProcess.Built("membership-server");
 
     public LossyNetwork Network { get; } = new(ReaderCount, areReadersNear: shape == Shape.Chain);
 
@@ -50,41 +54,32 @@ internal sealed class DistantCluster(Shape shape, string congestionControl) : IA
     /// <summary>Starts all replicas, and waits until each reader knows the leader.</summary>
     public async Task StartAsync()
     {
-        await File.WriteAllBytesAsync(PathOf("secret"), RandomNumberGenerator.GetBytes(32));
-        await File.WriteAllTextAsync(PathOf("tokens"), _token + "\n");
-        await RunAsync(Program, ["make-certificates", _folder, .. VoterHosts.Concat(ReaderHosts).Select(IdOf)]);
-        await RunAsync("sh", "-ec", SetUp("tun0", VoterHosts));
-        Voters.AddRange(VoterHosts.Select(host => Start(host, VoterHosts, [Program, "--bootstrap"])));
-        var status = await Voters[0].WaitForAsync("find a leader", status => status is { Leader: not null, Version: MembershipState.NewestVersion });
-        Leader = Voters.Single(voter => voter.Id == status.Leader);
+        // Ten processes that start at once would cause an election on a small machine.
+        Settings["--election-ms"] = "2000-4000";
+        foreach (var host in VoterHosts.Concat(ReaderHosts)) Move(IdOf(host), new(At(host, PeerPort), At(host, PeerPort), At(host, ClientPort)));
+        await ChildProcess.RunAsync([Program, "make-certificates", Folder, .. Ids]);
+        await ChildProcess.RunAsync("sh", "-ec", SetUp("tun0", VoterHosts));
+        Voters.AddRange(VoterHosts.Select(host => StartServer(host, VoterHosts, [Program, "--bootstrap"])));
+        var statuses = await WaitForAsync(all => all[0] is { Leader: not null, Version: MembershipState.NewestVersion }, "a leader");
+        Leader = Voters.Single(voter => voter.Id == statuses[0].Leader);
         foreach (var host in ReaderHosts)
         {
-            (await Leader.Client.AddReaderAsync(IdOf(host), PeerAddressOf(host))).Require();
+            (await Leader.Client.AddReaderAsync(IdOf(host), $"{At(host, PeerPort)}")).Require();
             Readers.Add(StartReader(host));
         }
 
-        foreach (var reader in Readers) await reader.WaitForAsync("find the leader", status => status.Leader is not null);
+        await WaitForAsync(all => all.All(status => status.Leader is not null), "the readers to find the leader");
     }
 
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
-        foreach (var server in All) await server.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        foreach (var server in All) await server.Client.DisposeAsync();
+        await base.DisposeAsync();
     }
 
     private static string IdOf(int host) => host >= FirstVoter ? $"{(char)('a' + host - FirstVoter)}" : $"r{host}";
 
-    private static string PeerAddressOf(int host) => $"{LossyNetwork.AddressOf(host)}:{Server.PeerPort}";
-
-    private static async Task RunAsync(string program, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-        await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0) throw new InvalidOperationException($"{program} has ended with {process.ExitCode}.");
-    }
-
-    private string PathOf(string name) => Path.Combine(_folder, name);
+    private static IPEndPoint At(int host, int port) => new(IPAddress.Parse(LossyNetwork.AddressOf(host)), port);
 
     private string SetUp(string device, params int[] hosts) => $"""
         {string.Join('\n', hosts.Select(host => $"ip address add {LossyNetwork.AddressOf(host)}/32 dev {device}"))}
@@ -101,26 +96,18 @@ internal sealed class DistantCluster(Shape shape, string congestionControl) : IA
             {SetUp($"tun{host}", host)}
             exec "$@"
             """;
-        string[] command = ["unshare", "--net", "sh", "-ec", script, "sh", Program, "--reader", .. sources.SelectMany(source => new[] { "--reader-sources", IdOf(source) })];
-        return Start(host, [host, .. VoterHosts.Union(sources)], command);
+        var preferred = sources.SelectMany(source => new[] { "--reader-sources", IdOf(source) });
+        return StartServer(host, [host, .. VoterHosts.Union(sources)], ["unshare", "--net", "sh", "-ec", script, "sh", Program, "--reader", .. preferred]);
     }
 
-    private Server Start(int host, int[] known, string[] command)
+    private Server StartServer(int host, int[] known, string[] command)
     {
-        var (id, address) = (IdOf(host), LossyNetwork.AddressOf(host));
-        string[] arguments =
-        [
-            .. command[1..], "--id", id, "--cluster", ClusterId, "--data", PathOf(id), "--replicas", string.Join(',', known.Select(one => $"{IdOf(one)}={PeerAddressOf(one)}")),
-            "--secret-file", PathOf("secret"), "--admin-tokens-file", PathOf("tokens"), "--listen-wire", $"{address}:{Server.ClientPort}", "--insecure-plaintext",
-            "--tls-certificate", PathOf($"{id}.pem"), "--tls-key", PathOf($"{id}.key"), "--tls-authority", PathOf("ca.pem"),
-
-            // Ten processes that start at once would cause an election on a small machine.
-            "--election-ms", "2000-4000",
-        ];
-        var options = new MembershipClientOptions
-        {
-            Cluster = ClusterId, Replicas = [new(address, Server.ClientPort)], LearnsReplicas = false, AllowPlaintextTokens = true, AnyOrder = true,
-        };
-        return new(id, host, ReplicaProcess.Start(id, PathOf(id), arguments, command[0]), new(options, ClientIdentity.AdminToken(_token)));
+        var id = IdOf(host);
+        Launcher = launch => launch.Run(command);
+        Start(
+            id, ClusterId, known.Select(IdOf), "--insecure-plaintext",
+            "--tls-certificate", $"{Folder}/{id}.pem", "--tls-key", $"{Folder}/{id}.key", "--tls-authority", $"{Folder}/ca.pem");
+        var options = ClientOptions(ClusterId, id) with { LearnsReplicas = false, AllowPlaintextTokens = true, AnyOrder = true };
+        return new(id, host, ProcessOf(id), Connect(options));
     }
 }

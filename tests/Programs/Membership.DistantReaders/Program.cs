@@ -27,18 +27,8 @@ await watching;
 var report = new Report(cluster, before, after, await load);
 report.Print(watches);
 
-var (areEqual, hasFurtherStreams) = (await HaveEqualDigestsAsync(), shape != Shape.Star && report.StreamsOfVoters != 1);
+var statuses = await cluster.AgreeAsync();
+var (areEqual, hasFurtherStreams) = (statuses.DistinctBy(status => status.Digest).Count() == 1, shape != Shape.Star && report.StreamsOfVoters != 1);
 Console.WriteLine(areEqual ? "All replicas have the same digest." : "FAILED: the digests differ.");
 if (hasFurtherStreams) Console.WriteLine("FAILED: the voters must send exactly one stream.");
 return areEqual && !hasFurtherStreams ? 0 : 1;
-
-// The leader may still write an entry of its own. Then the replicas are asked again.
-async Task<bool> HaveEqualDigestsAsync()
-{
-    for (var index = 0L; ;)
-    {
-        var statuses = await Task.WhenAll(cluster.All.Select(server => server.WaitForAsync($"reach index {index}", status => status.AppliedIndex >= index)));
-        index = statuses.Max(status => status.AppliedIndex);
-        if (statuses.All(status => status.AppliedIndex == index)) return statuses.DistinctBy(status => status.Digest).Count() == 1;
-    }
-}

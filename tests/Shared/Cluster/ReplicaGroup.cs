@@ -1,6 +1,5 @@
 using Membership.Replication;
 using Microsoft.Extensions.Logging;
-using ThreeNodeCluster;
 using Xunit.Abstractions;
 
 namespace Membership.TestSupport;

@@ -1,55 +1,47 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Net;
-using System.Security.Cryptography;
 using Membership.Client;
 using Membership.Cluster.Tests.Faults.Histories;
 using Membership.Protocol.Answers;
-using Membership.Protocol.Signing;
-using ThreeNodeCluster;
 
 namespace Membership.Cluster.Tests.Faults.Harness;
 
 /// <summary>Replica processes, the network between them, and an operator's actions.</summary>
-internal sealed class FaultCluster : IAsyncDisposable
+internal sealed class FaultCluster : ProcessCluster
 {
-    private const string ClusterId = "faults";
+    public const string ClusterId = "faults";
 
-    private static readonly string[] Ids = ["a", "b", "c", "d", "e"];
+    private static readonly string[] VoterIds = ["a", "b", "c", "d", "e"];
     private static readonly string[] ReaderIds = ["x", "y"];
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ChangeLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan RestartLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    private readonly string _token = RandomNumberGenerator.GetHexString(32, lowercase: true);
-    private readonly Dictionary<string, (IPEndPoint Raft, IPEndPoint Peer)> _addresses = [];
     private readonly ShiftedTime _clientTime = new();
     private readonly MembershipClient _operator;
     private readonly CancellationTokenSource _stop = new();
     private Task _supervisor = Task.CompletedTask;
 
-    private FaultCluster(string folder, ClusterSize size)
+    private FaultCluster(string folder, string[] voters, string[] readers)
+        : base([.. voters, .. readers], folder)
     {
-        var (voters, readers) = (Ids[..size.Replicas], size.HasReaders ? ReaderIds : []);
-        var own = voters.Concat(readers).Zip(ReplicaPorts.Free(voters.Length + readers.Length)).ToDictionary(one => one.First, one => one.Second);
-        foreach (var (id, ports) in own) _addresses[id] = (Network.Publish(id, ports.Raft), Network.Publish(id, ports.Peer));
-        var (secret, tokens) = (Path.Combine(folder, "secret"), Path.Combine(folder, "tokens"));
-        File.WriteAllBytes(secret, RandomNumberGenerator.GetBytes(32));
-        File.WriteAllText(tokens, _token + "\n");
+        (Launcher, KeepsFolder) = (launch => launch.Run(ChildProcess.Built("Membership.FaultReplica")), true);
+        (Settings["--election-ms"], Settings["--snapshot-bytes"]) = ("500-1000", "65536");
+
+        // The model does not hide a closed network from other nodes.
+        Settings["--directory"] = "open";
         Replicas = [.. voters.Select(id => Create(id, voters, source: null))];
         Readers = [.. readers.Select((id, index) => Create(id, [.. voters, .. readers[..(index + 1)]], readers.ElementAtOrDefault(index - 1), "--reader"))];
         _operator = MakeClient(0);
 
-        ReplicaUnderTest Create(string id, string[] known, string? source, params string[] more) => new(id, Path.Combine(folder, id), own[id].Wire,
-        [
-            "--id", id, "--cluster", ClusterId, "--data", Path.Combine(folder, id),
-            "--listen", $"{own[id].Raft}", "--listen-peers", $"{own[id].Peer}", "--listen-wire", $"{own[id].Wire}",
-            "--secret-file", secret, "--admin-tokens-file", tokens, "--election-ms", "500-1000", "--snapshot-bytes", "65536", .. more,
-
-            // The model does not hide a closed network from other nodes.
-            "--directory", "open",
-        ]) { List = ListOf(known), Source = source };
+        // The replica listens at its own ports, and the others know only the addresses of the faulty network.
+        ReplicaUnderTest Create(string id, string[] known, string? source, params string[] more)
+        {
+            var own = PortsOf(id);
+            Move(id, new(Network.Publish(id, own.Raft), Network.Publish(id, own.Peer), own.Wire));
+            return new(this, id, ["--listen", $"{own.Raft}", "--listen-peers", $"{own.Peer}", .. more]) { List = known, Source = source };
+        }
     }
 
     public FaultyNetwork Network { get; } = new();
@@ -76,24 +68,25 @@ internal sealed class FaultCluster : IAsyncDisposable
     /// <param name="limit">The time limit.</param>
     public static async Task<FaultCluster> StartAsync(string folder, ClusterSize size, bool keepsBootstrap, TimeSpan limit)
     {
-        var cluster = new FaultCluster(folder, size);
+        var cluster = new FaultCluster(folder, VoterIds[..size.Replicas], size.HasReaders ? ReaderIds : []);
         try
         {
             foreach (var spare in cluster.Replicas.Skip(size.Founders)) spare.IsSpare = true;
             var founders = cluster.Voters;
-            foreach (var replica in founders) (replica.Bootstraps, replica.List) = (true, cluster.ListOf(founders.Select(founder => founder.Id)));
+            foreach (var replica in founders) (replica.Bootstraps, replica.List) = (true, VoterIds[..size.Founders]);
             var up = await Task.WhenAll(cluster.Serving.Select(replica => replica.StartAsync(limit)));
             if (!up.All(isUp => isUp))
                 throw new InvalidOperationException($"No cluster: {string.Join("; ", cluster.Serving.Select(replica => replica.LastOutput))}");
             foreach (var replica in founders)
             {
                 await cluster.WaitForRecoveryAsync(replica, limit, isNew: true);
-                (replica.Bootstraps, replica.IsSupervised, replica.List) = (keepsBootstrap, true, cluster.ListOf(Ids[..size.Replicas]));
+                (replica.Bootstraps, replica.IsSupervised, replica.List) = (keepsBootstrap, true, VoterIds[..size.Replicas]);
             }
 
             foreach (var reader in cluster.Readers)
             {
-                await RepeatAsync("add", reader, () => cluster._operator.Within(ChangeLimit).AddReaderAsync(reader.Id, $"{cluster._addresses[reader.Id].Peer}"), limit);
+                var address = $"{cluster.PortsOf(reader.Id).Peer}";
+                await RepeatAsync("add", reader, () => cluster._operator.Within(ChangeLimit).AddReaderAsync(reader.Id, address), limit);
                 reader.IsSupervised = true;
             }
 
@@ -108,20 +101,11 @@ internal sealed class FaultCluster : IAsyncDisposable
     }
 
     /// <summary>Creates a client with an admin token and its own session, which uses the given replica first.</summary>
-    public MembershipClient MakeClient(int first) => new(
-        new()
-        {
-            Cluster = ClusterId,
-            Replicas = [.. Enumerable.Range(first, Replicas.Count).Select(i => EndPointOf(Replicas[i % Replicas.Count]))],
-            AnswerLimit = AnswerLimit,
-            TimeProvider = _clientTime,
-        },
-        ClientIdentity.AdminToken(_token));
+    public MembershipClient MakeClient(int first) =>
+        Connect(OptionsOf([.. Enumerable.Range(first, Replicas.Count).Select(i => Replicas[i % Replicas.Count].Id)]) with { AnswerLimit = AnswerLimit });
 
     /// <summary>Creates a client that knows only this replica. The client of a reader never moves to a voter.</summary>
-    public MembershipClient MakeClient(ReplicaUnderTest replica) => new(
-        new() { Cluster = ClusterId, Replicas = [EndPointOf(replica)], LearnsReplicas = !Readers.Contains(replica), TimeProvider = _clientTime },
-        ClientIdentity.AdminToken(_token));
+    public MembershipClient MakeClient(ReplicaUnderTest replica) => Connect(OptionsOf(replica.Id) with { LearnsReplicas = !Readers.Contains(replica) });
 
     /// <summary>Lets time pass at once for all replicas and clients.</summary>
     public void Skip(TimeSpan time)
@@ -178,7 +162,7 @@ internal sealed class FaultCluster : IAsyncDisposable
     {
         replica.IsSupervised = false;
         await RepeatAsync("remove", replica, () => RemoveAsync(replica), limit);
-        await replica.KillAsync();
+        await KillAsync(replica.Id);
         replica.IsSpare = true;
     }
 
@@ -192,42 +176,24 @@ internal sealed class FaultCluster : IAsyncDisposable
     }
 
     /// <summary>Kills a replica, and starts it in an empty folder.</summary>
-    public static async Task WipeAsync(ReplicaUnderTest replica, TimeSpan limit)
+    public async Task WipeAsync(ReplicaUnderTest replica, TimeSpan limit)
     {
-        await replica.KillAsync();
-        if (Directory.Exists(replica.Folder)) Directory.Delete(replica.Folder, recursive: true);
+        await KillAsync(replica.Id);
+        Wipe(replica.Id);
         if (!await replica.StartAsync(limit)) throw new InvalidOperationException($"Replica {replica.Id} does not start in an empty folder: {replica.LastOutput}");
     }
 
     public Task<ClientOutcome<ulong>> RemoveAsync(ReplicaUnderTest replica) => _operator.Within(ChangeLimit).RemoveReplicaAsync(replica.Id);
 
     public Task<ClientOutcome<ulong>> AddAsync(ReplicaUnderTest replica) =>
-        _operator.Within(ChangeLimit).AddReplicaAsync(replica.Id, $"{_addresses[replica.Id].Raft}", $"{_addresses[replica.Id].Peer}");
+        _operator.Within(ChangeLimit).AddReplicaAsync(replica.Id, $"{PortsOf(replica.Id).Raft}", $"{PortsOf(replica.Id).Peer}");
 
     public Task<ClientOutcome<ulong>> TransferAsync(ReplicaUnderTest replica) => _operator.Within(ChangeLimit).TransferLeadershipAsync(replica.Id);
 
     /// <summary>Waits until all voters and readers have applied the same entries, and returns their digests.</summary>
-    public async Task<IReadOnlyDictionary<string, string>> WaitForDigestsAsync(TimeSpan limit)
-    {
-        var clients = Serving.ToDictionary(replica => replica.Id, MakeClient);
-        try
-        {
-            var clock = Stopwatch.StartNew();
-            while (true)
-            {
-                var statuses = await Task.WhenAll(clients.Values.Select(client => client.GetStatusAsync()));
-                var answers = statuses.OfType<Done<StatusAnswer>>().Select(status => status.Answer).ToList();
-                if (answers.Count == clients.Count && answers.DistinctBy(answer => answer.AppliedIndex).Count() == 1)
-                    return answers.ToDictionary(answer => answer.Replica, answer => answer.Digest);
-                if (clock.Elapsed > limit) throw new TimeoutException($"The replicas do not get level: {string.Join("; ", answers)}");
-                await Task.Delay(Pause);
-            }
-        }
-        finally
-        {
-            foreach (var client in clients.Values) await client.DisposeAsync();
-        }
-    }
+    public async Task<IReadOnlyDictionary<string, string>> WaitForDigestsAsync() =>
+        (await WaitForAsync(all => all.Length == Serving.Count && all.DistinctBy(status => status.AppliedIndex).Count() == 1, "the replicas to get level"))
+            .ToDictionary(status => status.Replica, status => status.Digest);
 
     /// <summary>Waits until the cluster reports these numbers of voters.</summary>
     public Task WaitForToleranceAsync(FaultTolerance expected) => Wait.ForAsync(
@@ -247,19 +213,19 @@ internal sealed class FaultCluster : IAsyncDisposable
         return trail;
     }
 
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _supervisor;
         _stop.Dispose();
         await _operator.DisposeAsync();
-        foreach (var replica in Replicas.Concat(Readers)) await replica.DisposeAsync();
+        await base.DisposeAsync();
         await Network.DisposeAsync();
     }
 
-    private static ReplicaEndPoint EndPointOf(ReplicaUnderTest replica) => new($"{replica.Wire.Address}", replica.Wire.Port);
-
-    private string ListOf(IEnumerable<string> ids) => string.Join(',', ids.Select(id => $"{id}={_addresses[id].Raft}/{_addresses[id].Peer}"));
+    // The clients keep the default limits, so that some outcomes stay unknown.
+    private MembershipClientOptions OptionsOf(params string[] ids) =>
+        new() { Cluster = ClusterId, Replicas = ClientOptions(ClusterId, ids).Replicas, TimeProvider = _clientTime };
 
     // Restarts each replica that ended unexpectedly, on its unchanged folder.
     private async Task SuperviseAsync()
@@ -275,7 +241,7 @@ internal sealed class FaultCluster : IAsyncDisposable
                 }
                 catch (TimeoutException)
                 {
-                    await replica.KillAsync();
+                    await KillAsync(replica.Id);
                 }
             }
 

@@ -189,7 +189,7 @@ internal sealed class FaultRun(int seed, ClusterSize size, string folder, RunCou
             if (!await clients.ReadAllAsync(registry, Visitor)) _violations.Enqueue($"Nothing is wrong any more, and {replica.Id} does not answer reads.");
         }
 
-        var end = new FinalState(await cluster.WaitForDigestsAsync(StartLimit), await cluster.ReadTrailAsync());
+        var end = new FinalState(await cluster.WaitForDigestsAsync(), await cluster.ReadTrailAsync());
         var operations = clients.Operations;
         counts.Add(Counted.Operations, operations.Count);
         counts.Add(Counted.ReadsChecked, operations.Count(operation => operation.Request.IsRead && operation.Answer is not null));

@@ -24,10 +24,10 @@ internal sealed class LongPause(FaultCluster cluster, Func<int, Task<Reply>> ask
         await PassAsync(TimeSpan.FromSeconds(70), victim);
         var replica = cluster.Replicas[victim];
         say($"pause {replica.Id} for {Length.TotalSeconds} s of all clocks");
-        await replica.SignalAsync("STOP");
+        replica.Process!.Signal(UnixSignal.Stop);
         await Task.WhenAll(Enumerable.Range(0, Visitors).Select(_ => ask(victim)));
         await PassAsync(Length, victim + 1);
-        await replica.SignalAsync("CONT");
+        replica.Process!.Signal(UnixSignal.Continue);
         if (!await cluster.WaitForRecoveryAsync(replica, Limit)) throw new InvalidOperationException($"Replica {replica.Id} has lost its vote in a pause.");
     }
 

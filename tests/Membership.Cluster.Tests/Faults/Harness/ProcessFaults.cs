@@ -39,7 +39,7 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
         var victims = Draw(random.Next(1, cluster.Replicas.Count + 1));
         say($"kill {Names(victims)}");
         foreach (var victim in victims) victim.IsSupervised = false;
-        await Task.WhenAll(victims.Select(victim => victim.KillAsync()));
+        await cluster.KillAsync(victims.Select(victim => victim.Id));
         counts.Add(Counted.Kills, victims.Count);
         await Task.Delay(random.Next(500));
         await RestartAsync(victims);
@@ -50,10 +50,10 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
         var victims = Draw(random.Next(5) switch { 0 => cluster.Replicas.Count, 1 => Minority + 1, 2 => Minority, _ => 1 });
         var length = TimeSpan.FromMilliseconds(random.Next(10) == 0 ? random.Next(5_000, 12_000) : random.Next(1_000, 3_000));
         say($"pause {Names(victims)} for {length.TotalMilliseconds:F0} ms");
-        await Task.WhenAll(victims.Select(victim => victim.SignalAsync("STOP")));
+        foreach (var victim in victims) victim.Process!.Signal(UnixSignal.Stop);
         counts.Add(Counted.Pauses, victims.Count);
         await Task.Delay(length);
-        await Task.WhenAll(victims.Select(victim => victim.SignalAsync("CONT")));
+        foreach (var victim in victims) victim.Process!.Signal(UnixSignal.Continue);
         await WaitForRecoveryAsync(victims);
     }
 
@@ -77,7 +77,7 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
         victim.IsSupervised = false;
         if (random.Next(4) == 0)
         {
-            await victim.KillAsync();
+            await cluster.KillAsync(victim.Id);
             counts.Add(Counted.Kills);
         }
         else
@@ -103,7 +103,7 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
     {
         var (victim, behind) = Draw(2) is [var one, var other] ? (one, other) : default;
         (victim.IsSupervised, behind.IsSupervised) = (false, false);
-        await behind.KillAsync();
+        await cluster.KillAsync(behind.Id);
         await cluster.TransferAsync(victim);
         await Task.Delay(random.Next(4_000));
         for (var count = random.Next(1, 4); count > 0; count--)
@@ -122,7 +122,7 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
         await behind.StartAsync(Limit);
         behind.IsSupervised = true;
         await WaitForRecoveryAsync([behind]);
-        await victim.KillAsync();
+        await cluster.KillAsync(victim.Id);
         await RecoverOrReplaceAsync(victim);
     }
 
@@ -134,17 +134,17 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
         var (victim, healthy, down) = (drawn[0], drawn[1], drawn[2..]);
         say($"wipe {victim.Id}, and try to remove {healthy.Id}{(down.Count > 0 ? $" while {Names(down)} is down" : "")}");
         foreach (var replica in down.Append(victim)) replica.IsSupervised = false;
-        await Task.WhenAll(down.Select(replica => replica.KillAsync()));
-        await FaultCluster.WipeAsync(victim, Limit);
+        await cluster.KillAsync(down.Select(replica => replica.Id));
+        await cluster.WipeAsync(victim, Limit);
         if ((await cluster.RemoveAsync(healthy)).Code == Code.Ok) throw new InvalidOperationException($"{healthy.Id} was removed beside the wiped {victim.Id}.");
         if ((await cluster.TransferAsync(victim)).Code == Code.Ok) throw new InvalidOperationException($"The wiped {victim.Id} was made the leader.");
 
         await cluster.RemoveAsync(victim);
         await RestartAsync(down);
-        await FaultCluster.WipeAsync(victim, Limit);
+        await cluster.WipeAsync(victim, Limit);
         var adding = cluster.AddAsync(victim);
         await Task.Delay(random.Next(1_000));
-        await FaultCluster.WipeAsync(victim, Limit);
+        await cluster.WipeAsync(victim, Limit);
         say($"  wiped {victim.Id} during its addition: {await adding}");
         counts.Add(Counted.Wipes);
         await ReplaceAsync(victim);
@@ -170,7 +170,7 @@ internal sealed class ProcessFaults(FaultCluster cluster, Random random, RunCoun
         }
         catch (IOException)
         {
-            await victim.KillAsync();
+            await cluster.KillAsync(victim.Id);
             return Damage.Do(victim.Folder, random);
         }
     }

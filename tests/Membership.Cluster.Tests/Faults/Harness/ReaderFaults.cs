@@ -33,8 +33,8 @@ internal sealed class ReaderFaults(FaultCluster cluster, Random random, RunCount
     {
         say($"{(isWiped ? "wipe" : "kill")} the reader {reader.Id}");
         reader.IsSupervised = false;
-        await reader.KillAsync();
-        if (isWiped) Directory.Delete(reader.Folder, recursive: true);
+        await cluster.KillAsync(reader.Id);
+        if (isWiped) cluster.Wipe(reader.Id);
         if (!await reader.StartAsync(Limit)) throw new InvalidOperationException($"The reader {reader.Id} does not start again: {reader.LastOutput}");
         reader.IsSupervised = true;
     }
@@ -42,9 +42,9 @@ internal sealed class ReaderFaults(FaultCluster cluster, Random random, RunCount
     private async Task PauseAsync(ReplicaUnderTest reader, TimeSpan length)
     {
         say($"pause the reader {reader.Id} for {length.TotalMilliseconds:F0} ms");
-        await reader.SignalAsync("STOP");
+        reader.Process!.Signal(UnixSignal.Stop);
         await Task.Delay(length);
-        await reader.SignalAsync("CONT");
+        reader.Process!.Signal(UnixSignal.Continue);
     }
 
     // A reader that has lost only its source still reaches the leader. Its linearizable reads must then wait for the entries.

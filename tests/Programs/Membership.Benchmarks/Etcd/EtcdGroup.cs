@@ -7,41 +7,42 @@ using Membership.Benchmarks.Replicas;
 namespace Membership.Benchmarks.Etcd;
 
 /// <summary>Members of etcd on loopback in the default configuration, and a process with clients.</summary>
-internal sealed class EtcdGroup : IAsyncDisposable
+internal sealed class EtcdGroup : ProcessCluster
 {
-    // The shell prints the id of the member's process. It ends the member when its own input ends, so no member outlives a killed benchmark.
+    // The shell prints the id of the member's process. It kills the member when its own input ends, so no member outlives a killed benchmark.
     private const string Wrapper = "\"$0\" \"$@\" </dev/null 2>/dev/null & echo $!; while read -r _; do :; done; kill -9 $!; wait 2>/dev/null";
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(10);
 
-    private readonly DirectoryInfo _folder;
     private readonly GroupSetup _setup;
-    private readonly MemberPorts[] _ports;
-    private readonly List<(Process Shell, int Id)> _members = [];
+    private readonly int[] _httpPorts;
     private readonly List<DelayRelay> _relays = [];
     private ChildProcess? _clients;
 
+    // The members know one another at the ports for Raft. If relays have these ports, the members listen at the ports for peers.
     private EtcdGroup(int members, DirectoryInfo folder, GroupSetup setup)
+        : base(Enumerable.Range(0, members).Select(ReplicaPlan.IdOf), folder.FullName)
     {
-        (_folder, _setup) = (folder, setup);
-        var isDistant = setup.RoundTrip > TimeSpan.Zero;
-        _ports = [.. FreePorts.Take(4 * members).Chunk(4).Select(ports => new MemberPorts(ports[0], ports[isDistant ? 1 : 0], ports[2], ports[3]))];
-        if (isDistant) _relays.AddRange(_ports.Select(ports => new DelayRelay(ports.Peers, ports.PeersListen, setup.RoundTrip)));
+        (_setup, _httpPorts, ProcessIds) = (setup, [.. LoopbackPorts.Take(members).Select(address => address.Port)], new int[members]);
+        Launcher = launch => ChildProcess.Start(["sh", "-c", Wrapper, "etcd", .. launch.Arguments], endsWithInput: true, showsErrors: true);
+        if (IsDistant) _relays.AddRange(Ids.Select(PortsOf).Select(ports => new DelayRelay(ports.Raft.Port, ports.Peer.Port, setup.RoundTrip)));
     }
 
     /// <summary>The installed version, such as <c>etcd 3.5.30</c>; null when etcd is not installed.</summary>
     public static string? Version { get; } = FindVersion();
 
-    public int[] ClientPorts => [.. _ports.Select(ports => ports.Clients)];
+    public int[] ClientPorts => [.. Ids.Select(id => PortsOf(id).Wire.Port)];
 
-    public int[] ProcessIds => [.. _members.Select(member => member.Id)];
+    public int[] ProcessIds { get; }
+
+    private bool IsDistant => _setup.RoundTrip > TimeSpan.Zero;
 
     /// <summary>Starts new members, and writes the given number of keys.</summary>
     public static async Task<EtcdGroup> StartAsync(Options options, GroupSetup? setup = null, int? members = null, int keys = EtcdClient.StandingKeys)
     {
         var group = new EtcdGroup(members ?? options.Voters, options.MakeFolder(), setup ?? new());
-        group.Start();
+        await group.StartMembersAsync();
         using var client = await group.ConnectAsync();
         await client.FillAsync(keys);
         return group;
@@ -50,7 +51,7 @@ internal sealed class EtcdGroup : IAsyncDisposable
     /// <summary>Performs one run against the current leader.</summary>
     public async Task<LoadResult> RunAsync(EtcdOperation operation, int clients, TimeSpan length)
     {
-        if (_clients is null) await (_clients = ChildProcess.Start("etcd clients", EtcdLoad.Mode, new())).ReadyAsync<bool>();
+        if (_clients is null) await (_clients = HiddenMode.Start(EtcdLoad.Mode, new())).ReadyAsync<bool>();
         return await _clients.AskAsync<LoadResult>("load", new EtcdOrder(operation, clients, length.TotalSeconds, await LeaderPortAsync()));
     }
 
@@ -71,46 +72,32 @@ internal sealed class EtcdGroup : IAsyncDisposable
         throw new TimeoutException("No member of etcd leads.");
     }
 
-    /// <summary>Starts all members without waiting for them.</summary>
-    public void Start()
+    /// <summary>Starts all members without waiting until they serve.</summary>
+    public async Task StartMembersAsync()
     {
-        for (var i = 0; i < _ports.Length; i++)
+        foreach (var (index, id) in Ids.Index())
         {
-            var shell = Process.Start(new ProcessStartInfo("sh", ["-c", Wrapper, "etcd", .. ArgumentsOf(i)]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
-            _members.Add((shell, int.Parse(shell.StandardOutput.ReadLine()!, CultureInfo.InvariantCulture)));
+            Launch(id, [.. ArgumentsOf(index)]);
+            ProcessIds[index] = int.Parse((await ProcessOf(id).AskAsync(line: null, _ => true))!, CultureInfo.InvariantCulture);
         }
     }
 
-    /// <summary>Kills all members with SIGKILL.</summary>
-    public async Task KillAsync()
-    {
-        foreach (var (shell, _) in _members)
-        {
-            shell.StandardInput.Close();
-            await shell.WaitForExitAsync();
-            shell.Dispose();
-        }
-
-        _members.Clear();
-    }
-
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         if (_clients is not null) await _clients.DisposeAsync();
-        await KillAsync();
+
+        // A killed shell would leave its member running.
+        await StopAllAsync();
         _relays.ForEach(relay => relay.Dispose());
-        _folder.Delete(recursive: true);
+        await base.DisposeAsync();
     }
 
     private static string? FindVersion()
     {
         try
         {
-            using var etcd = Process.Start(new ProcessStartInfo("etcd", ["--version"]) { RedirectStandardOutput = true })!;
-            var version = etcd.StandardOutput.ReadLine();
-            etcd.StandardOutput.ReadToEnd();
-            etcd.WaitForExit();
-            return version?.Replace(" Version:", "", StringComparison.Ordinal);
+            var lines = ChildProcess.RunAsync("etcd", "--version").GetAwaiter().GetResult().Split('\n');
+            return lines.First(line => line.StartsWith("etcd ", StringComparison.Ordinal)).Replace(" Version:", "", StringComparison.Ordinal);
         }
         catch (System.ComponentModel.Win32Exception)
         {
@@ -120,13 +107,13 @@ internal sealed class EtcdGroup : IAsyncDisposable
 
     private List<string> ArgumentsOf(int index)
     {
-        var (name, ports) = (ReplicaPlan.IdOf(index), _ports[index]);
+        var (name, ports) = (Ids[index], PortsOf(Ids[index]));
         List<string> arguments =
         [
-            "--name", name, "--data-dir", Path.Combine(_folder.FullName, name),
-            "--listen-client-urls", Url(ports.Clients), "--advertise-client-urls", Url(ports.Clients),
-            "--listen-peer-urls", Url(ports.PeersListen), "--initial-advertise-peer-urls", Url(ports.Peers),
-            "--initial-cluster", string.Join(',', _ports.Select((member, i) => $"{ReplicaPlan.IdOf(i)}={Url(member.Peers)}")),
+            "--name", name, "--data-dir", DataOf(name),
+            "--listen-client-urls", Url(ports.Wire.Port), "--advertise-client-urls", Url(ports.Wire.Port),
+            "--listen-peer-urls", Url((IsDistant ? ports.Peer : ports.Raft).Port), "--initial-advertise-peer-urls", Url(ports.Raft.Port),
+            "--initial-cluster", string.Join(',', Ids.Select(id => $"{id}={Url(PortsOf(id).Raft.Port)}")),
             "--initial-cluster-state", "new", "--logger", "zap", "--log-level", "error",
         ];
         if (_setup.Tls is not { } tls) return arguments;
@@ -137,7 +124,7 @@ internal sealed class EtcdGroup : IAsyncDisposable
         }
 
         // With HTTP on another port, etcd serves gRPC with its own server, which is faster than that for HTTP. Version 3.4 may lack this flag.
-        if (!Version!.StartsWith("etcd 3.4.", StringComparison.Ordinal)) arguments.AddRange("--listen-client-http-urls", Url(ports.Http));
+        if (!Version!.StartsWith("etcd 3.4.", StringComparison.Ordinal)) arguments.AddRange("--listen-client-http-urls", Url(_httpPorts[index]));
         return arguments;
 
         string Url(int port) => $"{(_setup.Tls is null ? "http" : "https")}://127.0.0.1:{port}";
@@ -155,6 +142,4 @@ internal sealed class EtcdGroup : IAsyncDisposable
             return false;
         }
     }
-
-    private sealed record MemberPorts(int Peers, int PeersListen, int Clients, int Http);
 }

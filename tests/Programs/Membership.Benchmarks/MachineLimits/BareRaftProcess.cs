@@ -26,7 +26,8 @@ internal static class BareRaftProcess
         var proposer = new BareProposer(cluster, log);
         Task? proposing = null;
         await new CommandLoop()
-            .On<object?>("leads", _ => Task.FromResult<object>(!cluster.LeadershipToken.IsCancellationRequested))
+            .On<object?>("status", _ => Task.FromResult<object>(new Replicas.ReplicaReport(
+                !cluster.LeadershipToken.IsCancellationRequested, cluster.Leader is not null, Revision: 0, AppliedIndex: 0, Fault: null)))
             .On<LoadOrder>("load", async order =>
             {
                 proposing ??= Task.Run(proposer.RunAsync);
@@ -39,6 +40,10 @@ internal static class BareRaftProcess
         await cluster.StopAsync();
         return 0;
     }
+
+    /// <summary>Runs a load with the given number of callers in the leader's process.</summary>
+    public static async Task<LoadResult> LoadAsync(ReplicaGroup group, int callers, TimeSpan length) =>
+        await group.Processes[await group.LeaderAsync()].AskAsync<LoadResult>("load", new LoadOrder(Operation.Mutations, callers, length.TotalSeconds, 0, 0));
 
     private static Func<ValueTask<string?>> ToClient(BareProposer proposer) => async () =>
     {

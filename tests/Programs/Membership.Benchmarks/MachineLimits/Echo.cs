@@ -19,7 +19,7 @@ internal sealed class Echo(Stream stream) : IAsyncDisposable
     private readonly byte[] _message = new byte[MessageBytes];
 
     /// <summary>Starts the process. It reports its port when it is ready.</summary>
-    public static ChildProcess Start(CertificateFolder? tls = null) => ChildProcess.Start("echo", Mode, new GroupSetup(tls));
+    public static ChildProcess Start(CertificateFolder? tls = null) => HiddenMode.Start(Mode, new GroupSetup(tls));
 
     /// <summary>Runs the process.</summary>
     public static async Task<int> RunAsync(string setupText)

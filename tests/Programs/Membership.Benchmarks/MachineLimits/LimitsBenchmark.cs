@@ -61,14 +61,15 @@ internal static class LimitsBenchmark
 
     private static async Task MeasurePackageAsync(Options options, int rounds)
     {
-        await using var bare = await BareRaftGroup.StartAsync(options);
+        await using var bare = new ReplicaGroup(options, count: 3) { Mode = BareRaftProcess.Mode };
+        await bare.FoundAsync();
         await using var ours = await LoadedCluster.StartAsync(options);
-        await bare.RunAsync(Callers, WarmUp);
+        await BareRaftProcess.LoadAsync(bare, Callers, WarmUp);
         await ours.RunAsync(Operation.Mutations, Callers, WarmUp, isThroughWire: false);
         var (bareRates, ourRates) = (new List<double>(), new List<double>());
         for (var round = 0; round < rounds; round++)
         {
-            bareRates.Add((await bare.RunAsync(Callers, options.Run)).PerSecond);
+            bareRates.Add((await BareRaftProcess.LoadAsync(bare, Callers, options.Run)).PerSecond);
             ourRates.Add((await ours.RunAsync(Operation.Mutations, Callers, options.Run, isThroughWire: false)).Load.PerSecond);
         }
 

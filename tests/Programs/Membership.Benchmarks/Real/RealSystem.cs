@@ -11,7 +11,7 @@ namespace Membership.Benchmarks.Real;
 /// <summary>Replicas or members of etcd with TLS and with a credential for each client, and a process with these clients.</summary>
 internal sealed class RealSystem(IAsyncDisposable[] servers, RealPlan plan, int[] processIds, Func<Task<int>> leader) : IAsyncDisposable
 {
-    private readonly ChildProcess _clients = ChildProcess.Start("clients", RealLoad.Mode, plan);
+    private readonly ChildProcess _clients = HiddenMode.Start(RealLoad.Mode, plan);
     private bool _isReady;
 
     /// <summary>The numbers of all clients, with the watcher.</summary>

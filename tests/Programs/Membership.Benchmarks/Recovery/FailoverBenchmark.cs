@@ -56,9 +56,9 @@ internal sealed class FailoverBenchmark : IAsyncDisposable
     {
         var leader = await CalmLeaderAsync();
         var start = Stopwatch.GetTimestamp();
-        await _replicas.KillAsync(leader);
+        await _replicas.KillAsync(_replicas.Ids[leader]);
         var outage = Stopwatch.GetElapsedTime(start, await _load.NextAsync().WaitAsync(Limit));
-        await _replicas.RestartAsync(leader);
+        await _replicas.StartReplicaAsync(leader, bootstrap: false);
         return outage;
     }
 

@@ -24,43 +24,33 @@ internal static class RestartBenchmark
 
     public static async Task<int> RunAsync(Options options)
     {
-        var folder = options.MakeFolder();
-        try
+        await using var group = new ReplicaGroup(options, count: 1) { SnapshotBytes = NeverBytes };
+        await PreparedReplica.PrepareAsync(group, States());
+        var (times, ratios) = (new List<double>(), new List<double>());
+        await using var etcd = EtcdGroup.Version is null ? null : await EtcdGroup.StartAsync(options, members: 1, keys: Keys);
+        var process = await PreparedReplica.StartAsync(group, revision: 1);
+        await process.AskAsync<bool>("seed", new SeedOrder([], Mutations, 0));
+        var revision = (await process.AskAsync<ReplicaReport>("status")).Revision;
+        for (var round = 0; round < options.Rounds(full: 5, quick: 3); round++)
         {
-            var plan = new ReplicaPlan(0, FreePorts.Take(ReplicaPlan.PortsPerReplica), Path.Combine(folder.FullName, "data"), Bootstrap: true, NeverBytes);
-            await PreparedReplica.PrepareAsync(plan, States());
-            var (times, ratios) = (new List<double>(), new List<double>());
-            await using var etcd = EtcdGroup.Version is null ? null : await EtcdGroup.StartAsync(options, members: 1, keys: Keys);
-            var process = await PreparedReplica.StartAsync(plan, revision: 1);
-            await process.AskAsync<bool>("seed", new SeedOrder([], Mutations, 0));
-            var revision = (await process.AskAsync<ReplicaReport>("status")).Revision;
-            for (var round = 0; round < options.Rounds(full: 5, quick: 3); round++)
-            {
-                await process.KillAsync();
-                await process.DisposeAsync();
-                var clock = Stopwatch.StartNew();
-                process = await PreparedReplica.StartAsync(plan, revision);
-                times.Add(clock.Elapsed.TotalSeconds);
-                Console.WriteLine($"round {round + 1}: {times[^1]:0.00} s, {process.Usage().CpuSeconds:0.00} s of CPU");
-                if (etcd is not null) ratios.Add(times[^1] / await RestartAsync(etcd));
-            }
+            await group.KillAsync(group.Ids);
+            var clock = Stopwatch.StartNew();
+            process = await PreparedReplica.StartAsync(group, revision);
+            times.Add(clock.Elapsed.TotalSeconds);
+            Console.WriteLine($"round {round + 1}: {times[^1]:0.00} s, {process.Usage().CpuSeconds:0.00} s of CPU");
+            if (etcd is not null) ratios.Add(times[^1] / await RestartAsync(etcd));
+        }
 
-            await process.DisposeAsync();
-            Result.Print(new Spread(times));
-            if (etcd is not null) Ratio.Print(new Spread(ratios));
-            return 0;
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        Result.Print(new Spread(times));
+        if (etcd is not null) Ratio.Print(new Spread(ratios));
+        return 0;
     }
 
     private static async Task<double> RestartAsync(EtcdGroup etcd)
     {
-        await etcd.KillAsync();
+        await etcd.StopAllAsync();
         var clock = Stopwatch.StartNew();
-        etcd.Start();
+        await etcd.StartMembersAsync();
         using var client = await etcd.ConnectAsync();
         if (await client.GetAsync(Keys - 1) is { } failure) throw new InvalidOperationException(failure);
         Console.WriteLine($"{EtcdGroup.Version}: {clock.Elapsed.TotalSeconds:0.00} s");

@@ -23,7 +23,7 @@ internal sealed class LoadedCluster : IAsyncDisposable
     public static async Task<LoadedCluster> StartAsync(Options options)
     {
         var replicas = await ReplicaGroup.StartAsync(options);
-        var clients = ChildProcess.Start("clients", LoadProcess.Mode, new());
+        var clients = HiddenMode.Start(LoadProcess.Mode, new());
         await clients.ReadyAsync<bool>();
         var leader = replicas.Processes[await replicas.LeaderAsync()];
         await leader.AskAsync<bool>("seed", new SeedOrder([], 1 + ClientsMax * (replicas.Count + 1), Networks));

@@ -22,30 +22,22 @@ internal static class LateWatcher
 
     public static async Task MeasureAsync(Options options)
     {
-        var folder = options.MakeFolder();
-        try
-        {
-            var plan = new ReplicaPlan(0, FreePorts.Take(ReplicaPlan.PortsPerReplica), Path.Combine(folder.FullName, "data"), Bootstrap: true, 64L << 20);
-            var sample = new SampleState();
-            var (first, network) = Fill(sample);
-            var before = sample.State;
-            sample.Register(1);
-            await PreparedReplica.PrepareAsync(plan, [before, sample.State]);
-            await using var replica = await PreparedReplica.StartAsync(plan, sample.State.Revision);
-            await using var client = WatchProcess.Connect(plan.WirePort);
-            using var stop = new CancellationTokenSource();
-            var changing = ChangeAsync(client, first, network, stop.Token);
-            var times = new List<double>();
-            for (var round = 0; round < options.Rounds(full: 3, quick: 1); round++) times.Add((await FollowAsync(client, network)).TotalSeconds);
-            await stop.CancelAsync();
-            Console.WriteLine($"{await changing:N0} concurrent changes per second");
-            if (times.Max() >= Limit.TotalSeconds) Console.WriteLine($"a watcher did not recover within {Limit.TotalSeconds} s");
-            Result.Print(new Spread(times));
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        await using var group = new ReplicaGroup(options, count: 1);
+        var sample = new SampleState();
+        var (first, network) = Fill(sample);
+        var before = sample.State;
+        sample.Register(1);
+        await PreparedReplica.PrepareAsync(group, [before, sample.State]);
+        await PreparedReplica.StartAsync(group, sample.State.Revision);
+        await using var client = WatchProcess.Connect(group.WirePortOf(0));
+        using var stop = new CancellationTokenSource();
+        var changing = ChangeAsync(client, first, network, stop.Token);
+        var times = new List<double>();
+        for (var round = 0; round < options.Rounds(full: 3, quick: 1); round++) times.Add((await FollowAsync(client, network)).TotalSeconds);
+        await stop.CancelAsync();
+        Console.WriteLine($"{await changing:N0} concurrent changes per second");
+        if (times.Max() >= Limit.TotalSeconds) Console.WriteLine($"a watcher did not recover within {Limit.TotalSeconds} s");
+        Result.Print(new Spread(times));
     }
 
     private static (NodeId First, NetworkId Network) Fill(SampleState sample)

@@ -31,7 +31,7 @@ internal static class WatchBenchmark
         var (with, without) = (new List<ClusterRun[]>(), new List<ClusterRun[]> { await RunTurnAsync() });
         for (var turn = 0; turn < options.Rounds(full: 5, quick: 2); turn++)
         {
-            await using (var watchers = ChildProcess.Start("watchers", WatchProcess.Mode, new()))
+            await using (var watchers = HiddenMode.Start(WatchProcess.Mode, new()))
             {
                 await watchers.ReadyAsync<bool>();
                 await watchers.AskAsync<bool>("open", new WatchOrder(Watchers, cluster.WirePorts, LoadedCluster.Networks, await cluster.RevisionAsync() + 1));

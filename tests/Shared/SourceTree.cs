@@ -1,4 +1,4 @@
-namespace Membership.Tests;
+namespace Membership.TestSupport;
 
 /// <summary>Finds the source files, for tests that check them or write expected output.</summary>
 internal static class SourceTree

@@ -5,7 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Membership.Protocol.Signing;
 
-namespace Membership.Pilot.Tests;
+namespace Membership.TestSupport;
 
 /// <summary>Builds a state file as the Pilot registry writes it, with its checksum.</summary>
 /// <remarks>Each method has a JSON object with further fields. These fields replace the usual ones, and null removes a field.</remarks>

@@ -1,6 +1,6 @@
 using Xunit;
 
-namespace Membership.Tests.Golden;
+namespace Membership.TestSupport;
 
 /// <summary>
 /// Golden data that several projects share: <c>tests/Golden/RELEASE/SUBJECT.txt</c> has the rows that a release introduced, each with a name, a tab and a value.

@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Membership.Registry.Tests;
+namespace Membership.TestSupport;
 
 /// <summary>A certificate chain like that of most authorities: a root, an intermediate and a server certificate for r1, r2 and loopback.</summary>
 internal sealed class TestChain : IDisposable

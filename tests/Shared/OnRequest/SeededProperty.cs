@@ -2,7 +2,7 @@ using FsCheck.Xunit;
 using Xunit;
 using Xunit.Abstractions;
 
-namespace Membership.Tests.Properties;
+namespace Membership.TestSupport;
 
 /// <summary>A property of FsCheck with the seed and the number of cases of <see cref="Seed"/>.</summary>
 [AttributeUsage(AttributeTargets.Method)]

@@ -1,16 +1,16 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace ThreeNodeCluster;
+namespace Membership.Harness;
 
 /// <summary>Free ports of the loopback interface. The system gives them to no outgoing connection, so a stopped replica can use its port again.</summary>
 /// <remarks>
 /// A port is unused until its replica starts, so another process could take it, too. Each process therefore claims a block of ports by listening at the first
 /// port of the block. It hands out each other port once, and then claims the next block.
 /// </remarks>
-internal static class LoopbackPorts
+public static class LoopbackPorts
 {
-    // Systems use higher ports for outgoing connections.
+    // Systems use higher ports for outgoing connections, and the sample ThreeNodeCluster uses lower ones.
     private const int Lowest = 12_000;
     private const int Blocks = 200;
     private const int BlockLength = 100;
@@ -60,7 +60,7 @@ internal static class LoopbackPorts
             return;
         }
 
-        throw new IOException($"All loopback ports from {Lowest} to {Lowest + Blocks * BlockLength} are claimed. Stop other runs of tests and samples.");
+        throw new IOException($"All loopback ports from {Lowest} to {Lowest + Blocks * BlockLength} are claimed. Stop other runs of tests.");
     }
 
     // Returns null when the port is in use.
