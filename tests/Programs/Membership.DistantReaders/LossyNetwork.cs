@@ -50,7 +50,8 @@ internal sealed class LossyNetwork
     {
         var segment = packet[(4 * (packet[0] & 15))..];
         return packet[9] == Tcp
-            && (BinaryPrimitives.ReadUInt16BigEndian(segment) == DistantCluster.ClientPort || BinaryPrimitives.ReadUInt16BigEndian(segment[2..]) == DistantCluster.ClientPort);
+            && (BinaryPrimitives.ReadUInt16BigEndian(segment) == DistantCluster.ClientPort
+                || BinaryPrimitives.ReadUInt16BigEndian(segment[2..]) == DistantCluster.ClientPort);
     }
 
     private bool IsReader(int host) => host < _devices.Length;
