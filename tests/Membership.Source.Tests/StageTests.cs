@@ -1,5 +1,3 @@
-using Membership.Tests;
-
 namespace Membership.Source.Tests;
 
 /// <summary>A stage or a release that one list lacks would silently go untested.</summary>

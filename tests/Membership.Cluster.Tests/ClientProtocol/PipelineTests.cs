@@ -94,7 +94,6 @@ public sealed class PipelineTests(ITestOutputHelper output)
     }
 
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
     [Fact]
     public async Task The_order_holds_over_changes_of_leader()
     {

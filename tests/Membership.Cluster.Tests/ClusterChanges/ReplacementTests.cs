@@ -12,7 +12,6 @@ public sealed class ReplacementTests(ITestOutputHelper output)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
 
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
     [Fact]
     public async Task All_first_members_can_be_replaced_under_load()
     {

@@ -9,7 +9,6 @@ namespace Membership.Cluster.Tests.DataFolders;
 /// nothing.
 /// </summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class DamagedFolderTests(ITestOutputHelper output)
 {
     private static int Rounds => Seed.Number("MEMBERSHIP_DAMAGES") ?? 120;

@@ -11,7 +11,6 @@ public sealed class FaultHarnessTests(ITestOutputHelper output)
     private const int Faults = 7;
 
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
     [Fact]
     public Task Every_history_of_three_voters_and_readers_is_linearizable() => CheckAsync(voters: 3, hasReaders: true);
 

@@ -19,7 +19,6 @@ public sealed class FiveProcessesTests(ITestOutputHelper output)
     private readonly Random _random = new(Seed.Value);
 
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
     [Fact]
     public Task Any_two_can_be_killed()
     {

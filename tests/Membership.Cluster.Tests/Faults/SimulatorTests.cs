@@ -22,7 +22,6 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     }
 
     [Trait("Category", "Slow")]
-    [Trait("Category", "Background")]
     [Fact]
     public Task No_seed_breaks_a_rule() => Task.WhenAll(CheckHalfAsync(first: 0), CheckHalfAsync(first: Seeds / 2));
 

@@ -8,7 +8,6 @@ namespace Membership.Cluster.Tests.Processes;
 /// A mutation is acknowledged only after a majority has it on disk. These tests use real processes, sockets and disks, and delay system calls.
 /// </summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class DurableAnswerTests
 {
     // An early acknowledgement would arrive while the calls are held.

@@ -7,7 +7,6 @@ namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>Failing flushes: the written bytes are in the page cache but not on the disk.</summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 [Collection(Alone.Name)]
 public sealed class FailedFlushTests
 {

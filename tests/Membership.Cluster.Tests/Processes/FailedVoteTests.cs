@@ -6,7 +6,6 @@ namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>A replica process whose disk cannot store a vote.</summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class FailedVoteTests
 {
     [StraceFact]

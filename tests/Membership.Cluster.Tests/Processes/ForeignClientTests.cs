@@ -7,7 +7,6 @@ namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>Three replica processes and a client without this library, connected to a follower.</summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class ForeignClientTests : IDisposable
 {
     private const string ClusterId = "foreign-client";

@@ -11,7 +11,6 @@ namespace Membership.Cluster.Tests.Processes;
 /// For a longer run set <c>MEMBERSHIP_KILLS</c>, <c>MEMBERSHIP_BETWEEN_KILLS</c> (acknowledgements between kills) and <c>MEMBERSHIP_WORKERS</c>.
 /// </remarks>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class KillLoopTests(ITestOutputHelper output)
 {
     private static int Kills => Seed.Number("MEMBERSHIP_KILLS") ?? 3;

@@ -8,7 +8,6 @@ namespace Membership.Cluster.Tests.Processes;
 /// </summary>
 /// <remarks><c>MEMBERSHIP_PAUSES</c> sets the number of pauses, and <c>MEMBERSHIP_PAUSE_SECONDS</c> their length.</remarks>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class PauseTests
 {
     [FactNeeding(Needs.Unix)]

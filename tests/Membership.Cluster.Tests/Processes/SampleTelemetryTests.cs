@@ -12,7 +12,6 @@ namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>The sample replica as a process, with a Prometheus endpoint and a collector.</summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class SampleTelemetryTests
 {
     [Fact]

@@ -6,7 +6,6 @@ namespace Membership.Cluster.Tests.Processes;
 /// <summary>All voters write more slowly than their configured timeouts allow.</summary>
 /// <remarks>The simulator checks in virtual time that the term then stays: see <c>ProgressRules</c>.</remarks>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class SlowDisksTests
 {
     [StraceFact]

@@ -7,7 +7,6 @@ namespace Membership.Cluster.Tests.Processes;
 
 /// <summary>A client watches three processes whose leader is killed repeatedly.</summary>
 [Trait("Category", "Slow")]
-[Trait("Category", "Heavy")]
 public sealed class WatchKillTests(ITestOutputHelper output)
 {
     private const string ClusterId = "watch-kills";

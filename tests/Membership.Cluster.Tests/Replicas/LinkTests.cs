@@ -8,7 +8,6 @@ namespace Membership.Cluster.Tests.Replicas;
 [Trait("Category", "Slow")]
 public sealed class LinkTests(ITestOutputHelper output)
 {
-    [Trait("Category", "Heavy")]
     [Fact]
     public async Task Under_load_and_repeated_cuts_each_acknowledged_change_is_applied_once()
     {

@@ -115,7 +115,6 @@ public sealed class OneReplicaTests(ITestOutputHelper output)
     }
 
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
     [Fact]
     public async Task The_status_names_the_index_of_its_digest()
     {

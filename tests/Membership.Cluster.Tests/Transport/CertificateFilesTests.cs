@@ -32,7 +32,6 @@ public sealed class CertificateFilesTests : IDisposable
     }
 
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
     [Fact]
     public void All_common_file_forms_are_read()
     {

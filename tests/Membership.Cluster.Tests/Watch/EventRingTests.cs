@@ -117,7 +117,6 @@ public sealed class EventRingTests
     }
 
     [Trait("Category", "Slow")]
-    [Trait("Category", "Heavy")]
     [Theory]
     [InlineData(1)]
     [InlineData(1_024)]
