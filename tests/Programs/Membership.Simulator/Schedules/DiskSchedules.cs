@@ -5,7 +5,7 @@ using static Membership.Simulator.Schedules.Stage;
 
 namespace Membership.Simulator.Schedules;
 
-/// <summary>A replica whose disk blocks says so, delays no majority, and recovers by itself.</summary>
+/// <summary>A replica whose disk blocks reports the pause, delays no majority, and recovers by itself.</summary>
 internal static class DiskSchedules
 {
     public static IEnumerable<Schedule> All =>

@@ -4,7 +4,7 @@ using static Membership.Simulator.Schedules.Stage;
 
 namespace Membership.Simulator.Schedules;
 
-/// <summary>What an operator does in a schedule. A change of the cluster is repeated until it is done.</summary>
+/// <summary>The actions of an operator in a schedule. A change of the cluster is repeated until it is done.</summary>
 internal static class Operations
 {
     public static Task AddAsync(this Stage stage, Machine at, Machine added) =>
