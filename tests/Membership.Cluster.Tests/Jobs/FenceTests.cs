@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Membership.Cluster.Tests.Processes;
@@ -78,7 +77,7 @@ public sealed class FenceTests(ITestOutputHelper output)
 
     /// <summary>The processes run the job <c>FencedJob</c>, which writes the value <c>term.N</c> until its fence fails.</summary>
     [Trait("Category", "Slow")]
-    [FactNeeding("kill")]
+    [FactNeeding(Needs.Unix)]
     public async Task The_job_of_a_paused_leader_changes_nothing_after_it_wakes_up()
     {
         await using var cluster = await PeerCluster.StartWithJobAsync("fences");
@@ -86,7 +85,7 @@ public sealed class FenceTests(ITestOutputHelper output)
         {
             var (former, term) = await WaitForWriterAsync(after: 0);
             Outcome meanwhile;
-            await SignalAsync("-STOP", former);
+            cluster.ProcessOf(former).Signal(UnixSignal.Stop);
             try
             {
                 await WaitForWriterAsync(after: term);
@@ -94,7 +93,7 @@ public sealed class FenceTests(ITestOutputHelper output)
             }
             finally
             {
-                await SignalAsync("-CONT", former);
+                cluster.ProcessOf(former).Signal(UnixSignal.Continue);
             }
 
             await Wait.UntilAsync(() => TermsOf(former, "refused").Contains(term), "the refusal of the former leader's change");
@@ -116,13 +115,6 @@ public sealed class FenceTests(ITestOutputHelper output)
 
         Task<Outcome> SendAsync(Condition condition) =>
             cluster.Client.SendAsync(cluster.Client.Make(Actor.Admin(), new RunTransaction([new(Registrations.New())]) { Conditions = [condition] }));
-
-        async Task SignalAsync(string signal, string id)
-        {
-            using var kill = Process.Start("kill", [signal, cluster.ProcessIdOf(id).ToString(CultureInfo.InvariantCulture)]);
-            await kill.WaitForExitAsync();
-            Assert.Equal(0, kill.ExitCode);
-        }
     }
 
     private static RunTransaction Fenced(Leadership leadership, string content) =>
