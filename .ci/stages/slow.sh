@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # The second tier of tests: many processes, a browser, traced system calls.
 
-# Tests play a client in another language by openssl, hold a replica's writes by strace, complete a command line in fish, and try the alerts by promtool.
-require openssl strace chromium fc-list=fontconfig fish
+# Tests play clients in other languages by openssl and npm, and hold the writes of a replica by strace. They look at the page by chromium, complete a command
+# line in fish, and try the alerts by promtool.
+require openssl strace chromium fc-list=fontconfig fish npm
 
 # Debian's package of promtool would also start a server, so the program is unpacked alone.
 PATH=$PATH:$PWD/artifacts/promtool/usr/bin
