@@ -11,4 +11,6 @@ mkdir -p artifacts/promtool
 command -v promtool >/dev/null || (cd artifacts/promtool && apt_get download prometheus && dpkg -x prometheus_*.deb .) || echo "Not installed: promtool"
 
 compile build
-step "second tier" tests --no-build --filter "Category=Slow&FullyQualifiedName!~SimulatorTests&FullyQualifiedName!~RollingUpgradeTests"
+
+# The load of many tests takes all processor time that it gets, so more classes at once would only make each of them longer.
+step "second tier" tests --no-build --filter "Category=Slow&FullyQualifiedName!~SimulatorTests&FullyQualifiedName!~RollingUpgradeTests" -- xUnit.MaxParallelThreads=2
