@@ -169,10 +169,10 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     }
 
     /// <summary>Returns an admin's client for a replica in the same process.</summary>
-    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call, Func<string?>? outage = null, TimeSpan? waitMax = null)
+    internal static MembershipClient InProcess(string cluster, TimeProvider time, InProcessCall call, Func<string?>? outage = null)
     {
         var options = new MembershipClientOptions { Cluster = cluster, Replicas = [], AnyOrder = true, TimeProvider = time };
-        return new(options, Actor.Admin(), new LocalChannel(call, outage, waitMax, options));
+        return new(options, Actor.Admin(), new LocalChannel(call, outage, options));
     }
 
     /// <summary>Returns a client whose requests name this cluster, unless they name one already. The endpoints may belong to several clusters by mistake.</summary>
@@ -192,39 +192,17 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         ? identity
         : throw new ArgumentException("A remote client needs a token or a key. An actor is valid only within the process of a replica.", nameof(identity));
 
-    // The time of an embedded change follows the bytes of this method's state. So it keeps few values while it waits, and awaits no value task with a result.
     private async Task<ClientOutcome<T>> SendAsync<T>(Call<T> change, CancellationToken cancel)
     {
         var omitsTime = _clockDoubt.IsActive;
         while (true)
         {
-            var beginning = _session.BeginAsync(cancel);
-            var stamp = beginning.IsCompletedSuccessfully ? beginning.Result : await beginning.AsTask().ConfigureAwait(false);
+            var stamp = await _session.BeginAsync(cancel).ConfigureAwait(false);
             var (id, turn) = (stamp.Id, stamp.Turn);
             try
             {
                 var request = Prepare(change, stamp with { OmitsTime = omitsTime });
-                SendResult result;
-                if (_channel is LocalChannel local && local.NeedsNoDeadline(request, LimitOf(request), cancel))
-                {
-                    var answer = AnswerWriter.Typed();
-                    try
-                    {
-                        await local.AttemptAsync(request, answer, cancel).ConfigureAwait(false);
-                    }
-                    catch (OperationCanceledException)
-                    {
-                        answer.WriteError(new(Code.OutcomeUnknown));
-                    }
-
-                    result = LocalChannel.FinalResultOf(answer, mayHaveHappened: false)
-                        ?? await local.TryAgainAsync(request, answer, LimitOf(request), cancel).ConfigureAwait(false);
-                }
-                else
-                {
-                    result = await _channel.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
-                }
-
+                var result = await _channel.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
                 if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
                     return result.ToOutcome(change, new(request, change));
 
@@ -259,7 +237,6 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         try
         {
             var outgoing = new Outgoing(query, Identity) { Options = options, Cluster = NamedCluster };
-            if ((channel as LocalChannel)?.TryRead(outgoing, query, limit, cancel) is { } reading) return reading;
             var asking = channel.AskAsync(outgoing, limit, cancel);
             return asking.IsCompletedSuccessfully ? Task.FromResult(asking.Result.ToOutcome(query, sent: null)) : FinishAsync(asking, query);
         }

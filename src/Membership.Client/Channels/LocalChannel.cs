@@ -10,9 +10,8 @@ namespace Membership.Client;
 /// <summary>Carries calls to a replica in the same process. A request is JSON only for a signature or an idempotency key, and an answer never is.</summary>
 /// <param name="call">Makes one attempt.</param>
 /// <param name="outage">Returns the reason why further attempts are useless; null while they may succeed.</param>
-/// <param name="waitMax">The time after which the replica ends a wait for a read or for a proposal; null when it is unknown.</param>
 /// <param name="options">The clock and the pauses.</param>
-internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, TimeSpan? waitMax, MembershipClientOptions options) : ICommandChannel
+internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, MembershipClientOptions options) : ICommandChannel
 {
     private readonly DeadlineQueue _deadlines = new(options.RequestLimit, options.TimeProvider);
     private long _retryCount;
@@ -44,30 +43,6 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
             : RepeatAsync(request, renew, new(attempt.AsTask().MayBeAbandoned(), answer), mayHaveHappened: false, limit, cancel);
     }
 
-    /// <summary>Sends a linearizable read whose first attempt the replica ends within the limit. Returns null for any other request.</summary>
-    /// <remarks>Such an attempt needs no deadline. A deadline and each further method that waits would cost a tenth of the read.</remarks>
-    public Task<ClientOutcome<T>>? TryRead<T>(in Outgoing query, Call<T> typed, TimeSpan limit, CancellationToken cancel) =>
-        query is { Call.Definition: QueryDefinition { ReadsState: true }, Options: null or { Consistency: Consistency.Linearizable, AtRevision: null } }
-        && limit > 2 * waitMax && !cancel.IsCancellationRequested && !query.Identity.Signs(stamp: null)
-            ? ReadAsync(Make(query, stamp: null, out _), typed, limit, cancel)
-            : null;
-
-    /// <summary>Returns true for a change whose first attempt the replica ends within the limit: a proposal, and up to two reads for its answer.</summary>
-    /// <remarks>
-    /// Such an attempt needs no deadline. The caller awaits <see cref="AttemptAsync"/> itself, because a deadline and a further method that waits
-    /// would cost a tenth of the change. Other callers than an admin keep their deadline, because a replaced credential causes a second proposal.
-    /// </remarks>
-    public bool NeedsNoDeadline(PreparedRequest mutation, TimeSpan limit, CancellationToken cancel) =>
-        ((Prepared)mutation).Request.Valid is { Command: MutationCommand { NeedsInputs: false }, Caller.IsAdmin: true, RequestId.IsOfKey: false }
-        && limit >= 3 * waitMax && !cancel.IsCancellationRequested;
-
-    /// <summary>Makes the first attempt of a change that <see cref="NeedsNoDeadline"/>.</summary>
-    public ValueTask AttemptAsync(PreparedRequest mutation, AnswerWriter answer, CancellationToken cancel) => call(((Prepared)mutation).Request, answer, cancel);
-
-    /// <summary>Makes further attempts of such a change in the rest of its limit.</summary>
-    public Task<SendResult> TryAgainAsync(PreparedRequest mutation, AnswerWriter first, TimeSpan limit, CancellationToken cancel) =>
-        TryAgainAsync(((Prepared)mutation).Request, first, limit - options.TimeProvider.GetElapsedTime(mutation.SealedAt), cancel);
-
     public ICommandChannel OpenAnother(TimeSpan answerLimit) => this;
 
     public void MoveOn()
@@ -78,8 +53,8 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
     {
     }
 
-    /// <summary>Returns the result of an attempt; null when another attempt may succeed.</summary>
-    public static SendResult? FinalResultOf(AnswerWriter answer, bool mayHaveHappened)
+    // Returns null when another attempt may succeed.
+    private static SendResult? FinalResultOf(AnswerWriter answer, bool mayHaveHappened)
     {
         if (answer.Error is not { } error) return new SendResult(answer.Result, answer.Revision, null) { Age = answer.Age };
         return Rejection.From(error) is { IsTransient: false } reason ? SendResult.Of(reason, mayHaveHappened) : null;
@@ -116,23 +91,6 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Ti
         if (!RequestParser.Standard.TryParse(json, out var parsed, out var fault)) return new(null, ErrorAnswer.From(fault));
         parsed.Caller = identity.Caller;
         return new(parsed, null);
-    }
-
-    private async Task<ClientOutcome<T>> ReadAsync<T>(LocalRequest request, Call<T> query, TimeSpan limit, CancellationToken cancel)
-    {
-        var (answer, began) = (AnswerWriter.Typed(), options.TimeProvider.GetTimestamp());
-        await call(request, answer, cancel).ConfigureAwait(false);
-        var result = FinalResultOf(answer, mayHaveHappened: false)
-            ?? await TryAgainAsync(request, answer, limit - options.TimeProvider.GetElapsedTime(began), cancel).ConfigureAwait(false);
-        return result.ToOutcome(query, sent: null);
-    }
-
-    private async Task<SendResult> TryAgainAsync(LocalRequest request, AnswerWriter first, TimeSpan left, CancellationToken cancel)
-    {
-        var mayHaveHappened = first.Code == Code.OutcomeUnknown && request.Valid?.RequestId is not null;
-        return left > TimeSpan.Zero
-            ? await RepeatAsync(request, renew: null, new(Task.CompletedTask, first), mayHaveHappened, left, cancel).ConfigureAwait(false)
-            : SendResult.Of(Rejection.From(first.Error!), mayHaveHappened);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

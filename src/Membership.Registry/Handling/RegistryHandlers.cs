@@ -99,7 +99,7 @@ public sealed partial class RegistryHandlers
     /// Returns a client that calls this replica within the process. It acts as an admin of the registry, and <see cref="MembershipClient.As"/> takes any
     /// <see cref="Actor"/>. Its requests pass the same checks as remote ones, but have no rate limits. Concurrent changes take effect in any order.
     /// </summary>
-    public MembershipClient CreateClient() => MembershipClient.InProcess(_replica.ClusterId, _time, HandleAsync, () => _replica.Outage, _replica.RequestLimit);
+    public MembershipClient CreateClient() => MembershipClient.InProcess(_replica.ClusterId, _time, HandleAsync, () => _replica.Outage);
 
     /// <summary>Returns the number of successful requests that named a network at this replica since its start. Other replicas have their own counts.</summary>
     public long CountRequests(NetworkId network) => _instruments.CountOf(network);

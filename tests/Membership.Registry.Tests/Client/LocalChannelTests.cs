@@ -3,7 +3,7 @@ using Membership.Protocol.Commands;
 
 namespace Membership.Registry.Tests.Client;
 
-/// <summary>An embedded call keeps its time limit, although its first attempt has no deadline.</summary>
+/// <summary>An embedded call keeps its time limit over all its attempts.</summary>
 public sealed class LocalChannelTests
 {
     private static readonly TimeSpan ReadMax = TimeSpan.FromSeconds(10);
@@ -110,5 +110,5 @@ public sealed class LocalChannelTests
         Assert.Equal(Code.OutcomeUnknown, (await changing.WaitAsync(Wait.Limit)).Code);
     }
 
-    private MembershipClient Client(InProcessCall call) => MembershipClient.InProcess("alpha", _time, call, waitMax: ReadMax);
+    private MembershipClient Client(InProcessCall call) => MembershipClient.InProcess("alpha", _time, call);
 }
