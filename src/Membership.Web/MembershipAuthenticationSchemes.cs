@@ -25,6 +25,7 @@ public static class MembershipAuthenticationSchemes
         builder.Services.TryAddSingleton(provider => new HttpAdmission(provider));
         builder.Services.AddAuthorization().AddOptions<NodeSignatureOptions>(NodeSignatureOptions.Scheme).ValidateOnStart().Validate<IServiceProviderIsService>(
             (_, known) => known.IsService(typeof(MembershipReplica)), "AddNodeSignatures needs a replica: call AddMembership, or use AddMemberCertificates.");
+        builder.Services.PostConfigure<AuthenticationOptions>(NodeSchemes.KeepDefaultOfHost);
         return builder.AddScheme<NodeSignatureOptions, NodeSignatureHandler>(NodeSignatureOptions.Scheme, configure);
     }
 
@@ -47,6 +48,7 @@ public static class MembershipAuthenticationSchemes
 
         // Both services are created when the host starts. So wrong options end the start, and the memory of signatures begins before the first request.
         builder.Services.AddAuthorization().AddOptions<Gateway>().Configure<SeenSignatures, CertificateKeyCache>((_, _, _) => { }).ValidateOnStart();
+        builder.Services.PostConfigure<AuthenticationOptions>(NodeSchemes.KeepDefaultOfHost);
         return builder.AddScheme<MemberCertificateOptions, MemberCertificateHandler>(MemberCertificateOptions.Scheme, configure);
 
         static MemberCertificateOptions OptionsOf(IServiceProvider provider) =>

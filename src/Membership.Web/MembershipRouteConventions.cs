@@ -1,7 +1,9 @@
 using Membership;
 using Membership.Client;
 using Membership.Web;
+using Membership.Web.Authentication;
 using Membership.Web.Http;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 
 namespace Microsoft.AspNetCore.Builder;
@@ -10,13 +12,24 @@ namespace Microsoft.AspNetCore.Builder;
 public static class MembershipRouteConventions
 {
     /// <summary>Admits only the members of the network whose id is the route parameter <c>network</c>. See <see cref="MemberRequirement"/> for other policies.</summary>
+    /// <remarks>The routes authenticate by the library's schemes, whichever scheme is the host's default.</remarks>
     /// <param name="routes">The routes.</param>
     /// <param name="role">The lowest role that is enough.</param>
     /// <param name="tag">A tag that the member must have; null for none.</param>
     /// <returns>The routes.</returns>
     public static TBuilder RequireMember<TBuilder>(this TBuilder routes, Role role = Role.Member, string? tag = null)
-        where TBuilder : IEndpointConventionBuilder =>
-        routes.RequireAuthorization(policy => policy.AddRequirements(new MemberRequirement { Role = role, Tag = tag }));
+        where TBuilder : IEndpointConventionBuilder
+    {
+        var requirement = new MemberRequirement { Role = role, Tag = tag };
+
+        // Without the attribute, ASP.NET Core would serve the route even if the host lacked the authorization middleware.
+        routes.Add(route =>
+        {
+            if (!route.Metadata.OfType<IAuthorizeData>().Any()) route.Metadata.Add(new AuthorizeAttribute());
+            route.Metadata.Add(new AuthorizationPolicy([requirement], NodeSchemes.AddedTo(route.ApplicationServices)));
+        });
+        return routes;
+    }
 
     /// <summary>
     /// Answers a <see cref="MembershipRequestException"/> with problem details (RFC 9457), so that the routes can call <see cref="ClientOutcome{T}.Require"/>.

@@ -7,6 +7,7 @@ using Membership.Protocol.Signing;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -38,14 +39,19 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
         return AuthenticateResult.Success(new(new(identity), Scheme.Name));
     }
 
-    // The answer to a request without a signature has no body, so that the challenge of another scheme can follow.
+    // The answer to a request without a signature has no body, and another scheme's redirect to its login page stays.
     protected override async Task HandleChallengeAsync(AuthenticationProperties properties)
     {
         await HandleAuthenticateOnceSafeAsync();
-        if (Response.HasStarted) return;
+        if (Response.HasStarted || (_refusal is null && Response.StatusCode == StatusCodes.Status302Found)) return;
         Response.StatusCode = _refusal?.Status ?? StatusCodes.Status401Unauthorized;
         if (Response.StatusCode == StatusCodes.Status401Unauthorized) Response.Headers.Append("WWW-Authenticate", Scheme.Name);
-        if (_refusal is not null) await new Problem(_refusal.Code.ToName(), _refusal.Status, _refusal.Detail).ExecuteAsync(Context);
+        if (_refusal is null) return;
+        await RefusalAnswer.WriteAsync(Context, _refusal);
+
+        // No other challenge can follow the host's only scheme. Middleware that replaces the body would miss bytes that are not flushed.
+        var schemes = await Context.RequestServices.GetRequiredService<IAuthenticationSchemeProvider>().GetAllSchemesAsync();
+        if (schemes.Count() == 1) await Response.BodyWriter.FlushAsync(Context.RequestAborted);
     }
 
     private async Task<Refusal?> CheckAsync(ClaimsIdentity identity)

@@ -45,7 +45,7 @@ internal sealed class OperatorsPage
         group.MapGet("/api/feed", (HttpContext context, ulong? after) => TypedResults.ServerSentEvents(
             _feed.RunAsync(
                 PageFeed.ReadLastSeen(context.Request, after), () => _access.HasAccess(context), _lifetime.ApplicationStopping, context.RequestAborted)));
-        group.ExcludeFromDescription();
+        group.WithMetadata(PagePolicy.Start).ExcludeFromDescription();
         ((IEndpointConventionBuilder)group).Add(endpoint =>
         {
             if (endpoint.RequestDelegate is not { } serve) return;

@@ -36,7 +36,7 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         headers.CacheControl = "no-store";
         headers["X-Accel-Buffering"] = "no"; // Without this header, a proxy such as nginx delays events.
-        var result = EndpointPolicy.Applies(context) ? null
+        var result = PagePolicy.Admits(context) ? null
             : readers == PageReaders.Everyone ? null
             : readers == PageReaders.ThisMachine ? CheckMachine(context)
             : await CheckPasswordAsync(context);
@@ -54,7 +54,7 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
     }
 
     /// <summary>Returns true when an admitted request still has access. Its token may have been removed from the registry since then.</summary>
-    public bool HasAccess(HttpContext context) => readers != PageReaders.Admins || EndpointPolicy.Applies(context) || ShowsToken(context.Request);
+    public bool HasAccess(HttpContext context) => readers != PageReaders.Admins || PagePolicy.Admits(context) || ShowsToken(context.Request);
 
     private static Refusal? CheckMachine(HttpContext context) =>
         context.Connection.RemoteIpAddress is null || !RequestOrigin.IsLoopback(context) || RequestOrigin.IsForwarded(context.Request)

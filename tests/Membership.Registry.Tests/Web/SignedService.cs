@@ -18,14 +18,14 @@ internal sealed class SignedService(WebApplication web) : IAsyncDisposable
     /// <summary>The name that all instances share, as behind a load balancer.</summary>
     public const string Host = "vpn.example";
 
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
 
     public Uri Address => new(web.Urls.Single());
 
     public static Task<SignedService> StartAsync(TestReplica replica, Action<NodeSignatureOptions>? configure = null) => StartAsync(services =>
         services.UseMembershipTestReplica(replica).AddAuthentication().AddNodeSignatures(configure ?? (options => options.Hosts.Add(Host))));
 
-    public static async Task<SignedService> StartAsync(Action<IServiceCollection> add)
+    public static async Task<SignedService> StartAsync(Action<IServiceCollection> add, Action<WebApplication>? map = null)
     {
         var builder = WebApplication.CreateSlimBuilder(["--hostBuilder:reloadConfigOnChange=false", "--urls=http://127.0.0.1:0"]);
         builder.Logging.ClearProviders();
@@ -41,6 +41,7 @@ internal sealed class SignedService(WebApplication web) : IAsyncDisposable
         routes.MapGet("/first", () => "ok").RequireAuthorization(policy => policy.AddRequirements(new MemberRequirement { Network = new(1) }));
         routes.MapGet("/{network}/join", async (NetworkId network, HttpContext http) => (await http.RequestServices.GetRequiredService<IMembership>()
             .As(http.User.GetActor()).RunTransactionAsync(new Transaction().JoinNetwork(http.User.GetNode(), network))).Require().Steps.Length).RequireAuthorization();
+        map?.Invoke(web);
         try
         {
             await web.StartAsync();
