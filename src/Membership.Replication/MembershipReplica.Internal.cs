@@ -22,9 +22,6 @@ public sealed partial class MembershipReplica
     /// <summary>See <see cref="MembershipReplicaOptions.ReadyLagMax"/>.</summary>
     internal int ReadyLagMax => _options.ReadyLagMax;
 
-    /// <inheritdoc cref="MembershipReplicaOptions.RequestLimitMs"/>
-    internal TimeSpan RequestLimit => _options.RequestLimit;
-
     /// <summary>See <see cref="MembershipReplicaOptions.StopHostOnFault"/>.</summary>
     internal bool StopsHost => _options.StopHostOnFault;
 

@@ -4,6 +4,7 @@ using Membership.Registry;
 using Membership.Registry.Hosting;
 using Membership.Registry.Wire;
 using Membership.Replication;
+using Membership.Replication.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -58,7 +59,7 @@ public static class MembershipRegistryServices
         ArgumentNullException.ThrowIfNull(wire);
         ArgumentNullException.ThrowIfNull(secret);
         services.AddSingleton(secret);
-        return services.AddRegistry(setup => setup.Wire = wire, (options, _) => configure?.Invoke(options), listens: true);
+        return services.AddRegistry((setup, _) => setup.Wire = wire, (options, _) => configure?.Invoke(options), listens: true);
     }
 
     /// <summary>
@@ -82,20 +83,24 @@ public static class MembershipRegistryServices
 
     private static IServiceCollection AddRegistry(this IServiceCollection services, IConfiguration section, Action<RegistryOptions>? configure, bool listens)
     {
-        if (RegistryConfiguration.HasSecret(section)) services.AddSingleton(_ => RegistryConfiguration.LoadSecret(section));
-        else services.TryAddSingleton(_ => RegistryConfiguration.LoadSecret(section));
-        return services.AddRegistry(setup => RegistryConfiguration.Apply(section, setup, listens), Configure, listens);
+        if (RegistryConfiguration.HasSecret(section)) services.AddSingleton(LoadSecret);
+        else services.TryAddSingleton(LoadSecret);
+        return services.AddRegistry((setup, provider) => RegistryConfiguration.Apply(SettingsOf(provider), setup, listens), Configure, listens);
+
+        IConfiguration SettingsOf(IServiceProvider provider) => ContentRoot.ResolveFiles(section, provider);
+
+        ClusterSecret LoadSecret(IServiceProvider provider) => RegistryConfiguration.LoadSecret(SettingsOf(provider));
 
         void Configure(RegistryOptions options, IServiceProvider provider)
         {
-            if (provider.GetService<WithoutTokensFile>() is null) RegistryConfiguration.Apply(section, options);
-            else RegistryConfiguration.ApplyWithoutTokensFile(section, options);
+            if (provider.GetService<WithoutTokensFile>() is null) RegistryConfiguration.Apply(SettingsOf(provider), options);
+            else RegistryConfiguration.ApplyWithoutTokensFile(SettingsOf(provider), options);
             configure?.Invoke(options);
         }
     }
 
     private static IServiceCollection AddRegistry(
-        this IServiceCollection services, Action<WireSetup> wire, Action<RegistryOptions, IServiceProvider> configure, bool listens)
+        this IServiceCollection services, Action<WireSetup, IServiceProvider> wire, Action<RegistryOptions, IServiceProvider> configure, bool listens)
     {
         services.AddOptions<RegistryOptions>().Configure(configure).ValidateOnStart();
         services.AddOptions<WireSetup>().Configure(wire).ValidateOnStart();

@@ -30,9 +30,9 @@ internal static class RegistryConfiguration
             ["NetworkAdminCountsAsOwner"] = (o, s) => o.NetworkAdminCountsAsOwner = Flag(s),
             ["StockWords"] = (o, s) => o.StockWords = Flag(s),
             ["InsecurePlaintext"] = (o, s) => o.InsecurePlaintext = Flag(s),
-            ["AdminTokens"] = (o, s) => AddTokens(o.AdminTokens, s.GetChildren().Select(Text)),
+            ["AdminTokens"] = (o, s) => AddTokens(o.AdminTokens, Items(s).Select(Text)),
             [AdminTokensFile] = (o, s) => o.AdminTokensFile = new(Text(s)),
-            ["ReadOnlyTokens"] = (o, s) => AddTokens(o.ReadOnlyTokens, s.GetChildren().Select(Text)),
+            ["ReadOnlyTokens"] = (o, s) => AddTokens(o.ReadOnlyTokens, Items(s).Select(Text)),
             [ReadOnlyTokensFile] = (o, s) => o.ReadOnlyTokensFile = new(Text(s)),
             ["MemberCertificateLifetime"] = (o, s) => o.MemberCertificateLifetime = Time(s),
         };
@@ -77,6 +77,8 @@ internal static class RegistryConfiguration
     {
         if (needsEndPoint && !HasEndPoint(section))
             throw Invalid(Of(ConfigurationPath.Combine(PathOf(section), "EndPoint"), null, "an IP address and a port such as 127.0.0.1:4711"));
+        if (section.GetSection("Certificate").Exists() && section.GetSection("CertificateFiles") is var files && files.Exists())
+            throw Invalid($"{section.GetSection("Certificate").Path} and {files.Path} are both set: remove one of them.");
         Replication.OptionSetting.Apply(section, setup, WireSetters, [.. Setters.Keys, Secret, SecretFile]);
     }
 
@@ -91,6 +93,8 @@ internal static class RegistryConfiguration
     public static ClusterSecret LoadSecret(IConfiguration section)
     {
         var option = ConfigurationPath.Combine(PathOf(section), SecretFile);
+        if (section.GetSection(Secret).GetChildren().Concat(section.GetSection(SecretFile).GetChildren()).FirstOrDefault() is { } part)
+            throw Invalid($"{part.Path} is not an option, because the secret is a single value: remove it.");
         if (section[Secret] is { Length: > 0 } text)
         {
             var setting = ConfigurationPath.Combine(PathOf(section), Secret);
@@ -117,8 +121,11 @@ internal static class RegistryConfiguration
         foreach (var token in tokens) list.Add(token);
     }
 
-    private static CertificateFiles ReadCertificate(IConfigurationSection certificate) =>
-        new(Text(certificate.GetSection("CertificateFile")), certificate["KeyFile"]);
+    private static CertificateFiles ReadCertificate(IConfigurationSection certificate)
+    {
+        RequireFields(certificate, "CertificateFile", "KeyFile");
+        return new(Text(certificate.GetSection("CertificateFile")), ValueOf(certificate.GetSection("KeyFile")));
+    }
 
     private static string PathOf(IConfiguration section) => (section as IConfigurationSection)?.Path ?? "";
 

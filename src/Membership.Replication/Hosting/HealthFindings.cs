@@ -124,7 +124,8 @@ internal static class HealthFindings
         : null);
 
     public static HealthFinding ThreadPoolServes(ThreadPoolWatch pool) => new("thread_pool_serves", pool.IsStarved
-        ? $"Work has waited {pool.Delay.TotalMilliseconds:0} ms for the thread pool: find the code that blocks its threads, or raise ExtraThreadsMax."
+        ? $"Work has waited {pool.Delay.TotalMilliseconds:0} ms for the thread pool: find the code that blocks its threads, or raise ExtraThreadsMax. "
+            + "If the host fixes the pool's minimum by ThreadPoolMinThreads, raise or remove that setting."
         : null, IsServed: true);
 
     public static HealthFinding HasRoomForSnapshots(string? shortage) => new("snapshots_have_room", shortage is null

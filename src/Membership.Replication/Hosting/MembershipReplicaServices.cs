@@ -30,7 +30,8 @@ public static class MembershipReplicaServices
             provider.GetService<ILoggerFactory>(),
             provider.GetService<TimeProvider>()));
         if (services.Any(service => service.ImplementationType == typeof(MembershipReplicaService))) return services;
-        services.AddOptions<MembershipReplicaOptions>().PostConfigure<IServiceProvider>(FollowContentRoot);
+        services.AddOptions<MembershipReplicaOptions>()
+            .PostConfigure<IServiceProvider>((options, provider) => options.DataFolder = ContentRoot.Resolve(options.DataFolder, provider));
         services.AddSingleton<IHostedService, MembershipReplicaService>();
         services.AddHealthChecks().AddMembershipReplica();
         return services;
@@ -50,21 +51,11 @@ public static class MembershipReplicaServices
     public static IServiceCollection AddMembershipReplica(
         this IServiceCollection services, IConfiguration section, Action<MembershipReplicaOptions>? configure = null)
     {
+        ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(section);
-        return services.AddMembershipReplica(options =>
-        {
-            ReplicaConfiguration.Apply(section, options);
-            configure?.Invoke(options);
-        });
-    }
-
-    // A host without a configured content root uses the folder of the program, which should not hold data. An existing folder stays in use, because a replica
-    // must never found a second cluster beside its first one.
-    private static void FollowContentRoot(MembershipReplicaOptions options, IServiceProvider provider)
-    {
-        if (options.DataFolder is not { Length: > 0 } folder || Path.IsPathRooted(folder) || Directory.Exists(folder)) return;
-        if (provider.GetService<IConfiguration>()?[HostDefaults.ContentRootKey] is null || provider.GetService<IHostEnvironment>() is not { } host) return;
-        if (Path.GetRelativePath(Environment.CurrentDirectory, host.ContentRootPath) != ".") options.DataFolder = Path.Combine(host.ContentRootPath, folder);
+        services.AddOptions<MembershipReplicaOptions>()
+            .Configure<IServiceProvider>((options, provider) => ReplicaConfiguration.Apply(ContentRoot.ResolveFiles(section, provider), options));
+        return services.AddMembershipReplica(options => configure?.Invoke(options));
     }
 }
 

@@ -47,42 +47,71 @@ internal static class OptionSetting
         return problems;
     }
 
-    public static string Text(IConfigurationSection setting) => setting.Value ?? throw Wrong(setting, "a text");
+    /// <summary>Returns the items of a list. A text in its place is refused without being repeated, because it may be a token.</summary>
+    public static IEnumerable<IConfigurationSection> Items(IConfigurationSection list) => string.IsNullOrEmpty(list.Value)
+        ? list.GetChildren()
+        : throw new FormatException($"{list.Path} is a list: set each item by its number, such as {list.Path}:0.");
+
+    /// <summary>Requires that a setting is a group of fields with these names.</summary>
+    public static void RequireFields(IConfigurationSection group, params string[] names)
+    {
+        if (!string.IsNullOrEmpty(group.Value))
+            throw new FormatException($"{group.Path} has fields: set them by their names, such as {group.Path}:{names[0]}.");
+        if (group.GetChildren().FirstOrDefault(field => !names.Contains(field.Key, StringComparer.OrdinalIgnoreCase)) is { } unknown)
+            throw new FormatException(Unknown(unknown, names));
+    }
+
+    /// <summary>Requires that a group has at most one of two fields.</summary>
+    public static void RequireOneOf(IConfiguration group, string one, string other)
+    {
+        if (IsSet(group.GetSection(one)) && IsSet(group.GetSection(other)))
+            throw new FormatException($"{group.GetSection(one).Path} and {group.GetSection(other).Path} are both set: remove one of them.");
+
+        // A later source of settings can only empty a field, and cannot remove it.
+        static bool IsSet(IConfigurationSection field) => field.AsEnumerable().Any(part => !string.IsNullOrEmpty(part.Value));
+    }
+
+    /// <summary>Returns a single value; null when it is not set.</summary>
+    public static string? ValueOf(IConfigurationSection setting) => setting.Value is not null && setting.GetChildren().FirstOrDefault() is { } part
+        ? throw new FormatException($"{part.Path} is not an option, because {setting.Path} is a single value: remove it.")
+        : setting.Value;
+
+    public static string Text(IConfigurationSection setting) => ValueOf(setting) ?? throw Wrong(setting, "a text");
 
     public static T Number<T>(IConfigurationSection setting)
         where T : struct, ISpanParsable<T> =>
-        T.TryParse(setting.Value, CultureInfo.InvariantCulture, out var number) ? number : throw Wrong(setting, "a number");
+        T.TryParse(ValueOf(setting), CultureInfo.InvariantCulture, out var number) ? number : throw Wrong(setting, "a number");
 
     /// <summary>Reads secret bytes in base64. The error message does not repeat a wrong value.</summary>
     public static byte[] Key(IConfigurationSection setting)
     {
         var bytes = new byte[setting.Value?.Length ?? 0];
-        return Convert.TryFromBase64String(setting.Value ?? "", bytes, out var length)
+        return Convert.TryFromBase64String(ValueOf(setting) ?? "", bytes, out var length)
             ? bytes[..length]
             : throw new FormatException($"{setting.Path} is not valid base64: set it to the output of 'openssl rand -base64 32'.");
     }
 
-    public static bool Flag(IConfigurationSection setting) => bool.TryParse(setting.Value, out var flag) ? flag : throw Wrong(setting, "true or false");
+    public static bool Flag(IConfigurationSection setting) => bool.TryParse(ValueOf(setting), out var flag) ? flag : throw Wrong(setting, "true or false");
 
     /// <summary>Reads a value of an enumeration by its name.</summary>
     public static T Word<T>(IConfigurationSection setting)
         where T : struct, Enum =>
-        Enum.TryParse<T>(setting.Value, ignoreCase: true, out var word) && Enum.IsDefined(word) ? word : throw Wrong(
+        Enum.TryParse<T>(ValueOf(setting), ignoreCase: true, out var word) && Enum.IsDefined(word) ? word : throw Wrong(
             setting, $"one of {string.Join(", ", Enum.GetNames<T>())}");
 
     /// <summary>Reads a duration. The other forms of .NET stay valid, such as a number of days alone.</summary>
-    public static TimeSpan Time(IConfigurationSection setting) => TimeText.Duration(setting.Value ?? "")
+    public static TimeSpan Time(IConfigurationSection setting) => TimeText.Duration(ValueOf(setting) ?? "")
         ?? (TimeSpan.TryParse(setting.Value, CultureInfo.InvariantCulture, out var time)
             ? time
             : throw Wrong(setting, $"a time such as 00:05:00 or 1h30m{TimeText.CauseOf(setting.Value ?? "")}"));
 
     /// <summary>Reads an address to listen at.</summary>
     public static IPEndPoint Listen(IConfigurationSection setting) =>
-        ReplicaAddress.TryParseListen(setting.Value) ?? throw Wrong(setting, "an IP address and a port such as 127.0.0.1:4711");
+        ReplicaAddress.TryParseListen(ValueOf(setting)) ?? throw Wrong(setting, "an IP address and a port such as 127.0.0.1:4711");
 
     /// <summary>Reads the address of another machine.</summary>
     public static EndPoint Address(IConfigurationSection setting) =>
-        ReplicaAddress.TryParseEndPoint(setting.Value) ?? throw Wrong(setting, "host:port, with an IPv6 address in brackets");
+        ReplicaAddress.TryParseEndPoint(ValueOf(setting)) ?? throw Wrong(setting, "host:port, with an IPv6 address in brackets");
 
     private static string Unknown(IConfigurationSection setting, IEnumerable<string> known) =>
         $"{setting.Path} is not an option: remove it, or correct it to one of {string.Join(", ", known.Order(StringComparer.Ordinal))}.";

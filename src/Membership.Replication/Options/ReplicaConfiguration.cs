@@ -54,9 +54,12 @@ internal static class ReplicaConfiguration
     // The list has entries of the form { "Id": …, "Address": "host:port" }, or with "Raft" and "Peer" for two addresses.
     private static void ReadReplicas(MembershipReplicaOptions options, IConfigurationSection list)
     {
-        foreach (var replica in list.GetChildren())
+        foreach (var replica in Items(list))
         {
-            var hasTwo = replica["Raft"] is not null || replica["Peer"] is not null;
+            RequireFields(replica, "Id", "Address", "Raft", "Peer");
+            RequireOneOf(replica, "Address", "Raft");
+            RequireOneOf(replica, "Address", "Peer");
+            var hasTwo = !string.IsNullOrEmpty(replica["Raft"]) || !string.IsNullOrEmpty(replica["Peer"]);
             var (raft, peer) = hasTwo ? ("Raft", "Peer") : ("Address", "Address");
             options.Replicas.Add(new(Text(replica.GetSection("Id")), Address(replica.GetSection(raft)), Address(replica.GetSection(peer))));
         }
@@ -71,7 +74,8 @@ internal static class ReplicaConfiguration
 
     private static ReplicaTls ReadTls(IConfigurationSection tls)
     {
+        RequireFields(tls, "CertificateFile", "KeyFile", "AuthorityFile");
         var certificate = Text(tls.GetSection("CertificateFile"));
-        return ReplicaTls.FromPemFiles(certificate, tls["KeyFile"] ?? certificate, Text(tls.GetSection("AuthorityFile")));
+        return ReplicaTls.FromPemFiles(certificate, ValueOf(tls.GetSection("KeyFile")) ?? certificate, Text(tls.GetSection("AuthorityFile")));
     }
 }

@@ -29,7 +29,12 @@ internal static partial class ReplicaLog
     public static partial void LoweredThreadPoolMinimum(this ILogger logger, int before, int after);
 
     /// <summary>Heartbeats and votes are late, so the cluster may lose its leader.</summary>
-    [OperatorAction("Find the code of the host that blocks threads, or raise `ExtraThreadsMax`.")]
+    [OperatorAction("Find the code of the host that blocks threads, or raise `ExtraThreadsMax`. If the host sets `ThreadPoolMinThreads`, raise or remove it.")]
     [LoggerMessage(217, LogLevel.Warning, "The thread pool is starved: work has waited {Milliseconds} ms, and all {Threads} threads are busy.")]
     public static partial void ThreadPoolIsStarved(this ILogger logger, long milliseconds, int threads);
+
+    /// <summary>The library depends on details of DotNext, so another version may break its guarantees.</summary>
+    [OperatorAction("Remove the host's own reference to another version of DotNext.")]
+    [LoggerMessage(218, LogLevel.Error, "This process has loaded DotNext {Loaded}. The guarantees of the library hold only with version {Tested}.")]
+    public static partial void RaftPackageIsUntested(this ILogger logger, string loaded, string tested);
 }

@@ -28,11 +28,14 @@ internal sealed class ThreadPoolRule
     private int _chosen;
     private TimeSpan _calm;
 
+    // The number of busy threads behind which work has waited for long; null while none has.
+    private int? _blocked;
+
     /// <summary>The number of threads by which the chosen minimum exceeds the host's own.</summary>
     public int Added => _chosen - _own;
 
     /// <summary>True when work waits for long, and the minimum may not rise any further.</summary>
-    public bool IsStarved { get; private set; }
+    public bool IsStarved => _chosen <= _blocked;
 
     /// <summary>Returns the minimum that the pool should have.</summary>
     /// <param name="look">The observation.</param>
@@ -46,10 +49,10 @@ internal sealed class ThreadPoolRule
         if (lacksThreads) _chosen = look.Busy + (int)Math.Clamp(look.Pending, 1, Math.Max(look.Busy, StepMin));
         else if (_calm >= CalmMin) _chosen = _own;
         _chosen = Math.Min(_chosen, _own + extraMax);
-        IsStarved = lacksThreads && look.Delay >= HarmfulDelay && _chosen <= look.Busy;
+        _blocked = lacksThreads && look.Delay >= HarmfulDelay ? look.Busy : null;
         return _chosen;
     }
 
-    /// <summary>Records the minimum that the pool has accepted. The host's maximum of threads can keep it below the chosen one.</summary>
+    /// <summary>Records the minimum that the pool has accepted. A fixed minimum or a maximum of the host can keep it below the chosen one.</summary>
     public void OnSet(int minimum) => _chosen = minimum;
 }

@@ -15,7 +15,7 @@ internal static class NodeSchemes
     public static string[] AddedTo(IServiceProvider services) =>
         [.. services.GetService<IOptions<AuthenticationOptions>>()?.Value.SchemeMap.Keys.Where(Includes) ?? []];
 
-    /// <summary>ASP.NET Core makes a scheme the default while there is no other. The host's only scheme stays the default beside those of the library.</summary>
+    /// <summary>ASP.NET Core makes a scheme the default while there is no other. The host's only scheme stays the default.</summary>
     public static void KeepDefaultOfHost(AuthenticationOptions options)
     {
         if (AppContext.TryGetSwitch(NoAutomaticDefault, out var isSet) && isSet) return;

@@ -32,6 +32,14 @@ public sealed class ThreadPoolRuleTests
     public void Without_extra_threads_the_starvation_is_only_reported() => Assert.Equal((2, true), (_rule.Choose(Blocked, 0), _rule.IsStarved));
 
     [Fact]
+    public void A_pool_that_refuses_the_higher_minimum_is_starved()
+    {
+        _rule.Choose(Blocked, 256);
+        _rule.OnSet(Blocked.Minimum);
+        Assert.True(_rule.IsStarved);
+    }
+
+    [Fact]
     public void The_minimum_returns_after_a_calm_time_and_when_no_replica_allows_more()
     {
         var calm = new PoolLook(ThreadPoolRule.CalmMin / 2, TimeSpan.Zero, Minimum: 10, 0, 0, 0);

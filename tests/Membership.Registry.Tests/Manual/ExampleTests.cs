@@ -33,16 +33,16 @@ public sealed partial class ExampleTests : IDisposable
 
     private static string Read(string page) => File.ReadAllText(Path.Combine(Folder, page + ".md"));
 
-    // The settings are those of the first page, with free ports and a temporary folder.
+    // The settings are those of the first page, with a free port and a temporary folder.
     private async Task<string[]> PrepareAsync()
     {
-        var (secret, ports) = (Path.Combine(_root.FullName, "secret"), LoopbackPorts.Take(2));
+        var (secret, port) = (Path.Combine(_root.FullName, "secret"), LoopbackPorts.Take(1)[0]);
         await File.WriteAllTextAsync(Path.Combine(_root.FullName, "appsettings.json"), Settings().Match(Read("start")).Groups[1].Value);
         await File.WriteAllBytesAsync(secret, RandomNumberGenerator.GetBytes(32));
         return
         [
             $"--contentRoot={_root.FullName}", $"--Registry:SecretFile={secret}", $"--Membership:DataFolder={Path.Combine(_root.FullName, "data")}",
-            $"--Membership:Replicas:0:Raft={ports[0]}", $"--Membership:Replicas:0:Peer={ports[1]}", "--Logging:LogLevel:Default=None",
+            $"--Membership:Replicas:0:Address={port}", "--Logging:LogLevel:Default=None",
             "--hostBuilder:reloadConfigOnChange=false", "--urls=http://127.0.0.1:0",
         ];
     }

@@ -28,7 +28,8 @@ public sealed class HostLoginTests : IAsyncLifetime
         var (hosts, both) = (new TheoryData<string, bool, bool, bool>(), new[] { false, true });
         foreach (var login in new[] { Cookies, Bearer })
         {
-            foreach (var (isNamed, isFirst, hasBoth) in from a in both from b in both from c in both select (a, b, c)) hosts.Add(login, isNamed, isFirst, hasBoth);
+            foreach (var (isNamed, isFirst, hasBoth) in from a in both from b in both from c in both select (a, b, c))
+                hosts.Add(login, isNamed, isFirst, hasBoth);
         }
 
         return hosts;
@@ -63,7 +64,8 @@ public sealed class HostLoginTests : IAsyncLifetime
         foreach (var (route, answers) in expected)
         {
             Recorded[] requests = [await SignedAsync(_owner.Key, route), await SignedAsync(stranger, route), person with { Target = route }, Plain(route)];
-            Assert.Equal([route, .. answers], [route, .. await Task.WhenAll(requests.Select(service.AskAsync))]);
+            var seen = await Task.WhenAll(requests.Select(service.AskAsync));
+            Assert.Equal([route, .. answers], [route, .. seen]);
         }
     }
 
@@ -94,7 +96,8 @@ public sealed class HostLoginTests : IAsyncLifetime
         {
             var route = $"{page}/api/networks";
             var callers = new Dictionary<string, Recorded> { ["node"] = await SignedAsync(_owner.Key, route), ["nobody"] = Plain(route) };
-            foreach (var role in login is null ? [] : new[] { "user", "operator" }) callers[role] = await SignInAsync(service, login!, role) with { Target = route };
+            foreach (var role in login is null ? [] : new[] { "user", "operator" })
+                callers[role] = await SignInAsync(service, login!, role) with { Target = route };
             List<string> admitted = [];
             foreach (var (name, request) in callers)
             {
@@ -143,7 +146,8 @@ public sealed class HostLoginTests : IAsyncLifetime
 
     private Task<Recorded> SignedAsync(NodeKey key, string route) => SignAsync(key, _cluster.Time, route);
 
-    private Task<SignedService> StartHostAsync(string? login, bool isNamedAsDefault = false, bool isLoginFirst = true, bool hasCertificates = false) => StartAsync(
+    private Task<SignedService> StartHostAsync(
+        string? login, bool isNamedAsDefault = false, bool isLoginFirst = true, bool hasCertificates = false) => StartAsync(
         services =>
         {
             services.UseMembershipTestReplica(_cluster.Leader).AddDataProtection().UseEphemeralDataProtectionProvider();
