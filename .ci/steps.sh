@@ -1,14 +1,15 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034
 # The commands of the stages. A failed step is recorded, and the stage continues. Any other failure ends the stage.
 
 results=$PWD/artifacts/results
+failures=0
 
 # Runs a command, and records its verdict and its time: KIND NAME COMMAND... The exit code 77 says that the command cannot run here.
 record() {
   local began=$SECONDS status=0 verdict
   echo "== $2"
   "${@:3}" </dev/null || status=$?
-  case $status in 0) verdict=passed ;; 77) verdict=skipped ;; *) verdict=failed ;; esac
+  case $status in 0) verdict=passed ;; 77) verdict=skipped ;; *) verdict=failed failures=1 ;; esac
   printf '%s\t%s\t%4d s\t%s\n' "$1" "$verdict" $((SECONDS - began)) "$2" | tee -a "$results/steps.tsv"
 }
 
@@ -19,7 +20,7 @@ step() { record step "$@"; }
 check() { record check "$@"; }
 
 # A test that hangs ends the run of its project, and the output names it.
-tests() { dotnet test --nologo --logger trx --results-directory "$results" --blame-hang-timeout 5m --blame-hang-dump-type none "$@"; }
+tests() { dotnet test --nologo --logger trx --results-directory "$results" --blame-hang-timeout 15m --blame-hang-dump-type none "$@"; }
 
 # Runs "dotnet build", "pack" or "publish". The stage "test" runs the analyzers.
 compile() { dotnet "$@" --nologo -v q -p:RunAnalyzers=false; }

@@ -24,6 +24,7 @@ faults() { dotnet "$project/bin/Release/net10.0/Membership.Cluster.Tests.dll" "$
 suites=(
   "Tests Membership.Tests.Properties MEMBERSHIP_CASES=500"
   "Cluster.Tests Category=Nightly"
+  "EndToEnd Category=Nightly"
   "Tests Membership.Tests.Model MEMBERSHIP_CASES=2000"
   "Tests Membership.Tests.Hostile|Membership.Tests.Collections|Membership.Tests.State MEMBERSHIP_CASES=5000 MEMBERSHIP_HOSTILE_INPUTS=200000"
   "Registry.Tests Membership.Registry.Tests.Hostile MEMBERSHIP_WIRE_RUNS=2000000 MEMBERSHIP_AUTH_RUNS=400000"

@@ -6,7 +6,9 @@ require gcc ip=iproute2 curl openssl dnsmasq=dnsmasq-base
 
 . tests/Scripts/releases.sh
 compile build tests/Membership.EndToEnd
-step "pods" tests/Scripts/pods.sh --logger trx --results-directory "$results"
+
+# The pods mostly wait, in namespaces of their own. So they run beside the builds.
+step "pods" tests/Scripts/pods.sh --logger trx --results-directory "$results" >artifacts/pods.log 2>&1 &
 
 # The container image is made from this folder.
 rm -rf artifacts/{server,tool}
@@ -26,4 +28,6 @@ else
 fi
 
 check "program of ${releases[0]}" build_release "${releases[0]}"
+wait
+cat artifacts/pods.log
 check "operator's manual" tests/Scripts/walk-through.sh "$(program_of "${releases[0]}")"

@@ -12,7 +12,7 @@ namespace Microsoft.AspNetCore.Builder;
 public static class MembershipRouteConventions
 {
     /// <summary>Admits only the members of the network whose id is the route parameter <c>network</c>. See <see cref="MemberRequirement"/> for other policies.</summary>
-    /// <remarks>The routes authenticate by the library's schemes, whichever scheme is the host's default.</remarks>
+    /// <remarks>The routes authenticate by the library's schemes, even if the host has another default scheme.</remarks>
     /// <param name="routes">The routes.</param>
     /// <param name="role">The lowest role that is enough.</param>
     /// <param name="tag">A tag that the member must have; null for none.</param>

@@ -32,7 +32,7 @@ internal static class PagePolicy
     private static bool NeedsMoreThanLogin(object item) =>
         item is AuthorizationPolicy policy && policy.Requirements.Any(requirement => requirement is not DenyAnonymousAuthorizationRequirement);
 
-    // Anybody who can register a node can sign, so a signature is not a login.
+    // Every node can sign, so a signature is not a login.
     private static bool HasLogin(HttpContext context) =>
         context.User.Identities.Any(identity => identity.IsAuthenticated && !NodeSchemes.Includes(identity.AuthenticationType));
 }

@@ -21,6 +21,7 @@ public sealed class ScheduleTests
     [InlineData("founding")]
     [InlineData("address")]
     [InlineData("version")]
+    [InlineData("batch")]
     public async Task Each_schedule_causes_its_expected_behaviour(string group)
     {
         var (_, lines) = await Run.Value;

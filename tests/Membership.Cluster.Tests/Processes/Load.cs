@@ -9,12 +9,18 @@ namespace Membership.Cluster.Tests.Processes;
 /// </summary>
 internal sealed class Load : IAsyncDisposable
 {
+    // A fault that follows a wait meets requests in flight.
+    private const int BurstAfterWait = 100;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(40);
+
     private readonly PeerCluster _cluster;
     private readonly NetworkId _network;
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentQueue<string> _violations = new();
     private readonly List<Task> _workers = [];
     private int _acknowledged;
+    private volatile int _burstEnd;
 
     private Load(PeerCluster cluster, NetworkId network)
     {
@@ -37,11 +43,13 @@ internal sealed class Load : IAsyncDisposable
         return load;
     }
 
-    /// <summary>Waits for the given number of further acknowledgements.</summary>
-    public Task WaitForAcknowledgementsAsync(int count)
+    /// <summary>Waits for the given number of further acknowledgements. The load is at full speed during this wait, and when it ends.</summary>
+    public async Task WaitForAcknowledgementsAsync(int count)
     {
         var due = AcknowledgedCount + count;
-        return Wait.ForAsync(() => Task.FromResult(AcknowledgedCount), reached => reached >= due, $"{due} acknowledgements", () => _cluster.Logs);
+        _burstEnd = int.MaxValue;
+        await Wait.ForAsync(() => Task.FromResult(AcknowledgedCount), reached => reached >= due, $"{due} acknowledgements", () => _cluster.Logs);
+        _burstEnd = AcknowledgedCount + BurstAfterWait;
     }
 
     public async Task StopAsync()
@@ -91,7 +99,9 @@ internal sealed class Load : IAsyncDisposable
         var settled = ids.Last;
         var outcome = await _cluster.Client.SendAsync(ids.Make(Actor.Admin(), mutation) with { Settled = settled });
         if (!outcome.IsOk) _violations.Enqueue($"{mutation}: {outcome.Code.ToName()}");
-        Interlocked.Increment(ref _acknowledged);
+
+        // At full speed, the load would take the processors from a replica that starts.
+        if (Interlocked.Increment(ref _acknowledged) > _burstEnd) await Task.Delay(Pause);
         return outcome;
     }
 }

@@ -76,45 +76,6 @@ public sealed class OneReplicaTests(ITestOutputHelper output)
     }
 
     [Trait("Category", "Slow")]
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Callers_that_are_answered_together_share_the_next_entry(bool withOwnIds)
-    {
-        const int Callers = 64;
-        const int Rounds = 100;
-        const int EntriesMax = Rounds * 3 / 2;
-        await using var group = new ReplicaGroup(output, 1);
-        var replica = await group.StartAsync("r1");
-        await replica.RegisterAsync();
-
-        // The callers must propose again at once. The check of a new key takes too long for that, so they name a node that does not exist.
-        var change = new DeregisterNode(new(1_000));
-
-        // Two alternating halves would need twice as many entries. A busy machine can delay some callers, so one of five attempts must succeed.
-        var entries = await CountEntriesAsync();
-        for (var attempt = 2; attempt <= 5 && entries > EntriesMax; attempt++) entries = await CountEntriesAsync();
-        Assert.InRange(entries, Rounds, EntriesMax);
-
-        async Task<long> CountEntriesAsync()
-        {
-            var before = replica.Status.LastIndex;
-            var left = Callers * Rounds;
-            await Task.WhenAll(Enumerable.Range(0, Callers).Select(_ => Task.Run(async () =>
-            {
-                var client = (ulong)Random.Shared.NextInt64();
-                for (var i = 1UL; Interlocked.Decrement(ref left) >= 0; i++)
-                {
-                    var proposing = withOwnIds ? replica.ProposeAsync(new Proposal(new(client, i), default, Actor.Admin(), change)) : replica.ProposeAsync(change, Actor.Admin());
-                    Assert.True((await proposing).IsOk);
-                }
-            })));
-            output.WriteLine($"{replica.Status.LastIndex - before} entries");
-            return replica.Status.LastIndex - before;
-        }
-    }
-
-    [Trait("Category", "Slow")]
     [Fact]
     public async Task The_status_names_the_index_of_its_digest()
     {

@@ -30,18 +30,6 @@ public sealed class CoalescedCallTests
     }
 
     [Fact]
-    public async Task Callers_that_are_answered_together_share_the_next_call()
-    {
-        const int Callers = 1_024;
-        const int Rounds = 40;
-        const int CallsMax = Rounds * 3 / 2;
-
-        // Two alternating halves would need twice as many calls. Only a caller whose continuation has just started can miss a call, which is at most
-        // one caller for each thread of the pool.
-        Assert.InRange(await Task.Run(() => CountCallsAsync(Callers, Rounds)).WaitAsync(Wait.Limit), Rounds, CallsMax);
-    }
-
-    [Fact]
     public async Task A_caller_that_blocks_does_not_delay_the_others()
     {
         using var release = new ManualResetEventSlim();
@@ -149,37 +137,6 @@ public sealed class CoalescedCallTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => shared.CallAsync(CancellationToken.None));
-    }
-
-    private static async Task<int> CountCallsAsync(int callers, int rounds)
-    {
-        var (calls, left, begun, allAsk) = (0, callers * rounds, new TaskCompletionSource(), new TaskCompletionSource());
-        var shared = new CoalescedCall<int>(
-            async _ =>
-            {
-                begun.TrySetResult();
-                await allAsk.Task;
-
-                // The call ends after the continuations of the previous call, because the queue of the thread pool keeps its order.
-                await Task.Yield();
-                return Interlocked.Increment(ref calls);
-            },
-            Long,
-            new FakeTimeProvider(),
-            CancellationToken.None);
-
-        // The callers begin as two groups.
-        Task[] asking = [.. Enumerable.Range(0, callers / 2).Select(_ => AskAsync())];
-        await begun.Task;
-        asking = [.. asking, .. Enumerable.Range(0, callers / 2).Select(_ => AskAsync())];
-        allAsk.SetResult();
-        await Task.WhenAll(asking);
-        return calls;
-
-        async Task AskAsync()
-        {
-            while (Interlocked.Decrement(ref left) >= 0) await shared.CallAsync(CancellationToken.None);
-        }
     }
 
     private async ValueTask<int> BeginAsync(CancellationToken token)

@@ -8,7 +8,8 @@ using Xunit.Abstractions;
 
 namespace Membership.EndToEnd.Replica;
 
-/// <summary>Three voters and a reader replace their secret and their authority by the steps of the manual. Each restart is a kill.</summary>
+/// <summary>Three voters and a reader replace their secret and their authority by the steps of the manual.</summary>
+/// <remarks>The nightly tests run sixteen or more processes, and kill them. The other test runs the same server within this process, and stops it.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class SecretUnderLoadTests(ITestOutputHelper output) : IAsyncLifetime
 {
@@ -20,7 +21,25 @@ public sealed class SecretUnderLoadTests(ITestOutputHelper output) : IAsyncLifet
 
     private readonly ProcessCluster _replicas = new([.. Voters, Reader]);
 
-    public async Task InitializeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _replicas.DisposeAsync();
+
+    [Trait("Category", "Slow")]
+    [Fact]
+    public Task No_request_fails_and_the_former_secret_is_refused_afterwards()
+    {
+        _replicas.Launcher = HostedReplica.Launch;
+        return ReplaceAsync(_replicas.StopAsync, endsAll: false);
+    }
+
+    [Trait("Category", "Nightly")]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task The_replacement_survives_kills_at_each_point(bool killsAll) => ReplaceAsync(_replicas.KillAsync, killsAll);
+
+    private async Task FoundAsync()
     {
         foreach (var set in new[] { "old", "new" }) Assert.Equal(0, CertificatesCommand.Run([In(set), .. _replicas.Ids]));
         Directory.CreateDirectory(In("used"));
@@ -35,18 +54,9 @@ public sealed class SecretUnderLoadTests(ITestOutputHelper output) : IAsyncLifet
         await Tool.RunUntilOkAsync(() => RunAsync("cluster", "add-reader", Reader, $"{_replicas.PortsOf(Reader).Peer}"));
     }
 
-    public async Task DisposeAsync() => await _replicas.DisposeAsync();
-
-    [Trait("Category", "Slow")]
-    [Fact]
-    public Task No_request_fails_and_the_former_secret_is_refused_afterwards() => ReplaceAsync(killsAll: false);
-
-    [Trait("Category", "Nightly")]
-    [Fact]
-    public Task The_replacement_survives_a_kill_of_all_replicas_at_each_point() => ReplaceAsync(killsAll: true);
-
-    private async Task ReplaceAsync(bool killsAll)
+    private async Task ReplaceAsync(Func<IEnumerable<string>, Task> end, bool endsAll)
     {
+        await FoundAsync();
         await using var client = Connect(Voters[0]);
         var owner = await SecretTests.RegisterAsync(client);
         var network = (await client.CreateNetworkAsync(new() { Creator = owner, Name = "ops", JoinRule = JoinRule.Token, JoinToken = JoinToken })).Require().Network;
@@ -72,7 +82,7 @@ public sealed class SecretUnderLoadTests(ITestOutputHelper output) : IAsyncLifet
         Assert.False(MemberCertificate.TryVerify(former, (await client.GetCertificateKeysAsync()).Require(), network, DateTimeOffset.UtcNow, out _));
 
         // The reader has a valid certificate and is still listed, so only its secret keeps it out.
-        await _replicas.KillAsync(Reader);
+        await end([Reader]);
         _replicas.Wipe(Reader);
         File.Copy(In("former"), In($"used/{Reader}.secret"), overwrite: true);
         Start(Reader);
@@ -84,9 +94,9 @@ public sealed class SecretUnderLoadTests(ITestOutputHelper output) : IAsyncLifet
             foreach (var next in new string[][] { ["a"], ["b", Reader], ["c"] })
             {
                 foreach (var id in next) Equip(id, authority, certificates);
-                var killed = killsAll ? [.. _replicas.Ids] : next;
-                await _replicas.KillAsync(killed);
-                foreach (var id in killed) Start(id);
+                var ended = endsAll ? [.. _replicas.Ids] : next;
+                await end(ended);
+                foreach (var id in ended) Start(id);
                 await Tool.RunUntilOkAsync(() => RunAsync("health"));
                 if (loads.Find(load => load.IsCompleted) is { } failed) await failed;
             }
