@@ -13,4 +13,5 @@ command -v promtool >/dev/null || (cd artifacts/promtool && apt_get download pro
 compile build
 
 # The load of many tests takes all processor time that it gets, so more classes at once would only make each of them longer.
-step "second tier" tests --no-build --filter "Category=Slow&FullyQualifiedName!~SimulatorTests&FullyQualifiedName!~RollingUpgradeTests" -- xUnit.MaxParallelThreads=2
+step "second tier" tests --no-build --filter "Category=Slow&FullyQualifiedName!~SimulatorTests&FullyQualifiedName!~RollingUpgradeTests" \
+  -- xUnit.MaxParallelThreads=2

@@ -23,5 +23,6 @@ public sealed class StageTests
     private static IEnumerable<string> LinesOf(string file) => File.ReadLines(Path.Combine(SourceTree.Root, file)).Select(line => line.Trim());
 
     private static string[] ListIn(string file, string start) =>
-        LinesOf(file).Single(line => line.StartsWith(start, StringComparison.Ordinal))[start.Length..^1].Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+        LinesOf(file).Single(line => line.StartsWith(start, StringComparison.Ordinal))[start.Length..^1]
+            .Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
 }
