@@ -76,24 +76,28 @@ int RunSchedules(IEnumerable<int> seeds, string? name)
     return passed > 0 && failed == 0 ? 0 : 1;
 }
 
+// Most faults show in the first seeds. A rare one can need thousands, and each change of the library deals them anew. So the schedules come before the rest.
 bool Find(PlantedFault fault, int count)
 {
-    for (var seed = 0; seed < count; seed++)
+    const int FirstSeeds = 150;
+    var seeds = Enumerable.Range(0, count).Select(seed => (Name: $"seed {seed}", Run: (Func<SimulationResult>)(() => Simulation.Run(seed, folder, null))));
+    var schedules = Schedule.All.Select(one => (Name: $"schedule '{one.Name}'", Run: (Func<SimulationResult>)(() => one.Run(0, folder, null))));
+    foreach (var (name, run) in seeds.Take(FirstSeeds).Concat(schedules).Concat(seeds.Skip(FirstSeeds)))
     {
-        // A seed counts only if it passes without the fault.
-        if (ViolationWith(fault, seed) is not { } violation || ViolationWith(null, seed) is not null) continue;
-        Console.WriteLine($"{fault.Name}: seed {seed}: {violation.Split('\n')[0]}");
+        // A run counts only if it passes without the fault.
+        if (ViolationWith(fault, run) is not { } violation || ViolationWith(null, run) is not null) continue;
+        Console.WriteLine($"{fault.Name}: {name}: {violation.Split('\n')[0]}");
         return true;
     }
 
-    Console.WriteLine($"{fault.Name}: NOT FOUND in {count} seeds");
+    Console.WriteLine($"{fault.Name}: NOT FOUND in {count} seeds and the schedules");
     return false;
 }
 
-string? ViolationWith(PlantedFault? fault, int seed)
+static string? ViolationWith(PlantedFault? fault, Func<SimulationResult> run)
 {
     AppContext.SetData(PlantedFault.Switch, fault?.Name);
-    return Simulation.Run(seed, folder, null).Violation;
+    return run().Violation;
 }
 
 void PrintFailure(int seed, string violation)

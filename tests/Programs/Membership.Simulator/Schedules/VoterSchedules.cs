@@ -13,6 +13,7 @@ internal static class VoterSchedules
     public static IEnumerable<Schedule> All =>
     [
         new("a removal is reported when a majority of the others has applied it", ReportRemovalAsync),
+        new("one that has not applied two additions does not stand", MissAdditionsAsync),
         new("a wiped one has no vote until it is added again", WipeAsync),
         new("a second one is added, removed and added again", stage => GrowTwiceAsync(stage, 2, hasRareHeartbeats: false)),
         new("a second one is added, removed and added again between rare heartbeats", stage => GrowTwiceAsync(stage, 2, hasRareHeartbeats: true)),
@@ -36,6 +37,24 @@ internal static class VoterSchedules
         var version = leader.Life.Engine!.Cluster.VotersVersion;
         var statuses = await Task.WhenAll(followers[1..].Select(machine => machine.Life!.Engine!.GetPeerStatusAsync(CancellationToken.None).AsTask()));
         Require(statuses.Count(status => status.ConfigurationIndex >= version) >= 2, "two of the three other voters have applied the removal");
+    }
+
+    // Two of the first three voters are a majority only of a list that is two changes old.
+    private static async Task MissAdditionsAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        var added = stage.Cluster.Machines.Skip(3).ToArray();
+        foreach (var machine in added) await machine.InstallAsync([machine, leader]);
+        var applying = new TaskCompletionSource();
+        followers[0].Life!.Disk.Applying = applying.Task;
+        foreach (var machine in added) await stage.AddAsync(leader, machine);
+
+        stage.Separate(followers);
+        await stage.KeepAsync(() => !followers.Any(Leads), "two of five voters elect no leader");
+
+        applying.SetResult();
+        stage.Mend();
+        await stage.ServeAsync([leader, .. followers, .. added]);
     }
 
     // The others still have its name in their list of voters.
