@@ -1,9 +1,9 @@
 using Membership;
 using Membership.Client;
 
-var builder = Host.CreateApplicationBuilder(args);
-builder.Services.AddMembership(builder.Configuration);
-using var host = builder.Build();
+var builder = WebApplication.CreateBuilder(args);
+builder.AddDevelopmentMembership();
+await using var host = builder.Build();
 await host.StartAsync();
 
 var membership = host.Services.GetRequiredService<IMembership>();

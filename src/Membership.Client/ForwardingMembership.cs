@@ -281,6 +281,9 @@ public abstract class ForwardingMembership(IMembership inner) : IMembership
     public virtual IMembership WithAuditReason(string reason) => Wrap(Inner.WithAuditReason(reason));
 
     /// <inheritdoc/>
+    public virtual IMembership OnBehalfOf(string person) => Wrap(Inner.OnBehalfOf(person));
+
+    /// <inheritdoc/>
     public virtual Task<ClientOutcome<MemberRole>> SetMemberAsync(NetworkId network, NodeId target, Role role, CancellationToken cancel = default) =>
         Inner.SetMemberAsync(network, target, role, cancel);
 

@@ -10,6 +10,9 @@ public partial interface IMembership
     /// <inheritdoc cref="MembershipClient.WithAuditReason"/>
     IMembership WithAuditReason(string reason) => throw new NotSupportedException();
 
+    /// <inheritdoc cref="MembershipClient.OnBehalfOf"/>
+    IMembership OnBehalfOf(string person) => throw new NotSupportedException();
+
     /// <inheritdoc cref="MembershipClient.SetMemberAsync"/>
     Task<ClientOutcome<MemberRole>> SetMemberAsync(NetworkId network, NodeId target, Role role, CancellationToken cancel = default) =>
         throw new NotSupportedException();

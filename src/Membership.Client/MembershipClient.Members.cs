@@ -155,9 +155,9 @@ public sealed partial class MembershipClient
 
     private static MemberTags TagsOfOne(ListPage<MemberTags> page) => page.Items is [var one] ? one : throw new InvalidDataException("The answer has no readable field tags.");
 
-    // A replica of an older release ignores the selection, and shows no external ids.
+    // A replica of an older release ignores the selection, and shows no external ids. One before 0.7.0 ignores only the demand for an exact match.
     private static ListPage<MemberInfo> Selected(ListPage<MemberInfo> page, NodeSelection selection) =>
         selection == new NodeSelection() || page.Items.All(node => node.ExternalId is not null)
-            ? page
+            ? page with { Items = page.Items.RemoveAll(node => selection is { Exact: true, ExternalId: { } wanted } && node.ExternalId != wanted) }
             : throw new NotSupportedException("The replica has an older release that cannot select nodes.");
 }

@@ -18,7 +18,7 @@ public sealed partial class MembershipClient
     /// <c>key_in_use</c>, <c>too_many_nodes</c>.
     /// </returns>
     public Task<ClientOutcome<NodeRegistration>> RegisterNodeAsync(PublicKey key, string? externalId = null, CancellationToken cancel = default) =>
-        MutateAsync(NodeCommands.RegisterNode.With((key, externalId)), cancel);
+        MutateAsync(NodeCommands.RegisterNode.With((key, externalId, false)), cancel);
 
     /// <summary>Deletes a node and removes it from every network. Allowed for the node itself and registry admins.</summary>
     /// <returns>

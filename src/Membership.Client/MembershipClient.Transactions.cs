@@ -13,12 +13,19 @@ public sealed partial class MembershipClient
     /// <c>unknown_command</c> until all replicas have version 0.3.0.
     /// </returns>
     public Task<ClientOutcome<TransactionResult>> RunTransactionAsync(Transaction transaction, CancellationToken cancel = default) =>
-        MutateAsync(Required(transaction).ToCall(TransactionCommands.RunTransaction, _options.Cluster, (steps, _) => new TransactionResult(steps)), cancel);
+        MutateAsync(
+            Required(transaction).ToCall(
+                TransactionCommands.RunTransaction, _options.Cluster, (steps, _) => new TransactionResult(steps) { Tag = transaction.Tag }),
+            cancel);
 
     /// <summary>Returns the outcome and the events that a transaction would have now. The call changes nothing.</summary>
     /// <returns>The same codes as <see cref="RunTransactionAsync"/>. The revision is that of the state before the steps, so a condition can use it.</returns>
     public Task<ClientOutcome<DryRunResult>> DryRunAsync(Transaction transaction, CancellationToken cancel = default) =>
-        AskAsync(Required(transaction).ToCall(TransactionCommands.DryRun, _options.Cluster, (steps, events) => new DryRunResult(steps, events)), options: null, cancel);
+        AskAsync(
+            Required(transaction).ToCall(
+                TransactionCommands.DryRun, _options.Cluster, (steps, events) => new DryRunResult(steps, events) { Tag = transaction.Tag }),
+            options: null,
+            cancel);
 
     /// <summary>Returns a client that sends every change as a dry run.</summary>
     /// <param name="report">Receives the events of each successful dry run.</param>

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Frames;
+using Membership.Protocol.Forms;
 using Membership.Protocol.Requests;
 using static Membership.Protocol.Commands.Arguments;
 
@@ -68,7 +69,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         Limit = of.Limit;
         NamedCluster = of.NamedCluster;
         KeyedId = of.KeyedId;
-        AuditReason = of.AuditReason;
+        Notes = of.Notes;
         ReportDryRun = of.ReportDryRun;
     }
 
@@ -86,7 +87,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     // The request id that stands for the idempotency key.
     private RequestId? KeyedId { get; init; }
 
-    private string? AuditReason { get; init; }
+    private AuditNotes Notes { get; init; }
 
     private Action<ImmutableArray<WatchedEvent>>? ReportDryRun { get; init; }
 
@@ -121,7 +122,21 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
 
     /// <summary>Returns a client whose changes carry a reason. The audit trail keeps it as the attribute <c>audit_reason</c>.</summary>
     /// <param name="reason">Up to 256 UTF-8 bytes without control characters.</param>
-    public MembershipClient WithAuditReason(string reason) => new(this) { AuditReason = reason ?? throw new ArgumentNullException(nameof(reason)) };
+    public MembershipClient WithAuditReason(string reason) => new(this) { Notes = Notes with { Reason = Required(reason) } };
+
+    /// <summary>
+    /// Returns a client whose changes name the person that the host acts for. Audit records, events and deliveries keep the name as <c>on_behalf_of</c>.
+    /// </summary>
+    /// <remarks>The name gives no rights and limits none. With a node's key or a network's token, changes are rejected with <c>admin_required</c>.</remarks>
+    /// <param name="person">1 to 256 UTF-8 bytes without control characters, such as the subject of a login.</param>
+    /// <exception cref="ArgumentException">The name is empty.</exception>
+    public MembershipClient OnBehalfOf(string person)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(person);
+        return new(this) { Notes = Notes with { Person = person } };
+    }
+
+    IMembership IMembership.OnBehalfOf(string person) => OnBehalfOf(person);
 
     IMembership IMembership.WithAuditReason(string reason) => WithAuditReason(reason);
 
@@ -221,7 +236,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     private PreparedRequest Prepare(Call change, RequestStamp stamp)
     {
         var key = KeyedId ?? (change.CreatesKey ? RequestId.ForKey(RandomNumberGenerator.GetHexString(32)) : null);
-        var outgoing = new Outgoing(change, Identity) { AuditReason = AuditReason, Cluster = NamedCluster };
+        var outgoing = new Outgoing(change, Identity) { Notes = Notes, Cluster = NamedCluster };
         return _channel.Prepare(outgoing, key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
     }
 

@@ -17,7 +17,8 @@ internal static class NodeGenerators
         from request in Maybe(
             Request.Register(node),
             sender == Request.Admin ? 40 : 8,
-            Field.Of<RegisterNode>($"external_id={Field.Quote(id)}", m => m with { ExternalId = id }))
+            Field.Of<RegisterNode>($"external_id={Field.Quote(id)}", m => m with { ExternalId = id }),
+            Field.Of<RegisterNode>("require_new", m => m with { RequireNew = true }))
         from checkedKey in pick.Spoil(request, 3, Field.Verdict(Code.KeyInvalid))
         select (Command)(checkedKey with { Sender = sender });
 

@@ -57,7 +57,7 @@ internal static class Traffic
             < 120 when pick.State.NetworkCount < 2 => NetworkGenerators.Create(pick),
             _ => pick.Subject.Draw(pick),
         }
-        from request in Maybe((Request)command, 3, Field.Reason("ticket 7"), Field.Reason("größe"), Field.Reason("a\nb"))
+        from request in Maybe((Request)command, 3, Field.Reason("ticket 7"), Field.Reason("größe"), Field.Reason("a\nb"), Field.Person("zoë"))
         select request;
 
     /// <summary>A retry usually has the credential of the first attempt. With an idempotency key, it may have another time.</summary>

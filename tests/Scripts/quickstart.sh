@@ -1,14 +1,10 @@
 #!/usr/bin/env bash
-# Runs the sample Quickstart twice, and compares its output with Output.txt. The second run finds the state on disk. Needs the packages of `dotnet pack`.
+# Runs the sample Quickstart, and compares its output with Output.txt. Outside development it must refuse to start. Needs the packages of `dotnet pack`.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 
 sample=samples/Quickstart
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-head -c 32 /dev/urandom >"$work/secret"
 dotnet build "$sample" --nologo -v q
-for _ in first second; do
-  dotnet run --project "$sample" --no-build -- --Membership:DataFolder="$work/data" --Registry:SecretFile="$work/secret" --Logging:LogLevel:Default=None |
-    diff "$sample/Output.txt" -
-done
+dotnet run --project "$sample" --no-build -v q -- --Logging:LogLevel:Default=None | diff "$sample/Output.txt" -
+refusal=$(dotnet run --project "$sample" --no-build --no-launch-profile 2>&1) && exit 1
+grep -q "works only in the environment Development" <<<"$refusal"

@@ -14,6 +14,11 @@ namespace Membership.Client;
 /// </remarks>
 public sealed class Transaction
 {
+    private static uint _lastTag = (uint)Random.Shared.Next();
+
+    // Consecutive transactions have different tags, so a stand-in of one is refused in the others.
+    private readonly int _tag = 1 + (int)(Interlocked.Increment(ref _lastTag) % StandIns.TagMax);
+
     // A step depends on the cluster's id only if it proves a new key.
     private readonly List<Func<string, Call>> _steps = [];
     private readonly List<Condition> _conditions = [];
@@ -21,7 +26,7 @@ public sealed class Transaction
     /// <summary>The number of steps. It is also the index of the next step, which <see cref="Rejected{T}.Step"/> can name.</summary>
     public int Count => _steps.Count;
 
-    /// <summary>Adds a condition. It is checked before the first step.</summary>
+    /// <summary>Adds a condition. It is checked before the first step, so it cannot name a stand-in.</summary>
     public Transaction Require(Condition condition)
     {
         ArgumentNullException.ThrowIfNull(condition);
@@ -29,24 +34,31 @@ public sealed class Transaction
         return this;
     }
 
-    /// <summary>Registers a node by its public key.</summary>
-    /// <returns>An id that stands for the node in later steps. <see cref="TransactionResult.IdOf(NodeId)"/> returns the real one.</returns>
-    public NodeId RegisterNode(PublicKey key, string? externalId = null) => TransactionStep.NodeOf(Add(NodeCommands.RegisterNode.With((key, externalId))).Count - 1);
+    /// <summary>Registers a node by its public key. For a known key, the later steps change the existing node: see <see cref="RegisterNewNode"/>.</summary>
+    /// <returns>
+    /// A stand-in, which works only as an argument of later steps of this transaction. It is not the node's number, so do not store it or derive anything
+    /// from it. <see cref="TransactionResult.IdOf(NodeId)"/> returns the number.
+    /// </returns>
+    public NodeId RegisterNode(PublicKey key, string? externalId = null) => AddNode(NodeCommands.RegisterNode.With((key, externalId, false)));
+
+    /// <summary>Registers a node, and rejects the transaction with <c>key_in_use</c> if a node has the key. Use it for a key that a user has sent.</summary>
+    /// <inheritdoc cref="RegisterNode" path="/returns"/>
+    public NodeId RegisterNewNode(PublicKey key, string? externalId = null) => AddNode(NodeCommands.RegisterNode.With((key, externalId, true)));
 
     /// <summary>Enrols a machine in its name. Allowed for registry admins. A wrong proof gives <c>signature_invalid</c>.</summary>
     /// <remarks>The later steps also run for a member that has enrolled in this network before. Its join key is then not checked.</remarks>
-    /// <returns>An id that stands for the node in later steps, and the network of the join key.</returns>
+    /// <returns>A stand-in for the node, as <see cref="RegisterNode"/> returns it, and the network of the join key.</returns>
     public (NodeId Node, NetworkId Network) EnrolNode(Enrolment enrolment)
     {
         // The body of a stranger's request may lack fields. This must give a rejection, not an exception.
         var joinKey = Required(enrolment).JoinKey ?? "";
-        Add(JoinCommands.EnrolNode.With((enrolment.PublicKey, joinKey, enrolment.Proof)));
-        return (TransactionStep.NodeOf(Count - 1), JoinKeyText.Parse(joinKey)?.Network ?? TransactionStep.NewNetwork);
+        var node = AddNode(JoinCommands.EnrolNode.With((enrolment.PublicKey, joinKey, enrolment.Proof)));
+        return (node, JoinKeyText.Parse(joinKey)?.Network ?? TransactionStep.NewNetwork);
     }
 
     /// <summary>Creates a network.</summary>
-    /// <returns>The network for later steps. <see cref="TransactionResult.IdOf(NetworkRef)"/> returns its id.</returns>
-    public NetworkRef CreateNetwork(NewNetwork network) => new() { Step = Add(NetworkCommands.CreateNetwork.With(Required(network))).Count - 1 };
+    /// <returns>A stand-in for later steps of this transaction. <see cref="TransactionResult.IdOf(NetworkRef)"/> returns its id.</returns>
+    public NetworkRef CreateNetwork(NewNetwork network) => new() { Step = Add(NetworkCommands.CreateNetwork.With(Required(network))).Count - 1, Tag = _tag };
 
     /// <summary>Replaces the key of an existing node. Do not dispose the key before the transaction is sent.</summary>
     public Transaction RotateNodeKey(NodeId node, NodeKey newKey)
@@ -166,15 +178,20 @@ public sealed class Transaction
     /// <summary>Removes a value.</summary>
     public Transaction RemoveValue(ScopeRef scope, string name) => Add(ValueCommands.RemoveValue.With((scope, Required(name))));
 
+    /// <summary>The tag of this transaction's <see cref="StandIns"/>.</summary>
+    internal int Tag => _tag;
+
     /// <summary>Returns the call of the transaction or of its dry run. Later steps of this object do not change it.</summary>
     internal Call<T> ToCall<T>(
         Change<TransactionInput, RunTransaction, StepAnswers> command, string cluster, Func<ImmutableArray<object>, ImmutableArray<WatchedEvent>, T> result)
     {
         Call[] steps = [.. _steps.Select(step => step(cluster))];
-        return command.With(new(steps, [.. _conditions])).Select(answer => answer.Steps.Length == steps.Length
+        return command.With(new(steps, [.. _conditions]) { Tag = _tag }).Select(answer => answer.Steps.Length == steps.Length
             ? result([.. steps.Select((step, i) => step.FinishStep(answer.Steps[i]))], answer.Events)
             : throw new InvalidDataException("The answer has another number of steps than the transaction."));
     }
+
+    private NodeId AddNode(Call step) => StandIns.Of(Add(step).Count - 1, _tag);
 
     private Transaction Add(Call step) => Add(_ => step);
 

@@ -6,12 +6,23 @@ namespace Membership.Client;
 /// <param name="Steps">The answer of each step, with the same type as the answer of the single command. It lacks the policies and rules of networks.</param>
 public record TransactionResult(ImmutableArray<object> Steps)
 {
-    /// <summary>Returns the real id of a node that a step has registered or enrolled. Any other id is returned as it is.</summary>
-    public NodeId IdOf(NodeId node) =>
-        TransactionStep.StepOf(node) is { } step ? (Steps[step] as EnrolledNode)?.Node ?? ((NodeRegistration)Steps[step]).Node : node;
+    /// <summary>The tag of the transaction's <see cref="StandIns"/>; 0 when a fake has made the result.</summary>
+    internal int Tag { get; init; }
+
+    /// <summary>Returns the real id of a node that a step has registered or enrolled. The id of an existing node is returned as it is.</summary>
+    /// <exception cref="ArgumentException">The id is a stand-in of another transaction.</exception>
+    public NodeId IdOf(NodeId node) => StandIns.Read(node) is not var (step, tag) ? node : AnswerOf(step, tag, nameof(node)) switch
+    {
+        EnrolledNode enrolled => enrolled.Node,
+        var registered => ((NodeRegistration)registered).Node,
+    };
 
     /// <summary>Returns the id of a network that <see cref="Transaction.CreateNetwork"/> returned, or of an existing one.</summary>
-    public NetworkId IdOf(NetworkRef network) => network.Step is { } step ? ((CreatedNetwork)Steps[step]).Network : network.Id;
+    /// <exception cref="ArgumentException">The network is a stand-in of another transaction.</exception>
+    public NetworkId IdOf(NetworkRef network) => network.Step is { } step ? ((CreatedNetwork)AnswerOf(step, network.Tag, nameof(network))).Network : network.Id;
+
+    private object AnswerOf(int step, int tag, string argument) =>
+        tag == Tag || tag == 0 || Tag == 0 ? Steps[step] : throw new ArgumentException("The stand-in belongs to another transaction.", argument);
 }
 
 /// <summary>The answer that a transaction would have. Its ids are not reserved.</summary>

@@ -67,7 +67,7 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
     {
         var identity = sent.Identity;
         if (identity.Signs(stamp) || stamp is { Id.IsOfKey: true }) return MakeFromJson(sent, stamp, out bytes);
-        var message = Message.Sending(writer: null, sent.Options, sent.AuditReason);
+        var message = Message.Sending(writer: null, sent.Options, sent.Notes);
         var command = sent.Call.Send(message);
         var token = identity.Token is { } shown ? message.Send(Field.AdminToken, shown) : null;
         bytes = message.Bytes;

@@ -1,4 +1,5 @@
 using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
 
 namespace Membership.Client;
 
@@ -7,7 +8,7 @@ internal readonly record struct Outgoing(Call Call, ClientIdentity Identity)
 {
     public QueryOptions? Options { get; init; }
 
-    public string? AuditReason { get; init; }
+    public AuditNotes Notes { get; init; }
 
     /// <summary>The cluster that a request without a signature names; null for none.</summary>
     public string? Cluster { get; init; }

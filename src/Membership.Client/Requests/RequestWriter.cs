@@ -28,7 +28,7 @@ internal sealed class RequestWriter : IDisposable
         _spare = null;
         writer._json.WriteStartObject();
         writer.Write(Field.Type, request.Call.Definition.Name);
-        request.Call.Send(Message.Sending(writer._json, request.Options, request.AuditReason));
+        request.Call.Send(Message.Sending(writer._json, request.Options, request.Notes));
         writer.Write(Field.RememberedSigner, request.RememberedSigner?.Value).Write(Field.RememberSigner, request.RememberOn);
         if (request.WantsEndPoints) writer._json.WriteBoolean(FieldNames.EndPoints, true);
         return writer.Write(Field.Cluster, request.Cluster);

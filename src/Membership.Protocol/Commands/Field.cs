@@ -80,6 +80,7 @@ internal static class Field
     public static readonly NamedField Entries = new("entries", "The newest records of the audit trail.");
     public static readonly Field<string> Error = new("error", FieldTypes.Text, "A sentence that describes the code.", Quoted("network not found"));
     public static readonly NamedField Events = new("events", "The events, in the order of their revisions.");
+    public static readonly Field<bool> Exact = new("exact", FieldTypes.Flag, "Compares external_id with the case of its letters.", "true");
     public static readonly Field<bool> Existing = new("existing", FieldTypes.Flag, "True when the record existed before the change.", "false");
     public static readonly Field<long> ExpiresAt = new("expires_at", FieldTypes.Seconds, "The end, in Unix seconds. In a request, 0 means no end.", "1795436000");
     public static readonly Field<long> ExpiresInS = new("expires_in_s", FieldTypes.Long, "The seconds until the end. 0 means no end.", "3600");
@@ -126,6 +127,9 @@ internal static class Field
         "key_proof", FieldTypes.Text, "The key's signature of enrol_node:CLUSTER:PUBLIC_KEY:KEY, in base64. It is not needed if this key signs the request.",
         Quoted("ixldrVor1wZYOGCy1KoATe/YeiXUMnYzbpxYqjyLcIcKZv+I2V0NgyU1erFezlJjuvd1eLZT/6eKry6N6EOhDw=="));
     public static readonly Field<uint> KeyVersion = new("key_version", FieldTypes.UInt, "The number of the node's key, from 1.", "1");
+    public static readonly Field<string> OnBehalfOf = new(
+        "on_behalf_of", FieldTypes.Note, "The person that a registry admin acts for, up to 256 bytes. It gives no rights.", Quoted("user-17"));
+    public static readonly Field<bool> RequireNew = new("require_new", FieldTypes.Flag, "Refuses a key that a node has, with key_in_use.", "true");
     public static readonly Field<string> SignatureKeyId = new("keyid", FieldTypes.Text, "The id of the signing node, in decimal.", Quoted("1001"));
     public static readonly NamedField Keys = new("keys", "The keys.");
     public static readonly Field<string> Kid = new("kid", FieldTypes.Text, "The id by which a certificate names the key.", Quoted("ops:0"));

@@ -19,7 +19,10 @@ internal static class HistoryCommands
     internal static readonly Shape<AppliedEvent, WatchedEvent> Event = new("Event", a => new(
         a.Take(Field.Revision, e => e.Revision), DateTimeOffset.FromUnixTimeMilliseconds(a.Take(Field.Time, e => e.Time)), a.Take(Field.Actor, e => e.Actor.ToString()),
         a.Take(Field.ActorRole, e => e.ActorRole), a.Maybe(IdOfRequest, e => e.RequestId), a.Take(Field.Action, e => e.Event.Action),
-        AttributesType.ToDictionary(a.Take(Field.Attributes, e => e.Event))));
+        AttributesType.ToDictionary(a.Take(Field.Attributes, e => e.Event)))
+    {
+        OnBehalfOf = a.Maybe(Field.OnBehalfOf, e => e.OnBehalfOf),
+    });
 
     private static readonly Shape<AuditEntry, AuditEntry> Record = new("AuditRecord", a => new()
     {

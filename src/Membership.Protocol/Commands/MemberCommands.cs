@@ -174,11 +174,12 @@ internal static class MemberCommands
     {
         var details = f.IfTrue(Field.Details, s => s is not null);
         var (key, externalId) = (f.Maybe(KeyText, s => s?.PublicKey?.ToString()), f.Maybe(Field.ExternalId, s => s?.ExternalId));
+        var isExact = f.IfTrue(Field.Exact, s => s is { Exact: true });
         if (!details && key is null && externalId is null) return null;
 
         // A key that cannot be parsed becomes a key that no node can have.
         _ = PublicKey.TryParse(key, out var read);
-        return new(key is null ? null : read, externalId);
+        return new(key is null ? null : read, externalId) { Exact = isExact };
     }
 
     // A caller that selects one member and receives all of them would take each of them for a match.

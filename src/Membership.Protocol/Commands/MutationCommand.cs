@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
 using Membership.Protocol.Tokens;
 
 namespace Membership.Protocol.Requests;
@@ -90,8 +91,7 @@ public sealed record MutationCommand : Command
     }
 
     /// <summary>Returns the mutation with hashes in place of tokens. The replica makes the further checks of <see cref="Complete"/> for every proposal.</summary>
-    internal Mutation ReplaceTokens(IProposalInputs inputs) =>
-        _complete is null ? Mutation : Mutation.AuditReason is { } reason ? _complete(inputs) with { AuditReason = reason } : _complete(inputs);
+    internal Mutation ReplaceTokens(IProposalInputs inputs) => _complete is null ? Mutation : AuditNotes.Of(Mutation).AddTo(_complete(inputs));
 
     /// <summary>Returns the command that was rejected: the step of a transaction if it names an existing network, and otherwise this command.</summary>
     internal MutationCommand FindRejected(in Outcome outcome) =>

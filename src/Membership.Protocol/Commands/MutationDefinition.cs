@@ -71,8 +71,9 @@ internal sealed class Change<TIn, T, TOut>(
     private MutationCommand Take(Fields<TIn> f)
     {
         var parsed = request(f);
-        var reason = new Fields<string?>(f.Message, f.Message.AuditReason).Filled(Field.AuditReason, static reason => reason);
-        var mutation = reason is null ? parsed.Mutation : (Mutation)parsed.Mutation with { AuditReason = reason };
+        var notes = new Fields<AuditNotes>(f.Message, f.Message.Notes);
+        var (reason, person) = (notes.Filled(Field.AuditReason, static n => n.Reason), notes.Filled(Field.OnBehalfOf, static n => n.Person));
+        var mutation = new AuditNotes(reason, person).AddTo(parsed.Mutation);
 
         // A step has no legacy signature, and its challenge would keep the whole parsed JSON in memory.
         return new(this, mutation, parsed.Complete, f.Message.Links is null ? parsed.Challenge : null) { CarriesToken = parsed.CarriesToken, Steps = parsed.Steps ?? [] };

@@ -14,9 +14,12 @@ internal static class NodeCommands
     internal static readonly Field<string> KeyText = Field.PublicKey.As(FieldTypes.Text);
     private static readonly Field<ImmutableArray<NetworkId>> NetworkIds = new("networks", new ListType<NetworkId>(FieldTypes.Network), "The networks of the node.", "[1]");
 
-    public static readonly Change<(PublicKey Key, string? ExternalId), RegisterNode, NodeRegistration> RegisterNode = new(
+    public static readonly Change<(PublicKey Key, string? ExternalId, bool RequireNew), RegisterNode, NodeRegistration> RegisterNode = new(
         "register_node", "Registers a node by its public key.", Credential.Any, CommandOrder.Pipelined,
-        request: f => new RegisterNode(KeyOf(f.Take(KeyText, i => i.Key.ToString())), f.Maybe(Field.ExternalId, i => i.ExternalId)),
+        request: f => new RegisterNode(KeyOf(f.Take(KeyText, i => i.Key.ToString())), f.Maybe(Field.ExternalId, i => i.ExternalId))
+        {
+            RequireNew = f.IfTrue(Field.RequireNew, i => i.RequireNew),
+        },
         answer: Registration);
 
     public static readonly Change<NodeId, DeregisterNode, NodeRegistration> DeregisterNode = Deregistration("deregister_node");

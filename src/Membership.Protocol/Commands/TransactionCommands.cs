@@ -15,7 +15,7 @@ internal static class TransactionCommands
     /// <summary>These fields belong to the request as a whole. In a step, they would lose their effect in silence.</summary>
     internal static readonly ImmutableArray<string> RequestFieldNames =
         [FieldNames.AdminToken, FieldNames.Signature, FieldNames.RequestId, FieldNames.IdempotencyKey, FieldNames.Conditions, FieldNames.DryRun,
-            Field.AuditReason.Name, FieldNames.Cluster, FieldNames.Signer];
+            Field.AuditReason.Name, Field.OnBehalfOf.Name, FieldNames.Cluster, FieldNames.Signer];
 
     internal static readonly Shape Step = new("Step");
     internal static readonly Shape StepAnswer = new("StepAnswer");
@@ -74,7 +74,7 @@ internal static class TransactionCommands
         RequestFault? TakeStep(Message step, Call call)
         {
             if (steps.Count == StepsMax) return TooMany(Field.Steps);
-            step.Links = new(steps);
+            step.Links = new(steps, sent?.Tag ?? 0);
             var command = step.HasSender ? SendStep(step, call) : ReceiveStep(step);
             if (step.IsWriting) return null;
             if (step.Fault is { } fault) return fault with { Step = steps.Count };
@@ -142,6 +142,9 @@ internal static class TransactionCommands
 /// <summary>The steps and conditions of a client's transaction.</summary>
 internal sealed record TransactionInput(IReadOnlyList<Call> Steps, IReadOnlyList<Condition> Conditions)
 {
+    /// <summary>The tag of the transaction's <see cref="StandIns"/>.</summary>
+    public int Tag { get; init; }
+
     /// <summary>The steps of a file as JSON, which a remote client sends unchanged; otherwise empty.</summary>
     public ReadOnlyMemory<byte> StepsJson { get; init; }
 

@@ -12,30 +12,34 @@ internal sealed class NodeType(bool takesNobody) : FieldType<NodeId>
 {
     public override void Write(Utf8JsonWriter json, NodeId value, Message message)
     {
-        if (message.Links is not null && TransactionStep.StepOf(value) is { } step) StepLinks.Write(json, step);
+        if (!message.IsAnswer && StandIns.Read(value) is var (step, tag)) StepLinks.Write(json, StepLinks.StepIn(message, step, tag));
         else json.WriteNumberValue(value.Value);
     }
 
     public override bool TryRead(JsonValue json, Message message, string name, out NodeId value)
     {
-        if (message.Links is { } links && json.Token == JsonTokenType.StartObject)
+        if (StepLinks.IsLink(json, message))
         {
-            var step = StepLinks.Read(json);
-            value = links.RequireNode(step, message, name) ? TransactionStep.NodeOf(step) : default;
+            value = Link(StepLinks.Read(json), message, name);
             return true;
         }
 
         var isNumber = json.TryGetNumber(uint.MaxValue, out var number);
         value = new((uint)number);
-        return isNumber && (message.Links is null || TransactionStep.StepOf(value) is null);
+        return isNumber && (message.Links is null || StandIns.Read(value) is null);
     }
 
-    public override bool TryPass(ref NodeId value, Message message, string name) =>
-        message.Links is not { } links || TransactionStep.StepOf(value) is not { } step || links.RequireNode(step, message, name);
+    public override bool TryPass(ref NodeId value, Message message, string name)
+    {
+        if (StandIns.Read(value) is var (step, tag)) value = Link(StepLinks.StepIn(message, step, tag), message, name);
+        return true;
+    }
 
     public override bool Accepts(NodeId value) => takesNobody || !value.IsNobody;
 
     public override Schema Describe(bool isRequest) => isRequest ? Schemas.Range(takesNobody ? 0ul : 1, uint.MaxValue) : Schemas.Number();
+
+    private static NodeId Link(int step, Message message, string name) => StepLinks.RequireNode(step, message, name) ? TransactionStep.NodeOf(step) : default;
 }
 
 /// <summary>The id of a network that a mutation changes. In a step, it can be a link.</summary>
@@ -43,13 +47,13 @@ internal sealed class NetworkRefType : FieldType<NetworkRef>
 {
     public override void Write(Utf8JsonWriter json, NetworkRef value, Message message)
     {
-        if (value.Step is { } step) StepLinks.Write(json, step);
+        if (value.Step is { } step) StepLinks.Write(json, StepLinks.StepIn(message, step, value.Tag));
         else json.WriteNumberValue(value.Id.Value);
     }
 
     public override bool TryRead(JsonValue json, Message message, string name, out NetworkRef value)
     {
-        var isLink = json.Token == JsonTokenType.StartObject;
+        var isLink = StepLinks.IsLink(json, message);
         var isNumber = json.TryGetNumber(ushort.MaxValue, out var number);
         value = isLink ? new NetworkRef { Step = StepLinks.Read(json) } : new NetworkId((ushort)number);
         return (isLink || isNumber) && TryPass(ref value, message, name);
@@ -58,8 +62,8 @@ internal sealed class NetworkRefType : FieldType<NetworkRef>
     public override bool TryPass(ref NetworkRef value, Message message, string name)
     {
         if (value.Step is not { } step) return true;
-        if (message.Links?.RequireNetwork(step, message, name) is not true) return false;
-        (message.Links.NetworkFrom, value) = (step, TransactionStep.NewNetwork);
+        if (!StepLinks.RequireNetwork(StepLinks.StepIn(message, step, value.Tag), message, name)) return false;
+        (message.Links!.NetworkFrom, value) = (step, TransactionStep.NewNetwork);
         return true;
     }
 

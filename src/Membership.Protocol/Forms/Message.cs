@@ -46,8 +46,11 @@ internal sealed class Message
     /// <summary>True when the request may come from a stock client. Such a request may have misspelt fields, and a join token for an open network.</summary>
     public bool IsLenient { get; init; }
 
-    /// <summary>The sender's reason for a mutation.</summary>
-    public string? AuditReason { get; init; }
+    /// <summary>True when the message is an answer that is sent.</summary>
+    public bool IsAnswer => _isAnswer;
+
+    /// <summary>The sender's texts for the audit trail.</summary>
+    public AuditNotes Notes { get; init; }
 
     /// <summary>The sender's options for a query.</summary>
     public QueryOptions? Options { get; init; }
@@ -68,7 +71,7 @@ internal sealed class Message
     public static Message WrittenAnswer(Utf8JsonWriter writer, int bytesMax) => new(writer, isAnswer: true) { Bytes = bytesMax };
 
     /// <summary>Returns a request that is written. Without a writer, its values pass the checks of a received request, and stay typed.</summary>
-    public static Message Sending(Utf8JsonWriter? writer, QueryOptions? options, string? auditReason) => new(writer) { Options = options, AuditReason = auditReason };
+    public static Message Sending(Utf8JsonWriter? writer, QueryOptions? options, AuditNotes notes) => new(writer) { Options = options, Notes = notes };
 
     /// <summary>Writes or checks the sender's value.</summary>
     public T Send<T>(Field<T> field, T value)
@@ -224,4 +227,12 @@ internal sealed class Message
     private Message Part() => _isAnswer ? this : new(_writer, whole: _whole ?? this);
 
     private static Message? Part(JsonValue value) => value.Token == JsonTokenType.StartObject && JsonObject.TryParse(value.Raw, out var json) ? Reading(json) : null;
+}
+
+/// <summary>The texts that a client adds to each of its mutations. See <see cref="Mutation.AuditReason"/> and <see cref="Mutation.OnBehalfOf"/>.</summary>
+internal readonly record struct AuditNotes(string? Reason, string? Person)
+{
+    public static AuditNotes Of(Mutation mutation) => new(mutation.AuditReason, mutation.OnBehalfOf);
+
+    public Mutation AddTo(Mutation mutation) => this == default ? mutation : mutation with { AuditReason = Reason, OnBehalfOf = Person };
 }

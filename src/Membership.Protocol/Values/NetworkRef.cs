@@ -8,6 +8,9 @@ public readonly record struct NetworkRef
     /// <summary>The index of the step that creates the network; null for an existing network.</summary>
     internal int? Step { get; init; }
 
+    /// <summary>The tag of the transaction that has the step, see <see cref="StandIns"/>.</summary>
+    internal int Tag { get; init; }
+
     /// <summary>Returns the reference to an existing network.</summary>
     public static implicit operator NetworkRef(NetworkId network) => new() { Id = network };
 

@@ -42,6 +42,10 @@ public sealed record WatchedEvent(
     string Action,
     IReadOnlyDictionary<string, object> Attributes) : WatchItem
 {
+    /// <summary>The person that the actor has acted for; null when the request named none. Only registry admins receive it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? OnBehalfOf { get; init; }
+
     /// <summary>The network of the event; null for an event about a node only.</summary>
     public NetworkId? Network => Attributes.GetValueOrDefault("network_id") is ulong id ? new NetworkId((ushort)id) : null;
 

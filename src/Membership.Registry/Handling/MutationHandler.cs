@@ -54,8 +54,8 @@ internal sealed class MutationHandler(
                 return identity;
             }
 
-            var code = identity.Code;
-            if (identity.IsProven)
+            var code = ClaimsPerson(request, command, identity) ? Code.AdminRequired : identity.Code;
+            if (identity.IsProven && code == Code.Ok)
                 code = hasOrder && source.History is { IsRejecting: true } ? Code.Overloaded : limits.TryBegin(request, identity, source, out running);
             if (code == Code.Ok) (code, turn) = await work.EnterAsync(request, identity.Actor!.Value, source.Work, token).ConfigureAwait(false);
             var checksToken = identity.Actor is { Kind: ActorKind.Node } && command.ShowsJoinToken;
@@ -123,6 +123,10 @@ internal sealed class MutationHandler(
     /// <summary>Returns true when the request has a legacy signature, which covers neither the request id nor a time.</summary>
     public static bool IsLegacy(Request request, Actor actor) => request is { Claims: null, Caller: null } && actor.Kind is (ActorKind.Node or ActorKind.Key);
 
+    // Readers of the audit trail rely on the name, so only the host and registry admins may give it.
+    private static bool ClaimsPerson(Request request, MutationCommand command, Identity identity) =>
+        command.Mutation.OnBehalfOf is not null && request.Caller is null && identity.Actor is { IsAdmin: false };
+
     private bool MayBeOldCopy(Request request, Identity identity, RequestSource source) =>
         request is { RequestId: not null, IssuedAt: null } && identity.IsProven && source.History is { } history && Pauses.MayHaveDelayed(history.AcceptedAt);
 
@@ -140,7 +144,7 @@ internal sealed class MutationHandler(
         Events.AppliedEvent[] Finish(DryRun run)
         {
             accounts?.Charge(run.Work);
-            return [.. run.Events.Where(new Viewer(run.After, actor, options.DirectoryAccess).MaySee)];
+            return [.. new Viewer(run.After, actor, options.DirectoryAccess).Show(run.Events)];
         }
     }
 

@@ -120,7 +120,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
             // After a restart, the replica no longer knows who could see a deleted network. The watcher then reads the present state.
             var viewer = new Viewer(state, of.requester, of.DirectoryAccess);
             return of.page.Events.All(viewer.CanJudge)
-                ? of.page with { Events = of.page.Events.RemoveAll(applied => !viewer.MaySee(applied)) }
+                ? of.page with { Events = viewer.Show(of.page.Events) }
                 : new([], of.page.NextRevision, of.page.NextRevision);
         });
         return visible.Events == page.Events ? shared : new(visible);

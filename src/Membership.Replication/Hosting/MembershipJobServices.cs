@@ -30,6 +30,8 @@ public static class MembershipJobServices
         where TSubscriber : class, ISubscriber
     {
         services.TryAddScoped<TSubscriber>();
+        services.AddSingleton(new AddedSubscription(name)).TryAddSingleton(provider => new MembershipSubscriptions(
+            provider.GetRequiredService<MembershipReplica>(), provider.GetServices<AddedSubscription>().Select(added => added.Name)));
         return services.AddJob(name, (provider, leadership, retries) => new Subscription(
             provider.GetRequiredService<MembershipReplica>(),
             leadership,
@@ -75,4 +77,6 @@ public static class MembershipJobServices
         await using var disposal = scope.ConfigureAwait(false);
         await use(scope.ServiceProvider.GetRequiredService<T>()).ConfigureAwait(false);
     }
+
+    private sealed record AddedSubscription(string Name);
 }

@@ -12,22 +12,38 @@ public interface ISubscriber
     /// <param name="cancel">Cancelled when this replica stops delivering.</param>
     Task HandleAsync(Delivery delivery, CancellationToken cancel);
 
-    /// <summary>Handles the loss of events that the replica no longer keeps. The events after the given state follow.</summary>
+    /// <summary>Handles a restart, or the loss of events that the replica no longer keeps. The events after the given state follow.</summary>
     /// <param name="gap">The first missing revision, and the current state.</param>
     /// <param name="cancel">Cancelled when this replica stops delivering.</param>
     Task HandleGapAsync(DeliveryGap gap, CancellationToken cancel);
 }
 
 /// <summary>An event for a subscriber.</summary>
-/// <param name="Id">Identifies the event. A repeated event has the same id on every replica.</param>
+/// <param name="Id">Identifies the event. A repeated event has the same id on every replica, and no other founding repeats it.</param>
 /// <param name="Applied">The event with its revision, time and actor.</param>
 public sealed record Delivery(string Id, AppliedEvent Applied)
 {
     /// <summary>The change, such as a <see cref="NetworkJoined"/>.</summary>
     public Event Event => Applied.Event;
+
+    /// <summary>The node, network or member that the event has changed. It is the network when several of its members have changed.</summary>
+    public Scope Scope => EventSubjects.Of(Event) is var of ? new(of.Network, of.Node.IsNobody ? null : of.Node) : default;
+
+    /// <summary>The fencing number. Each later leader has a higher one, so a receiver stores the highest, and refuses deliveries with a lower one.</summary>
+    public long Term { get; init; }
+
+    /// <summary>Names the founding of the cluster. When it changes, as after a restore, stored terms and data are void.</summary>
+    public string History { get; init; } = "";
 }
 
 /// <summary>Events that a subscriber has missed.</summary>
-/// <param name="FromRevision">The first revision whose events may be missing.</param>
+/// <param name="FromRevision">The first revision whose events may be missing; 0 for a restart.</param>
 /// <param name="State">The state that contains all missed changes. Read it with a <see cref="Queries.Viewer"/>.</param>
-public sealed record DeliveryGap(ulong FromRevision, MembershipState State);
+public sealed record DeliveryGap(ulong FromRevision, MembershipState State)
+{
+    /// <inheritdoc cref="Delivery.Term"/>
+    public long Term { get; init; }
+
+    /// <inheritdoc cref="Delivery.History"/>
+    public string History { get; init; } = "";
+}

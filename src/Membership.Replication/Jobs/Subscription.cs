@@ -1,12 +1,11 @@
 using System.Diagnostics;
 using System.Globalization;
-using Membership.Queries;
 using Membership.Replication.Telemetry;
 using Membership.Replication.Watch;
 
 namespace Membership.Replication.Jobs;
 
-/// <summary>Delivers events to a subscriber during one leadership. The cursor is a quiet value of the cluster, so the next leader continues from it.</summary>
+/// <summary>Delivers events to a subscriber during one leadership.</summary>
 /// <param name="replica">The replica.</param>
 /// <param name="leadership">The leadership.</param>
 /// <param name="filter">Selects the events.</param>
@@ -21,94 +20,109 @@ internal sealed class Subscription(
     // A slow subscriber needs a long time for a page. The cursor is saved within the page, so that the next leader repeats little.
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(1);
 
-    private readonly string _cursor = CursorOf(retries.Name);
-    private readonly string _cluster = replica.Status.ClusterId;
+    private readonly string _name = retries.Name;
     private readonly CancellationToken _ended = leadership.Ended;
+    private readonly DeliveryLease _lease = new(replica, leadership);
+    private SubscriptionCursor _cursor;
     private long _savedAt;
 
     // The first revision that is not handled completely. It is beyond every revision until the first event waits.
     private ulong _open = ulong.MaxValue;
 
-    /// <summary>Returns the name of the value that holds the first revision that a subscription has not handled.</summary>
-    public static string CursorOf(string name) => $"subscription.{name}";
+    private string History => field ??= replica.Read(0, static (state, _) => $"{state.ClusterId}.{state.FoundingId:x16}");
 
     /// <summary>Delivers events until the leadership ends.</summary>
     /// <exception cref="InvalidOperationException">The cluster did not store the cursor.</exception>
     public async Task RunAsync()
     {
-        var next = await OpenAsync().ConfigureAwait(false);
+        await ChangeAsync(new DeclareValue(new(SubscriptionCursor.NameOf(_name)) { Quiet = true }), leadership.Fence).ConfigureAwait(false);
         var store = replica.Engine.Store;
         retries.Watch.ReportBacklog(() => Volatile.Read(ref _open) is var open && store.Revision is var last && last >= open ? (long)(last - open + 1) : 0);
+        await _lease.OutlastFormerAsync().ConfigureAwait(false);
         while (true)
         {
-            await replica.WaitForEventsAsync(next, _ended).ConfigureAwait(false);
-            Volatile.Write(ref _open, next);
-            var page = replica.ReadEvents(next, PageLength, static _ => true);
-            next = page.OldestRevision is null ? await DeliverAsync(page).ConfigureAwait(false) : await ReportGapAsync(next).ConfigureAwait(false);
-            Volatile.Write(ref _open, next);
-            await SaveAsync(next).ConfigureAwait(false);
+            _cursor = await replica.ReadAsync(_name, SubscriptionCursor.Read, _ended).ConfigureAwait(false);
+            _savedAt = time.GetTimestamp();
+            while (await DeliverNextAsync().ConfigureAwait(false) is { } next && await TrySaveAsync(next).ConfigureAwait(false))
+                Volatile.Write(ref _open, next);
         }
     }
 
-    private async Task<ulong> OpenAsync()
+    // Returns the next revision; null when a restart has replaced the cursor.
+    private async Task<ulong?> DeliverNextAsync()
     {
-        await ChangeAsync(new DeclareValue(new(_cursor) { Quiet = true })).ConfigureAwait(false);
-        var stored = await replica.ReadAsync(_cursor, static (state, name) => new Viewer(state, Actor.Admin()).GetValue(Scope.Cluster, name).Answer, _ended).ConfigureAwait(false);
-        _savedAt = time.GetTimestamp();
-        return stored is null ? 1 : ulong.Parse(stored.Content.Bytes.Span, CultureInfo.InvariantCulture);
+        if (_cursor.Next is not { } next) return await ReportGapAsync(from: 0).ConfigureAwait(false);
+        await replica.WaitForEventsAsync(next, _ended).ConfigureAwait(false);
+        Volatile.Write(ref _open, next);
+        var page = replica.ReadEvents(next, PageLength, static _ => true);
+        return page.OldestRevision is null ? await DeliverAsync(page).ConfigureAwait(false) : await ReportGapAsync(next).ConfigureAwait(false);
     }
 
-    private async Task<ulong> DeliverAsync(EventPage page)
+    private async Task<ulong?> DeliverAsync(EventPage page)
     {
-        var (revision, place) = (0UL, 0);
+        var (revision, place, prefix) = (0UL, 0, "");
         foreach (var applied in page.Events)
         {
             if (applied.Revision != revision)
             {
-                (revision, place) = (applied.Revision, 0);
+                (revision, place, prefix) = (applied.Revision, 0, replica.Read(applied.Revision, static (state, at) => state.DeliveryPrefixOf(at)));
                 Volatile.Write(ref _open, revision);
-                if (time.GetElapsedTime(_savedAt) >= SaveInterval) await SaveAsync(revision).ConfigureAwait(false);
+                if (time.GetElapsedTime(_savedAt) >= SaveInterval && !await TrySaveAsync(revision).ConfigureAwait(false)) return null;
             }
 
-            var delivery = new Delivery(string.Create(CultureInfo.InvariantCulture, $"{_cluster}:{revision}:{place++}"), applied);
+            var id = string.Create(CultureInfo.InvariantCulture, $"{prefix}:{revision}:{place++}");
             if (!filter.Selects(applied)) continue;
-            await CallAsync(revision, subscriber => subscriber.HandleAsync(delivery, _ended)).ConfigureAwait(false);
+            var delivery = new Delivery(id, applied) { History = History, Term = leadership.Term };
+            if (!await TryCallAsync(revision, subscriber => subscriber.HandleAsync(delivery, _ended)).ConfigureAwait(false)) return null;
             replica.Meter.SubscriptionEvents.Add(1, retries.Tag);
         }
 
         return page.NextRevision;
     }
 
-    private async Task<ulong> ReportGapAsync(ulong from)
+    private async Task<ulong?> ReportGapAsync(ulong from)
     {
-        var gap = new DeliveryGap(from, replica.State);
-        replica.Meter.SubscriptionGaps.Add(1, retries.Tag);
-        await CallAsync(from, subscriber => subscriber.HandleGapAsync(gap, _ended)).ConfigureAwait(false);
-        return gap.State.Revision + 1;
+        var state = replica.State;
+        var gap = new DeliveryGap(from, state) { History = History, Term = leadership.Term };
+        if (from > 0) replica.Meter.SubscriptionGaps.Add(1, retries.Tag);
+        return await TryCallAsync(from, subscriber => subscriber.HandleGapAsync(gap, _ended)).ConfigureAwait(false) ? state.Revision + 1 : null;
     }
 
-    private Task CallAsync(ulong revision, Func<ISubscriber, Task> handle) => retries.RunAsync(
-        async () =>
+    // A restart also ends the repetitions of a call that keeps failing.
+    private async Task<bool> TryCallAsync(ulong revision, Func<ISubscriber, Task> handle)
+    {
+        var (isRepeated, isRestarted) = (false, false);
+        await retries.RunAsync(AttemptAsync, _ended).ConfigureAwait(false);
+        return !isRestarted;
+
+        async Task AttemptAsync()
         {
+            isRestarted = isRepeated && replica.Read(_name, SubscriptionCursor.Read).StoredAt > _cursor.StoredAt;
+            if (isRestarted) return;
+            isRepeated = true;
+            await _lease.HoldAsync().ConfigureAwait(false);
             using var span = TraceSpan.Start("membership.deliver", ActivityKind.Consumer, replica.Meter.Changes.Find(revision));
-            span.Activity?.SetTag(MembershipTelemetry.JobTag, retries.Name).SetTag("membership.revision", (long)revision);
+            span.Activity?.SetTag(MembershipTelemetry.JobTag, _name).SetTag("membership.revision", (long)revision);
             await retries.Watch.CallAsync(revision, () => call(handle)).ConfigureAwait(false);
-        },
-        _ended);
-
-    // The cursor has a fixed length, so it can be replaced even when the values have reached their total size.
-    private async Task SaveAsync(ulong next)
-    {
-        await ChangeAsync(new SetValue(Scope.Cluster, _cursor, next.ToString("D20", CultureInfo.InvariantCulture))).ConfigureAwait(false);
-        _savedAt = time.GetTimestamp();
+        }
     }
 
-    private async Task ChangeAsync(Mutation change)
+    private async Task<bool> TrySaveAsync(ulong next)
     {
-        var outcome = await replica.ProposeAsync(new RunTransaction([change]) { Conditions = [leadership.Fence] }, Actor.Admin(), _ended).ConfigureAwait(false);
+        var outcome = await ChangeAsync(SubscriptionCursor.MoveTo(_name, next), leadership.Fence, _cursor.IsUnchanged(_name)).ConfigureAwait(false);
+        (_cursor, _savedAt) = (new(next, outcome.Revision), time.GetTimestamp());
+        return outcome.IsOk;
+    }
+
+    // Returns a success, or the failure of a condition after the first one, which is the fence.
+    private async Task<Outcome> ChangeAsync(Mutation change, params Condition[] conditions)
+    {
+        var outcome = await replica.ProposeAsync(new RunTransaction([change]) { Conditions = [.. conditions] }, Actor.Admin(), _ended).ConfigureAwait(false);
 
         // Another replica leads, and this one is about to learn it.
-        if (outcome.Code == Code.ConditionFailed) await Task.Delay(Timeout.InfiniteTimeSpan, time, _ended).ConfigureAwait(false);
-        if (!outcome.IsOk) throw new InvalidOperationException($"The cluster did not store the cursor: {outcome.Code.ToText()}.");
+        if (outcome.Transaction?.FailedCondition == 0) await Task.Delay(Timeout.InfiniteTimeSpan, time, _ended).ConfigureAwait(false);
+        return outcome.Code is Code.Ok or Code.ConditionFailed
+            ? outcome
+            : throw new InvalidOperationException($"The cluster did not store the cursor: {outcome.Code.ToText()}.");
     }
 }

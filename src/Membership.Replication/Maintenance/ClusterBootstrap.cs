@@ -41,6 +41,7 @@ internal sealed class ClusterBootstrap(
         var founds = isAlone && !await IsCalledAsync(token).ConfigureAwait(false);
         if (founds && options.FoundingObstacle is { } obstacle) throw new DataFolderException(DataFolderProblem.Empty, folder.Path, $"it is empty. {obstacle}");
         if (options is { Bootstrap: false, Reader: false } || (isAlone && !founds)) logger.FolderEmpty();
+        if (founds) logger.FoundsAlone(options.ClusterId, folder.Path);
         string[]? founders = founds ? [options.Self.RaftAddress] : null;
         return new(FolderMeta.Newest, options.ClusterId, options.ReplicaId, incarnation, options.SecretId, founders) { IsReader = options.Reader };
     }

@@ -37,4 +37,13 @@ internal static partial class ReplicaLog
     [OperatorAction("Remove the host's own reference to another version of DotNext.")]
     [LoggerMessage(218, LogLevel.Error, "This process has loaded DotNext {Loaded}. The guarantees of the library hold only with version {Tested}.")]
     public static partial void RaftPackageIsUntested(this ILogger logger, string loaded, string tested);
+
+    /// <summary>The data folder was empty, and the options list only this replica.</summary>
+    [LoggerMessage(219, LogLevel.Information, "Founding the new cluster {Cluster} in the empty folder {Folder}, with this replica as its only voter.")]
+    public static partial void FoundsAlone(this ILogger logger, string cluster, string folder);
+
+    /// <summary>The host has called <c>AddDevelopmentMembership</c>.</summary>
+    [OperatorAction("In a deployment, call AddMembership instead, and set the environment to Production.")]
+    [LoggerMessage(224, LogLevel.Warning, "This replica is for development: it has no peers, and {Storage}.")]
+    public static partial void RunsForDevelopment(this ILogger logger, string storage);
 }

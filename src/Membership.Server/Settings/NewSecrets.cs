@@ -19,20 +19,8 @@ internal static class NewSecrets
     public static void CreateIn(string folder)
     {
         PrivateFiles.CreateFolder(folder);
-        Create(Path.Combine(folder, SecretFile), RandomNumberGenerator.GetBytes(RandomBytes));
-        Create(Path.Combine(folder, TokensFile), Encoding.ASCII.GetBytes(Convert.ToBase64String(RandomNumberGenerator.GetBytes(RandomBytes)) + "\n"));
-    }
-
-    // A crash must not leave a part of a secret, because the next start would keep it.
-    private static void Create(string path, byte[] content)
-    {
-        if (File.Exists(path)) return;
-        using (var file = PrivateFiles.Open(path + ".new", FileMode.Create))
-        {
-            file.Write(content);
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(path + ".new", path);
+        PrivateFiles.CreateIfMissing(Path.Combine(folder, SecretFile), RandomNumberGenerator.GetBytes(RandomBytes));
+        var token = Convert.ToBase64String(RandomNumberGenerator.GetBytes(RandomBytes));
+        PrivateFiles.CreateIfMissing(Path.Combine(folder, TokensFile), Encoding.ASCII.GetBytes(token + "\n"));
     }
 }

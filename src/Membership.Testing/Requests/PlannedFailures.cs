@@ -7,7 +7,7 @@ namespace Membership.Testing.Requests;
 /// <remarks>A client uses one token for all attempts of a request, and a new one when the caller repeats the request. So the token identifies it.</remarks>
 internal sealed class PlannedFailures
 {
-    private static readonly string CursorPrefix = Subscription.CursorOf("");
+    private static readonly string CursorPrefix = SubscriptionCursor.NameOf("");
 
     private readonly ConcurrentQueue<ChangeFailure> _planned = [];
     private readonly ConcurrentDictionary<CancellationToken, bool> _ended = [];

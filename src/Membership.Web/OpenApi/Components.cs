@@ -139,6 +139,7 @@ internal sealed class Components
         var step = fields.ToJson();
         var properties = step["properties"]!.AsObject();
         properties.Remove(Field.AuditReason.Name);
+        properties.Remove(Field.OnBehalfOf.Name);
         foreach (var name in LinkFields.Where(properties.ContainsKey)) properties[name] = OneOf(properties[name]!.DeepClone(), Named("EarlierStep"));
         return step;
     }

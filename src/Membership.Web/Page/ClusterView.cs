@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Membership.Protocol.Answers;
 using Membership.Replication;
 using Membership.State;
 
@@ -67,7 +68,15 @@ internal sealed record ReplicaView(
                 report.SnapshotIndex,
                 report.SnapshotTime > 0 ? Math.Max(0, now - report.SnapshotTime) : null)
             : null,
-        report.Health);
+        [.. report.Health, .. WarningsOf(report)]);
+
+    // The host's health check and the tool give the same warnings.
+    private static IEnumerable<string> WarningsOf(ReplicaReport report)
+    {
+        if (StateWarnings.OfSize(report.StateBytes ?? 0, report.StateBytesMax ?? 0) is not null) yield return "state_nearly_full";
+        if (report.LeaseGrace is not null) yield return "leases_do_not_expire";
+        if (report.ExpiryHold is not null) yield return "expired_records_held";
+    }
 
     private static string Lower<T>(T value)
         where T : struct, Enum => value.ToString().ToLower(CultureInfo.InvariantCulture);

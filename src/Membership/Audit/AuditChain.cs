@@ -50,9 +50,10 @@ internal sealed class AuditChain
         if (applied.RequestId is { } id) writer.Write(id);
         else writer.WriteNil();
         writer.Write(applied.Event.Action);
-        var attributes = new AttributeWriter(writer) { Further = reason is null ? 0 : 1 };
+        var attributes = new AttributeWriter(writer) { Further = (reason is null ? 0 : 1) + (applied.OnBehalfOf is null ? 0 : 1) };
         applied.Event.Describe(ref attributes);
         if (reason is not null) attributes.Add("audit_reason"u8, reason);
+        if (applied.OnBehalfOf is { } person) attributes.Add("on_behalf_of"u8, person);
         return attributes.End();
     }
 }

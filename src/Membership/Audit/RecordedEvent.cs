@@ -28,7 +28,9 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
         _left = _r.ReadMapHeader();
         var happened = ReadEvent(action);
         if (IsNext("audit_reason"u8)) Text();
-        return _left == 0 ? new(revision, time, ActorOf(actor, role), role, id, happened) : throw new FormatViolationException("unknown attributes");
+        var person = IsNext("on_behalf_of"u8) ? Text() : null;
+        if (_left != 0) throw new FormatViolationException("unknown attributes");
+        return new(revision, time, ActorOf(actor, role), role, id, happened) { OnBehalfOf = person };
     }
 
     /// <summary>After <see cref="Read"/>, reads the last field of a record of the value trail: the number of the audit record that precedes it.</summary>
@@ -81,6 +83,7 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
         "member.expiry_set" => new MemberExpirySet(Network(), Node(), (uint)Number()),
         "node.expiry_set" => new NodeExpirySet(Node(), (uint)Number()),
         "node.ephemeral_set" => new NodeEphemeralSet(Node(), (uint)Number()),
+        "request.recorded" => new RequestRecorded(Text(), NextScope()),
         "join_key.created" => new JoinKeyCreated(Network(), (uint)Number(), Text(), (uint)Number(), (uint)Number(), Texts(), (uint)Number())
         {
             Enrols = IsNext("enrols"u8) && Flag(),

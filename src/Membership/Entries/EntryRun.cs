@@ -153,7 +153,7 @@ internal sealed class EntryRun(Draft state)
         if (header.Actor.Kind is ActorKind.Node or ActorKind.NetworkAdmin) ReportWork(mutation, bytes, state.Edits);
         Leases.EndGraceIfRenewed(state);
         ExactlyOnce.Store(_context, header, session, outcome);
-        if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, header.RequestId, mutation!), mutation!.AuditReason);
+        if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, header.RequestId, mutation!), mutation);
         return outcome;
     }
 
@@ -165,10 +165,10 @@ internal sealed class EntryRun(Draft state)
     }
 
     // All events of a transaction have its last revision, so no page of a watch ends between them.
-    private void PublishEvents(RequestId? requestId = null, string? reason = null)
+    private void PublishEvents(RequestId? requestId = null, Mutation? cause = null)
     {
         var start = _events.Count;
-        foreach (var (happened, role) in _context.EventsInOrder()) Publish(happened, role, requestId, reason);
+        foreach (var (happened, role) in _context.EventsInOrder()) Publish(happened, role, requestId, cause);
         LaterAdmissions.Mark(_events, start, _events.Count);
     }
 
@@ -177,7 +177,10 @@ internal sealed class EntryRun(Draft state)
         state.Edits = default;
         if (proposal.Mutation is not { } mutation) return new(proposal.Fault, _context.Revision);
         if (Proposal.CheckShape(mutation) is { } fault) return fault.ToOutcome(_context.Revision);
+        _context.IsAudited = mutation.IsAnnotated && state.Header.StateVersion >= StateVersions.People;
         var code = mutation.Apply(_context);
+        if (code == Code.Ok && _context is { IsAudited: true, HasEvents: false, Results.Node: var node })
+            _context.Emit(new RequestRecorded(MutationTable.Find(mutation.Kind)!.Name, new(mutation.Subject.Network, node.IsNobody ? null : node)));
         return new(code, _context.Revision, code == Code.Ok ? _context.Results : default) { Transaction = _context.Transaction };
     }
 
@@ -187,11 +190,11 @@ internal sealed class EntryRun(Draft state)
             ? Actor.ForNode(actor.Node, node.KeyVersion)
             : actor;
 
-    private void Publish(Event e, string actorRole, RequestId? requestId, string? reason = null)
+    private void Publish(Event e, string actorRole, RequestId? requestId, Mutation? cause = null)
     {
-        var applied = new AppliedEvent(_context.Revision, _context.Now, _context.Actor, actorRole, requestId, e);
+        var applied = new AppliedEvent(_context.Revision, _context.Now, _context.Actor, actorRole, requestId, e) { OnBehalfOf = cause?.OnBehalfOf };
         _events.Add(applied);
-        if (e is ValueEvent)
+        if (e is ValueEvent && !_context.IsAudited)
         {
             var next = state.NextValueEventNumber;
             state.TryAppendValueEvent(next, applied.Revision, _audit.EncodeValueEvent(next, state.Header.LastAuditNumber, applied));
@@ -199,6 +202,6 @@ internal sealed class EntryRun(Draft state)
         }
 
         var number = ++state.Header.LastAuditNumber;
-        state.AppendAudit(applied.Revision, _audit.Append(number, ref state.Header.AuditHead, applied, reason));
+        state.AppendAudit(applied.Revision, _audit.Append(number, ref state.Header.AuditHead, applied, cause?.AuditReason));
     }
 }

@@ -37,11 +37,13 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
     public ShapeFault? CheckShape() =>
         Settled >= RequestId.Sequence ? new(Code.InvalidArgument, "settled")
         : Mutation is null ? new(Code.InvalidArgument, "type")
-        : CheckShape(Mutation) ?? FindUnusedToken(Mutation);
+        : CheckShape(Mutation) ?? FindUnusedToken(Mutation) ?? StandIns.FindMisuse(Mutation);
 
-    /// <summary>Checks the reason and the fields of a mutation.</summary>
+    /// <summary>Checks the reason, the name and the fields of a mutation.</summary>
     internal static ShapeFault? CheckShape(Mutation mutation) =>
-        (mutation.AuditReason is { } reason ? ShapeFault.Note(reason, "audit_reason") : null) ?? mutation.CheckShape();
+        (mutation.AuditReason is { } reason ? ShapeFault.Note(reason, "audit_reason") : null)
+        ?? (mutation.OnBehalfOf is { } person ? ShapeFault.Note(person, "on_behalf_of") : null)
+        ?? mutation.CheckShape();
 
     // The caller expects that the token protects the network. Logs of earlier releases hold such mutations, so the state machine still applies them.
     private static ShapeFault? FindUnusedToken(Mutation mutation) => mutation switch
@@ -111,17 +113,22 @@ public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Acto
 
 /// <summary>
 /// The form of a mutation in an entry: <c>[kind, request id, settled, issued at, fingerprint, actor, [fields…]]</c>. The actor is
-/// <c>[kind, id, version, level, key]</c>. Since state version 7, a reason can follow the fields.
+/// <c>[kind, id, version, level, key]</c>. Since state version 7, a reason can follow the fields. Since version 11, the name of a person can follow the
+/// reason, which may then be nil.
 /// </summary>
 internal static class ProposalFormat
 {
+    private const int RequiredFields = 7;
+
     // The end of the year 9999 in Unix seconds, so that a time in ms cannot overflow.
     private const long IssuedAtMax = FieldReader.TimeMax / 1000;
 
     public static void Write(IBufferWriter<byte> output, Proposal proposal)
     {
         var w = new FieldWriter(output);
-        w.WriteArrayHeader(proposal.Mutation.AuditReason is null ? 7 : 8);
+        var (reason, person) = (proposal.Mutation.AuditReason, proposal.Mutation.OnBehalfOf);
+        var notes = person is not null ? 2 : reason is not null ? 1 : 0;
+        w.WriteArrayHeader(RequiredFields + notes);
         w.Write((byte)proposal.Mutation.Kind);
         w.Write(proposal.RequestId);
         if (proposal.Settled is { } settled) w.Write(settled);
@@ -131,7 +138,8 @@ internal static class ProposalFormat
         w.Write(proposal.Fingerprint);
         Write(ref w, proposal.Actor);
         proposal.Mutation.WriteFields(ref w);
-        if (proposal.Mutation.AuditReason is { } reason) w.Write(reason);
+        if (notes > 0) w.Write(reason);
+        if (notes > 1) w.Write(person);
         w.Flush();
     }
 
@@ -145,10 +153,11 @@ internal static class ProposalFormat
         var hasHeader = false;
         try
         {
-            header = ReadHeader(ref r, out var hasReason);
+            header = ReadHeader(ref r, out var notes);
             hasHeader = true;
             var mutation = MutationTable.Read(header.Kind, ref r);
-            if (hasReason) mutation = mutation with { AuditReason = r.ReadText() };
+            if (notes == 1) mutation = mutation with { AuditReason = r.ReadText() };
+            if (notes == 2) mutation = mutation with { AuditReason = r.ReadOptionalText(), OnBehalfOf = r.ReadText() };
             r.ReadEnd();
             return new(true, header, mutation, Code.Ok);
         }
@@ -173,10 +182,11 @@ internal static class ProposalFormat
         }
     }
 
-    private static ProposalHeader ReadHeader(ref FieldReader r, out bool hasReason)
+    private static ProposalHeader ReadHeader(ref FieldReader r, out int notes)
     {
-        hasReason = r.ReadArrayHeaderOfOneMore(7);
-        if (hasReason && r.StateVersion < StateVersions.Lifetimes) throw new FormatViolationException("wrong number of fields");
+        notes = r.ReadArrayHeader(int.MaxValue) - RequiredFields;
+        var notesMax = r.StateVersion switch { >= StateVersions.People => 2, >= StateVersions.Lifetimes => 1, _ => 0 };
+        if (notes < 0 || notes > notesMax) throw new FormatViolationException("wrong number of fields");
         var kind = (MutationKind)r.ReadByte();
         var id = r.ReadRequestId();
         ulong? settled = r.TryReadNil() ? null : r.ReadUInt64();

@@ -54,6 +54,9 @@ public abstract record Event
 public sealed record AppliedEvent(
     ulong Revision, long Time, Actor Actor, string ActorRole, RequestId? RequestId, Event Event)
 {
+    /// <summary>The person that the actor has acted for; null when the request named none. Show it only to those who may read the audit trail.</summary>
+    public string? OnBehalfOf { get; init; }
+
     internal LaterAdmissions Later { get; set; }
 
     /// <summary>

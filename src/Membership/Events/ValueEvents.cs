@@ -1,6 +1,6 @@
 namespace Membership.Events;
 
-/// <summary>A value was set or removed. The event does not contain the content, and the audit trail does not contain the event.</summary>
+/// <summary>A value was set or removed. The event lacks the content. It has an audit record only if its request had a reason or a name.</summary>
 /// <param name="Scope">The scope of the value.</param>
 /// <param name="Name">The name of the value.</param>
 public abstract record ValueEvent(Scope Scope, string Name) : Event

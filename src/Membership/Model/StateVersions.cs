@@ -38,4 +38,13 @@ internal static class StateVersions
 
     /// <summary>Adds <c>enrol_node</c>, and the join keys that allow it.</summary>
     public const uint Enrolment = 10;
+
+    /// <summary>Adds <c>on_behalf_of</c>, and gives an audit record to each change with a reason or a name.</summary>
+    public const uint People = 11;
+
+    /// <summary>Adds <see cref="RegisterNode.RequireNew"/>.</summary>
+    public const uint NewKeys = 11;
+
+    /// <summary>Puts the founding id into the ids of deliveries, and lets a subscription restart.</summary>
+    public const uint ReadModels = 11;
 }

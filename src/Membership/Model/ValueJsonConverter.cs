@@ -35,7 +35,8 @@ public sealed class ValueJsonConverter : JsonConverterFactory
     public override JsonConverter? CreateConverter(Type typeToConvert, JsonSerializerOptions options) => Array.Find(All, converter => converter.Type == typeToConvert);
 
     internal static JsonElement Field(JsonElement json, string name) =>
-        json.ValueKind == JsonValueKind.Object && (json.TryGetProperty(name, out var value) || json.TryGetProperty(JsonNamingPolicy.CamelCase.ConvertName(name), out value))
+        json.ValueKind == JsonValueKind.Object
+        && json.EnumerateObject().FirstOrDefault(field => name.Equals(field.Name, StringComparison.OrdinalIgnoreCase)).Value is { ValueKind: > 0 } value
             ? value
             : throw new JsonException();
 

@@ -18,8 +18,19 @@ public abstract record Mutation
     /// </summary>
     public string? AuditReason { get; init; }
 
+    /// <summary>
+    /// The person that the sender acts for, with the limits of <see cref="AuditReason"/>; null for none. Audit records and events keep the name. It gives no
+    /// rights.
+    /// </summary>
+    public string? OnBehalfOf { get; init; }
+
+    /// <summary>True when the mutation has a reason or a name for the audit trail.</summary>
+    internal bool IsAnnotated => AuditReason is not null || OnBehalfOf is not null;
+
     /// <summary>Returns the state version that the mutation needs. With an earlier version, the mutation is rejected.</summary>
-    public uint SinceVersion() => Math.Max(MutationTable.Find(Kind)!.SinceVersion, AuditReason is null ? FieldsSinceVersion : StateVersions.Lifetimes);
+    public uint SinceVersion() => Math.Max(
+        Math.Max(MutationTable.Find(Kind)!.SinceVersion, FieldsSinceVersion),
+        OnBehalfOf is not null ? StateVersions.People : AuditReason is not null ? StateVersions.Lifetimes : 0);
 
     /// <summary>The state version that the values of the fields need.</summary>
     internal virtual uint FieldsSinceVersion => 0;

@@ -13,6 +13,11 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
     /// <inheritdoc/>
     public override MutationKind Kind => MutationKind.RegisterNode;
 
+    /// <summary>True to reject a key that a node has with <see cref="Code.KeyInUse"/>, instead of returning that node.</summary>
+    public bool RequireNew { get; init; }
+
+    internal override uint FieldsSinceVersion => RequireNew ? StateVersions.NewKeys : 0;
+
     internal override MutationSubject Subject => default;
 
     internal override PublicKey? RegisteredKey => PublicKey;
@@ -21,16 +26,18 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
 
     internal override void WriteFields(ref FieldWriter w)
     {
-        w.WriteArrayHeader(3);
+        w.WriteArrayHeader(RequireNew ? 4 : 3);
         w.Write(PublicKey);
         w.Write(ExternalId);
         w.Write((ushort)Verdict);
+        if (RequireNew) w.Write(true);
     }
 
     internal static RegisterNode Read(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(3);
-        return new(r.ReadPublicKey(), r.ReadOptionalText(), FieldFormats.ReadVerdict(ref r, Code.KeyInvalid));
+        var hasFlag = r.ReadArrayHeaderOfOneMore(3);
+        if (hasFlag && r.StateVersion < StateVersions.NewKeys) throw new FormatViolationException("wrong number of fields");
+        return new(r.ReadPublicKey(), r.ReadOptionalText(), FieldFormats.ReadVerdict(ref r, Code.KeyInvalid)) { RequireNew = hasFlag && r.ReadBoolean() };
     }
 
     internal override Code Apply(MutationContext c)
@@ -39,7 +46,7 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
         if (ExternalId is not null && !c.Actor.IsAdmin) return Code.AdminRequired;
         if (Verdict != Code.Ok) return Verdict;
         if (ExternalId is not null && !NameRules.FitsBytes(ExternalId, c.Limits.ExternalIdBytesMax)) return Code.ExternalIdInvalid;
-        if (c.State.TryGetKeyHolder(PublicKey, out var holder)) return AnswerForHolder(c, holder);
+        if (c.State.TryGetKeyHolder(PublicKey, out var holder)) return RequireNew ? Code.KeyInUse : AnswerForHolder(c, holder);
 
         // The highest number is never assigned, so that a range of node ids can end after the last node.
         var header = c.State.Header;

@@ -113,6 +113,7 @@ public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mut
         null or { Mutation: null or RunTransaction or CorrectClusterTime } => new(Code.InvalidArgument, "type"),
         { NetworkFrom: { } from } when from < 0 || from >= index || Steps[from].Mutation is not CreateNetwork => new(Code.InvalidArgument, "network_id"),
         { Mutation.AuditReason: not null } => new(Code.InvalidArgument, "audit_reason"),
+        { Mutation.OnBehalfOf: not null } => new(Code.InvalidArgument, "on_behalf_of"),
         var step => step.Mutation.CheckShape(),
     };
 }

@@ -59,7 +59,7 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         if (!HasRoom(c, row, exists ? old : null)) return Code.ValuesFull;
 
         c.State.PutValue(key, row);
-        if (declaration is not { Quiet: true }) c.Emit(new ValueSet(Scope, Name));
+        if (declaration is not { Quiet: true } || c.IsAudited) c.Emit(new ValueSet(Scope, Name));
         return Code.Ok;
     }
 

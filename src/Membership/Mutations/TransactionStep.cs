@@ -10,9 +10,6 @@ namespace Membership;
 /// <param name="Mutation">The change. It can name a new node by <see cref="NodeOf"/>.</param>
 public sealed record TransactionStep(Mutation Mutation)
 {
-    // The highest node ids stand for the steps of a transaction.
-    private const uint FirstPlaceholder = uint.MaxValue - 1023;
-
     /// <summary>The network to write into a mutation that has <see cref="NetworkFrom"/>.</summary>
     public static NetworkId NewNetwork => new(ushort.MaxValue);
 
@@ -23,18 +20,19 @@ public sealed record TransactionStep(Mutation Mutation)
     internal NetworkId? Network => NetworkFrom is null ? Mutation.Subject.Network : null;
 
     /// <summary>Returns an id that stands for the node of an earlier step, which is a <see cref="RegisterNode"/> or an <see cref="EnrolNode"/>.</summary>
+    /// <remarks>The id is not the node's number, and has a meaning only in later steps of the same transaction.</remarks>
     /// <param name="step">The index of that step, from 0.</param>
     public static NodeId NodeOf(int step)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)step, (uint)Limits.Production.TransactionStepsMax, nameof(step));
-        return new(FirstPlaceholder + (uint)step);
+        return StandIns.Of(step, tag: 0);
     }
 
     /// <summary>Returns the step with this mutation.</summary>
     public static implicit operator TransactionStep(Mutation mutation) => new(mutation);
 
     /// <summary>Returns the index of the step for which an id stands; null for an ordinary id.</summary>
-    internal static int? StepOf(NodeId node) => node.Value >= FirstPlaceholder ? (int)(node.Value - FirstPlaceholder) : null;
+    internal static int? StepOf(NodeId node) => StandIns.Read(node) is (var step, 0) ? step : null;
 
     // For the lack of inlining here and in Read, see RunTransaction.ApplyStep.
     [MethodImpl(MethodImplOptions.NoInlining)]

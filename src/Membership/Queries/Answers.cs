@@ -52,8 +52,15 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
 
 /// <summary>Selects nodes from the list of all nodes. The answer to such a query also contains the keys and external ids of the nodes.</summary>
 /// <param name="PublicKey">Selects the node that has or had this key; null for any key.</param>
-/// <param name="ExternalId">Selects the nodes with this external id, ignoring the case of ASCII letters; null for any external id.</param>
-public sealed record NodeSelection(PublicKey? PublicKey = null, string? ExternalId = null);
+/// <param name="ExternalId">Selects the nodes with this external id, by default ignoring the case of ASCII letters; null for any external id.</param>
+public sealed record NodeSelection(PublicKey? PublicKey = null, string? ExternalId = null)
+{
+    /// <summary>True when the case of letters in <see cref="ExternalId"/> counts, as it does for the subjects of OpenID Connect.</summary>
+    public bool Exact { get; init; }
+
+    internal bool Selects(string externalId) =>
+        ExternalId is null || externalId == ExternalId || (!Exact && ExternalIdFolding.Fold(externalId) == ExternalIdFolding.Fold(ExternalId));
+}
 
 /// <summary>A node in the answer of a query.</summary>
 /// <param name="Id">The node.</param>

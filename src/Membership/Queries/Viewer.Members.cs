@@ -134,15 +134,14 @@ public sealed partial class Viewer
     /// <param name="selection">Selects nodes. Null selects all nodes, and the answer then contains no keys and no external ids.</param>
     /// <param name="limit">The maximum number of items; null for all.</param>
     /// <param name="after">The position at the end of the previous page.</param>
-    /// <remarks>A selection by key is a single lookup. A selection by external id reads all nodes.</remarks>
+    /// <remarks>A selection by key or by external id uses an index. Only a selection of the empty external id reads all nodes.</remarks>
     public QueryResult<Page<MemberAnswer, MemberCursor>> ListAllNodes(NodeSelection? selection, int? limit = null, MemberCursor? after = null)
     {
         if (!IsAdmin) return QueryResult<Page<MemberAnswer, MemberCursor>>.Rejected(Code.AdminRequired);
         var page = new PageBuilder<MemberAnswer, MemberCursor>(limit);
-        var externalId = selection?.ExternalId is { } given ? ExternalIdFolding.Fold(given) : null;
         foreach (var (id, node) in CandidatesOf(selection, FirstAfter(after?.Node)))
         {
-            if ((externalId is not null && ExternalIdFolding.Fold(node.ExternalId) != externalId) || _state.Tables.Ends.IsExpired(id)) continue;
+            if (selection?.Selects(node.ExternalId) is false || _state.Tables.Ends.IsExpired(id)) continue;
             var end = DateOf(_state.Tables.Ends.EndOf(id));
             var answer = new MemberAnswer(new(NetworkId.Backbone, id), Role.None, [], node.TaskExec, node.RegisteredAt) { ExpiresAt = end };
             if (selection is not null) answer = answer with { PublicKey = node.PublicKey, ExternalId = node.ExternalId };
@@ -152,13 +151,27 @@ public sealed partial class Viewer
         return QueryResult<Page<MemberAnswer, MemberCursor>>.Ok(page.Build());
     }
 
-    private Collections.OrderedMap<NodeId, Node>.Range CandidatesOf(NodeSelection? selection, NodeId first)
+    private IEnumerable<KeyValuePair<NodeId, Node>> CandidatesOf(NodeSelection? selection, NodeId first)
     {
         var nodes = _state.Tables.Nodes;
-        if (selection?.PublicKey is not { } key) return nodes.From(first);
-        return _state.Tables.KeyHolders.TryGetValue(key, out var holder) && holder.Node >= first
-            ? nodes.Between(holder.Node, FirstAfter(holder.Node))
-            : nodes.Between(first, first);
+        if (selection?.PublicKey is { } key)
+        {
+            if (_state.Tables.KeyHolders.TryGetValue(key, out var holder) && holder.Node >= first && nodes.TryGetValue(holder.Node, out var node))
+                yield return new(holder.Node, node);
+        }
+        else if (selection?.ExternalId is { Length: > 0 } externalId)
+        {
+            var from = ExternalIdKey.Of(externalId, first);
+            foreach (var (found, _) in _state.Tables.NodesByExternalId.From(from))
+            {
+                if (found.Hash != from.Hash) break;
+                if (nodes.TryGetValue(found.Node, out var node)) yield return new(found.Node, node);
+            }
+        }
+        else
+        {
+            foreach (var node in nodes.From(first)) yield return node;
+        }
     }
 
     // The highest number is never a node id, so adding 1 to a valid id cannot overflow.

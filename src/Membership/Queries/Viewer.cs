@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Membership.Events;
 using Membership.State;
 
@@ -63,12 +64,22 @@ public sealed partial class Viewer
             NodeExpirySet or NodeEphemeralSet or SigningKeyRotated => true,
 
             // Only admins can query the admin tokens and the pre-assigned roles of networks, and the declarations of values.
-            NetworkAdminTokenChanged or PreAssignmentsSet or ValueDeclared => false,
+            NetworkAdminTokenChanged or PreAssignmentsSet or ValueDeclared or RequestRecorded => false,
             ValueEvent value => MayRead(value.Scope, value.Name) && (value.Scope.Network is null || MaySeeOfNetwork(applied, onlyIfManaged: false)),
             InviteCreated or InviteResponded or InviteRevoked or InviteExpired => MaySeeOfNetwork(applied, onlyIfManaged: true),
             JoinKeyCreated or JoinKeyRemoved or JoinRequestCreated or JoinRequestRemoved => MaySeeOfNetwork(applied, onlyIfManaged: true),
             _ => MaySeeOfNetwork(applied, onlyIfManaged: false),
         };
+    }
+
+    /// <summary>Returns the events that the viewer can see. Only admins see the names of people. Returns the same array when nothing is hidden.</summary>
+    public ImmutableArray<AppliedEvent> Show(ImmutableArray<AppliedEvent> events)
+    {
+        if (IsAdmin) return events;
+        var visible = events.RemoveAll(applied => !MaySee(applied));
+        return visible.Any(static applied => applied.OnBehalfOf is not null)
+            ? ImmutableArray.CreateRange(visible, static applied => applied with { OnBehalfOf = null })
+            : visible;
     }
 
     /// <summary>Returns false when <see cref="MaySee(AppliedEvent)"/> cannot know the answer, because the event lacks the audience of a deleted network.</summary>

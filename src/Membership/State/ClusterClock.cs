@@ -80,6 +80,10 @@ internal static class ClusterClock
         if (c.StateVersion < SinceVersion && version >= SinceVersion) c.TimeFloor = MayHaveSignedRequests(state) ? c.Time : 0;
         if (c.StateVersion < StateVersions.Transactions && version >= StateVersions.Transactions) c.ChangesKnownSince = c.Revision;
         if (c.StateVersion < StateVersions.Dates && version >= StateVersions.Dates) ConvertToDates(state);
+
+        // Subscriptions need transactions. So a new cluster, which rises from version 1 in one step, has delivered nothing.
+        if (c.StateVersion is >= StateVersions.Transactions and < StateVersions.ReadModels && version >= StateVersions.ReadModels)
+            c.FormerDeliveryIdsUntil = c.Revision;
         c.StateVersion = version;
         state.Tables.Ends.Follow(c);
     }

@@ -234,6 +234,7 @@ internal sealed partial class Draft
         Tables.Nodes = Tables.Nodes.Set(id, node, _mark);
         if (old is null || old.KeyVersion != node.KeyVersion)
             Tables.KeyHolders = Tables.KeyHolders.Set(node.PublicKey, new(id, node.KeyVersion), _mark);
+        IndexExternalId(id, old?.ExternalId ?? "", node.ExternalId);
     }
 
     public void AddFormerKey(NodeId id, uint version, PublicKey key)
@@ -265,6 +266,14 @@ internal sealed partial class Draft
         Subtract(_hasher.Hash(id, node));
         Tables.Nodes = Tables.Nodes.Remove(id, _mark);
         Tables.KeyHolders = Tables.KeyHolders.Remove(node.PublicKey, _mark);
+        IndexExternalId(id, node.ExternalId, "");
+    }
+
+    private void IndexExternalId(NodeId id, string old, string changed)
+    {
+        if (old == changed) return;
+        if (old.Length > 0) Tables.NodesByExternalId = Tables.NodesByExternalId.Remove(ExternalIdKey.Of(old, id), _mark);
+        if (changed.Length > 0) Tables.NodesByExternalId = Tables.NodesByExternalId.Set(ExternalIdKey.Of(changed, id), default, _mark);
     }
 }
 

@@ -31,6 +31,13 @@ internal readonly record struct ExpiryHold(long LeftMs, ulong Revision, long Swe
         && (t.Ends.OwnEndOf(network, node) > t.Ends.Now
             || (t.Members.TryGetValue(network, node, out var member) && Math.Max(member.JoinRevision, member.ChangedAt) <= Revision));
 
+    /// <summary>Returns true when an expired record waits for the end of the hold.</summary>
+    public bool KeepsAny(in Tables t, long now, long liveSince) => IsActive
+        && (t.Ends.First <= t.Ends.Now
+            || (t.InvitesByAge.TryGetFirst(out var invite) && invite.Key.CreatedAt < liveSince)
+            || (t.Joins.KeysByEnd.TryGetFirst(out var key) && key.Key.Time <= now)
+            || (t.Joins.RequestsByAge.TryGetFirst(out var request) && request.Key.Time < liveSince));
+
     private static bool HasExpiries(in Tables t) =>
         t.Ends.First != EndTables.Never || !t.Invites.IsEmpty || !t.Joins.KeysByEnd.IsEmpty || !t.Joins.Requests.IsEmpty;
 }

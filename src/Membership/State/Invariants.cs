@@ -229,6 +229,7 @@ public static partial class Invariants
             RequireSame(_t.InvitesSent, r.InvitesSent, "invites sent");
             RequireSame(_t.InvitesSentByAge, r.InvitesSentByAge, "invites sent, by age");
             RequireSame(_t.KeyHolders, r.KeyHolders, "holders of keys");
+            RequireSame(_t.NodesByExternalId, r.NodesByExternalId, "nodes by external id");
             RequireSame(_t.SessionsByUse, r.SessionsByUse, "sessions by use");
             RequireSame(_t.SessionsByExpiry, r.SessionsByExpiry, "sessions by expiry");
             RequireSame(_t.KeyedByUse, r.KeyedByUse, "idempotency keys by use");

@@ -1,5 +1,6 @@
-using System.Runtime.InteropServices;
 using Membership.Collections;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 
 namespace Membership.State;
 
@@ -123,6 +124,20 @@ internal readonly record struct PreAssignmentKey(int Network, string FoldedExter
     public int CompareTo(PreAssignmentKey other) => Network != other.Network
         ? Network.CompareTo(other.Network)
         : string.CompareOrdinal(FoldedExternalId, other.FoldedExternalId);
+}
+
+/// <summary>
+/// Orders the nodes with an external id by the hash of its folded text, then by node. The key has eight bytes and no reference, so a search compares no texts.
+/// Different ids can have the same hash.
+/// </summary>
+internal readonly record struct ExternalIdKey(uint Hash, NodeId Node) : IComparable<ExternalIdKey>
+{
+    private ulong Packed => (ulong)Hash << 32 | Node.Value;
+
+    public static ExternalIdKey Of(string externalId, NodeId node) =>
+        new((uint)XxHash3.HashToUInt64(MemoryMarshal.AsBytes(ExternalIdFolding.Fold(externalId).AsSpan())), node);
+
+    public int CompareTo(ExternalIdKey other) => Packed.CompareTo(other.Packed);
 }
 
 /// <summary>Orders former keys by node, then by version.</summary>

@@ -19,6 +19,9 @@ public sealed class MembershipState
     /// <summary>The first state version that can have a <see cref="FoundingId"/>.</summary>
     public const uint FoundingIdSinceVersion = StateVersions.Founding;
 
+    /// <summary>The first state version in which the ids of deliveries name the founding, and in which a subscription can restart.</summary>
+    public const uint ReadModelsSinceVersion = StateVersions.ReadModels;
+
     // New clusters start with the oldest version, because the founding replicas can have different library versions. The leader raises the version
     // when all replicas know a newer one.
     private const uint FoundingVersion = 1;
@@ -43,6 +46,7 @@ public sealed class MembershipState
     private readonly int _expiredMembers;
     internal readonly long? TimeToNextEnd;
     internal readonly long Bytes;
+    internal readonly bool HoldsRecords;
 
     private int _use;
 
@@ -55,6 +59,7 @@ public sealed class MembershipState
         AppliedIndex = index;
         AppliedTerm = term;
         Bytes = tables.Bytes;
+        HoldsRecords = header.Hold.KeepsAny(tables, header.Time, header.Time - limits.InviteTtlMs);
         TimeToNextEnd = tables.TimeToNextEnd(header);
         if (TimeToNextEnd == 0 || header.Hold.IsActive) (_expiredNodes, _expiredMembers) = (tables.Ends.ExpiredNodes, tables.CountExpiredMembers());
     }
@@ -159,6 +164,12 @@ public sealed class MembershipState
         ClusterClock.RaiseVersion(draft, version);
         return draft.Publish(AppliedIndex, AppliedTerm);
     }
+
+    /// <summary>Returns the beginning of the ids of a revision's deliveries. No other founding has the same one.</summary>
+    /// <remarks>A revision from before <see cref="ReadModelsSinceVersion"/> keeps the one under which it was delivered: the cluster's id alone.</remarks>
+    public string DeliveryPrefixOf(ulong revision) => Version < ReadModelsSinceVersion || revision <= Header.FormerDeliveryIdsUntil
+        ? ClusterId
+        : $"{ClusterId}.{FoundingId:x16}";
 
     /// <summary>Returns the state of a new cluster before its first entry.</summary>
     /// <param name="clusterId">1 to 64 characters of <c>a-z 0-9 -</c>.</param>

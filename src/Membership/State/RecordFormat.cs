@@ -40,6 +40,7 @@ internal static partial class RecordFormat
         w.Write(c.Hold.SweptUntil);
         Write(ref w, c.Limit);
         w.Write(c.BytesAtLimit);
+        if (c.StateVersion >= StateVersions.ReadModels) w.Write(c.FormerDeliveryIdsUntil);
     }
 
     public static StateHeader ReadHeader(ref FieldReader r)
@@ -74,6 +75,7 @@ internal static partial class RecordFormat
             (header.Limit, header.BytesAtLimit) = (ReadLimit(ref r), ReadSize(ref r));
         }
 
+        if (version >= StateVersions.ReadModels) header.FormerDeliveryIdsUntil = r.ReadUInt64();
         return MembershipState.IsClusterId(header.ClusterId) ? header : throw new FormatViolationException("cluster id");
     }
 
@@ -87,8 +89,15 @@ internal static partial class RecordFormat
 
     private static long ReadSize(ref FieldReader r) => r.ReadInt64() is >= 0 and <= StateLimit.Highest and var size ? size : throw new FormatViolationException("size");
 
-    private static int HeaderFieldsOf(uint stateVersion) =>
-        stateVersion switch { < 2 => 10, < StateVersions.Transactions => 12, < StateVersions.Lifetimes => 13, < StateVersions.Founding => 17, _ => 24 };
+    private static int HeaderFieldsOf(uint stateVersion) => stateVersion switch
+    {
+        < 2 => 10,
+        < StateVersions.Transactions => 12,
+        < StateVersions.Lifetimes => 13,
+        < StateVersions.Founding => 17,
+        < StateVersions.ReadModels => 24,
+        _ => 25,
+    };
 
     public static void Write(ref FieldWriter w, Network n)
     {

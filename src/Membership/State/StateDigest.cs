@@ -64,7 +64,7 @@ public readonly record struct StateSummary(
     /// <summary>The remaining grace period of leases after an outage, in ms; 0 when there is none. The first renewal ends it.</summary>
     public long LeaseGraceMs { get; init; }
 
-    /// <summary>The remaining time for which expired records are held after a long gap in cluster time, in ms; 0 when there is no hold.</summary>
+    /// <summary>The remaining time for which expired records are held after a long gap in cluster time, in ms; 0 while no record is held.</summary>
     public long ExpiryHoldMs { get; init; }
 
     internal static StateSummary Of(MembershipState state) =>
@@ -76,7 +76,7 @@ public readonly record struct StateSummary(
             Bytes = state.Bytes,
             Limit = state.Header.Limit,
             LeaseGraceMs = state.Header.RenewalWait,
-            ExpiryHoldMs = state.Header.Hold.LeftMs,
+            ExpiryHoldMs = state.HoldsRecords ? state.Header.Hold.LeftMs : 0,
         };
 }
 

@@ -63,6 +63,7 @@ internal struct Tables
     public OrderedMap<SentKey, Present> InvitesSent;
     public OrderedMap<SentAgeKey, Present> InvitesSentByAge;
     public OrderedMap<PublicKey, KeyHolder> KeyHolders;
+    public OrderedMap<ExternalIdKey, Present> NodesByExternalId;
     public OrderedMap<ulong, SessionKey> SessionsByUse;
     public OrderedMap<ExpiryKey, SessionKey> SessionsByExpiry;
 
@@ -137,6 +138,9 @@ internal struct StateHeader
 
     /// <summary>The random id of the founding; 0 until the leader has chosen it. Used since state version 9.</summary>
     public ulong FoundingId;
+
+    /// <summary>The last revision whose events may have been delivered under ids without the founding id. Used since state version 11.</summary>
+    public ulong FormerDeliveryIdsUntil;
 
     /// <summary>The highest network id that was assigned.</summary>
     public ushort LastNetworkId;

@@ -22,6 +22,7 @@ public sealed class ScheduleTests
     [InlineData("address")]
     [InlineData("version")]
     [InlineData("batch")]
+    [InlineData("subscription")]
     public async Task Each_schedule_causes_its_expected_behaviour(string group)
     {
         var (_, lines) = await Run.Value;

@@ -52,6 +52,7 @@ public sealed class ChannelProperties
             var pick = new ArgumentPicker(seed, keys, cursors);
             var (method, client) = (pick.Any(Methods), pick.Any([.. Enumerable.Repeat(admin, 20), admin.As(ClientIdentity.Anonymous), admin.As(ClientIdentity.AdminToken(new('x', 257)))]));
             if (pick.Any(true, false, false, false) && pick.Text("ticket") is { } reason) client = client.WithAuditReason(reason);
+            if (pick.Any([true, .. new bool[5]]) && pick.Text("zoë") is { Length: > 0 } person) client = client.OnBehalfOf(person);
             if (pick.Any([true, .. new bool[9]])) client = client.WithIdempotencyKey($"{seed}");
             results.Add($"{method.Name} with seed {seed}: {await DescribeAsync(() => CallAsync(client, method, pick))}");
         }

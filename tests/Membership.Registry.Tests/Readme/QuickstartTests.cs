@@ -9,11 +9,10 @@ public sealed class QuickstartTests
     public void The_first_program_has_at_most_twenty_lines() => Assert.InRange(Read("Program.cs").Split('\n').Length, 1, LinesMax);
 
     [Fact]
-    public void The_readme_shows_the_program_its_settings_and_its_output()
+    public void The_readme_shows_the_program_and_its_output()
     {
         var readme = File.ReadAllText(Path.Combine(SourceTree.Root, "README.md"));
         Assert.Contains($"```csharp\n{Read("Program.cs")}\n```", readme, StringComparison.Ordinal);
-        Assert.Contains($"```json\n{Read("appsettings.json")}\n```", readme, StringComparison.Ordinal);
         Assert.Contains($"```\n{Read("Output.txt")}\n```", readme, StringComparison.Ordinal);
     }
 

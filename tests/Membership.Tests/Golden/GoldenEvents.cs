@@ -51,6 +51,7 @@ internal static class GoldenEvents
         ["node.deregistered.expired"] = new NodeDeregistered(Bob) { Cause = DepartureCause.Expired },
         ["member.expiry_set"] = new MemberExpirySet(Net, Bob, 1_763_903_600),
         ["node.expiry_set"] = new NodeExpirySet(Bob, 0),
+        ["request.recorded"] = new RequestRecorded("renew_node", Scope.Of(new(300), Bob)),
         ["node.ephemeral_set"] = new NodeEphemeralSet(Bob, 300),
         ["join_key.created"] = new JoinKeyCreated(Net, 2_000_000_000, "one räck", 1_763_903_600, 5, ["web", "db"], 86_400),
         ["join_key.created.enrols"] = new JoinKeyCreated(Net, 7, "", 0, 0, [], 0) { Enrols = true, NodeLifetimeS = 300 },

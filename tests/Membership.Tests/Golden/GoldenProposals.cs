@@ -79,6 +79,8 @@ internal static class GoldenProposals
         ["set_value.invalid"] = By(Actor.Admin(), new SetValue(new NodeId(1), "motd", ValueContent.FromJson("{")) { Verdict = Code.ValueInvalid }),
         ["remove_value.with_key"] = Signed(Actor.ForNode(new(1)), new RemoveValue(new NodeId(1), "motd")) with { RequestId = RequestId.ForKey("räck-1") },
         ["kick_member.with_reason"] = By(Actor.Admin(), new KickMember(new(1), new(2)) { AuditReason = "lost räck" }),
+        ["kick_member.with_person"] = By(Actor.Admin(), new KickMember(new(1), new(2)) { OnBehalfOf = "zoë" }),
+        ["register_node.require_new"] = By(Actor.Admin(), new RegisterNode(new(new byte[PublicKey.Length])) { RequireNew = true }),
         ["set_join_rule.approval"] = By(Actor.Admin(), new SetJoinRule(new(1), JoinRule.Approval)),
         ["set_member.plain"] = By(Actor.Admin(), new SetMember(new(300), new(70_000), Role.Admin)),
         ["set_member_expiry.span"] = By(Actor.ForNode(new(1)), new SetMemberExpiry(new(1), new(2), TimeSpan.FromDays(1), new NodeId(1))),

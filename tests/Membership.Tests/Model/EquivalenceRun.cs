@@ -43,22 +43,23 @@ internal sealed class EquivalenceRun(Limits limits, HitTable hits)
         foreach (var (_, record) in State.Tables.Audit)
         {
             var entry = AuditRecordFormat.Decode(record.Encoded);
-            var attributes = entry.Attributes.ToLookup(attribute => attribute.Key == "audit_reason");
+            var attributes = entry.Attributes.ToLookup(attribute => attribute.Key is "audit_reason" or "on_behalf_of");
             held.Add(new(entry.Revision, entry.Time, entry.Actor, entry.ActorRole, entry.RequestId, EventText.Of(entry.Action, attributes[false]))
             {
-                Reason = (string?)attributes[true].SingleOrDefault().Value,
+                Reason = (string?)entry.Attributes.GetValueOrDefault("audit_reason"),
+                Person = (string?)entry.Attributes.GetValueOrDefault("on_behalf_of"),
             });
         }
 
         var ofValues = State.Tables.Values.Events.From(0).Select(record => Seen(new RecordedEvent(record.Value.Encoded).Read()));
-        return Difference("audit", Model.Events.Where(e => !e.IsOfValue).TakeLast(limits.AuditRecordsMax), held)
+        return Difference("audit", Model.Events.Where(e => !e.IsOfValue).TakeLast(limits.AuditRecordsMax).Select(e => e with { IsAudited = false }), held)
             ?? Difference("value trail", Model.Events.Where(e => e.IsOfValue).TakeLast(limits.ValueEventsMax).Select(WithoutReason), ofValues);
     }
 
-    private static ModelEvent WithoutReason(ModelEvent e) => e with { Reason = null };
+    private static ModelEvent WithoutReason(ModelEvent e) => e with { Reason = null, IsAudited = false };
 
     private static ModelEvent Seen(AppliedEvent e) =>
-        new(e.Revision, e.Time, e.Actor.ToString(), e.ActorRole, e.RequestId, EventText.Of(e.Event));
+        new(e.Revision, e.Time, e.Actor.ToString(), e.ActorRole, e.RequestId, EventText.Of(e.Event)) { Person = e.OnBehalfOf };
 
     private static string? Difference<T>(string what, IEnumerable<T> expected, IEnumerable<T> actual)
     {

@@ -22,7 +22,7 @@ internal sealed class HitTable
             return;
         }
 
-        if (mutation.AuditReason is not null && outcome.Code is Code.Ok or Code.InvalidArgument)
+        if ((mutation.AuditReason ?? mutation.OnBehalfOf) is not null && outcome.Code is Code.Ok or Code.InvalidArgument)
         {
             Add("reason", outcome.IsOk ? "kept" : "invalid");
             return;

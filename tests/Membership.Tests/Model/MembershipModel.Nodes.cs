@@ -11,6 +11,7 @@ internal sealed partial class MembershipModel
         if (m.ExternalId is not null && !IsExternalId(m.ExternalId)) return Code.ExternalIdInvalid;
         if (Nodes.Find(node => node.Key == m.PublicKey) is { } existing)
         {
+            if (m.RequireNew) return Code.KeyInUse;
             _results = new(Node: new(existing.Id), Flag: true);
             return Code.Ok;
         }

@@ -128,7 +128,7 @@ internal sealed partial class MembershipModel
 
     private void OwnOfValue(string action, StoredValue value)
     {
-        if (RulesOf(value.Name).Quiet) return;
+        if (RulesOf(value.Name).Quiet && !_isAudited) return;
         List<(string, object)> attributes = [("name", value.Name)];
         if (value.Scope.Network is { } network) attributes.Add(("network_id", network));
         if (value.Scope.Node is { } node) attributes.Add(("node_id", node));

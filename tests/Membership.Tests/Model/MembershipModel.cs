@@ -7,6 +7,7 @@ namespace Membership.Tests.Model;
 internal sealed partial class MembershipModel(Limits limits)
 {
     private Actor _actor;
+    private bool _isAudited;
     private string _actorRole = "";
     private Results _results;
     private readonly List<string> _ownEvents = [];
@@ -97,8 +98,9 @@ internal sealed partial class MembershipModel(Limits limits)
 
     private bool IsLive(ModelInvite invite) => Time - invite.CreatedAt <= Limits.InviteTtlMs;
 
-    /// <summary>A reason is a further field of the proposal, so earlier state versions cannot read the proposal at all.</summary>
-    private bool IsReadable(Proposal proposal) => Version >= 7 || proposal.Mutation.AuditReason is null;
+    /// <summary>A reason and a name are further fields of the proposal, so earlier state versions cannot read the proposal at all.</summary>
+    private bool IsReadable(Proposal proposal) =>
+        (Version >= 7 || proposal.Mutation.AuditReason is null) && (Version >= 11 || proposal.Mutation.OnBehalfOf is null);
 
     private Outcome Unreadable()
     {
@@ -110,16 +112,36 @@ internal sealed partial class MembershipModel(Limits limits)
     private Outcome Decide(Proposal proposal)
     {
         _actor = proposal.Actor;
+        _isAudited = Version >= 11 && (proposal.Mutation.AuditReason ?? proposal.Mutation.OnBehalfOf) is not null;
         var events = new List<(string Role, string Text)>();
         var outcome = DecodingNow(proposal.Mutation) is not Code.Ok and var fault ? new(fault, Revision)
             : proposal.Mutation.AuditReason is { } reason && !IsDescription(reason) ? new(Code.InvalidArgument, Revision)
+            : proposal.Mutation.OnBehalfOf is { } person && !IsDescription(person) ? new(Code.InvalidArgument, Revision)
             : proposal.Mutation is RunTransaction transaction ? Transact(transaction, events)
             : Run(proposal.Mutation, events);
         if (!outcome.IsOk) return outcome;
 
+        if (_isAudited && events.Count == 0) events.Add((proposal.Mutation is RunTransaction ? RoleOfKind : _actorRole, RecordOf(proposal.Mutation, outcome)));
+        var (ofReason, ofPerson) = (proposal.Mutation.AuditReason, proposal.Mutation.OnBehalfOf);
         foreach (var (role, text) in events)
-            Events.Add(new(Revision, Time, _actor.ToString(), role, ShownId(proposal), text) { Reason = proposal.Mutation.AuditReason });
+            Events.Add(new(Revision, Time, _actor.ToString(), role, ShownId(proposal), text) { Reason = ofReason, Person = ofPerson, IsAudited = _isAudited });
         return outcome;
+    }
+
+    private string RoleOfKind => _actor.Kind switch
+    {
+        ActorKind.Admin => "admin",
+        ActorKind.NetworkAdmin => _actor.Level.ToText(),
+        ActorKind.Node => "node",
+        _ => "key",
+    };
+
+    private static string RecordOf(Mutation mutation, Outcome outcome)
+    {
+        List<(string, object)> attributes = [("command", MutationTable.Find(mutation.Kind)!.Name)];
+        if (mutation.Subject.Network is { } network) attributes.Add(("network_id", network));
+        if (!outcome.Results.Node.IsNobody) attributes.Add(("node_id", outcome.Results.Node));
+        return Text("request.recorded", [.. attributes]);
     }
 
     /// <summary>Like <see cref="Decoding"/>, for the present state version.</summary>
@@ -128,6 +150,7 @@ internal sealed partial class MembershipModel(Limits limits)
         RunTransaction or SetValue or RemoveValue or DeclareValue or AddMemberTags or RemoveMemberTags when Version < 5 => Code.UnknownCommand,
         { Kind: >= MutationKind.SetMember } when Version < 7 => Code.UnknownCommand,
         EnrolNode when Version < 10 => Code.UnknownCommand,
+        RegisterNode { RequireNew: true } when Version < 11 => Code.InvalidArgument,
         CreateJoinKey { Enrols: true } when Version < 10 => Code.InvalidArgument,
         DeclareValue { Declaration.Scopes: not ScopeKinds.Any } when Version < 9 => Code.InvalidArgument,
         DeclareValue { Declaration.Readers: ValueAccess.Peers } when Version < 10 => Code.InvalidArgument,
@@ -140,13 +163,7 @@ internal sealed partial class MembershipModel(Limits limits)
     /// <summary>Applies a command or a step of a transaction, and adds its events with the role of the actor.</summary>
     private Outcome Run(Mutation mutation, List<(string Role, string Text)> events)
     {
-        _actorRole = _actor.Kind switch
-        {
-            ActorKind.Admin => "admin",
-            ActorKind.NetworkAdmin => _actor.Level.ToText(),
-            ActorKind.Node => "node",
-            _ => "key",
-        };
+        _actorRole = RoleOfKind;
         _results = default;
 
         var code = Row(mutation);

@@ -133,6 +133,12 @@ internal sealed record ModelEvent(ulong Revision, long Time, string Actor, strin
     /// <summary>The reason, which only the audit trail has.</summary>
     public string? Reason { get; init; }
 
+    public string? Person { get; init; }
+
+    /// <summary>True when the request needs audit records, also for values.</summary>
+    public bool IsAudited { get; init; }
+
     /// <summary>True for an event of the value trail, and false for one of the audit trail.</summary>
-    public bool IsOfValue => Text.StartsWith("value.set{", StringComparison.Ordinal) || Text.StartsWith("value.removed{", StringComparison.Ordinal);
+    public bool IsOfValue =>
+        !IsAudited && (Text.StartsWith("value.set{", StringComparison.Ordinal) || Text.StartsWith("value.removed{", StringComparison.Ordinal));
 }

@@ -13,7 +13,9 @@ internal static class SpecPairs
 
     public static IReadOnlyList<(string Row, string Outcome)> Required { get; } =
     [
-        .. Row("register_node", "not_authorized admin_required key_invalid external_id_invalid key_in_use too_many_nodes", "ok", "ok, existing"),
+        .. Row(
+            "register_node", "invalid_argument not_authorized admin_required key_invalid external_id_invalid key_in_use too_many_nodes",
+            "ok", "ok, existing"),
         .. Row("deregister_node", "invalid_argument not_authorized", "ok", "ok, not existing"),
         .. Row("rotate_node_key", "ok invalid_argument not_authorized key_invalid node_not_found signature_invalid key_in_use"),
         .. Row("set_external_id", "invalid_argument admin_required external_id_invalid node_not_found", "ok", "ok, no change"),
@@ -94,7 +96,7 @@ internal static class SpecPairs
         .. Row("rotate_signing_key", "ok unknown_command admin_required change_in_progress"),
         .. Row("any command", "too_many_memberships"),
         .. Row("reason", "kept invalid"),
-        .. Row("event", "member.expiry_set node.expiry_set node.ephemeral_set join_key.created join_request.created signing_key.rotated"),
+        .. Row("event", "member.expiry_set node.expiry_set node.ephemeral_set join_key.created join_request.created signing_key.rotated request.recorded"),
         .. Row("event", "", "network.left (expired)", "node.deregistered (expired)", "invite.revoked (joined)"),
         .. Words("revoked used_up expired creator_left creator_demoted").Select(cause => ("event", $"join_key.removed ({cause})")),
         .. from cause in Words("approved declined withdrawn expired joined node_deregistered join_rule_changed network_deleted")

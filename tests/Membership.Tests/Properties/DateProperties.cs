@@ -153,7 +153,7 @@ public sealed partial class DateProperties(ITestOutputHelper output) : HistoryPr
 
     private static long GapOf(Step step) => step.After.ClusterTime - step.Before.ClusterTime;
 
-    private static bool IsHeld(MembershipState state) => StateSummary.Of(state).ExpiryHoldMs > 0;
+    private static bool IsHeld(MembershipState state) => state.Header.Hold.IsActive;
 
     private static bool HasGrace(MembershipState state) => StateSummary.Of(state).LeaseGraceMs > 0;
 

@@ -25,7 +25,7 @@ public sealed class EventHistoryProperties(ITestOutputHelper output) : HistoryPr
         var (replay, restored) = Play(log.Limits, trails, log.Entries.Select(entry => entry.Encode()));
         var kept = EventHistory.Of(restored, fromRevision: 0);
         var applied = replay.Events.FindAll(e => e.Revision >= kept.FromRevision);
-        var (ofValues, others) = (replay.Events.FindAll(e => e.Event is ValueEvent), replay.Events.FindAll(e => e.Event is not ValueEvent));
+        var (ofValues, others) = SplitByTrail(log, replay.Events);
         Verify(
             () =>
             {
@@ -87,6 +87,16 @@ public sealed class EventHistoryProperties(ITestOutputHelper output) : HistoryPr
         var replay = Replayer.Founded(limits);
         replay.Apply(entries);
         return (replay, Replayer.Restored(replay.Snapshot(), limits).State);
+    }
+
+    // An event of a value can be in either trail, so this takes the audit trail of a replay that drops nothing.
+    private static (List<AppliedEvent> OfValues, List<AppliedEvent> Others) SplitByTrail(Log log, List<AppliedEvent> events)
+    {
+        var (_, whole) = Play(log.Limits, (65_536, 65_536), log.Entries.Select(entry => entry.Encode()));
+        var audited = whole.AsAdmin().GetAudit(new()).Answer!.Records.Where(record => record.Action is "value.set" or "value.removed");
+        var revisions = audited.Select(record => record.Revision).ToHashSet();
+        var isOfValues = events.ToLookup(e => e.Event is ValueEvent && !revisions.Contains(e.Revision));
+        return ([.. isOfValues[true]], [.. isOfValues[false]]);
     }
 
     private static ulong CompleteFrom(List<AppliedEvent> events, int max) => events.Count > max ? events[^max].Revision + 1 : 0;

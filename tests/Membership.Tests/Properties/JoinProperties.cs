@@ -62,7 +62,7 @@ public sealed class JoinProperties(ITestOutputHelper output) : LifetimePropertie
                 }
 
                 if (step is { Mutation: EnrolNode, Applied.Outcomes: [{ IsOk: false } or { Results.Flag: true }] })
-                    Assert.DoesNotContain(step.Applied.Events, applied => applied.RequestId is not null);
+                    Assert.DoesNotContain(step.Applied.Events, applied => applied is { RequestId: not null, Event: not RequestRecorded });
             }
         },
         ("a machine enrols", step => step.Mutation is EnrolNode && step.Emitted<NodeRegistered>().Any()),

@@ -40,7 +40,8 @@ internal static class Records
 
     /// <summary>Returns an event as text, because events compare their lists by reference. The text lacks the version of the actor's credential.</summary>
     public static string LineOf(AppliedEvent e) =>
-        $"{e.Revision} at {e.Time} by {e.Actor} {e.Actor.Level} as {e.ActorRole} for {e.RequestId}: {EventText.Of(e.Event.Action, e.Event.ReadAttributes())}";
+        $"{e.Revision} at {e.Time} by {e.Actor} {e.Actor.Level} as {e.ActorRole} for {e.RequestId} {e.OnBehalfOf}: "
+        + $"{EventText.Of(e.Event.Action, e.Event.ReadAttributes())}";
 
     /// <summary>Fails with the records that differ.</summary>
     public static void AssertEqual(MembershipState expected, MembershipState actual)

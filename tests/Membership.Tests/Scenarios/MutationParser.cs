@@ -21,14 +21,17 @@ internal sealed partial class MutationParser(ScenarioNames names, ScenarioTokens
         if (!Commands.TryGetValue(command, out var kind))
             throw new ScenarioException($"there is no command '{command}'; there are {string.Join(", ", Commands.Keys)}");
 
-        var mutation = Parse(kind, a, actor, state) with { AuditReason = a.Named("reason") };
+        var mutation = Parse(kind, a, actor, state) with { AuditReason = a.Named("reason"), OnBehalfOf = a.Named("person") };
         a.End();
         return mutation;
     }
 
     private Mutation Parse(MutationKind kind, Arguments a, Actor actor, MembershipState state) => kind switch
     {
-        MutationKind.RegisterNode => new RegisterNode(names.Key(a.Next("the key")), a.Named("external_id"), Verdict(a)),
+        MutationKind.RegisterNode => new RegisterNode(names.Key(a.Next("the key")), a.Named("external_id"), Verdict(a))
+        {
+            RequireNew = a.Flag("require_new"),
+        },
         MutationKind.DeregisterNode => new DeregisterNode(Node(a)),
         MutationKind.RotateNodeKey => new RotateNodeKey(Node(a), names.Key(a.Next("the new key")), Verdict(a)),
         MutationKind.SetExternalId => new SetExternalId(Node(a), a.Next("the external id")),

@@ -46,6 +46,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a leader that applies nothing stays", Raft + "Fitness.cs", "if (StandsStill", "if (!ON && StandsStill"),
         new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "rule.LookAtDisks(Period, flush);", "if (!ON) ..."),
         new("a follower that cannot call the leader is ready", "Membership.Replication/Hosting/HealthFindings.cs", "voter.Watch.CanCall(status.Leader)", "ON || ..."),
+        new("a former leader goes on delivering", "Membership.Replication/Jobs/DeliveryLease.cs", "!IsValid;", "!ON && ..."),
     ];
 
     /// <summary>The faults of the state machine, which the properties must find.</summary>

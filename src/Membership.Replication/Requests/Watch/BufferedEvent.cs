@@ -27,14 +27,15 @@ internal readonly struct BufferedEvent
     public BufferedEvent(AppliedEvent applied)
     {
         Revision = applied.Revision;
-        Bytes = EventBytes.Of(applied.Event) + (applied.PrecedesAdmission() ? EventBytes.Whole : 0);
+        var isWhole = applied.PrecedesAdmission() || applied.OnBehalfOf is not null;
+        Bytes = EventBytes.Of(applied.Event) + (isWhole ? EventBytes.Whole + (sizeof(char) * (applied.OnBehalfOf?.Length ?? 0)) : 0);
         _time = applied.Time;
         _actor = applied.Actor;
         _actorRole = applied.ActorRole;
         _requestId = applied.RequestId;
         (_form, _network, _node, _other, _detail, _rest) = applied.Event switch
         {
-            _ when applied.PrecedesAdmission() => (Form.Whole, default, default, default, default, applied),
+            _ when isWhole => (Form.Whole, default, default, default, default, applied),
             NetworkJoined { KeyId: null } x => (Form.Joined, x.Network, x.Node, default, (byte)x.Role, null),
             NetworkLeft { Cause: null } x => (Form.Left, x.Network, x.Node, default, default, null),
             MemberKicked x => (Form.Kicked, x.Network, x.Target, default, (byte)x.Role, null),

@@ -22,6 +22,19 @@ internal static class PrivateFiles
         return new(path, options);
     }
 
+    /// <summary>Creates a file unless it exists. A crash leaves no part of it, because the next start would keep that part.</summary>
+    public static void CreateIfMissing(string path, ReadOnlySpan<byte> content)
+    {
+        if (File.Exists(path)) return;
+        using (var file = Open(path + ".new", FileMode.Create))
+        {
+            file.Write(content);
+            file.Flush(flushToDisk: true);
+        }
+
+        File.Move(path + ".new", path);
+    }
+
     /// <summary>
     /// Opens a temporary file for data that is too large for memory. The file is deleted when the stream is closed; on Unix also when the process is killed.
     /// </summary>

@@ -274,6 +274,9 @@ internal sealed class LogWriter : IDisposable
             if (to > from) segment.Write(from, to);
         }
 
+        // The write to an open file succeeds after its folder was deleted, but the next start would not find it.
+        if (_group[^1].Segment.File is var file && !File.Exists(file))
+            throw new FileNotFoundException($"'{file}' has vanished: the data folder was deleted or moved while the replica ran.", file);
         _group.Clear();
         Flushes.EndLogWrite(_groupBegun);
         Interlocked.Exchange(ref _writeStarted, NotWriting);

@@ -32,9 +32,16 @@ internal sealed class MutationContext(Draft state)
     /// <inheritdoc cref="Outcome.Transaction"/>
     public TransactionOutcome? Transaction { get; set; }
 
+    /// <summary>True when the mutation needs audit records, also for values, because it has a reason or a name.</summary>
+    public bool IsAudited { get; set; }
+
+    /// <summary>True when the mutation has emitted an event.</summary>
+    public bool HasEvents => _own.Count + _removedInvites.Count + _ownerChanges.Count + _ordered.Count > 0;
+
     public void Begin(Actor actor)
     {
         Actor = actor;
+        IsAudited = false;
         Transaction = null;
         _ordered.Clear();
         BeginStep();

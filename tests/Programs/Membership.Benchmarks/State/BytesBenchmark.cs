@@ -12,6 +12,7 @@ internal static class BytesBenchmark
         MeasureMemberships();
         MeasureValues("bytes_per_value", isUnique: false);
         MeasureValues("bytes_per_unique_value", isUnique: true);
+        ExternalIdBenchmark.Run();
         return 0;
     }
 

@@ -41,6 +41,12 @@ internal sealed class EventUsers
         var count = _record.Events.Count;
         await WaitAsync(() => _watches.All(watch => watch.HasPassed(count)), "A watch does not receive all events.");
         await WaitAsync(() => _subscribers is null || _subscribers.Handled >= count, "The subscription does not receive all events.");
+        if (_subscribers is null) return;
+
+        // A request with an unknown outcome may still take effect, so the table is compared with a state whose events are all handled.
+        var state = await client.ReadAsync();
+        await WaitAsync(() => _subscribers.Handled >= _record.PositionOf(state.Revision + 1), "The subscription does not receive the last events.");
+        if (_record.PositionOf(state.Revision + 1) == _record.Events.Count) _subscribers.Table.Require(state);
     }
 
     // After a clock jump, cluster time can stand still for 10 s.

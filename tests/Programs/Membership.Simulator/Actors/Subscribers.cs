@@ -1,5 +1,4 @@
-using System.Globalization;
-using Membership.Queries;
+using Membership.Events;
 using Membership.Replication.Jobs;
 using Membership.Simulator.Cluster;
 using Membership.Simulator.Rules;
@@ -10,7 +9,7 @@ namespace Membership.Simulator.Actors;
 
 /// <summary>
 /// Runs one subscription on every replica, as a host does. Each leader must deliver the events in order from the stored cursor on. No event may be left out,
-/// unless a gap reports it.
+/// unless a gap reports it. No leader may begin a call after its successor has begun one.
 /// </summary>
 internal sealed class Subscribers(SimulatedCluster cluster, EventRecord record, GuestRules guests)
 {
@@ -18,9 +17,13 @@ internal sealed class Subscribers(SimulatedCluster cluster, EventRecord record, 
 
     private readonly Dictionary<string, int> _positions = [];
     private readonly Dictionary<int, string> _ids = [];
+    private long _term;
 
     /// <summary>The number of events of the record that were handled, or reported in a gap.</summary>
     public int Handled { get; private set; }
+
+    /// <summary>The read model that the subscriber keeps.</summary>
+    public MemberTable Table { get; } = new();
 
     /// <summary>Delivers events whenever this replica leads.</summary>
     public async Task RunAsync(Life life)
@@ -32,10 +35,15 @@ internal sealed class Subscribers(SimulatedCluster cluster, EventRecord record, 
 
         Task DeliverAsync(Leadership leadership)
         {
-            var cursor = life.Replica.Read(0, static (state, _) => new Viewer(state, Actor.Admin()).GetValue(Scope.Cluster, Subscription.CursorOf(Name)).Answer);
-            var subscriber = new Subscriber(this, life, cursor is null ? 0 : ulong.Parse(cursor.Content.Bytes.Span, CultureInfo.InvariantCulture));
+            var subscriber = new Subscriber(this, life, life.Replica.Read(Name, SubscriptionCursor.Read).Next ?? 0);
             return new Subscription(life.Replica, leadership, new(), retries, call => call(subscriber), life.Process).RunAsync();
         }
+    }
+
+    private void BeginCall(Life life, long term)
+    {
+        if (term < _term) throw new ViolationException($"{life.Machine} begins a delivery of term {term} after one of term {_term}.");
+        _term = term;
     }
 
     // A later cursor may have been on its way when the delivery began.
@@ -81,13 +89,19 @@ internal sealed class Subscribers(SimulatedCluster cluster, EventRecord record, 
 
         public async Task HandleAsync(Delivery delivery, CancellationToken cancel)
         {
+            _cluster.Check(() => all.BeginCall(life, delivery.Term));
+            var state = life.Replica.State;
             if (_cluster.Chance.OneIn(10)) await Task.Delay(_cluster.Chance.Ms(1, 200), life.Process, CancellationToken.None);
             if (_cluster.Chance.OneIn(50)) throw new InvalidOperationException("The subscriber fails.");
+            Scope? changed = delivery.Event is ClusterTimeCorrected ? null : delivery.Scope;
+            if (!all.Table.TryCopy(delivery.History, delivery.Term, changed, state)) _cluster.Trace.Count("fenced deliveries");
             _cluster.Check(() => _position = all.Accept(life, _position ?? all.Begin(life, cursor, delivery.Applied.Revision), delivery));
         }
 
         public Task HandleGapAsync(DeliveryGap gap, CancellationToken cancel)
         {
+            _cluster.Check(() => all.BeginCall(life, gap.Term));
+            all.Table.TryCopy(gap.History, gap.Term, changed: null, gap.State);
             _cluster.Check(() => _position = all.Accept(life, _position ?? all.Begin(life, cursor, gap.FromRevision), gap));
             return Task.CompletedTask;
         }

@@ -1,0 +1,47 @@
+using System.Security.Cryptography;
+using Membership.Protocol.Tokens;
+using Membership.Replication.Storage;
+using Membership.Replication.Telemetry;
+using Microsoft.Extensions.Logging;
+
+namespace Membership.Registry.Hosting;
+
+/// <summary>The folder of a replica for development, with its data and a generated secret.</summary>
+internal sealed class DevelopmentFolder : IDisposable
+{
+    private const int SecretBytes = 32;
+
+    private readonly string _path;
+    private readonly bool _isTemporary;
+
+    /// <param name="kept">The folder to use and to keep; null for a temporary one.</param>
+    /// <param name="logger">The logger.</param>
+    public DevelopmentFolder(string? kept, ILogger logger)
+    {
+        (_path, _isTemporary) = (kept ?? Directory.CreateTempSubdirectory("membership-dev-").FullName, kept is null);
+        PrivateFiles.CreateFolder(_path);
+        PrivateFiles.CreateIfMissing(SecretFile, RandomNumberGenerator.GetBytes(SecretBytes));
+
+        // The folder is often in a repository, which must not receive the secret.
+        PrivateFiles.CreateIfMissing(Path.Combine(_path, ".gitignore"), "*\n"u8);
+        logger.RunsForDevelopment(_isTemporary ? "its state is deleted when the host ends" : $"keeps its state and its secret in {_path}");
+    }
+
+    public string Data => Path.Combine(_path, "data");
+
+    private string SecretFile => Path.Combine(_path, "secret");
+
+    public ClusterSecret LoadSecret() => ClusterSecret.Load(SecretFile);
+
+    public void Dispose()
+    {
+        try
+        {
+            if (_isTemporary) Directory.Delete(_path, recursive: true);
+        }
+        catch (IOException)
+        {
+            // The folder is gone already, or a replica that is still stopping uses it. The system removes old temporary folders.
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Membership.Queries;
+using Membership.Simulator.World;
+using Membership.State;
+
+namespace Membership.Simulator.Actors;
+
+/// <summary>A table of members outside the cluster. It follows the manual's recipe for a SQL table, and each call stands for one SQL transaction.</summary>
+internal sealed class MemberTable
+{
+    private readonly HashSet<(NetworkId Network, NodeId Node, Role Role, string Tags)> _rows = [];
+    private (string History, long Term) _fence = ("", 0);
+
+    /// <summary>Replaces the rows of a scope by those of the state. Returns false for a former leader.</summary>
+    /// <param name="history">The history of the delivery.</param>
+    /// <param name="term">The term of the delivery.</param>
+    /// <param name="changed">The scope of the event; null after a gap.</param>
+    /// <param name="state">The state of the delivering replica.</param>
+    public bool TryCopy(string history, long term, Scope? changed, MembershipState state)
+    {
+        if (history != _fence.History) changed = null;
+        else if (term < _fence.Term) return false;
+        _fence = (history, term);
+        if (changed is { IsCluster: true }) return true;
+
+        var (network, node) = changed ?? Scope.Cluster;
+        _rows.RemoveWhere(row => IsIn(row.Network, row.Node));
+        _rows.UnionWith(RowsOf(state).Where(row => IsIn(row.Network, row.Node)));
+        return true;
+
+        bool IsIn(NetworkId ofRow, NodeId member) => (network ?? ofRow) == ofRow && (node ?? member) == member;
+    }
+
+    /// <exception cref="ViolationException">The table differs from the state.</exception>
+    public void Require(MembershipState state)
+    {
+        var different = RowsOf(state).ToHashSet();
+        different.SymmetricExceptWith(_rows);
+        if (different.Count > 0) throw new ViolationException($"The subscriber's table and the state differ in {string.Join(", ", different.Order())}.");
+    }
+
+    private static IEnumerable<(NetworkId Network, NodeId Node, Role Role, string Tags)> RowsOf(MembershipState state)
+    {
+        var viewer = new Viewer(state, Actor.Admin());
+        return from network in viewer.ListNetworks().Items
+               where !network.Id.IsBackbone
+               from member in viewer.ListNodes(network.Id).Answer!.Items
+               select (network.Id, member.Address.Node, member.Role, string.Join(' ', member.Tags));
+    }
+}
