@@ -27,8 +27,7 @@ internal static class ExpiryCommands
             "member expiry", "Sets, moves or removes the expiry of a membership.", [Network, Node, End], SetMemberExpiryAsync),
 
         new ChangeCommand(
-            "node expiry", "Sets, moves or removes the fixed expiry of a node. Registry admins only.", [Node, End],
-            (context, registry) => context.ShowAsync(registry.Client.SetNodeExpiryAsync(context.Get(Node), context.Get(End), context.Cancel), ToFields)),
+            "node expiry", "Sets, moves or removes the fixed expiry of a node. Registry admins only.", [Node, End], SetNodeExpiryAsync),
 
         new ChangeCommand(
             "node ephemeral", "Lets a node expire unless it renews its lease within each lifetime (TTL). For the node itself and registry admins.", [Node, Lifetime],
@@ -48,24 +47,14 @@ internal static class ExpiryCommands
         await context.ShowAsync(
             registry.Client.SetMemberExpiryAsync(network, context.Get(Node), expiry, context.Cancel),
             set => new() { { "network_id", set.Network }, { "target_node_id", set.Target }, { "expires_at", Timestamp.OfEnd(set.ExpiresAt) } });
-        if (expiry != Expiry.Never && await FindWayBackAsync(registry.Client, network, context.Cancel) is { } way)
-            context.Terminal.WriteError($"warning: the node can join again without this expiry, because {way}");
+        if (expiry != Expiry.Never) await WaysBack.WarnOfRuleOrKeyAsync(context, registry.Client, network);
     }
 
-    // The change has succeeded, so a failed query must not fail the command.
-    private static async Task<string?> FindWayBackAsync(MembershipClient client, NetworkId network, CancellationToken cancel)
+    private static async Task SetNodeExpiryAsync(CommandContext context, RegistryConnection registry)
     {
-        try
-        {
-            var rule = (await client.GetNetworkAsync(network, cancel: cancel)).Require().JoinRule;
-            if (rule is JoinRule.Open or JoinRule.Token) return rule == JoinRule.Open ? "the network is open" : "it may know the join token";
-            var keys = (await client.ListJoinKeysAsync(network, cancel: cancel)).Require();
-            return keys.FirstOrDefault(key => key.Used > 0) is { } reusable ? $"it may know the reusable join key {reusable.KeyId}" : null;
-        }
-        catch (MembershipRequestException)
-        {
-            return null;
-        }
+        var (node, expiry) = (context.Get(Node), context.Get(End));
+        await context.ShowAsync(registry.Client.SetNodeExpiryAsync(node, expiry, context.Cancel), ToFields);
+        if (expiry != Expiry.Never) await WaysBack.WarnOfKeyAsync(context, registry.Client, await WaysBack.NetworksOfAsync(context, registry.Client, node));
     }
 
     private static Fields ToFields(NodeExpiry node) => new() { { "node_id", node.Node }, { "expires_at", Timestamp.OfEnd(node.ExpiresAt) } };

@@ -121,7 +121,7 @@ internal static class JoinKeyCommands
                 { "node_lifetime_s", (long?)created.NodeLifetime?.TotalSeconds },
             });
         if (key is { MemberLifetime: not null, Uses: not 1 })
-            context.Terminal.WriteError($"warning: a guest can rejoin with this key and start a new lifetime, give each guest its own key with {Uses.Name} 1");
+            context.Terminal.WriteError($"warning: a guest can rejoin under a new key pair with a new lifetime, give each its own key with {Uses.Name} 1");
     }
 
     // The answer to a dry run has no date.

@@ -63,20 +63,22 @@ internal static class MemberCommands
 
         new ChangeCommand(
             "member leave", "Ends a node's membership of a network. For the node itself and registry admins.", [Network, Node, CommonOptions.Yes],
-            (context, registry) =>
+            async (context, registry) =>
             {
                 var (network, node) = (context.Get(Network), context.Get(Node));
                 context.Confirm($"node {node} will leave network {network} and lose its tags and invites there");
-                return context.ShowAsync(registry.Client.LeaveNetworkAsync(node, network, context.Cancel), left => new() { { "network_id", left } });
+                await context.ShowAsync(registry.Client.LeaveNetworkAsync(node, network, context.Cancel), left => new() { { "network_id", left } });
+                await WaysBack.WarnOfKeyAsync(context, registry.Client, [network]);
             }),
 
         new ChangeCommand(
             "member kick", "Removes a member from an enterprise network.", [Network, Node, CommonOptions.Yes],
-            (context, registry) =>
+            async (context, registry) =>
             {
                 var (network, node) = (context.Get(Network), context.Get(Node));
                 context.Confirm($"node {node} will be removed from network {network} and lose its tags and invites there");
-                return context.ShowAsync(registry.Client.KickMemberAsync(network, node, context.Cancel), NetworkFields.Of);
+                await context.ShowAsync(registry.Client.KickMemberAsync(network, node, context.Cancel), NetworkFields.Of);
+                await WaysBack.WarnOfKeyAsync(context, registry.Client, [network]);
             }),
 
         new RegistryCommand(

@@ -113,13 +113,15 @@ internal static class NodeCommands
 
         new ChangeCommand(
             "node deregister", "Deletes a node and removes it from every network. For the node itself and registry admins.", [Node, CommonOptions.Yes],
-            (context, registry) =>
+            async (context, registry) =>
             {
                 var node = context.Get(Node);
                 context.Confirm($"node {node} will leave every network and lose its id permanently");
-                return context.ShowAsync(
+                var networks = await WaysBack.NetworksOfAsync(context, registry.Client, node);
+                await context.ShowAsync(
                     registry.Client.DeregisterNodeAsync(node, context.Cancel),
                     removed => new() { { "node_id", removed.Node }, { "existing", removed.Existing } });
+                await WaysBack.WarnOfKeyAsync(context, registry.Client, networks);
             }),
     ];
 }

@@ -186,10 +186,10 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
 
     private void RemoveNode(NodeId id)
     {
-        if (!Ends.IsExpired(id) || !c.State.TryGetNode(id, out var node)) return;
+        if (!Ends.IsExpired(id) || !c.State.IsRegistered(id)) return;
         foreach (var network in Departure.NetworksOf(c, id)) RemoveMember(network, id);
         if (!Begin()) return;
-        Departure.Deregister(c, id, node, DepartureCause.Expired);
+        Departure.Deregister(c, id, DepartureCause.Expired);
         c.EndStep();
     }
 

@@ -61,7 +61,11 @@ public static class RoleText
 /// <param name="Inviter">The node that sent the invite.</param>
 /// <param name="CreatedAt">The cluster time at which the invite was created, in Unix ms.</param>
 /// <param name="Arrival">The revision that created the invite. It defines the order of an inbox.</param>
-public readonly record struct Invite(NodeId Inviter, long CreatedAt, ulong Arrival);
+public readonly record struct Invite(NodeId Inviter, long CreatedAt, ulong Arrival)
+{
+    /// <summary>True when the inviter itself has sent the invite, and not a token in its name. Used since state version 11.</summary>
+    internal bool IsByInviter { get; init; }
+}
 
 /// <summary>A role that a node with this external id gets when it joins.</summary>
 /// <param name="ExternalId">The external id as the request wrote it, 1 to 256 UTF-8 bytes.</param>

@@ -13,6 +13,16 @@ public sealed record Node(PublicKey PublicKey, uint KeyVersion, string ExternalI
     /// <summary>The revision that last created or changed the node; 0 when none did since state version 5.</summary>
     internal ulong ChangedAt { get; init; }
 
-    /// <summary>The keys with which the node has enrolled, and which do not admit it again. The last key of each network stays after its end.</summary>
-    internal ImmutableArray<JoinKeyName> UsedJoinKeys { get; init; } = [];
+    /// <summary>The keys with which the node has joined or enrolled. The last enrolling key of each network stays after its end.</summary>
+    internal ImmutableArray<UsedJoinKey> UsedJoinKeys { get; init; } = [];
+}
+
+/// <summary>A join key that a node has used.</summary>
+/// <param name="Name">The key.</param>
+/// <param name="Enrols">True for a key that also registers nodes. Before state version 11, nodes remember only such keys.</param>
+/// <param name="End">The time from which the key refuses the node, as of its last departure; the highest number for none.</param>
+internal readonly record struct UsedJoinKey(JoinKeyName Name, bool Enrols, long End)
+{
+    /// <summary>True when state version 10 can store the record.</summary>
+    public bool IsShort => Enrols && End == long.MaxValue;
 }

@@ -47,4 +47,7 @@ internal static class StateVersions
 
     /// <summary>Puts the founding id into the ids of deliveries, and lets a subscription restart.</summary>
     public const uint ReadModels = 11;
+
+    /// <summary>Lets an imposed end bind all that its member gives, and lets join keys remember removed key pairs.</summary>
+    public const uint ImposedEnds = 11;
 }

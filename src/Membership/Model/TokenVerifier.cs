@@ -15,7 +15,11 @@ public readonly record struct TokenVerifier(Salt Salt, TokenMac Mac);
 /// <summary>A verifier and its version. The version is the revision that set the verifier, so it never repeats.</summary>
 /// <param name="Version">The revision that set the verifier.</param>
 /// <param name="Verifier">Salt and hash.</param>
-public readonly record struct VersionedVerifier(ulong Version, TokenVerifier Verifier);
+public readonly record struct VersionedVerifier(ulong Version, TokenVerifier Verifier)
+{
+    /// <summary>The node that has set the token; node 0 for an admin, and before state version 11.</summary>
+    internal NodeId Setter { get; init; }
+}
 
 /// <summary>The proof that a joining node knows the join token. The replica that receives the request computes the proof.</summary>
 /// <param name="Version">The version of the verifier whose salt was used.</param>

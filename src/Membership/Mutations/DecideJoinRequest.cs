@@ -42,7 +42,9 @@ public sealed record DecideJoinRequest(NetworkId Network, NodeId Target, bool Ap
         // The node is registered, and is not a member yet (I16).
         c.State.TryGetNode(Target, out var node);
         JoinRequestRemoval.Remove(c, Network, Target, Approve ? JoinRequestCause.Approved : JoinRequestCause.Declined);
-        if (Approve) Admission.Admit(c, network, Target, node);
+        if (!Approve) return Code.Ok;
+        Admission.Admit(c, network, Target, node);
+        Admission.Limit(c, Network, Target, sponsor: c.Actor.Node);
         return Code.Ok;
     }
 }

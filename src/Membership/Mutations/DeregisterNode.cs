@@ -29,8 +29,8 @@ public sealed record DeregisterNode(NodeId Node) : Mutation
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var code and not Code.Ok) return code;
-        c.Results = new(Node: Node, Flag: c.State.TryGetNode(Node, out var node));
-        if (node is not null) Departure.Deregister(c, Node, node, cause: null);
+        c.Results = new(Node: Node, Flag: c.State.IsRegistered(Node));
+        if (c.Results.Flag) Departure.Deregister(c, Node, cause: null);
         return Code.Ok;
     }
 }

@@ -52,14 +52,14 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
 
         var (id, name) = (holder.Node, new JoinKeyName(Network, KeyId));
         var isMember = c.State.TryGetNetwork(Network, out var network) && c.State.IsMember(Network, id);
-        if (JoinKeyUse.Find(c, name, Proof, known) is not { Enrols: true } key)
+        if (JoinKeyUse.Find(c, name, Proof, PublicKey, known) is not { Enrols: true } key)
         {
             // The first request may have used up the join key, so a member that has enrolled here needs no live one.
-            if (!isMember || !known!.UsedJoinKeys.Any(used => used.Network == Network)) return Code.JoinTokenInvalid;
+            if (!isMember || !known!.UsedJoinKeys.Any(used => used.Enrols && used.Name.Network == Network)) return Code.JoinTokenInvalid;
         }
         else if (isMember)
         {
-            JoinKeyUse.Remember(c, name, id);
+            JoinKeyMemory.NoteUse(c, name, key, id);
         }
         else
         {

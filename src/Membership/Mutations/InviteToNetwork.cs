@@ -60,7 +60,7 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
             c.Emit(new InviteExpired(Network, Target));
         }
 
-        c.State.AddInvite(Target, Network, new(Inviter, c.Now, c.Revision));
+        c.State.AddInvite(Target, Network, new(Inviter, c.Now, c.Revision) { IsByInviter = !byToken && ImposedEnd.Binds(c) });
         c.Emit(new InviteCreated(Network, Inviter, Target));
         return Code.Ok;
     }

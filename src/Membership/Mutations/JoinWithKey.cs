@@ -42,7 +42,7 @@ public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, Tok
         if (c.State.Header.StateVersion >= StateVersions.MemberBeforeKey && c.State.TryGetNetwork(Network, out _) && c.State.IsMember(Network, Node))
             return Code.AlreadyMember;
         var name = new JoinKeyName(Network, KeyId);
-        if (JoinKeyUse.Find(c, name, Proof, node) is not { } key) return Code.JoinTokenInvalid;
+        if (JoinKeyUse.Find(c, name, Proof, node.PublicKey, node) is not { } key) return Code.JoinTokenInvalid;
 
         // The network of a key exists (I15).
         c.State.TryGetNetwork(Network, out var network);

@@ -43,7 +43,9 @@ public sealed record RespondInvite(NodeId Node, NetworkId Network, bool Accept) 
 
         c.State.RemoveInvite(Node, Network, invite);
         c.Emit(new InviteResponded(Node, Network, Accept));
-        if (Accept) Admission.Admit(c, network, Node, node);
+        if (!Accept) return Code.Ok;
+        Admission.Admit(c, network, Node, node);
+        if (invite.IsByInviter) Admission.Limit(c, Network, Node, sponsor: invite.Inviter);
         return Code.Ok;
     }
 }

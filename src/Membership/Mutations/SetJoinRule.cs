@@ -1,6 +1,7 @@
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -46,9 +47,11 @@ public sealed record SetJoinRule(NetworkId Network, JoinRule JoinRule, TokenVeri
         if (RoleGate.Owner(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
         var hasToken = Token is not null || network.JoinRule == JoinRule.Token;
         if (JoinRules.Check(c, JoinRule, hasToken, network.Enterprise) is var rule and not Code.Ok) return rule;
+        var opens = JoinRule == JoinRule.Open ? network.JoinRule != JoinRule.Open : JoinRule == JoinRule.Token && Token is not null;
+        if (opens && ImposedEnd.Of(c, Network, c.Actor.Node) != EndTables.Never) return Code.RoleRequired;
 
         var joinToken = JoinRule != JoinRule.Token ? null
-            : Token is { } given ? new VersionedVerifier(c.Revision, given)
+            : Token is { } given ? ImposedEnd.NewToken(c, network, given)
             : network.JoinToken;
         var tokenChanged = joinToken?.Version != network.JoinToken?.Version;
         if (network.JoinRule == JoinRule && !tokenChanged) return Code.Ok;

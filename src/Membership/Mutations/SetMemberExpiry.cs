@@ -6,7 +6,7 @@ using Membership.State;
 namespace Membership;
 
 /// <summary><c>set_member_expiry</c>: sets, moves or removes the end of a membership. An admin of the network can do so only for plain members.</summary>
-/// <remarks>A member with an expiry that another caller has set cannot extend any expiry beyond it, including its own.</remarks>
+/// <remarks>A member with an expiry or a lease that another caller has set cannot extend any expiry beyond it, including its own.</remarks>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
 /// <param name="Expiry">The end, within the next ten years.</param>
@@ -44,13 +44,17 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
 
         var (end, ends) = (c.State.EndIn(left), c.State.Tables.Ends);
         var old = ends.OwnEndOf(Network, Target);
-        if (end > old && end > RoleGate.ImposedEndOfActor(c, Network)) return Code.RoleRequired;
+        if (end > old && end > ImposedEnd.OfActor(c, Network)) return Code.RoleRequired;
 
         c.Results = new(Number: c.State.DateOf(end));
         c.State.PutMemberEnd(Network, Target, new(end, IsByMember: ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == EndTables.Never));
-        if (end == old) return Code.Ok;
-        c.State.ChangeMember(Network, Target, member);
-        c.Emit(new MemberExpirySet(Network, Target, c.Results.Number));
+        if (end != old)
+        {
+            c.State.ChangeMember(Network, Target, member);
+            c.Emit(new MemberExpirySet(Network, Target, c.Results.Number));
+        }
+
+        ImposedEnd.RevokeTokens(c, Network, Target);
         return Code.Ok;
     }
 }

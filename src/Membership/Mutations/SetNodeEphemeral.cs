@@ -43,9 +43,13 @@ public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
 
         var max = c.Actor.IsAdmin && c.State.Tables.Ends.AreDates ? LifetimeS : old.LifetimeMaxS;
         RenewNode.Renew(c, Node, old with { LifetimeS = LifetimeS, LifetimeMaxS = max });
-        if (LifetimeS == old.LifetimeS) return Code.Ok;
-        c.State.ChangeNode(Node, node);
-        c.Emit(new NodeEphemeralSet(Node, LifetimeS));
+        if (LifetimeS != old.LifetimeS)
+        {
+            c.State.ChangeNode(Node, node);
+            c.Emit(new NodeEphemeralSet(Node, LifetimeS));
+        }
+
+        if (max != old.LifetimeMaxS) ImposedEnd.RevokeTokens(c, Node);
         return Code.Ok;
     }
 }

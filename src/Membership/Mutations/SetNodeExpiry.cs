@@ -41,6 +41,7 @@ public sealed record SetNodeExpiry(NodeId Node, Expiry Expiry) : Mutation
         c.State.ChangeNode(Node, node);
         c.State.PutNodeEnd(Node, old with { Fixed = end });
         c.Emit(new NodeExpirySet(Node, c.Results.Number));
+        ImposedEnd.RevokeTokens(c, Node);
         return Code.Ok;
     }
 }

@@ -135,6 +135,10 @@ internal sealed class SnapshotLoader
             case RecordKind.Reader:
                 _draft.PutReader(RecordFormat.ReadReader(ref r));
                 break;
+            case RecordKind.RemovedPair:
+                var (pair, removed) = RecordFormat.ReadRemovedPair(ref r);
+                _draft.PutRemovedPair(pair, removed);
+                break;
             default:
                 throw new FormatViolationException($"unknown record kind {(byte)kind}");
         }

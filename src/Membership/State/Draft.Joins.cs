@@ -21,6 +21,23 @@ internal sealed partial class Draft
         Subtract(_hasher.Hash(name, key));
         joins.Keys = joins.Keys.Remove(name, _mark);
         joins.KeysByEnd = joins.KeysByEnd.Remove(new(key.End, name.Network, name.Id), _mark);
+        foreach (var (pair, _) in joins.RemovedPairs.CopyRange(KeyAndPair.RangeOf((name, name with { Id = name.Id + 1 })))) RemoveRemovedPair(pair);
+    }
+
+    /// <summary>Replaces what a join key remembers of a key pair. A pair without an end needs no record.</summary>
+    public void PutRemovedPair(KeyAndPair pair, RemovedPair removed)
+    {
+        RemoveRemovedPair(pair);
+        if (removed.End == EndTables.Never) return;
+        Add(_hasher.Hash(pair, removed));
+        Tables.Joins.RemovedPairs = Tables.Joins.RemovedPairs.Set(pair, removed, _mark);
+    }
+
+    public void RemoveRemovedPair(KeyAndPair pair)
+    {
+        if (!Tables.Joins.RemovedPairs.TryGetValue(pair, out var old)) return;
+        Subtract(_hasher.Hash(pair, old));
+        Tables.Joins.RemovedPairs = Tables.Joins.RemovedPairs.Remove(pair, _mark);
     }
 
     public bool HasLiveJoinRequest(NetworkId network, NodeId node) =>

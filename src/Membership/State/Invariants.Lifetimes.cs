@@ -28,6 +28,9 @@ public static partial class Invariants
                     key.Creator.IsNobody || (_t.Members.TryGetValue(network, key.Creator, out var creator) && creator.Role >= Role.Admin),
                     $"I15: the creator of join key {id} does not manage network {network}");
             }
+
+            foreach (var ((key, _), _) in _t.Joins.RemovedPairs)
+                Require(_t.Joins.Keys.ContainsKey(key), $"I15: a removed key pair belongs to join key {key.Id} of network {key.Network}, which does not exist");
         }
 
         private void CheckJoinRequests()
@@ -57,6 +60,7 @@ public static partial class Invariants
             foreach (var (node, end) in _t.Ends.Nodes) draft.PutNodeEnd(node, end);
             foreach (var ((node, network), end) in _t.Ends.Members) draft.PutMemberEnd(network, node, end);
             foreach (var (name, key) in _t.Joins.Keys) draft.PutJoinKey(name, key);
+            foreach (var (pair, removed) in _t.Joins.RemovedPairs) draft.PutRemovedPair(pair, removed);
             foreach (var ((node, network), createdAt) in _t.Joins.Requests) draft.AddJoinRequest(network, node, createdAt);
         }
     }

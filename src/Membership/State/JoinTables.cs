@@ -11,6 +11,9 @@ internal struct JoinTables
     /// <summary>The time at which each request was made.</summary>
     public OrderedMap<NodeNetworkKey, long> Requests;
 
+    /// <summary>The key pairs of removed nodes, for each join key that they have used.</summary>
+    public OrderedMap<KeyAndPair, RemovedPair> RemovedPairs;
+
     // The fields below are derived.
 
     /// <summary>The keys that have an end.</summary>
@@ -20,6 +23,19 @@ internal struct JoinTables
 
     public OrderedMap<TimeKey, Present> RequestsByAge;
 }
+
+/// <summary>Orders key pairs by the join key that remembers them.</summary>
+internal readonly record struct KeyAndPair(JoinKeyName Key, PublicKey Pair) : IComparable<KeyAndPair>
+{
+    public static (KeyAndPair From, KeyAndPair To) RangeOf((JoinKeyName From, JoinKeyName To) keys) => (new(keys.From, default), new(keys.To, default));
+
+    public int CompareTo(KeyAndPair other) => Key != other.Key ? Key.CompareTo(other.Key) : Pair.CompareTo(other.Pair);
+}
+
+/// <summary>The memory that a join key has of a key pair.</summary>
+/// <param name="End">The time from which the key refuses the pair.</param>
+/// <param name="Revision">The revision that removed its node.</param>
+internal readonly record struct RemovedPair(long End, ulong Revision);
 
 /// <summary>A join key.</summary>
 /// <param name="Verifier">The verifier of the secret.</param>

@@ -10,6 +10,7 @@ internal static class RecordBytes
     public const int FormerKey = 160;
     public const int Invite = 320;
     public const int JoinRequest = 120;
+    public const int RemovedPair = 120;
     public const int Session = 700;
     public const int Reader = 1_000;
 
@@ -34,7 +35,7 @@ internal static class RecordBytes
 
     public static int Of(PreAssignment assignment) => 100 + 2 * Of(assignment.ExternalId);
 
-    public static int Of(Node node) => 200 + Of(node.ExternalId) + (node.UsedJoinKeys.IsEmpty ? 0 : 24 + 8 * node.UsedJoinKeys.Length);
+    public static int Of(Node node) => 200 + Of(node.ExternalId) + Of(node.UsedJoinKeys);
 
     public static int Of(in Member member) => 100 + (MemberMap.HasDetails(member) ? 48 : 0) + Of(member.Tags);
 
@@ -47,6 +48,8 @@ internal static class RecordBytes
     public static int Of(in StoredOutcome outcome) => 200 + (outcome.Transaction is { } transaction ? 80 + 20 * transaction.Steps.Length : 0);
 
     public static int Of(string text) => text.Length == 0 ? 0 : 28 + 2 * text.Length;
+
+    private static int Of(ImmutableArray<UsedJoinKey> keys) => keys.IsEmpty ? 0 : 24 + keys.Sum(static used => used.IsShort ? 8 : 24);
 
     private static int Of(ImmutableArray<string> tags)
     {

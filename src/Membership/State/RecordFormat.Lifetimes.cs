@@ -84,27 +84,46 @@ internal static partial class RecordFormat
             });
     }
 
-    private static void Write(ref FieldWriter w, ImmutableArray<JoinKeyName> names)
+    public static void Write(ref FieldWriter w, in KeyAndPair pair, RemovedPair removed)
     {
-        w.WriteArrayHeader(names.Length);
-        foreach (var (network, id) in names)
+        w.WriteArrayHeader(5);
+        w.Write(pair.Key.Network);
+        w.Write(pair.Key.Id);
+        w.Write(pair.Pair);
+        w.Write(removed.End);
+        w.Write(removed.Revision);
+    }
+
+    public static (KeyAndPair Pair, RemovedPair Removed) ReadRemovedPair(ref FieldReader r)
+    {
+        r.ReadArrayHeaderOf(5);
+        return (new(new(r.ReadNetworkId(), r.ReadUInt32()), r.ReadPublicKey()), new(r.ReadTime(), r.ReadUInt64()));
+    }
+
+    private static void Write(ref FieldWriter w, ImmutableArray<UsedJoinKey> keys)
+    {
+        w.WriteArrayHeader(keys.Length);
+        foreach (var used in keys)
         {
-            w.WriteArrayHeader(2);
-            w.Write(network);
-            w.Write(id);
+            w.WriteArrayHeader(used.IsShort ? 2 : 4);
+            w.Write(used.Name.Network);
+            w.Write(used.Name.Id);
+            if (used.IsShort) continue;
+            w.Write(used.Enrols);
+            WriteEnd(ref w, used.End);
         }
     }
 
-    private static ImmutableArray<JoinKeyName> ReadJoinKeyNames(ref FieldReader r)
+    private static ImmutableArray<UsedJoinKey> ReadUsedJoinKeys(ref FieldReader r)
     {
-        var names = ImmutableArray.CreateBuilder<JoinKeyName>();
+        var keys = ImmutableArray.CreateBuilder<UsedJoinKey>();
         for (var left = r.ReadArrayHeader(int.MaxValue); left > 0; left--)
         {
-            r.ReadArrayHeaderOf(2);
-            names.Add(new(r.ReadNetworkId(), r.ReadUInt32()));
+            var isShort = r.ReadArrayHeader(4) switch { 2 => true, 4 => false, _ => throw new FormatViolationException("wrong number of fields") };
+            keys.Add(new(new(r.ReadNetworkId(), r.ReadUInt32()), isShort || r.ReadBoolean(), isShort ? EndTables.Never : ReadEnd(ref r)));
         }
 
-        return names.DrainToImmutable();
+        return keys.DrainToImmutable();
     }
 
     private static void WriteEnd(ref FieldWriter w, long end)

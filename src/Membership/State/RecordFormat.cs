@@ -195,7 +195,7 @@ internal static partial class RecordFormat
         return (r.ReadNodeId(), new(r.ReadPublicKey(), r.ReadUInt32(), r.ReadText(), r.ReadBoolean(), r.ReadTime())
         {
             ChangedAt = fields > 6 ? r.ReadUInt64() : 0,
-            UsedJoinKeys = fields > 7 ? ReadJoinKeyNames(ref r) : [],
+            UsedJoinKeys = fields > 7 ? ReadUsedJoinKeys(ref r) : [],
         });
     }
 
@@ -235,18 +235,19 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, NodeNetworkKey key, in Invite invite)
     {
-        w.WriteArrayHeader(5);
+        w.WriteArrayHeader(invite.IsByInviter ? 6 : 5);
         w.Write(key.Node);
         w.Write(key.Network);
         w.Write(invite.Inviter);
         w.Write(invite.CreatedAt);
         w.Write(invite.Arrival);
+        if (invite.IsByInviter) w.Write(true);
     }
 
     public static (NodeNetworkKey Key, Invite Invite) ReadInvite(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(5);
-        return (new(r.ReadNodeId(), r.ReadNetworkId()), new(r.ReadNodeId(), r.ReadTime(), r.ReadUInt64()));
+        var hasFlag = r.ReadArrayHeaderOfOneMore(5);
+        return (new(r.ReadNodeId(), r.ReadNetworkId()), new(r.ReadNodeId(), r.ReadTime(), r.ReadUInt64()) { IsByInviter = hasFlag && r.ReadBoolean() });
     }
 
     private static void Write(ref FieldWriter w, VersionedVerifier? verifier)
@@ -257,17 +258,18 @@ internal static partial class RecordFormat
             return;
         }
 
-        w.WriteArrayHeader(3);
+        w.WriteArrayHeader(present.Setter.IsNobody ? 3 : 4);
         w.Write(present.Version);
         w.Write(present.Verifier.Salt);
         w.Write(present.Verifier.Mac);
+        if (!present.Setter.IsNobody) w.Write(present.Setter);
     }
 
     private static VersionedVerifier? ReadVersionedVerifier(ref FieldReader r)
     {
         if (r.TryReadNil()) return null;
-        r.ReadArrayHeaderOf(3);
-        return new(r.ReadUInt64(), new(r.ReadSalt(), r.ReadTokenMac()));
+        var hasSetter = r.ReadArrayHeaderOfOneMore(3);
+        return new(r.ReadUInt64(), new(r.ReadSalt(), r.ReadTokenMac())) { Setter = hasSetter ? r.ReadNodeId() : default };
     }
 
     private static NetworkPolicy ReadPolicy(ref FieldReader r)
@@ -304,4 +306,5 @@ internal enum RecordKind : byte
     JoinKey = 19,
     JoinRequest = 20,
     Reader = 21,
+    RemovedPair = 22,
 }

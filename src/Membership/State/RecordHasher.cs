@@ -134,6 +134,13 @@ internal sealed class RecordHasher
         return new(End(ref writer), RecordBytes.Of(key));
     }
 
+    public RecordMeasure Hash(in KeyAndPair pair, RemovedPair removed)
+    {
+        var writer = Begin(RecordKind.RemovedPair);
+        RecordFormat.Write(ref writer, pair, removed);
+        return new(End(ref writer), RecordBytes.RemovedPair);
+    }
+
     public RecordMeasure Hash(ListedReader reader)
     {
         var writer = Begin(RecordKind.Reader);

@@ -32,6 +32,8 @@ internal static class StateFillers
         [RecordKind.Invite] = InSteps(Networks(100, id => Others(id).Select(node => new InviteToNetwork(id, new(id.Value), node)))),
         [RecordKind.JoinRequest] = InSteps(Networks(290, id => Others(id).Where(node => node.Value % 3 == id.Value % 3).Select(node => new RequestJoin(node, id)))),
         [RecordKind.JoinKey] = InSteps(Networks(1_000, id => Count(1_000).Select(i => new CreateJoinKey(id, i, Verifier) { Expiry = Day, Tags = ["guest"] }))),
+        [RecordKind.RemovedPair] = InSteps(Networks(100, id => Count(9_000).SelectMany(i => EnrolAndRemove(id, Nodes + ((id.Value - 1u) * 9_000) + i))
+            .Prepend(new CreateJoinKey(id, 1, Verifier) { Enrols = true }))),
         [RecordKind.ValueDeclaration] = InSteps(Count(10_000).Select(i => new DeclareValue(new(LongName(i)) { Quiet = true }))),
         [RecordKind.Value] = InSteps(Count(int.MaxValue).Select(i => new SetValue(Scope.Cluster, $"value-{i}", "content"))),
         [RecordKind.ValueEvent] = InSteps(Count(70_000).Select(i => new SetValue(Scope.Cluster, LongName(0), $"{i}"))),
@@ -64,6 +66,9 @@ internal static class StateFillers
 
     private static IEnumerable<Mutation> Networks(int count, Func<NetworkId, IEnumerable<Mutation>> more) => Count(count).SelectMany(i => more(new((ushort)i))
         .Prepend(new CreateNetwork { Creator = new(uint.Min(i, Nodes)), Name = $"network-{i}", Enterprise = true, JoinRule = JoinRule.Approval }));
+
+    private static Mutation[] EnrolAndRemove(NetworkId network, uint node) =>
+        [new EnrolNode(KeyOf(node, 0), network, 1, Verifier.Mac), new DeregisterNode(new(node))];
 
     private static Proposal Renewal(RequestId id) => new(id, default, Actor.Admin(), new RenewNode(First));
 

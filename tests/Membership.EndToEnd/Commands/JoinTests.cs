@@ -68,6 +68,26 @@ public sealed class JoinTests(RunningCluster cluster)
         Assert.Equal((ExitCode.Ok, warns), (run.ExitCode, run.Error.StartsWith("warning: a guest can rejoin", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("member kick NETWORK NODE --yes")]
+    [InlineData("member leave NETWORK NODE --yes")]
+    [InlineData("member expiry NETWORK NODE 1h")]
+    [InlineData("node expiry NODE 1h")]
+    [InlineData("node deregister NODE --yes")]
+    public async Task A_removal_warns_of_a_reusable_key(string command)
+    {
+        var (network, _) = await cluster.CreateAsync(JoinRule.Invite);
+        foreach (var uses in new uint[] { 1, 0 })
+        {
+            var node = await cluster.RegisterAsync();
+            var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Uses = uses })).Require();
+            (await cluster.Client.SetMemberAsync(network, node.Id, Role.Member)).Require();
+            var words = command.Replace("NETWORK", $"{network}", StringComparison.Ordinal).Replace("NODE", $"{node.Id}", StringComparison.Ordinal);
+            var run = await cluster.RunAsync(words);
+            Assert.Equal((ExitCode.Ok, uses == 0), (run.ExitCode, run.Error.Contains($"join-key revoke {network} {key.KeyId}", StringComparison.Ordinal)));
+        }
+    }
+
     [Fact]
     [RunsCommand("join-request send")]
     [RunsCommand("join-request list")]

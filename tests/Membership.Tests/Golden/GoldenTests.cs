@@ -261,7 +261,7 @@ public sealed class GoldenTests
         var t = SnapshotReader.Read(new MemoryStream(GoldenFile.Read("story.version10.snapshot"))).Tables;
         Assert.True(t.KeyHolders.TryGetValue(GoldenValues.Key(40), out var holder));
         Assert.True(t.Nodes.TryGetValue(holder.Node, out var node));
-        Assert.True(t.Joins.Keys.TryGetValue(Assert.Single(node.UsedJoinKeys), out var key));
+        Assert.True(t.Joins.Keys.TryGetValue(Assert.Single(node.UsedJoinKeys).Name, out var key));
         Assert.Equal((true, 300u), (key.Enrols, key.NodeLifetimeS));
     }
 

@@ -54,6 +54,7 @@ internal static class Logs
             HoldGapMinMs = long.MaxValue,
             EphemeralMembershipsMax = inbox,
             JoinKeysMax = 2,
+            RemovedKeyPairsMax = 2,
             NodeJoinRequestsMax = inbox,
             NetworkJoinRequestsMax = 2,
             CertificateLifetimeMaxS = 300,

@@ -40,9 +40,6 @@ internal sealed partial class MembershipModel
             .ToDictionary(subject => subject.Scope, subject => (subject.Fields, _changes[subject.Scope].Item2));
     }
 
-    private long? ImposedEndOfActor(ModelNetwork network) =>
-        HasDates && _actor.Kind == ActorKind.Node && network.Member(_actor.Node.Value) is { HasChosenEnd: false } member ? member.End : null;
-
     private int MembershipsOf(uint node) => Networks.Count(network => network.Member(node) is not null) + Leftovers.Count(left => left.Node == node);
 
     private bool IsAtItsLimit(NodeId node) => Node(node)!.LifetimeS > 0 && MembershipsOf(node.Value) >= Limits.EphemeralMembershipsMax;
@@ -70,18 +67,19 @@ internal sealed partial class MembershipModel
         var network = Network(m.Network)!;
         if (network.Member(m.Target.Value) is not { } member) return Code.NotAMember;
         if (member.Role != Role.Member && ActsAsAdminOf(network)) return Code.RoleRequired;
-        var (end, imposed) = (EndIn(left) ?? long.MaxValue, ImposedEndOfActor(network));
-        if (end > member.End && end > imposed) return Code.RoleRequired;
+        var end = EndIn(left) ?? long.MaxValue;
+        if (end > member.End && end > ImposedEndOfActor(network)) return Code.RoleRequired;
 
         _results = new(Number: DateOf(EndIn(left)));
-        member.HasChosenEnd = HasDates && _actor.Is(m.Target) && imposed is null;
-        if (member.End != EndIn(left)) GiveEnd(network, member, left);
+        member.HasChosenEnd = HasDates && _actor.Is(m.Target) && (member.End is null || member.HasChosenEnd);
+        if (member.End != EndIn(left)) GiveEnd(network, member, EndIn(left));
+        RevokeTokensOf(member.Node);
         return Code.Ok;
     }
 
-    private void GiveEnd(ModelNetwork network, ModelMember member, long left)
+    private void GiveEnd(ModelNetwork network, ModelMember member, long? end)
     {
-        member.End = EndIn(left);
+        member.End = end;
         Own("member.expiry_set", ("network_id", network.Id), ("target_node_id", member.Node), ("expires_at", DateOf(member.End)));
     }
 
@@ -95,6 +93,7 @@ internal sealed partial class MembershipModel
         _results = new(Node: m.Node, Number: DateOf(EndIn(left)));
         if (node.FixedEnd != EndIn(left)) Own("node.expiry_set", ("node_id", node.Id), ("expires_at", _results.Number));
         node.FixedEnd = EndIn(left);
+        RevokeTokensOf(node.Id);
         return Code.Ok;
     }
 
@@ -116,6 +115,7 @@ internal sealed partial class MembershipModel
 
         if (IsAdmin && HasDates) node.LifetimeMaxS = lifetime ?? node.LifetimeMaxS;
         RenewLease(node);
+        RevokeTokensOf(node.Id);
         _results = new(Node: id, Number: DateOf(node.End));
         return Code.Ok;
     }
@@ -146,7 +146,7 @@ internal sealed partial class MembershipModel
         foreach (var node in nodes)
         {
             Own("node.deregistered", ("node_id", node.Id), ("cause", "expired"));
-            Forget(node);
+            Forget(node, isRemoved: false);
             PublishAsSystem();
         }
 
@@ -157,7 +157,7 @@ internal sealed partial class MembershipModel
     private void Expire(ModelNetwork network, uint node)
     {
         Own("network.left", ("node_id", node), ("network_id", network.Id), ("cause", "expired"));
-        TakeOut(network, node);
+        TakeOut(network, node, isRemoved: false);
         DropSentIn(network, node, "inviter_left");
         PublishAsSystem();
     }

@@ -34,7 +34,7 @@ internal sealed partial class MembershipModel
         }
 
         Own("invite.created", ("network_id", network.Id), ("inviter_id", m.Inviter), ("target_node_id", m.Target));
-        Invites.Add(new(m.Network.Value, m.Target.Value, m.Inviter.Value, Time));
+        Invites.Add(new(m.Network.Value, m.Target.Value, m.Inviter.Value, Time, IsByInviter: Version >= 11 && _actor.Is(m.Inviter)));
         return Code.Ok;
     }
 
@@ -58,7 +58,7 @@ internal sealed partial class MembershipModel
 
         Invites.Remove(invite);
         Own("invite.responded", ("node_id", node.Id), ("network_id", network.Id), ("accepted", m.Accept));
-        if (m.Accept) Admit(network, node);
+        if (m.Accept) Inherit(network, Admit(network, node), invite.IsByInviter ? invite.Inviter : 0);
         return Code.Ok;
     }
 

@@ -64,7 +64,7 @@ internal sealed partial class MembershipModel
         if (!IsNodeOrAdmin(m.Node)) return Code.NotAuthorized;
         if (Node(m.Node) is not { } node) return Code.NodeNotFound;
         if (Version >= 9 && Network(m.Network)?.Member(node.Id) is not null) return Code.AlreadyMember;
-        if (ShownKey(m.Network, m.KeyId, m.Proof, node) is not { } key) return Code.JoinTokenInvalid;
+        if (ShownKey(m.Network, m.KeyId, m.Proof, node.Key, node) is not { } key) return Code.JoinTokenInvalid;
         var network = Network(m.Network)!;
         if (network.Member(node.Id) is not null) return Code.AlreadyMember;
         if (network.IsFull) return Code.NetworkFull;
@@ -84,9 +84,9 @@ internal sealed partial class MembershipModel
 
         var (node, network) = (Nodes.Find(held => held.Key == m.PublicKey), Network(m.Network));
         var isMember = node is not null && network?.Member(node.Id) is not null;
-        var key = ShownKey(m.Network, m.KeyId, m.Proof, node) is { Made.Enrols: true } shown ? shown : null;
-        if (key is null && !(isMember && node!.Enrolments.Exists(used => used.Network == network!.Id))) return Code.JoinTokenInvalid;
-        if (key is not null && isMember) Remember(network!, m.KeyId, node!);
+        var key = ShownKey(m.Network, m.KeyId, m.Proof, m.PublicKey, node) is { Made.Enrols: true } shown ? shown : null;
+        if (key is null && !(isMember && node!.UsedKeys.Exists(used => used.Enrols && used.Network == network!.Id))) return Code.JoinTokenInvalid;
+        if (key is not null && isMember) Remember(network!, key, node!);
         if (key is not null && !isMember)
         {
             if (network!.IsFull) return Code.NetworkFull;
@@ -114,19 +114,16 @@ internal sealed partial class MembershipModel
         var member = Admit(network, node, key: id);
         member.Tags = key.Tags;
         if (key.Tags.Count > 0) Own("member_tags.changed", ("network_id", network.Id), ("target_node_id", node.Id), ("tags", key.Tags));
-        if (key.Made.MemberLifetimeS > 0) GiveEnd(network, member, key.Made.MemberLifetimeS * 1000L);
+        Inherit(network, member, key.Creator, EndIn(key.Made.MemberLifetimeS * 1000L), RefusesFrom(network.Id, key, node.Key, node));
         _results = new(Role: member.Role, Number: DateOf(member.End));
 
         network.Keys = network.Keys.SetItem(id, key with { Used = key.Used + 1 });
         if (key.Used + 1 == key.Made.Uses) DropKey(network, id, "used_up");
-        if (key.Made.Enrols) Remember(network, id, node);
+        if (key.Made.Enrols || (Version >= 11 && network.Keys.ContainsKey(id))) Remember(network, key, node);
     }
 
-    private ModelJoinKey? ShownKey(NetworkId network, uint id, TokenMac proof, ModelNode? node) =>
-        LiveKey(network, id) is { } key && key.Made.Verifier.Mac == proof && node?.Enrolments.Contains((network.Value, id)) is not true ? key : null;
-
-    private void Remember(ModelNetwork network, uint id, ModelNode node) => node.Enrolments = node.Enrolments
-        .RemoveAll(used => used.Network == network.Id ? !network.Keys.ContainsKey(used.Id) : Network(new(used.Network)) is null).Add((network.Id, id));
+    private ModelJoinKey? ShownKey(NetworkId network, uint id, TokenMac proof, PublicKey pair, ModelNode? node) =>
+        LiveKey(network, id) is { } key && key.Made.Verifier.Mac == proof && !(RefusesFrom(network.Value, key, pair, node) <= Time) ? key : null;
 
     private bool IsLive(KeyValuePair<uint, ModelJoinKey> key) => !(key.Value.End <= Time);
 
@@ -173,7 +170,7 @@ internal sealed partial class MembershipModel
         if (m.Approve && IsAtItsLimit(m.Target)) return Code.TooManyMemberships;
 
         DropRequest(network, m.Target.Value, m.Approve ? "approved" : "declined");
-        if (m.Approve) Admit(network, Node(m.Target)!);
+        if (m.Approve) Inherit(network, Admit(network, Node(m.Target)!), _actor.Node.Value);
         return Code.Ok;
     }
 

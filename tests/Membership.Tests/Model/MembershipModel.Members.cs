@@ -31,6 +31,7 @@ internal sealed partial class MembershipModel
         if (key is { } id) attributes.Add(("key_id", id));
         Own("network.joined", [.. attributes]);
         if (isFirst) OwnerChanged(network, 0, node.Id, "first_joiner");
+        RevokeTokensOf(node.Id);
         if (Invites.Find(invite => invite.Network == network.Id && invite.Target == node.Id) is { } held) Drop(held, "joined");
         DropRequest(network, node.Id, "joined");
         return network.Members[^1];
@@ -46,7 +47,7 @@ internal sealed partial class MembershipModel
         if (member.Role == Role.Owner && network.Enterprise) return Code.CannotLeave;
 
         Own("network.left", ("node_id", node.Id), ("network_id", network.Id));
-        TakeOut(network, node.Id);
+        TakeOut(network, node.Id, isRemoved: IsAdmin);
         DropSentIn(network, node.Id, "inviter_left");
         return Code.Ok;
     }
@@ -62,15 +63,16 @@ internal sealed partial class MembershipModel
         if (target.Role == Role.Admin && ActsAsAdminOf(network)) return Code.CannotKickAdmin;
 
         Own("member.kicked", ("target_node_id", target.Node), ("network_id", network.Id), ("role", target.Role));
-        TakeOut(network, target.Node);
+        TakeOut(network, target.Node, isRemoved: true);
         DropSentIn(network, target.Node, "inviter_kicked");
         return Code.Ok;
     }
 
     /// <summary>Removes a member. The successor of an owner is the first admin, or else the first member. Members without an expiry come first.</summary>
-    private void TakeOut(ModelNetwork network, uint node)
+    private void TakeOut(ModelNetwork network, uint node, bool isRemoved)
     {
         var member = network.Member(node)!;
+        RememberEnd(network, Node(new(node))!, isRemoved);
         network.Members.Remove(member);
         DropKeysOf(network, node, "creator_left");
         var staying = network.Members.FindAll(left => !IsExpired(left));
@@ -96,6 +98,7 @@ internal sealed partial class MembershipModel
         if (network.Member(m.Target.Value) is not { } target) return Code.NotAMember;
         if (target.Role == Role.Owner) return Code.CannotChangeOwner;
         if (target.Role == Role.Admin) return Code.AlreadyAdmin;
+        if (OutlastsActor(network, target)) return Code.RoleRequired;
 
         ChangeRole(network, target, Role.Admin);
         _results = new(Role: Role.Admin);
@@ -141,6 +144,7 @@ internal sealed partial class MembershipModel
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (network.Member(m.NewOwner.Value) is not { } successor) return Code.NotAMember;
         if (successor.Role == Role.Owner) return Code.AlreadyOwner;
+        if (OutlastsActor(network, successor)) return Code.RoleRequired;
 
         _results = new(Node: new(network.Owner!.Node));
         HandOver(network, successor);

@@ -118,10 +118,12 @@ internal sealed partial class MembershipModel
         var (oldRule, oldToken) = (network.JoinRule, network.JoinToken);
         if (m.JoinRule == JoinRule.Token && m.Token is null && oldRule != JoinRule.Token) return Code.TokenRequired;
         if (m.JoinRule is JoinRule.Invite or JoinRule.Approval && !network.Enterprise) return Code.EnterpriseRequired;
+        var opens = (m.JoinRule == JoinRule.Open && oldRule != JoinRule.Open) || (m.JoinRule == JoinRule.Token && m.Token is not null);
+        if (Version >= 11 && opens && ImposedEndOfActor(network) is not null) return Code.RoleRequired;
 
         network.JoinRule = m.JoinRule;
         if (m.JoinRule != JoinRule.Token) network.JoinToken = null;
-        else if (m.Token is { } verifier) network.JoinToken = new(Revision, verifier);
+        else if (m.Token is { } verifier) network.JoinToken = TokenOfActor(network, verifier);
         if (!network.HasInvites) DropAll(network, "join_rule_changed");
         var tokenChanged = network.JoinToken?.Version != oldToken?.Version;
         if (oldRule == m.JoinRule && !tokenChanged) return Code.Ok;
@@ -140,7 +142,7 @@ internal sealed partial class MembershipModel
         var network = Network(m.Network)!;
         if (m.Token is not null && ImposedEndOfActor(network) is not null) return Code.RoleRequired;
         if (m.Token is null && network.AdminToken is null) return Code.Ok;
-        network.AdminToken = m.Token is { } verifier ? new(Revision, verifier) : null;
+        network.AdminToken = m.Token is { } verifier ? TokenOfActor(network, verifier) : null;
         Own("network.admin_token_changed", ("network_id", network.Id));
         return Code.Ok;
     }

@@ -35,21 +35,22 @@ internal sealed partial class MembershipModel
 
         if (Version < 9) Own("node.deregistered", ("node_id", node.Id));
         else Own("node.deregistered", ("node_id", node.Id), ("networks", 1 + Networks.Count(network => network.Member(node.Id) is not null)));
-        Forget(node);
+        Forget(node, isRemoved: IsAdmin);
         return Code.Ok;
     }
 
-    private void Forget(ModelNode node)
+    private void Forget(ModelNode node, bool isRemoved)
     {
         foreach (var network in Networks.Where(network => network.Member(node.Id) is not null).OrderBy(network => network.Id))
         {
             Own("network.left", ("node_id", node.Id), ("network_id", network.Id));
-            TakeOut(network, node.Id);
+            TakeOut(network, node.Id, isRemoved);
         }
 
         foreach (var invite in Invites.Where(invite => invite.Target == node.Id || invite.Inviter == node.Id).ToList())
             Drop(invite, "node_deregistered");
         foreach (var network in Networks.OrderBy(network => network.Id)) DropRequest(network, node.Id, "node_deregistered");
+        RememberPairs(node, isRemoved);
         Nodes.Remove(node);
         Leftovers.RemoveAll(member => member.Node == node.Id);
     }

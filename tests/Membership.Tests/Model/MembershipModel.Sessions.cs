@@ -83,7 +83,7 @@ internal sealed partial class MembershipModel
     private bool HasStaleProof(Mutation mutation) => mutation switch
     {
         JoinNetwork { Proof: { } proof } join => Network(join.Network)?.JoinToken is { } token && token.Version != proof.Version,
-        CreateJoinKey key when Version >= 7 => Network(key.Network)?.Keys.ContainsKey(key.KeyId) is true,
+        CreateJoinKey key when DecodingNow(key) == Code.Ok => Network(key.Network)?.Keys.ContainsKey(key.KeyId) is true,
         RunTransaction transaction when DecodingNow(transaction) == Code.Ok => transaction.Steps.Any(step =>
             step is { NetworkFrom: null, Mutation: JoinNetwork { Proof.Version: not TokenProof.OfEarlierStep } } && HasStaleProof(step.Mutation)),
         _ => false,

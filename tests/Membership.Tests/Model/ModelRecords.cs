@@ -24,8 +24,8 @@ internal sealed class ModelNode
 
     public List<PublicKey> FormerKeys { get; private set; } = [];
 
-    /// <summary>The join keys with which the node has enrolled.</summary>
-    public ImmutableList<(ushort Network, uint Id)> Enrolments { get; set; } = [];
+    /// <summary>The join keys with which the node has joined or enrolled, and the time from which each refuses it.</summary>
+    public ImmutableList<(ushort Network, uint Id, bool Enrols, long? End)> UsedKeys { get; set; } = [];
 
     public ModelNode Copy()
     {
@@ -90,9 +90,13 @@ internal sealed class ModelNetwork
     }
 }
 
-internal sealed record ModelInvite(ushort Network, uint Target, uint Inviter, long CreatedAt);
+internal sealed record ModelInvite(ushort Network, uint Target, uint Inviter, long CreatedAt, bool IsByInviter);
 
-internal sealed record ModelJoinKey(CreateJoinKey Made, uint Creator, long? End, List<string> Tags, uint Used);
+internal sealed record ModelJoinKey(CreateJoinKey Made, uint Creator, long? End, List<string> Tags, uint Used)
+{
+    public ImmutableSortedDictionary<PublicKey, (long End, ulong Revision)> RemovedPairs { get; init; } =
+        ImmutableSortedDictionary<PublicKey, (long, ulong)>.Empty;
+}
 
 internal sealed record ModelLeftover(ushort Network, uint Node, long? End);
 

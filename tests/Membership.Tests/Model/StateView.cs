@@ -31,6 +31,7 @@ internal static class StateView
             {
                 var key = new JoinKeyRow(made.Verifier, made.Label, new(creator), 0, 0, end ?? EndTables.Never, made.Uses, used, [.. tags], made.MemberLifetimeS);
                 view.AddJoinKey(id, key with { Enrols = made.Enrols, NodeLifetimeS = made.NodeLifetimeS });
+                foreach (var (pair, removed) in network.Keys[id].RemovedPairs) view.Add(("removed pair", pair, removed.End, removed.Revision));
             }
 
             foreach (var (node, time) in network.Requests) view.Add(("request", node, time));
@@ -44,6 +45,7 @@ internal static class StateView
         foreach (var node in model.Nodes.OrderBy(node => node.Id))
         {
             view.AddNode(node.Id, node.Key, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, node.FormerKeys);
+            foreach (var used in node.UsedKeys) view.Add(new UsedJoinKey(new(new(used.Network), used.Id), used.Enrols, used.End ?? EndTables.Never));
             view.Add(new NodeEnd(node.FixedEnd ?? EndTables.Never, node.LifetimeS, node.RenewedEnd ?? EndTables.Never) { LifetimeMaxS = node.LifetimeMaxS });
             view.AddChange(model.UnchangedSince(new NodeId(node.Id)));
         }
@@ -80,6 +82,7 @@ internal static class StateView
             var former = new List<PublicKey>();
             foreach (var (_, key) in t.FormerKeys.Between(from, to)) former.Add(key);
             view.AddNode(id.Value, node.PublicKey, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, former);
+            foreach (var used in node.UsedJoinKeys) view.Add(used);
             view.Add(t.Ends.Nodes.TryGetValue(id, out var end) ? end : NodeEnd.None);
             view.AddChange(Math.Max(node.ChangedAt, header.ChangesKnownSince));
         }
@@ -121,7 +124,13 @@ internal static class StateView
         var (from, to) = Ranges.PreAssignments(id);
         foreach (var (_, waiting) in t.PreAssignments.Between(from, to)) view.Add($"  waits {waiting.ExternalId} {waiting.Role}");
         view.AddChange(Math.Max(network.ChangedAt, knownSince));
-        foreach (var (name, key) in t.Joins.Keys.CopyRange(JoinKeyName.RangeOf(id))) view.AddJoinKey(name.Id, key);
+        foreach (var (name, key) in t.Joins.Keys.CopyRange(JoinKeyName.RangeOf(id)))
+        {
+            view.AddJoinKey(name.Id, key);
+            foreach (var (pair, removed) in t.Joins.RemovedPairs.CopyRange(KeyAndPair.RangeOf((name, name with { Id = name.Id + 1 }))))
+                view.Add(("removed pair", pair.Pair, removed.End, removed.Revision));
+        }
+
         foreach (var (key, time) in t.Joins.RequestsByNetwork.CopyRange(Ranges.Members(id))) view.Add(("request", key.Node.Value, time));
         var (first, last) = Ranges.ByJoin(id);
         foreach (var (_, node) in t.MembersByJoin.Between(first, last))
@@ -188,6 +197,6 @@ internal static class StateView
         }
 
         private static string Token(VersionedVerifier? token) =>
-            token is { } held ? $"{held.Version}:{held.Verifier.Salt}:{Convert.ToHexString(held.Verifier.Mac.Bytes)}" : "none";
+            token is { } held ? $"{held.Version}:{held.Setter}:{held.Verifier.Salt}:{Convert.ToHexString(held.Verifier.Mac.Bytes)}" : "none";
     }
 }

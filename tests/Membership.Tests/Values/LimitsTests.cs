@@ -41,6 +41,7 @@ public sealed class LimitsTests
             JoinKeysMax = 1_000,
             NodeJoinRequestsMax = 100,
             NetworkJoinRequestsMax = 1_000,
+            RemovedKeyPairsMax = 10_000,
             CertificateLifetimeMaxS = 86_400,
             SessionsMax = 1_048_576,
             AdminSessionsMax = 262_144,

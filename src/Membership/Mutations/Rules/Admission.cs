@@ -30,8 +30,21 @@ internal static class Admission
         c.Results = c.Results with { Role = role };
         c.Emit(new NetworkJoined(id, network.Id, role) { KeyId = keyId });
         if (empty) c.EmitOwnerChanged(new(network.Id, NodeId.Nobody, id, OwnerChangeCause.FirstJoiner));
+        ImposedEnd.RevokeTokens(c, network.Id, id);
         if (!network.JoinRule.HasInvites()) return;
         InviteRemoval.Remove(c, id, network.Id, InviteRevokeCause.Joined);
         JoinRequestRemoval.Remove(c, network.Id, id, JoinRequestCause.Joined);
+    }
+
+    /// <summary>Gives a new member the earlier of an end and the imposed end of the member that has let it in.</summary>
+    /// <returns>The expiry in Unix seconds; 0 for none.</returns>
+    public static uint Limit(MutationContext c, NetworkId network, NodeId id, NodeId sponsor, long end = State.EndTables.Never)
+    {
+        end = Math.Min(end, ImposedEnd.Of(c, network, sponsor));
+        if (end == State.EndTables.Never) return 0;
+        c.State.PutMemberEnd(network, id, new(end));
+        c.Emit(new MemberExpirySet(network, id, c.State.DateOf(end)));
+        ImposedEnd.RevokeTokens(c, network, id);
+        return c.State.DateOf(end);
     }
 }

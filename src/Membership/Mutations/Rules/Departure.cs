@@ -10,6 +10,7 @@ internal static class Departure
     /// <summary>Removes the member and the invites that it sent in this network. When an owner leaves, its successor becomes the owner.</summary>
     public static void Leave(MutationContext c, NetworkId network, NodeId node, in Member member, string inviteCause)
     {
+        JoinKeyMemory.NoteDeparture(c, network, node);
         c.State.RemoveMember(network, node, member);
         InviteRemoval.SentBy(c, node, network, inviteCause);
         if (member.Role >= Role.Admin) JoinKeyRemoval.CreatedBy(c, node, network, JoinKeyCause.CreatorLeft);
@@ -43,7 +44,7 @@ internal static class Departure
     }
 
     /// <summary>Removes a node with its memberships, its join requests, and the invites from and to it.</summary>
-    public static void Deregister(MutationContext c, NodeId id, Node node, string? cause)
+    public static void Deregister(MutationContext c, NodeId id, string? cause)
     {
         var networks = NetworksOf(c, id);
         var isCounted = cause is null && c.State.Header.StateVersion >= StateVersions.NetworksOfDeregistered;
@@ -52,6 +53,8 @@ internal static class Departure
         InviteRemoval.SentBy(c, id, InviteRevokeCause.NodeDeregistered);
         InviteRemoval.SentTo(c, id, InviteRevokeCause.NodeDeregistered);
         JoinRequestRemoval.OfNode(c, id, JoinRequestCause.NodeDeregistered);
+        c.State.TryGetNode(id, out var node);
+        JoinKeyMemory.NoteDeregistration(c, id, node);
         c.State.RemoveNode(id, node);
     }
 }

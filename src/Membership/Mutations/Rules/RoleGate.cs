@@ -1,5 +1,3 @@
-using Membership.State;
-
 namespace Membership.Mutations;
 
 /// <summary>Checks the actor of commands that do not depend on a role in a network. Here, an admin is the holder of a configured admin token.</summary>
@@ -47,10 +45,6 @@ internal static class RoleGate
         ActorKind.Node => c.State.TryGetMember(id, c.Actor.Node, out var member) && member.Role == Role.Admin,
         _ => false,
     };
-
-    /// <summary>Returns the expiry that another caller has set for the actor's membership. The actor must not give itself access beyond it.</summary>
-    public static long ImposedEndOfActor(MutationContext c, NetworkId id) =>
-        c.Actor.Kind == ActorKind.Node && c.State.Tables.Ends.AreDates ? c.State.Tables.Ends.ImposedEndOf(id, c.Actor.Node) : EndTables.Never;
 
     private static Code Check(MutationContext c, NetworkId id, NodeId? claimed, Role least, out Network network)
     {

@@ -1,0 +1,87 @@
+using Membership.State;
+
+namespace Membership.Mutations;
+
+/// <summary>Remembers until when a join key may admit a machine again. A machine shows its key at each start, which must undo no removal.</summary>
+/// <remarks>
+/// Source: command specification, section 3, join keys. The record of a node holds this memory, so that it survives a new key pair. When the node is removed,
+/// the memory passes to its key pairs.
+/// </remarks>
+internal static class JoinKeyMemory
+{
+    private const long Removed = 0;
+
+    // An owner can create keys without end, and the record of a node must stay small. Only admins create enrolling keys.
+    private const int PlainKeysMax = 8;
+
+    /// <summary>Returns the time from which a key refuses a machine. The node is null when the key pair is not registered.</summary>
+    public static long EndOf(MutationContext c, JoinKeyName name, JoinKeyRow key, PublicKey pair, Node? node)
+    {
+        foreach (var used in node?.UsedJoinKeys ?? [])
+        {
+            // A member has only shown a key that still has its single use.
+            if (used.Name == name) return key.Enrols && !(key.UsesMax == 1 && ImposedEnd.Binds(c)) ? Removed : used.End;
+        }
+
+        return PairsOf(c, pair).Min(held => c.State.Tables.Joins.RemovedPairs.TryGetValue(new(name, held), out var removed) ? removed.End : EndTables.Never);
+    }
+
+    /// <summary>Records that a member has joined or enrolled with a key.</summary>
+    public static void NoteUse(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    {
+        if (!key.Enrols && !(ImposedEnd.Binds(c) && c.State.TryGetJoinKey(name, out _))) return;
+        c.State.TryGetNode(id, out var node);
+        var kept = node.UsedJoinKeys.RemoveAll(IsReplaced).Add(new(name, key.Enrols, EndTables.Never));
+        var oldest = kept.Where(used => used.Name.Network == name.Network && !used.Enrols).SkipLast(PlainKeysMax);
+        c.State.PutNode(id, node with { UsedJoinKeys = kept.RemoveRange(oldest) });
+
+        bool IsReplaced(UsedJoinKey used) => used.Name.Network != name.Network
+            ? !c.State.TryGetNetwork(used.Name.Network, out _)
+            : used.Name == name || (!c.State.TryGetJoinKey(used.Name, out _) && (key.Enrols || !used.Enrols));
+    }
+
+    /// <summary>Records the end of a member that is about to be removed from its network.</summary>
+    public static void NoteDeparture(MutationContext c, NetworkId network, NodeId id)
+    {
+        if (!ImposedEnd.Binds(c) || !c.State.TryGetNode(id, out var node) || !node.UsedJoinKeys.Any(used => used.Name.Network == network)) return;
+        var date = ImposedEnd.DateOf(c, network, id);
+        c.State.PutNode(id, node with
+        {
+            UsedJoinKeys = [.. node.UsedJoinKeys.Select(used => used.Name.Network == network ? used with { End = EndAfter(c, used.Name, id, date) } : used)],
+        });
+    }
+
+    /// <summary>Passes the memory of a node that is about to be removed to its current and former key pairs.</summary>
+    public static void NoteDeregistration(MutationContext c, NodeId id, Node node)
+    {
+        if (!ImposedEnd.Binds(c)) return;
+        foreach (var (name, _, left) in node.UsedJoinKeys)
+        {
+            if (!c.State.TryGetJoinKey(name, out _)) continue;
+            var removed = new RemovedPair(Math.Min(left, EndAfter(c, name, id, c.State.EndOfNode(id).Fixed)), c.Revision);
+            foreach (var pair in PairsOf(c, node.PublicKey)) c.State.PutRemovedPair(new(name, pair), removed);
+            ForgetOldest(c, name.Network);
+        }
+    }
+
+    // Returns a key pair, and the former ones of its node.
+    private static PublicKey[] PairsOf(MutationContext c, PublicKey pair) => c.State.TryGetKeyHolder(pair, out var holder)
+        ? [pair, .. c.State.Tables.FormerKeys.CopyRange(Ranges.FormerKeys(holder.Node)).Select(former => former.Value)]
+        : [pair];
+
+    // A key with one use that still exists has not admitted the node. It is the node's next key, which a date must not spoil.
+    private static long EndAfter(MutationContext c, JoinKeyName name, NodeId id, long date) =>
+        !c.State.TryGetJoinKey(name, out var key) ? EndTables.Never
+        : c.Actor.Kind != ActorKind.System && !c.Actor.Is(id) ? Removed
+        : key.UsesMax == 1 ? EndTables.Never
+        : date;
+
+    // Forgetting gives nobody more than a new key pair does. A tenth goes at once, so that the sorting is rare.
+    private static void ForgetOldest(MutationContext c, NetworkId network)
+    {
+        var (range, max) = (KeyAndPair.RangeOf(JoinKeyName.RangeOf(network)), c.Limits.RemovedKeyPairsMax);
+        if (c.State.Tables.Joins.RemovedPairs.CountBetween(range.From, range.To) <= max) return;
+        foreach (var (pair, _) in c.State.Tables.Joins.RemovedPairs.CopyRange(range).OrderBy(held => held.Value.Revision).SkipLast(max - (max / 10)))
+            c.State.RemoveRemovedPair(pair);
+    }
+}
