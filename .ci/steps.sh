@@ -19,6 +19,9 @@ step() { record step "$@"; }
 # A script that counts as one test.
 check() { record check "$@"; }
 
+# Runs a step or a check that mostly waits beside the next ones, and prints its output at its end. The stage must end with "wait".
+beside() { { output=$("$@" 2>&1); printf '%s\n' "$output"; } & }
+
 # A test that hangs ends the run of its project, and the output names it.
 tests() { dotnet test --nologo --logger trx --results-directory "$results" --blame-hang-timeout 15m --blame-hang-dump-type none "$@"; }
 

@@ -6,28 +6,28 @@ require gcc ip=iproute2 curl openssl dnsmasq=dnsmasq-base
 
 . tests/Scripts/releases.sh
 compile build tests/Membership.EndToEnd
+check "program of ${releases[0]}" build_release "${releases[0]}"
 
 # The pods mostly wait, in namespaces of their own. So they run beside the builds.
-step "pods" tests/Scripts/pods.sh --logger trx --results-directory "$results" >artifacts/pods.log 2>&1 &
+beside step "pods" tests/Scripts/pods.sh --logger trx --results-directory "$results"
 
 # The container image is made from this folder.
 rm -rf artifacts/{server,tool}
 step "publish the server" compile publish src/Membership.Server --use-current-runtime -p:WithTool=true -o artifacts/server
-check "drill" timeout 300 tests/Scripts/drill.sh artifacts/server/membership-server artifacts/server/membership
+beside check "drill" timeout 300 tests/Scripts/drill.sh artifacts/server/membership-server artifacts/server/membership
 
 # A native program has no unused code, so its tests run every kind of command.
 if command -v gcc >/dev/null || command -v clang >/dev/null; then
   step "publish the native tool" compile publish src/Membership.Cli --use-current-runtime -p:Native=true -o artifacts/tool
+  wait
+  export MEMBERSHIP_TOOL=$PWD/artifacts/tool/membership
+  beside check "operator's manual" tests/Scripts/walk-through.sh "$(program_of "${releases[0]}")"
   step "publish the native host" compile publish tests/Programs/Membership.NativeHost --use-current-runtime -p:Native=true -o artifacts/tool/host
   check "native host" timeout 120 artifacts/tool/host/Membership.NativeHost artifacts/tool/host/data
   check "drill with the native tool" timeout 300 tests/Scripts/drill.sh artifacts/server/membership-server artifacts/tool/membership
-  export MEMBERSHIP_TOOL=$PWD/artifacts/tool/membership
   step "native tool" tests tests/Membership.EndToEnd --no-build --filter "FullyQualifiedName~Commands.NetworkTests|FullyQualifiedName~Files.OfflineTests"
 else
   check "native programs, which need a C compiler" bash -c "exit 77"
+  check "operator's manual" tests/Scripts/walk-through.sh "$(program_of "${releases[0]}")"
 fi
-
-check "program of ${releases[0]}" build_release "${releases[0]}"
 wait
-cat artifacts/pods.log
-check "operator's manual" tests/Scripts/walk-through.sh "$(program_of "${releases[0]}")"

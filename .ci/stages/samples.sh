@@ -5,7 +5,7 @@ require curl npm ip=iproute2 wg=wireguard-tools wireguard-go ping=iputils-ping
 
 for project in ThreeNodeCluster WireGuardAgent; do compile build "samples/$project"; done
 step "three nodes" timeout 300 dotnet run --project samples/ThreeNodeCluster --no-build -- --exit --results "$results/ThreeNodeCluster.trx"
-check "TypeScript client" timeout 300 samples/TypeScriptClient/try.sh "$PWD/src/Membership.Server/bin/Debug/net10.0/membership-server"
+beside check "TypeScript client" timeout 300 samples/TypeScriptClient/try.sh "$PWD/src/Membership.Server/bin/Debug/net10.0/membership-server"
 
 # The samples must not find the packages of an earlier run, which had the same version.
 rm -rf artifacts/{packages,quickstart,web-application} samples/{Quickstart,WebApplication,WebApplication.Tests}/{bin,obj}
@@ -13,7 +13,9 @@ step "pack" compile pack
 check "contents of the packages" tests/Scripts/packages.sh artifacts/packages
 check "trial" timeout 300 tests/Scripts/trial.sh artifacts/packages
 check "quickstart" timeout 300 tests/Scripts/quickstart.sh
+wait
 step "publish the web application" dotnet publish samples/WebApplication --nologo -v q -o artifacts/web-application/bin
-check "web application" timeout 300 samples/WebApplication/try.sh artifacts/web-application/bin
+beside check "web application" timeout 300 samples/WebApplication/try.sh artifacts/web-application/bin
 check "WireGuard" timeout 400 tests/Scripts/wireguard.sh artifacts/web-application/bin samples/WireGuardAgent/bin/Debug/net10.0/WireGuardAgent
 step "tests of the web application" tests samples/WebApplication.Tests
+wait
