@@ -21,7 +21,8 @@ internal static class WireGuard
     {
         // The registry checks the join key, and that the machine has its private key.
         routes.MapPost("/enrol", EnrolAsync);
-        routes.MapPut("/me/tunnel", PublishAsync).RequireAuthorization();
+        routes.MapPut("/me/tunnel", PublishAsync)
+            .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
         var members = routes.MapGroup("/networks/{network}/wireguard").RequireMember();
         members.MapGet("/", ConfigureAsync);
         members.MapGet("/changes", FollowAsync);

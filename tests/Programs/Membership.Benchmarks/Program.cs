@@ -27,7 +27,7 @@ try
         "neighbour" => await NeighbourBenchmark.RunAsync(Options.Parse(rest)),
         "scale" => ScaleBenchmark.Run(Options.Parse(rest).IsQuick),
         "apply" => ApplyBenchmark.Run(Options.Parse(rest)),
-        "bytes" => BytesBenchmark.Run(),
+        "bytes" => await BytesBenchmark.RunAsync(),
         "pause" => PauseBenchmark.Run(Options.Parse(rest)),
         "micro" => MicroBenchmarks.Run(Options.Parse(rest)),
         "restart" => await RestartBenchmark.RunAsync(Options.Parse(rest)),

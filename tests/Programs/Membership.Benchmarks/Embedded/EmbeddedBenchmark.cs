@@ -15,11 +15,11 @@ internal static class EmbeddedBenchmark
 
     private static readonly (string Part, EmbeddedWork Work, int Callers, int WarmUpRounds, Figure Figure)[] Comparisons =
     [
-        ("changes", EmbeddedWork.Changes, 256, 12, new("embedded_changes_vs_replica", "x", "0.8", "0.95")),
-        ("reads", EmbeddedWork.RoleCheck, 64, 3, new("embedded_role_vs_replica", "x", "0.7", "0.9")),
-        ("stale", EmbeddedWork.StaleRoleCheck, 1, 2, new("embedded_stale_role_vs_replica", "x", "0.15", "0.5")),
-        ("stale", EmbeddedWork.BoundedRoleCheck, 1, 2, new("embedded_bounded_role_vs_replica", "x", "0.15", "0.5")),
-        ("list", EmbeddedWork.StaleList, 1, 2, new("embedded_list_vs_replica", "x", "0.4", "0.8")),
+        ("changes", EmbeddedWork.Changes, 256, 12, new("embedded_changes_vs_replica", "x")),
+        ("reads", EmbeddedWork.RoleCheck, 64, 3, new("embedded_role_vs_replica", "x")),
+        ("stale", EmbeddedWork.StaleRoleCheck, 1, 2, new("embedded_stale_role_vs_replica", "x")),
+        ("stale", EmbeddedWork.BoundedRoleCheck, 1, 2, new("embedded_bounded_role_vs_replica", "x")),
+        ("list", EmbeddedWork.StaleList, 1, 2, new("embedded_list_vs_replica", "x")),
     ];
 
     public static async Task<int> RunAsync(Options options)

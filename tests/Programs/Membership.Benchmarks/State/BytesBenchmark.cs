@@ -7,12 +7,12 @@ internal static class BytesBenchmark
 {
     private static readonly Figure Result = new("bytes_per_membership", "bytes", "<=400", "<=250");
 
-    public static int Run()
+    public static async Task<int> RunAsync()
     {
         MeasureMemberships();
         MeasureValues("bytes_per_value", isUnique: false);
         MeasureValues("bytes_per_unique_value", isUnique: true);
-        ExternalIdBenchmark.Run();
+        await ExternalIdBenchmark.RunAsync();
         return 0;
     }
 
