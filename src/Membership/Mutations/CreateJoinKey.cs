@@ -89,7 +89,7 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
 
     internal override Code Apply(MutationContext c)
     {
-        if (RoleGate.OwnerOrAdmin(c, Network, Node, out _) is var gate and not Code.Ok) return gate;
+        if (RoleGate.OwnerOrAdmin(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
 
         // The owner of a network must not open a closed registration.
         if (Enrols && !c.Actor.IsAdmin) return Code.AdminRequired;
@@ -102,7 +102,8 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         var end = left == 0 ? EndTables.Never : Math.Min(c.Now + left, FieldReader.TimeMax);
         ImmutableArray<string> tags = [.. Tags.Distinct(StringComparer.Ordinal)];
         var key = new JoinKeyRow(Verifier, Label, c.Actor.Node, c.Now, c.Revision, end, Uses, Used: 0, tags, MemberLifetimeS);
-        c.State.PutJoinKey(new(Network, KeyId), key with { Enrols = Enrols, NodeLifetimeS = NodeLifetimeS });
+        var setter = c.Actor.Kind == ActorKind.NetworkAdmin ? network.AdminToken!.Value.Setter : default;
+        c.State.PutJoinKey(new(Network, KeyId), key with { Enrols = Enrols, NodeLifetimeS = NodeLifetimeS, TokenSetter = setter });
         c.Results = new(Number: KeyId);
         c.Emit(new JoinKeyCreated(Network, KeyId, Label, left == 0 ? 0 : (uint)Math.Min(end / 1000, uint.MaxValue), Uses, tags, MemberLifetimeS)
         {

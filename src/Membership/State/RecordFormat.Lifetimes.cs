@@ -53,7 +53,7 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, JoinKeyName name, JoinKeyRow key)
     {
-        w.WriteArrayHeader(key.Enrols ? 14 : 13);
+        w.WriteArrayHeader(!key.TokenSetter.IsNobody ? 15 : key.Enrols ? 14 : 13);
         w.Write(name.Network);
         w.Write(name.Id);
         w.Write(key.Verifier.Salt);
@@ -67,20 +67,22 @@ internal static partial class RecordFormat
         w.Write(key.Used);
         w.Write(key.Tags);
         w.Write(key.MemberLifetimeS);
-        if (key.Enrols) w.Write(key.NodeLifetimeS);
+        if (key.Enrols || !key.TokenSetter.IsNobody) w.Write(key.NodeLifetimeS);
+        if (!key.TokenSetter.IsNobody) w.Write(key.TokenSetter);
     }
 
     public static (JoinKeyName Name, JoinKeyRow Key) ReadJoinKey(ref FieldReader r, Limits limits)
     {
-        var enrols = r.ReadArrayHeaderOfOneMore(13);
+        var fields = r.ReadArrayHeader(15) is >= 13 and var count ? count : throw new FormatViolationException("wrong number of fields");
         return (
             new(r.ReadNetworkId(), r.ReadUInt32()),
             new(
                 new(r.ReadSalt(), r.ReadTokenMac()), r.ReadText(), r.ReadNodeId(), r.ReadTime(), r.ReadUInt64(), ReadEnd(ref r), r.ReadUInt32(), r.ReadUInt32(),
                 r.ReadTexts(limits.TagsMax), r.ReadUInt32())
             {
-                Enrols = enrols,
-                NodeLifetimeS = enrols ? r.ReadUInt32() : 0,
+                Enrols = fields == 14,
+                NodeLifetimeS = fields > 13 ? r.ReadUInt32() : 0,
+                TokenSetter = fields > 14 ? r.ReadNodeId() : default,
             });
     }
 

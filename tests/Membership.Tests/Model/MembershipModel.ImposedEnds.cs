@@ -33,6 +33,7 @@ internal sealed partial class MembershipModel
         foreach (var network in Networks.Where(network => network.Member(node) is not null).OrderBy(network => network.Id))
         {
             if (ImposedEnd(network, node) is null) continue;
+            foreach (var (id, _) in network.Keys.Where(key => key.Value.TokenSetter == node)) DropKey(network, id, "revoked");
             if (network.AdminToken?.Setter.Value == node)
             {
                 network.AdminToken = null;

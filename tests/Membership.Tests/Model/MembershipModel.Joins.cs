@@ -37,7 +37,7 @@ internal sealed partial class MembershipModel
         if (network.Keys.ContainsKey(m.KeyId)) return Code.KeyInUse;
 
         var key = new ModelJoinKey(m, _actor.Kind == ActorKind.Node ? _actor.Id : 0, left == 0 ? null : Time + left, [.. m.Tags.Distinct()], Used: 0);
-        network.Keys = network.Keys.Add(m.KeyId, key);
+        network.Keys = network.Keys.Add(m.KeyId, key with { TokenSetter = IsNetworkAdminOf(m.Network) ? network.AdminToken!.Value.Setter.Value : 0 });
         _results = new(Number: m.KeyId);
         (string, object)[] attributes =
         [

@@ -94,6 +94,8 @@ internal sealed record ModelInvite(ushort Network, uint Target, uint Inviter, lo
 
 internal sealed record ModelJoinKey(CreateJoinKey Made, uint Creator, long? End, List<string> Tags, uint Used)
 {
+    public uint TokenSetter { get; init; }
+
     public ImmutableSortedDictionary<PublicKey, (long End, ulong Revision)> RemovedPairs { get; init; } =
         ImmutableSortedDictionary<PublicKey, (long, ulong)>.Empty;
 }

@@ -41,7 +41,7 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
         from sender in Gen.Elements(Own, Own, Own, Own + 1, Last)
         from byToken in Gen.Elements(false, false, false, true)
         from target in Gen.Choose(1, Last)
-        from isEarly in Gen.Elements(false, false, false, false, true)
+        from isEarly in Gen.Elements(false, false, true)
         select new Move(act, sender, byToken, target, isEarly && act <= Act.Invite);
 
     public IEnumerable<(string, int)> HardCases => _reached.Select(pair => (pair.Key, pair.Value));
@@ -51,7 +51,9 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
     public void Play(Move[] moves)
     {
         Found();
-        foreach (var move in moves.Where(move => move.IsEarly)) Send(move with { ByToken = false });
+
+        // An invite by the token is a gift to another node, like a membership, and gifts from before the end stay.
+        foreach (var move in moves.Where(move => move.IsEarly)) Send(move with { ByToken = move.ByToken && move.Act != Act.Invite });
         _local.Change(setting.End switch
         {
             End.MemberDate => new SetMemberExpiry(Net, new(Own), TimeSpan.FromSeconds(EndS)),

@@ -45,10 +45,16 @@ internal static class ImposedEnd
         foreach (var network in Departure.NetworksOf(c, node)) RevokeTokens(c, network, node);
     }
 
-    /// <summary>Revokes the tokens that a member has set, if it now has an imposed end. It knows them, and tokens do not expire.</summary>
+    /// <summary>Revokes the tokens that a member has set, and the join keys that they have created, if it now has an imposed end.</summary>
+    /// <remarks>The member knows these secrets, and they do not expire with it.</remarks>
     public static void RevokeTokens(MutationContext c, NetworkId id, NodeId node)
     {
         if (Of(c, id, node) == EndTables.Never || !c.State.TryGetNetwork(id, out var network)) return;
+        foreach (var (name, key) in c.State.Tables.Joins.Keys.CopyRange(JoinKeyName.RangeOf(id)))
+        {
+            if (key.TokenSetter == node) JoinKeyRemoval.Remove(c, name, key, JoinKeyCause.Revoked);
+        }
+
         if (network.AdminToken?.Setter == node)
         {
             c.State.ChangeNetwork(network = network with { AdminToken = null });
