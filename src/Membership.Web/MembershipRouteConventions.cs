@@ -1,5 +1,6 @@
 using Membership;
 using Membership.Client;
+using Membership.Replication;
 using Membership.Web;
 using Membership.Web.Authentication;
 using Membership.Web.Http;
@@ -34,6 +35,7 @@ public static class MembershipRouteConventions
     /// <summary>
     /// Answers a <see cref="MembershipRequestException"/> with problem details (RFC 9457), so that the routes can call <see cref="ClientOutcome{T}.Require"/>.
     /// The details have the status of the code, the member <c>code</c>, and <c>field</c>, <c>step</c> and <c>condition</c> where they apply.
+    /// A <see cref="ReplicaUnavailableException"/> gets the code <c>unavailable</c>.
     /// </summary>
     /// <param name="routes">The routes.</param>
     /// <returns>The routes.</returns>
@@ -48,6 +50,10 @@ public static class MembershipRouteConventions
         {
             // The message of the exception can have the addresses of replicas.
             return new Problem(e.CodeName, e.Code.ToHttpStatus(), e.Code?.ToText() ?? "rejected") { Members = [("field", e.Field), ("step", e.Step), ("condition", e.Condition)] };
+        }
+        catch (ReplicaUnavailableException) when (!context.HttpContext.Response.HasStarted)
+        {
+            return new Problem(Code.Unavailable.ToName(), Code.Unavailable.ToHttpStatus(), Code.Unavailable.ToText());
         }
     });
 }

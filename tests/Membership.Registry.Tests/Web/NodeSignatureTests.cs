@@ -260,6 +260,8 @@ public sealed class NodeSignatureTests
         Assert.Equal(("network_not_found", 0, 404), (problem.GetProperty("code").GetString(), problem.GetProperty("step").GetInt32(), problem.GetProperty("status").GetInt32()));
         Assert.False(problem.TryGetProperty("field", out _));
 
+        Assert.Equal("503 unavailable", await service.AskAsync(await SignAsync(key, cluster.Time, "/unavailable")));
+
         // The planned failure reaches the change of the route, not the record of the signature.
         cluster.FailNextChange(ChangeFailure.AnswerLost);
         Assert.Equal("504 outcome_unknown", await service.AskAsync(await SignAsync(key, cluster.Time, "/9/join")));

@@ -37,6 +37,7 @@ internal sealed class SignedService(WebApplication web) : IAsyncDisposable
         routes.MapGet("/{network}/member", () => "ok").RequireMember();
         routes.MapGet("/{network}/admin", () => "ok").RequireMember(Role.Admin);
         routes.MapGet("/{network}/db", () => "ok").RequireMember(tag: "db");
+        routes.MapGet("/unavailable", string () => throw new Replication.ReplicaUnavailableException("No leader answers."));
         routes.MapGet("/unnamed", () => "ok").RequireMember();
         routes.MapGet("/first", () => "ok").RequireAuthorization(policy => policy.AddRequirements(new MemberRequirement { Network = new(1) }));
         routes.MapGet("/{network}/join", async (NetworkId network, HttpContext http) => (await http.RequestServices.GetRequiredService<IMembership>()

@@ -102,6 +102,17 @@ public sealed class ExpiryDateTests
         Assert.InRange(Summary.TimeToNextEnd!.Value, Minute, Hour);
     }
 
+    [Fact]
+    public void A_hold_is_reported_only_while_it_keeps_a_record()
+    {
+        _local.Change(ExpiryOf(Guest, Hour + Minute));
+        _local.Leap(Hour);
+        Assert.Equal(0, Summary.ExpiryHoldMs);
+
+        _local.Pass(Minute);
+        Assert.Equal(Hour - Minute, Summary.ExpiryHoldMs);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
