@@ -19,6 +19,9 @@ public sealed partial class MembershipReplica
     /// <summary>See <see cref="MembershipReplicaOptions.ClusterId"/>.</summary>
     internal string ClusterId => _options.ClusterId;
 
+    /// <summary>The limits of the state machine.</summary>
+    internal Limits Limits => _options.Limits;
+
     /// <summary>See <see cref="MembershipReplicaOptions.ReadyLagMax"/>.</summary>
     internal int ReadyLagMax => _options.ReadyLagMax;
 

@@ -1,3 +1,4 @@
+using Membership.Client;
 using Membership.Protocol.Answers;
 
 namespace Membership.Cli.Commands;
@@ -61,6 +62,15 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
                 $"{Distance(nearest)} the replicas' clocks, so signed changes are refused: 'membership cluster transfer-leader' corrects it",
             _ => null,
         });
+    }
+
+    /// <summary>Checks how far the audit trail reaches back.</summary>
+    /// <param name="first">The first page of the trail; null when it could not be read.</param>
+    /// <param name="now">This machine's clock.</param>
+    public static IEnumerable<HealthCheck> OfAudit(AuditPage? first, DateTimeOffset now)
+    {
+        if (first is not { IsTruncated: true, Records: [var oldest, ..] }) yield break;
+        yield return new("audit_window", Cluster, StateWarnings.OfAuditWindow(now - DateTimeOffset.FromUnixTimeMilliseconds(oldest.Time))) { IsAdvice = true };
     }
 
     /// <summary>Checks what the cluster reports about its replicas: their roles, health, secrets, tokens, certificates and digests.</summary>

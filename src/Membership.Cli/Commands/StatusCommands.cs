@@ -4,6 +4,7 @@ using Membership.Cli.Infrastructure;
 using Membership.Cli.Output;
 using Membership.Client;
 using Membership.Protocol.Answers;
+using Membership.Protocol.Requests;
 
 namespace Membership.Cli.Commands;
 
@@ -71,7 +72,9 @@ internal static class StatusCommands
         try
         {
             var replicas = (await registry.Client.GetClusterStatusAsync(context.Cancel)).Require();
-            return (HealthCheck.OfCluster(replicas), ReplicaAnswer.ToleranceOf(replicas));
+            var audit = await registry.Client.GetAuditAsync(filter: null, new() { Limit = 1, Consistency = Consistency.Stale }, context.Cancel);
+            var window = HealthCheck.OfAudit((audit as Done<AuditPage>)?.Answer, DateTimeOffset.UtcNow);
+            return ([.. HealthCheck.OfCluster(replicas), .. window], ReplicaAnswer.ToleranceOf(replicas));
         }
         catch (MembershipRequestException e) when (e.MayRetry)
         {

@@ -5,11 +5,11 @@ internal struct BackOff(MembershipClientOptions options)
 {
     private TimeSpan _next = options.BackOffMin;
 
-    /// <summary>Waits for the next pause, or until the token is cancelled. It throws no exception, because the caller checks its deadline.</summary>
-    public System.Runtime.CompilerServices.ConfiguredTaskAwaitable PauseAsync(CancellationToken stop)
+    /// <summary>Waits for the next pause, and at least as long as the replica has demanded. A cancelled token ends the wait without an exception.</summary>
+    public System.Runtime.CompilerServices.ConfiguredTaskAwaitable PauseAsync(CancellationToken stop, TimeSpan demanded = default)
     {
         var pause = _next / 2 + _next / 2 * Random.Shared.NextDouble();
         _next = _next * 2 < options.BackOffMax ? _next * 2 : options.BackOffMax;
-        return Task.Delay(pause, options.TimeProvider, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return Task.Delay(pause > demanded ? pause : demanded, options.TimeProvider, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -105,7 +105,8 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             mayHaveHappened |= reason.Code == Code.OutcomeUnknown && request.Id is not null;
             if (!mayHaveHappened && failures.AreLasting(isAboutReplica ? replicas.Count : replicas.KnownCount)) break;
             if (attempts >= replicas.Count && reason.Code != Code.RateLimited) replicas.OpenFurther();
-            if (attempts >= replicas.Count || reason.Code is Code.Overloaded or Code.RateLimited) await backOff.PauseAsync(deadline.Token);
+            var demanded = TimeSpan.FromMilliseconds(Math.Min(attempt.Answer?.Number(AnswerNames.RetryAfterMs) ?? 0, int.MaxValue));
+            if (attempts >= replicas.Count || reason.Code is Code.Overloaded or Code.RateLimited) await backOff.PauseAsync(deadline.Token, demanded);
             if (reason.Code != Code.RateLimited) replicas.MoveOnFrom(replica);
         }
 

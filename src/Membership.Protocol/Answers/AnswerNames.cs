@@ -14,6 +14,7 @@ internal static class AnswerNames
     public const string Condition = "condition";
     public const string Reason = "reason";
     public const string Leader = "leader";
+    public const string RetryAfterMs = "retry_after_ms";
     public const string Oldest = "oldest";
     public const string Truncated = "truncated";
     public const string IgnoredFields = "ignored_fields";

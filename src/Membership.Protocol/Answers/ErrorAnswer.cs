@@ -43,6 +43,9 @@ public sealed record ErrorAnswer(Code Code)
     /// <summary>Says more than the code can, such as the replica that keeps a change of the cluster from happening.</summary>
     internal string? Detail { get; init; }
 
+    /// <summary>For <see cref="Code.RateLimited"/>: the time that the caller must wait.</summary>
+    internal TimeSpan? RetryAfter { get; init; }
+
     /// <summary>Returns the answer to an invalid request.</summary>
     public static ErrorAnswer From(RequestFault fault) => new(fault.Code)
     {

@@ -27,5 +27,11 @@ public static class StateWarnings
         : $"After a gap in cluster time, expired records are denied but not removed for {Minutes(leftMs)}: if the replicas' clocks are right, run "
             + "'membership cluster confirm-time'. Otherwise correct the clocks.";
 
+    /// <summary>Warns when the audit trail reaches back less than an hour.</summary>
+    /// <param name="window">The age of the oldest record; null while the trail has lost no record.</param>
+    public static string? OfAuditWindow(TimeSpan? window) => window is { TotalHours: < 1 } age
+        ? $"The audit trail reaches back only {Minutes((long)age.TotalMilliseconds)}: export it more often, and find the busy caller with 'membership audit'."
+        : null;
+
     private static string Minutes(long ms) => string.Create(CultureInfo.InvariantCulture, $"{(ms + 59_999) / 60_000} min");
 }

@@ -75,8 +75,8 @@ public sealed partial class AnswerWriter : IDisposable
     /// <summary><see cref="Code.Ok"/> when the current answer is a success; otherwise its error code.</summary>
     public Code Code { get; private set; }
 
-    /// <summary>True when a token or the signature of a node has authenticated the request.</summary>
-    internal bool HasShownCredential { get; set; }
+    /// <summary>The authenticated caller of the request; null for none.</summary>
+    internal Actor? Caller { get; set; }
 
     /// <summary>True when the client must not try again. A cluster for tests sets it, so that a test does not wait for the client's time limit.</summary>
     internal bool IsLast { get; set; }
@@ -169,6 +169,7 @@ public sealed partial class AnswerWriter : IDisposable
         if (error.Detail is { } detail) Text.WriteString(AnswerNames.Detail, detail);
         if (error.RequestId is { } id) Text.WriteString(FieldNames.RequestId, id.ToString());
         if (error.Leader is { } leader) Text.WriteString(AnswerNames.Leader, leader);
+        if (error.RetryAfter is { } wait) Text.WriteNumber(AnswerNames.RetryAfterMs, (long)wait.TotalMilliseconds);
         if (error.OldestRevision is { } oldest) Text.WriteNumber(AnswerNames.Oldest, oldest);
         if (error.SnapshotIndex is { } index) Text.WriteNumber(AnswerNames.Index, index);
         Close();

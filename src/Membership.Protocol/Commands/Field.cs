@@ -175,6 +175,7 @@ internal static class Field
     public static readonly Field<ulong> Number = new("number", FieldTypes.ULong, "The position of the record in the audit trail.", "7");
     public static readonly Field<long> Offset = new("offset", FieldTypes.Long, "The position in the snapshot.", "0");
     public static readonly Field<NodeId> OldOwner = new("old_owner", FieldTypes.AnyNode, "The former owner.", "1");
+    public static readonly Field<ulong> RetryAfterMs = new("retry_after_ms", FieldTypes.ULong, "With rate_limited: the time to wait, in ms.", "250");
     public static readonly Field<ulong> Oldest = new("oldest", FieldTypes.ULong, "The oldest revision whose records or events the replica holds completely.", "5");
     public static readonly Field<long> OwnExpiresAt = new(
         "own_expires_at", FieldTypes.Seconds, "The expiry of the membership itself, in Unix seconds. Present only when its node expires earlier.", "1795436000");

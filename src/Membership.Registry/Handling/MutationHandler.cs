@@ -13,7 +13,8 @@ namespace Membership.Registry.Handling;
 /// <summary>Proposes the mutation of a request, and answers with its outcome.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class MutationHandler(
-    MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, MutationLimits limits, WorkAdmission work, TimeProvider time)
+    MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, QueryHandler queries, Gate gate,
+    TimeProvider time)
 {
     private readonly OutcomeAnswers _answers = new(replica, options, time);
     private readonly Func<CredentialRecords> _credentials = () => replica.Credentials;
@@ -44,84 +45,71 @@ internal sealed class MutationHandler(
 
         // A client that numbers its requests sends again at any time. So a refusal of such a request does not extend to later requests.
         var hasOrder = request.Call is null;
-        (NodeId, RequestId)? running = null;
-        WorkTurn turn = default;
-        try
+        if (identity.Actor is not { } actor) return Refuse(writer, identity, new(identity.Code));
+        if (ClaimsPerson(request, command, identity)) return Refuse(writer, identity, new(Code.AdminRequired));
+        if (hasOrder && source.History is { IsRejecting: true }) return Refuse(writer, identity, new(Code.Overloaded));
+        var cost = Cost.Of(command, actor, IsLegacy(request, actor));
+        if (cost.Registers && options.Registration != RegistrationMode.Proof) return Refuse(writer, identity, new(Code.AdminRequired));
+        (RequestId, bool)? signed = request is { Claims: not null, RequestId: { } id }
+            ? (id, queries.CheckSignature(request, identity).Code == Code.Ok)
+            : null;
+        using var permit = await gate.EnterAsync(actor, signed, source, cost, token).ConfigureAwait(false);
+        if (permit.Refusal is { } refused) return Refuse(writer, identity, refused);
+
+        var change = new RequestedChange(request, command, actor, replica, secret);
+        if (command.IsDryRun)
         {
-            if (identity.IsProven && MutationLimits.FindExcess(command, identity, source) is { } excess)
-            {
-                writer.WriteError(ErrorAnswer.From(excess));
-                return identity;
-            }
-
-            var code = ClaimsPerson(request, command, identity) ? Code.AdminRequired : identity.Code;
-            if (identity.IsProven && code == Code.Ok)
-                code = hasOrder && source.History is { IsRejecting: true } ? Code.Overloaded : limits.TryBegin(request, identity, source, out running);
-            if (code == Code.Ok) (code, turn) = await work.EnterAsync(request, identity.Actor!.Value, source.Work, token).ConfigureAwait(false);
-            var checksToken = identity.Actor is { Kind: ActorKind.Node } && command.ShowsJoinToken;
-            if (code == Code.Ok && checksToken && !limits.JoinTokenAttempts.TryTake(identity.Actor!.Value.Node)) code = Code.RateLimited;
-            if (code != Code.Ok)
-            {
-                writer.WriteError(new(code));
-                return identity;
-            }
-
-            var actor = identity.Actor!.Value;
-            var change = new RequestedChange(request, command, actor, replica, secret);
-            if (command.IsDryRun)
-            {
-                await DryRunAsync(change, actor, turn.IsHeld ? source.Work : null, writer, token).ConfigureAwait(false);
-                if (checksToken && writer.Code != Code.JoinTokenInvalid) limits.JoinTokenAttempts.GiveBack(actor.Node);
-                return identity;
-            }
-
-            // Other callers cannot enrol a node. Their work is charged only through the log.
-            if (command.Enrols && actor.Kind is ActorKind.Key or ActorKind.Admin
-                && await FindRefusalOfEnrolmentAsync(change, actor, token).ConfigureAwait(false) is { } refusal)
-            {
-                await _answers.WriteAsync(change, refusal, actor, writer, token).ConfigureAwait(false);
-                return identity;
-            }
-
-            var lane = position is null ? null : source.History?.OrderedLane(replica);
-
-            // A caller must not end its turn early by closing the connection.
-            var proposing = ProposeAsync(change, actor, lane, turn.IsHeld ? CancellationToken.None : token);
-            position?.MarkProposed();
-            var outcome = await proposing.ConfigureAwait(false);
-            turn.End(outcome.Revision);
-            if (outcome.Code == Code.StaleCredential)
-            {
-                (identity, outcome) = await RetryAsync(change, position, token).ConfigureAwait(false);
-                actor = identity.Actor ?? actor;
-            }
-
-            // The first attempt may have reached a replica that used the other secret, which gives the request another fingerprint and other join keys.
-            if (outcome.Code == Code.RequestIdReused && secret.Other is { } other)
-            {
-                if (actor.IsAdmin && request.AdminToken is { } shown) actor = Actor.Admin(other.AdminTokenId(shown));
-                change = new(request, command, actor, replica, other);
-                outcome = await ProposeAsync(change, actor, lane, token).ConfigureAwait(false);
-            }
-
-            if (checksToken && (outcome.Code != Code.JoinTokenInvalid || outcome.Repeated)) limits.JoinTokenAttempts.GiveBack(actor.Node);
-            source.History?.RecordChange(outcome.Revision);
-            var isRejected = outcome is { Code: Code.Overloaded or Code.Unavailable or Code.OutcomeUnknown, Revision: 0 };
-            if (hasOrder && isRejected) source.History?.StartRejecting();
-            else if (isRejected) lane?.Resume();
-
-            await _answers.WriteAsync(change, outcome, actor, writer, token).ConfigureAwait(false);
+            await DryRunAsync(change, actor, source.Budgets, writer, token).ConfigureAwait(false);
+            permit.End(new(writer.Code, 0));
             return identity;
         }
-        finally
+
+        // Other callers cannot enrol a node. Their work is charged only through the log.
+        if (command.Enrols && actor.Kind is ActorKind.Key or ActorKind.Admin
+            && await FindRefusalOfEnrolmentAsync(change, actor, token).ConfigureAwait(false) is { } refusal)
         {
-            turn.End();
-            limits.End(running);
+            await _answers.WriteAsync(change, refusal, actor, writer, token).ConfigureAwait(false);
+            return identity;
         }
+
+        var lane = position is null ? null : source.History?.OrderedLane(replica);
+
+        // A caller must not end its turn early by closing the connection.
+        var proposing = ProposeAsync(change, actor, lane, cost.TakesTurn && source.Budgets is not null ? CancellationToken.None : token);
+        position?.MarkProposed();
+        var outcome = await proposing.ConfigureAwait(false);
+        if (outcome.Code == Code.StaleCredential)
+        {
+            (identity, outcome) = await RetryAsync(change, position, token).ConfigureAwait(false);
+            actor = identity.Actor ?? actor;
+        }
+
+        // The first attempt may have reached a replica that used the other secret, which gives the request another fingerprint and other join keys.
+        if (outcome.Code == Code.RequestIdReused && secret.Other is { } other)
+        {
+            if (actor.IsAdmin && request.AdminToken is { } shown) actor = Actor.Admin(other.AdminTokenId(shown));
+            change = new(request, command, actor, replica, other);
+            outcome = await ProposeAsync(change, actor, lane, token).ConfigureAwait(false);
+        }
+
+        permit.End(outcome);
+        source.History?.RecordChange(outcome.Revision);
+        var isRejected = outcome is { Code: Code.Overloaded or Code.Unavailable or Code.OutcomeUnknown, Revision: 0 };
+        if (hasOrder && isRejected) source.History?.StartRejecting();
+        else if (isRejected) lane?.Resume();
+
+        await _answers.WriteAsync(change, outcome, actor, writer, token).ConfigureAwait(false);
+        return identity;
     }
 
     /// <summary>Returns true when the request has a legacy signature, which covers neither the request id nor a time.</summary>
     public static bool IsLegacy(Request request, Actor actor) => request is { Claims: null, Caller: null } && actor.Kind is (ActorKind.Node or ActorKind.Key);
+
+    private static Identity Refuse(AnswerWriter writer, Identity identity, ErrorAnswer error)
+    {
+        writer.WriteError(error);
+        return identity;
+    }
 
     // Readers of the audit trail rely on the name, so only the host and registry admins may give it.
     private static bool ClaimsPerson(Request request, MutationCommand command, Identity identity) =>
@@ -134,7 +122,7 @@ internal sealed class MutationHandler(
     // must be proposed a second time. The second proposal would come after later mutations.
     private static bool MayBePipelined(Identity identity) => identity.Actor is { Kind: ActorKind.Admin or ActorKind.Node };
 
-    private async Task DryRunAsync(RequestedChange change, Actor actor, WorkAccounts? accounts, AnswerWriter writer, CancellationToken token)
+    private async Task DryRunAsync(RequestedChange change, Actor actor, Budgets? budgets, AnswerWriter writer, CancellationToken token)
     {
         var mutation = await CompleteConfirmedAsync(change, token).ConfigureAwait(false);
         var (outcome, events) = await replica.DryRunAsync(mutation, actor, change.Request.IssuedAt, canGoElsewhere: true, Finish, token).ConfigureAwait(false);
@@ -143,7 +131,7 @@ internal sealed class MutationHandler(
 
         Events.AppliedEvent[] Finish(DryRun run)
         {
-            accounts?.Charge(run.Work);
+            budgets?.Charge(run.Work, isDryRun: true);
             return [.. new Viewer(run.After, actor, options.DirectoryAccess).Show(run.Events)];
         }
     }

@@ -85,10 +85,10 @@ internal sealed class PeerSignals(MembershipReplica replica, TimeProvider time)
         {
             foreach (var (topic, revision) in topics)
             {
-                if (!_listeners.TryGetValue(topic, out var listeners)) continue;
+                if (!_listeners.TryGetValue(topic with { Name = null }, out var listeners)) continue;
                 foreach (var listener in listeners)
                 {
-                    if (listener.Signal(revision) is { } wait) waits.Add(wait);
+                    if (listener.Selects(topic.Name) && listener.Signal(revision) is { } wait) waits.Add(wait);
                 }
             }
 
@@ -98,7 +98,8 @@ internal sealed class PeerSignals(MembershipReplica replica, TimeProvider time)
         return waits;
     }
 
-    // The members of a network, the values with one name in a network, or the node of a stream.
+    // The members of a network, the values with one name in a network, or the node of a stream. The index has no names, so that the memory
+    // of a stream does not grow with its networks times its names.
     private readonly record struct Topic(NetworkId Network, NodeId Node, string? Name)
     {
         public static Topic All => default;
@@ -151,6 +152,9 @@ internal sealed class PeerSignals(MembershipReplica replica, TimeProvider time)
             lock (signals._sync) return _first is null ? (_wait = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task : Task.CompletedTask;
         }
 
+        /// <summary>Returns true for the name of a selected value, and for an event without a name.</summary>
+        public bool Selects(string? name) => name is null || selection.Values.Contains(name);
+
         /// <summary>Notes an event, and returns the wait to end. The caller holds the lock.</summary>
         public TaskCompletionSource? Signal(ulong revision)
         {
@@ -174,7 +178,7 @@ internal sealed class PeerSignals(MembershipReplica replica, TimeProvider time)
         private IEnumerable<Topic> Topics() => _networks is not { } networks ? [] :
         [
             Topic.All, new(default, selection.Node, null),
-            .. networks.SelectMany(network => selection.Values.Append(null).Select(name => new Topic(network, default, name))),
+            .. networks.Select(network => new Topic(network, default, null)),
         ];
     }
 }

@@ -5,6 +5,7 @@ using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry.Authentication;
+using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.State;
 
@@ -27,7 +28,10 @@ internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler q
         if (isAnswered) return identity;
 
         // The answer may be far away, and until then the connection would count as one without a credential.
-        if (identity.IsProven) source.History?.SetAuthenticated();
+        if (identity.IsProven) source.History?.SetAuthenticated(identity.Actor);
+        using var permit = Gate.EnterStream(identity.Actor, source);
+        if (permit.Refusal is { } refused) return End(writer, refused, identity);
+
         var send = watch.IsFollowed ? source.SendPage : null;
         var wait = TimeSpan.FromMilliseconds(send is null ? watch.WaitMs : Math.Max(watch.WaitMs, WatchHandler.FollowedWaitMinMs));
         var (isDue, since) = (watch.IsFollowed || watch.WaitMs == 0, time.GetTimestamp());

@@ -3,6 +3,7 @@ using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry.Authentication;
+using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.State;
 
@@ -136,14 +137,17 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     private async ValueTask<Identity> WritePinnedAsync(Query query, Reading reader, CancellationToken token)
     {
         var (revision, isStale, writer) = (query.AtRevision!.Value, query.Consistency == Consistency.Stale, reader.Writer);
+        var caller = reader.Caller.Actor;
 
         // This replica may not have applied the caller's removal yet. Without a leader, the first page is as old as a stale read.
-        if (revision == 0 && query.Consistency == Consistency.Linearizable && reader.Caller.Actor is not { IsAdmin: true }) await TryConfirmAsync(token).ConfigureAwait(false);
-        if (Authenticator.IsReplaced(reader.Caller.Actor, replica.Credentials))
+        if (revision == 0 && query.Consistency == Consistency.Linearizable && caller is not { IsAdmin: true })
+            await TryConfirmAsync(token).ConfigureAwait(false);
+        if (Authenticator.IsReplaced(caller, replica.Credentials))
         {
             writer.WriteError(new(Code.StaleCredential));
         }
-        else if (_held.Take(revision, query.MinRevision ?? 0, isStale ? query.MaxLagMs : null, MayRead(query, reader.Caller.Actor), out var isFull) is var (state, age))
+        else if (_held.Take(revision, query.MinRevision ?? 0, isStale ? query.MaxLagMs : null, Payer.Of(caller), MayRead(query, caller), out var isFull)
+            is var (state, age))
         {
             if (isStale && revision == 0) writer.Age = age;
             Write(state, reader);

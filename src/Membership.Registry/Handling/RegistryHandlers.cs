@@ -28,7 +28,6 @@ public sealed partial class RegistryHandlers
 {
     private readonly MembershipReplica _replica;
     private readonly Authenticator _authenticator;
-    private readonly WorkAdmission _work;
     private readonly MutationHandler _mutations;
     private readonly StockRegistrationHandler _registrations;
     private readonly QueryHandler _queries;
@@ -72,8 +71,8 @@ public sealed partial class RegistryHandlers
         replica.Accept(tokens);
         _authenticator = new(replica, options, tokens);
         _queries = new(replica, options, _authenticator, time);
-        _work = new(replica, time);
-        _mutations = new(replica, options, secret, _authenticator, new(replica, options, _queries, time), _work, time);
+        Gate = new(replica, options, time);
+        _mutations = new(replica, options, secret, _authenticator, _queries, Gate, time);
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
         _peers = new(replica, _queries, _authenticator, time);
@@ -82,6 +81,9 @@ public sealed partial class RegistryHandlers
 
     /// <summary>The replica.</summary>
     internal MembershipReplica Replica => _replica;
+
+    /// <summary>The gate of all entrances.</summary>
+    internal Gate Gate { get; }
 
     /// <summary>The replica's instruments.</summary>
     internal ReplicaMeter Meter => _replica.Meter;
@@ -129,8 +131,18 @@ public sealed partial class RegistryHandlers
         using var writer = new AnswerWriter { Call = read.Call };
         if (read.Request is { } request) await RunAsync(request, source, position, command, writer, token).ConfigureAwait(false);
         else RefuseUnreadable(read.Fault!, writer);
+        if (Cost.OfAnswer(writer.Code, read.Request, read.Content.Length) is > 0 and var units)
+        {
+            // The next mutation of the connection may be a renewal, so it must not wait for the delay.
+            position?.MarkProposed();
+            await Gate.DelayAsync(writer.Caller, source, units, token).ConfigureAwait(false);
+        }
+
         var closes = read.EndsConnection || (writer.Code == Code.Unavailable && source.History is { IsStale: true });
-        return new(writer.Take(), closes, writer.HasShownCredential) { Code = writer.Code };
+        return new(writer.Take(), closes, writer.Caller is { Kind: not ActorKind.Key })
+        {
+            Code = writer.Code, RetryAfter = writer.Error?.RetryAfter, Caller = writer.Caller,
+        };
     }
 
     /// <inheritdoc cref="InProcessCall"/>
@@ -169,12 +181,6 @@ public sealed partial class RegistryHandlers
 
             code = writer.Code;
             Record(request, source, identity, writer);
-            if (code == Code.RateLimited && identity.Actor is { } slowed)
-            {
-                // The next mutation of the connection may be a renewal, so it must not wait for the delay.
-                position?.MarkProposed();
-                await _work.DelayRefusalAsync(request, slowed, source.Work, token).ConfigureAwait(false);
-            }
         }
         catch (ReplicaUnavailableException)
         {
@@ -194,7 +200,7 @@ public sealed partial class RegistryHandlers
         else if (identity.HasInvalidToken) LogRefusal(request, source, Identity.Refused(Code.AdminTokenInvalid));
         else if (source.History is { } history && IsByToken(identity)) history.ValidToken = request.AdminToken;
         if (writer.Code == Code.Ok && request.Command.Network is { } network) _instruments.Count(network);
-        writer.HasShownCredential = identity.Actor is { Kind: not ActorKind.Key };
+        writer.Caller = identity.Actor;
     }
 
     // This is a method of its own, so that other requests do not allocate its closure.

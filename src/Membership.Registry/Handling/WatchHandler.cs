@@ -4,6 +4,7 @@ using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry.Authentication;
+using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.Replication.Watch;
 
@@ -37,7 +38,13 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
         if (isAnswered) return identity;
 
         // The answer may be far away, and until then the connection would count as one without a credential.
-        if (identity.IsProven) source.History?.SetAuthenticated();
+        if (identity.IsProven) source.History?.SetAuthenticated(identity.Actor);
+        using var permit = Gate.EnterStream(identity.Actor, source);
+        if (permit.Refusal is { } refused)
+        {
+            writer.WriteError(refused);
+            return identity;
+        }
 
         // With any consistency other than Linearizable, the client must send a request for each page.
         var send = watch is { IsFollowed: true, Consistency: Consistency.Linearizable } ? source.SendPage : null;

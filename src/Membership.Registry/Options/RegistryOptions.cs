@@ -22,8 +22,8 @@ public sealed class RegistryOptions
     public RegistrationMode Registration { get; set; } = RegistrationMode.Admin;
 
     /// <summary>
-    /// The largest number of nodes that clients of one source may register in a minute with <see cref="RegistrationMode.Proof"/>, 1 or more. Clients behind the
-    /// same proxy or address translation share this number. Requests of admins do not count.
+    /// The number of nodes that clients of one source may register with <see cref="RegistrationMode.Proof"/>, at once and then in each minute, 1 or more.
+    /// Clients behind the same proxy or address translation share this number. Requests of admins do not count.
     /// </summary>
     public int RegistrationsPerMinute { get; set; } = RegistrationsPerMinuteMax;
 

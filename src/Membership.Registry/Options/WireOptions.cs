@@ -10,6 +10,8 @@ namespace Membership.Registry.Wire;
 /// <remarks>Source of the defaults: command specification, section 7. Immutable.</remarks>
 public sealed record WireOptions
 {
+    internal const int UsualWorkBurst = 40_000;
+
     private const int UsualMutationsPerSecond = 60;
     private const int UsualMutationsBurst = 600;
 
@@ -52,8 +54,9 @@ public sealed record WireOptions
     internal bool HasTls => Certificate is not null || CertificateFiles is not null;
 
     /// <summary>
-    /// The largest number of connections, 1 or more. A further client takes the place of the oldest connection without a credential, if that one is older than
-    /// <see cref="StallTimeout"/>. Otherwise the client receives <see cref="Code.Overloaded"/> and is disconnected.
+    /// The largest number of connections, 1 or more. A further client takes the place of the oldest connection without a credential or beyond its caller's
+    /// share. The old connection must be older than <see cref="StallTimeout"/>, or come from a busier source. Otherwise the client receives
+    /// <see cref="Code.Overloaded"/> and is disconnected.
     /// </summary>
     public int ConnectionsMax { get; init; }
 
@@ -82,7 +85,8 @@ public sealed record WireOptions
 
     /// <summary>
     /// The largest memory in bytes for requests and answers of all clients, 1 or more. A frame counts from its first byte until its answer is sent.
-    /// Connections without a valid credential may use half of it. Each connection may always have one request and answer of up to 4 KiB.
+    /// Connections without a valid credential may use half of it, and an eighth is left to admins.
+    /// Each connection may always have one request and answer of up to 4 KiB.
     /// </summary>
     public long UnansweredBytesMax { get; init; }
 
@@ -100,15 +104,16 @@ public sealed record WireOptions
 
     /// <summary>
     /// The average work that a node or a network's admin token may cause in a second, over all replicas, 1 or more. A unit is one step, one changed record or
-    /// 1 KiB. Rejected transactions and dry runs count, too. Each of the <see cref="NodeMutationsPerSecond"/> above 60 adds four units.
+    /// 1 KiB. Rejected transactions and dry runs count, too. If you raise <see cref="NodeMutationsPerSecond"/> above 60, the work rises by four units for each
+    /// further mutation.
     /// </summary>
     public int CallerWorkPerSecond { get; init; } = 125;
 
     /// <summary>
-    /// The work that a node or a network's admin token may cause at once after a pause, 1 or more. Each mutation of <see cref="NodeMutationsBurst"/> above 600
-    /// adds four units.
+    /// The work that a node or a network's admin token may cause at once after a pause, 1 or more. If you raise <see cref="NodeMutationsBurst"/> above
+    /// 600, the work rises by four units for each further mutation. Above 40 000, the caller's share of the audit trail rises in proportion.
     /// </summary>
-    public int CallerWorkBurst { get; init; } = 40_000;
+    public int CallerWorkBurst { get; init; } = UsualWorkBurst;
 
     /// <summary>
     /// The time after which an idle connection is closed. A connection is idle while it receives no complete frame and has no pending answer.

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Membership.Registry.Throttling;
 using Membership.Replication;
 
 namespace Membership.Registry.Requests;
@@ -6,7 +8,7 @@ namespace Membership.Registry.Requests;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class ConnectionHistory
 {
-    private volatile bool _isAuthenticated;
+    private volatile StrongBox<Payer>? _caller;
     private volatile string? _validToken;
     private volatile bool _isRejecting;
     private ulong _revision;
@@ -19,7 +21,10 @@ internal sealed class ConnectionHistory
     public bool IsStale { get; set; }
 
     /// <summary>True when the connection has shown a valid credential.</summary>
-    public bool IsAuthenticated => _isAuthenticated;
+    public bool IsAuthenticated => _caller is not null;
+
+    /// <summary>The last caller that has shown a valid credential; null for none.</summary>
+    public Payer? Caller => _caller?.Value;
 
     /// <summary>The last valid admin token of the connection; null for none.</summary>
     public string? ValidToken
@@ -41,7 +46,10 @@ internal sealed class ConnectionHistory
     public bool IsRejecting => _isRejecting;
 
     /// <summary>Records that the connection has shown a valid credential.</summary>
-    public void SetAuthenticated() => _isAuthenticated = true;
+    public void SetAuthenticated(Actor? caller)
+    {
+        if (Payer.Of(caller) is var payer && payer != Caller) _caller = new(payer);
+    }
 
     /// <summary>Records the revision of a change.</summary>
     public void RecordChange(ulong revision)

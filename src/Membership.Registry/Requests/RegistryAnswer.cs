@@ -11,6 +11,12 @@ public readonly record struct RegistryAnswer(ReadOnlyMemory<byte> Content, bool 
 {
     /// <summary><see cref="Code.Ok"/> for a success; otherwise the code of the error.</summary>
     internal Code Code { get; init; }
+
+    /// <inheritdoc cref="ErrorAnswer.RetryAfter"/>
+    internal TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>The authenticated caller; null for none.</summary>
+    internal Actor? Caller { get; init; }
 }
 
 /// <summary>The content of a frame after parsing: a request, or the reason why it is invalid.</summary>

@@ -12,11 +12,8 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
     /// <summary>A caller within the process.</summary>
     public static RequestSource InProcess { get; } = new(null, IsEncrypted: false);
 
-    /// <summary>Limits the mutations of each node; null for a caller within the process, which has no limit.</summary>
-    internal NodeMutationRate? MutationRate { get; init; }
-
-    /// <summary>Limits the work of each node and of each network's admin token; null for a caller within the process, which has no limit.</summary>
-    internal WorkAccounts? Work { get; init; }
+    /// <summary>The budgets of remote callers; null for a caller within the process.</summary>
+    internal Budgets? Budgets { get; init; }
 
     /// <summary>Limits the connections and requests of each address; null for a caller within the process.</summary>
     internal SourceLimits? Limits { get; init; }

@@ -12,18 +12,18 @@ internal sealed class BufferedBytes(long max)
 
     /// <summary>Counts received bytes. Returns false, and does not count them, if the sum would exceed the limit.</summary>
     /// <param name="bytes">The number of bytes.</param>
-    /// <param name="isAuthenticated">True when the connection has shown a valid credential. Other connections may use only half of the limit.</param>
-    public bool TryAdd(long bytes, bool isAuthenticated)
+    /// <param name="caller">The caller of the connection; null until it has shown a valid credential.</param>
+    public bool TryAdd(long bytes, Payer? caller)
     {
-        if (Interlocked.Add(ref _count, bytes) <= (isAuthenticated ? max : max / 2)) return true;
+        if (Interlocked.Add(ref _count, bytes) <= LimitOf(caller)) return true;
         Release(bytes);
         return false;
     }
 
     /// <summary>Counts an answer, unless the sum is above the limit already. So the sum exceeds the limit by at most one answer.</summary>
-    public bool TryAddAnswer(long bytes, bool isAuthenticated)
+    public bool TryAddAnswer(long bytes, Payer? caller)
     {
-        if (Interlocked.Add(ref _count, bytes) - bytes <= (isAuthenticated ? max : max / 2)) return true;
+        if (Interlocked.Add(ref _count, bytes) - bytes <= LimitOf(caller)) return true;
         Release(bytes);
         return false;
     }
@@ -33,6 +33,9 @@ internal sealed class BufferedBytes(long max)
 
     /// <summary>Counts bytes as released.</summary>
     public void Release(long bytes) => Interlocked.Add(ref _count, -bytes);
+
+    // Strangers leave half of the memory to the other callers, and these leave an eighth to admins.
+    private long LimitOf(Payer? caller) => caller switch { null => max / 2, { IsAdmin: true } => max, _ => max - (max / 8) };
 }
 
 /// <summary>Counted bytes, which are released by disposal.</summary>

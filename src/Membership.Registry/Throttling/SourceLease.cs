@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Membership.Registry.Throttling;
 
 /// <summary>The share of one connection in the limits of its source. It must be disposed when the connection ends.</summary>
@@ -13,16 +11,19 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     /// <summary>Aborts the connection when it must make room.</summary>
     public Action? Evict => evict;
 
-    /// <summary>The places in the lists of connections without a credential. Only <see cref="SourceLimits"/> changes it, under its lock.</summary>
+    /// <summary>The places in the lists of spare connections. Only <see cref="SourceLimits"/> changes it, under its lock.</summary>
     public LinkedListNode<SourceLease>[]? Places { get; set; }
+
+    /// <summary>The caller in whose share the connection counts; null for none. Only <see cref="SourceLimits"/> uses it, under its lock.</summary>
+    public Payer? Holder { get; set; }
 
     /// <summary>True when the connection no longer counts. Only <see cref="SourceLimits"/> uses it, under its lock.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>Records that the connection has shown a valid credential, so that it never makes room for another one.</summary>
-    public void SetAuthenticated()
+    /// <summary>Records the caller that has shown a valid credential, if any. Within its share, the connection never makes room for another one.</summary>
+    public void SetAuthenticated(Payer? caller)
     {
-        if (Places is not null) limits.Keep(this);
+        if (Places is not null && caller is { } known) limits.Keep(this, known);
     }
 
     /// <summary>Counts a request. Returns false when the source has too many. After true, call <see cref="EndRequest"/> when the answer is sent.</summary>
@@ -37,18 +38,18 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
 /// <summary>The present use of one source.</summary>
 /// <param name="source">The source.</param>
 /// <remarks>Any thread can count requests. Only <see cref="SourceLimits"/> counts connections, under its lock.</remarks>
-internal sealed class SourceUse(IPAddress source)
+internal sealed class SourceUse(Payer source)
 {
     private int _requests;
 
     /// <summary>The source.</summary>
-    public IPAddress Source => source;
+    public Payer Source => source;
 
     /// <summary>The number of connections.</summary>
     public int Connections { get; set; }
 
-    /// <summary>The connections that have shown no credential, oldest first.</summary>
-    public LinkedList<SourceLease> Anonymous { get; } = [];
+    /// <summary>The connections that may have to make room, oldest first.</summary>
+    public LinkedList<SourceLease> Spare { get; } = [];
 
     /// <summary>Counts a request, unless there are already too many.</summary>
     public bool TryBeginRequest(int max)

@@ -1,74 +1,52 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
-using System.Threading.RateLimiting;
 using Membership.Registry.Wire;
 
 namespace Membership.Registry.Throttling;
 
-/// <summary>
-/// Limits the connections, and the use by each source address. An IPv6 host usually has a whole /64 network, so that network counts as one source.
-/// </summary>
+/// <summary>Limits the connections, and the use by each source address.</summary>
+/// <param name="options">The limits.</param>
+/// <param name="time">The clock; null for the system clock.</param>
 /// <remarks>Thread-safe. Sources without connections and without recent failures are removed. A request without an address has no limit.</remarks>
-internal sealed class SourceLimits : IDisposable
+internal sealed class SourceLimits(WireOptions options, TimeProvider? time = null)
 {
     /// <summary>The reason for aborting a connection that had to make room.</summary>
-    public const string Evicted = "The connection has shown no credential, and its place is needed.";
-
-    private const int NetworkBytes = 8;
+    public const string Evicted = "The place of the connection is needed. It has shown no credential, or is beyond its caller's share.";
 
     // After too many failures, the replica checks only 100 tokens a second for a source. Guessing a random token of eight lower-case letters then takes
     // decades.
-    private const int ChecksPerTenth = 10;
-    private static readonly TimeSpan Tenth = TimeSpan.FromMilliseconds(100);
+    private const int ChecksPerSecond = 100;
+    private const int ChecksBurst = 10;
 
     // The source stays limited for this time, so that a pause does not allow another burst of guesses. The limit does not delay a source that sends few
     // tokens.
     private static readonly TimeSpan SlowFor = TimeSpan.FromMinutes(10);
 
     private readonly Lock _sync = new();
-    private readonly Dictionary<IPAddress, SourceUse> _connected = [];
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly Dictionary<Payer, SourceUse> _connected = [];
+    private readonly Budget _failures = new(options.FailedCredentialsPerMinute / 60.0, options.FailedCredentialsPerMinute, time ?? TimeProvider.System);
 
-    private readonly TokenBuckets<IPAddress> _failures;
+    // This budget runs in real time, because waiting checks must go on while a test's clock stands still.
+    private readonly Budget _checks = new(ChecksPerSecond, ChecksBurst, TimeProvider.System, debtMax: double.MaxValue);
+    private readonly ConcurrentDictionary<Payer, long> _slowed = [];
 
-    // The limiter has a timer, so it is created at its first use. It runs in real time, because waiting checks must go on while a test's clock stands still.
-    private readonly Lazy<PartitionedRateLimiter<IPAddress>> _checks;
-    private readonly ConcurrentDictionary<IPAddress, long> _slowed = [];
-    private readonly TimeProvider _time;
-    private readonly WireOptions _options;
+    // The connections that may have to make room, oldest first.
+    private readonly LinkedList<SourceLease> _spare = [];
 
-    // The connections that have shown no credential, oldest first.
-    private readonly LinkedList<SourceLease> _anonymous = [];
+    // The other connections, except those of admins. They leave an eighth of the places, so that an admin always finds a free or a spare one.
+    private readonly Shares<Payer> _kept = new(KeptMax(options));
     private int _connections;
 
-    /// <param name="options">The limits.</param>
-    /// <param name="time">The clock; null for the system clock.</param>
-    public SourceLimits(WireOptions options, TimeProvider? time = null)
-    {
-        _time = time ?? TimeProvider.System;
-        _options = options;
-        RequestsMax = options.InFlightPerSourceMax;
-        _failures = new(options.FailedCredentialsPerMinute / 60.0, options.FailedCredentialsPerMinute, _time);
-        var checks = new TokenBucketRateLimiterOptions
-        {
-            TokenLimit = ChecksPerTenth,
-            TokensPerPeriod = ChecksPerTenth,
-            ReplenishmentPeriod = Tenth,
-            QueueLimit = int.MaxValue,
-        };
-        _checks = new(() => PartitionedRateLimiter.Create<IPAddress, IPAddress>(
-            address => RateLimitPartition.GetTokenBucketLimiter(NetworkOf(address), _ => checks)));
-    }
-
     /// <summary>The largest number of requests of one source at a time.</summary>
-    public int RequestsMax { get; }
+    public int RequestsMax => options.InFlightPerSourceMax;
 
     /// <summary>The number of connections.</summary>
     public int Connections => Volatile.Read(ref _connections);
 
     /// <summary>
-    /// Counts a connection. When there are too many, the oldest one without a credential makes room, if it is older than the stall timeout. Returns false when
-    /// there is no room.
+    /// Counts a connection. When there are too many, the oldest spare one makes room, if it is older than the stall timeout or comes from a busier source.
+    /// Returns false when there is no room.
     /// </summary>
     /// <param name="address">The client's address.</param>
     /// <param name="lease">Must be disposed when the connection ends. Null without an address.</param>
@@ -77,16 +55,17 @@ internal sealed class SourceLimits : IDisposable
     {
         lease = null;
         if (address is null) return true;
-        var source = NetworkOf(address);
+        var source = Payer.Of(address);
         SourceLease? victim = null;
         lock (_sync)
         {
             var use = _connected.TryGetValue(source, out var present) ? present : new SourceUse(source);
-            var isSourceFull = use.Connections >= _options.ConnectionsPerSourceMax;
-            if (isSourceFull || _connections >= _options.ConnectionsMax)
+            var isSourceFull = use.Connections >= options.ConnectionsPerSourceMax;
+            if (isSourceFull || _connections >= options.ConnectionsMax)
             {
-                victim = (isSourceFull ? use.Anonymous : _anonymous).First?.Value;
-                if (victim is null || _time.GetElapsedTime(victim.OpenedAt) < _options.StallTimeout) return false;
+                victim = (isSourceFull ? use.Spare : _spare).First?.Value;
+                if (victim is null) return false;
+                if (_time.GetElapsedTime(victim.OpenedAt) < options.StallTimeout && victim.Use.Connections <= use.Connections + 1) return false;
                 Disconnect(victim);
             }
 
@@ -94,20 +73,21 @@ internal sealed class SourceLimits : IDisposable
             use.Connections++;
             _connected[source] = use;
             lease = new(this, use, _time.GetTimestamp(), evict);
-            if (evict is not null) lease.Places = [_anonymous.AddLast(lease), use.Anonymous.AddLast(lease)];
+            if (evict is not null) lease.Places = [_spare.AddLast(lease), use.Spare.AddLast(lease)];
         }
 
         victim?.Evict!();
         return true;
     }
 
-    /// <summary>Protects a connection from eviction.</summary>
-    internal void Keep(SourceLease lease)
+    /// <summary>Protects a connection from eviction, if it is within its caller's share.</summary>
+    internal void Keep(SourceLease lease, Payer caller)
     {
         lock (_sync)
         {
-            foreach (var place in lease.Places ?? []) place.List!.Remove(place);
-            lease.Places = null;
+            if (lease.Places is null || !(caller.IsAdmin || (_kept.Count < KeptMax(options) && _kept.TryTake(caller)))) return;
+            lease.Holder = caller.IsAdmin ? null : caller;
+            Unlist(lease);
         }
     }
 
@@ -118,7 +98,8 @@ internal sealed class SourceLimits : IDisposable
         {
             if (lease.HasEnded) return;
             lease.HasEnded = true;
-            Keep(lease);
+            Unlist(lease);
+            if (lease.Holder is { } holder) _kept.Release(holder);
             _connections--;
             if (--lease.Use.Connections == 0) _connected.Remove(lease.Use.Source);
         }
@@ -142,7 +123,10 @@ internal sealed class SourceLimits : IDisposable
         try
         {
             if (isProven()) return;
-            using var turn = await _checks.Value.AcquireAsync(address, cancellationToken: token).ConfigureAwait(false);
+            var turn = Task.Delay(_checks.Charge(Payer.Of(address), 1), TimeProvider.System, token);
+            await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (turn.IsCanceled) _checks.Charge(Payer.Of(address), -1);
+            token.ThrowIfCancellationRequested();
         }
         finally
         {
@@ -152,28 +136,25 @@ internal sealed class SourceLimits : IDisposable
 
     /// <summary>Returns true when few credentials of the source have failed lately.</summary>
     public bool MayCheckAtOnce(IPAddress address) =>
-        !_slowed.TryGetValue(NetworkOf(address), out var since) || _time.GetElapsedTime(since) >= SlowFor;
+        !_slowed.TryGetValue(Payer.Of(address), out var since) || _time.GetElapsedTime(since) >= SlowFor;
 
     /// <summary>Counts an invalid credential.</summary>
     public void CountFailure(IPAddress? address)
     {
-        if (address is null || _failures.TryTake(NetworkOf(address))) return;
+        if (address is null || _failures.Take(Payer.Of(address)) == TimeSpan.Zero) return;
         foreach (var (source, since) in _slowed)
         {
             if (_time.GetElapsedTime(since) >= SlowFor) _slowed.TryRemove(source, out _);
         }
 
-        _slowed[NetworkOf(address)] = _time.GetTimestamp();
+        _slowed[Payer.Of(address)] = _time.GetTimestamp();
     }
 
-    public void Dispose() => _checks.Value.Dispose();
+    private static int KeptMax(WireOptions options) => options.ConnectionsMax - (options.ConnectionsMax / 8);
 
-    /// <summary>Returns the address that identifies a source: the IPv4 address itself, or the /64 network of an IPv6 address.</summary>
-    internal static IPAddress NetworkOf(IPAddress address)
+    private static void Unlist(SourceLease lease)
     {
-        if (address.AddressFamily != AddressFamily.InterNetworkV6) return address;
-        var bytes = address.GetAddressBytes();
-        bytes.AsSpan(NetworkBytes).Clear();
-        return new(bytes);
+        foreach (var place in lease.Places ?? []) place.List!.Remove(place);
+        lease.Places = null;
     }
 }

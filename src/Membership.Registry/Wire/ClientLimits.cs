@@ -6,7 +6,7 @@ namespace Membership.Registry.Wire;
 
 /// <summary>The limits that the TCP endpoint, the commands over HTTP and the page share. Each of them asks this class, so that they decide alike.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDisposable
+internal sealed class ClientLimits(WireOptions options, TimeProvider time, MembershipReplica? replica = null) : IDisposable
 {
     // A connection may always have one request and answer up to this size. So clients that fill the memory cannot keep an admin from showing a token.
     private const int SmallBytes = 4096;
@@ -20,11 +20,8 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
     /// <summary>Limits the memory of all clients.</summary>
     public BufferedBytes Buffers { get; } = new(options.UnansweredBytesMax);
 
-    /// <summary>Limits the mutations of each node.</summary>
-    public NodeMutationRate Rate { get; } = new(options.NodeMutationsPerSecond, options.NodeMutationsBurst, time);
-
-    /// <summary>Limits the work of each node and of each network's admin token.</summary>
-    public WorkAccounts Work { get; } = new(options.GetWorkLimits().PerSecond, options.GetWorkLimits().Burst, time);
+    /// <summary>The budgets from which the gate takes the costs of requests.</summary>
+    public Budgets Budgets { get; } = new(options, time, replica);
 
     /// <summary>Limits the processors that parse large requests.</summary>
     public LargeRequests Large { get; } = new();
@@ -53,11 +50,11 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
     /// <summary>Counts further bytes of a request. Returns false, and does not count them, when there is no room.</summary>
     /// <param name="held">The bytes of the request that are counted already.</param>
     /// <param name="received">The bytes of the request that have arrived.</param>
-    /// <param name="isAuthenticated">True when the connection has shown a valid credential.</param>
+    /// <param name="caller">The caller of the connection; null until it has shown a valid credential.</param>
     /// <param name="isOnly">True when the connection has no other request.</param>
-    public bool TryHoldRequest(long held, long received, bool isAuthenticated, bool isOnly)
+    public bool TryHoldRequest(long held, long received, Payer? caller, bool isOnly)
     {
-        if (!isOnly || received > SmallBytes) return Buffers.TryAdd(received - held, isAuthenticated);
+        if (!isOnly || received > SmallBytes) return Buffers.TryAdd(received - held, caller);
         Buffers.Add(received - held);
         return true;
     }
@@ -66,11 +63,11 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
     /// Counts an answer, and returns it. A large answer to a query is replaced by <see cref="Code.Overloaded"/> while the memory is used up. The caller must
     /// release the bytes of the result.
     /// </summary>
-    public RegistryAnswer HoldAnswer(in ReadRequest request, RegistryAnswer answer, bool isAuthenticated)
+    public RegistryAnswer HoldAnswer(in ReadRequest request, RegistryAnswer answer, Payer? caller)
     {
         if (request.Request?.Command is Query && answer.Content.Length > SmallBytes)
         {
-            if (Buffers.TryAddAnswer(answer.Content.Length, isAuthenticated)) return answer;
+            if (Buffers.TryAddAnswer(answer.Content.Length, caller)) return answer;
             answer = ErrorContent.Of(new(Code.Overloaded), call: request.Call);
         }
 
@@ -80,16 +77,12 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time) : IDi
 
     /// <summary>Counts a page of a watch until the result is disposed.</summary>
     /// <exception cref="ReplicaUnavailableException">The memory is used up. The watcher continues later, or at another replica.</exception>
-    public HeldBytes HoldPage(ReadOnlyMemory<byte> page, bool isAuthenticated)
+    public HeldBytes HoldPage(ReadOnlyMemory<byte> page, Payer? caller)
     {
         if (page.Length <= SmallBytes) Buffers.Add(page.Length);
-        else if (!Buffers.TryAddAnswer(page.Length, isAuthenticated)) throw new ReplicaUnavailableException("The memory for answers is used up.");
+        else if (!Buffers.TryAddAnswer(page.Length, caller)) throw new ReplicaUnavailableException("The memory for answers is used up.");
         return new(Buffers, page.Length);
     }
 
-    public void Dispose()
-    {
-        Work.Dispose();
-        Sources.Dispose();
-    }
+    public void Dispose() => Budgets.Dispose();
 }

@@ -144,7 +144,7 @@ internal sealed class FrameReader(PipeReader input, ClientLimits limits, Connect
     private bool TryHold(long bytes)
     {
         if (bytes <= _heldBytes) return true;
-        if (!limits.TryHoldRequest(_heldBytes, bytes, history.IsAuthenticated, isOnly: pending.AreAllSent))
+        if (!limits.TryHoldRequest(_heldBytes, bytes, history.Caller, isOnly: pending.AreAllSent))
         {
             Dispose();
             return false;

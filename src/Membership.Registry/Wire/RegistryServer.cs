@@ -47,10 +47,9 @@ public sealed class RegistryServer : IAsyncDisposable
     /// <param name="time">The clock; null for the system clock.</param>
     /// <exception cref="ArgumentException">A limit is out of range.</exception>
     public RegistryServer(RegistryHandlers handlers, WireOptions options, ILoggerFactory? loggers = null, TimeProvider? time = null)
-        : this((handlers ?? throw new ArgumentNullException(nameof(handlers))).HandleAsync, handlers.Parser, options, loggers, time)
+        : this((handlers ?? throw new ArgumentNullException(nameof(handlers))).HandleAsync, handlers.Parser, options, loggers, time, handlers.Replica)
     {
         _announce = endPoint => handlers.Replica.ServeClientsAt(endPoint, options.ClientAddress);
-        Services.Limits.Work.Follow(handlers.Replica);
         var meter = handlers.Meter.Meter;
         meter.CreateObservableGauge(
             "membership.wire.connections", () => ConnectionCount, "{connection}", "Connections over TCP and HTTP, including those in a TLS handshake.");
@@ -59,7 +58,8 @@ public sealed class RegistryServer : IAsyncDisposable
     }
 
     internal RegistryServer(
-        HandleRequest handle, RequestParser parser, WireOptions options, ILoggerFactory? loggers = null, TimeProvider? time = null)
+        HandleRequest handle, RequestParser parser, WireOptions options, ILoggerFactory? loggers = null, TimeProvider? time = null,
+        MembershipReplica? replica = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
@@ -70,7 +70,7 @@ public sealed class RegistryServer : IAsyncDisposable
         var logger = loggers.CreateLogger<RegistryServer>();
         time ??= TimeProvider.System;
         var tlsFailures = new TlsFailureLog(new EndpointLoggers(loggers), time, logger);
-        Services = new(parser, handle, new(options, time), logger, tlsFailures);
+        Services = new(parser, handle, new(options, time, replica), logger, tlsFailures);
         _endpoint = new(Services);
     }
 

@@ -274,9 +274,9 @@ internal sealed class WireConnection : IDisposable
         try
         {
             var answer = await _services.Handle(request, _source, position, token).ConfigureAwait(false);
-            if (answer.HasShownCredential) _history.SetAuthenticated();
-            if (answer.HasShownCredential) _lease?.SetAuthenticated();
-            return _services.Limits.HoldAnswer(request, answer, _history.IsAuthenticated);
+            if (answer.HasShownCredential) _history.SetAuthenticated(answer.Caller);
+            _lease?.SetAuthenticated(_history.Caller);
+            return _services.Limits.HoldAnswer(request, answer, _history.Caller);
         }
         catch (Exception e)
         {
@@ -343,11 +343,11 @@ internal sealed class WireConnection : IDisposable
     // pages.
     private async ValueTask SendPageAsync(ReadOnlyMemory<byte> page)
     {
-        if (_history.IsAuthenticated) _lease?.SetAuthenticated();
+        _lease?.SetAuthenticated(_history.Caller);
         await _writeLock.WaitAsync(_broken.Token).ConfigureAwait(false);
         try
         {
-            using var held = _services.Limits.HoldPage(page, _history.IsAuthenticated);
+            using var held = _services.Limits.HoldPage(page, _history.Caller);
             if (!await _sender.WriteAsync(page).ConfigureAwait(false) || !await _sender.FlushAsync().ConfigureAwait(false)) Break();
             _broken.Token.ThrowIfCancellationRequested();
         }

@@ -72,7 +72,10 @@ internal static class ReplicaGauges
         meter.CreateObservableGauge(
             "membership.members", () => engine.Store.Counts.Members, "{member}", "Memberships of all networks, without those of the backbone.");
         meter.CreateObservableGauge("membership.invites", () => engine.Store.Counts.Invites, "{invite}", "Open invites.");
-        meter.CreateObservableGauge("membership.state.size", () => engine.Store.Summary.Bytes, "By", "The size of the state, without its trails.");
+        meter.CreateObservableGauge("membership.state.size", () => engine.Store.Summary.Bytes, "By", "The size of the state that counts towards its limit.");
+        meter.CreateObservableGauge(
+            "membership.outcomes.size", () => engine.Store.Summary.OutcomeBytes, "By", "The size of all sessions, outcomes and idempotency keys.");
+        meter.CreateObservableGauge("membership.audit.window", MeasureWindow, "s", "The age of the oldest audit record, once the trail has dropped records.");
         meter.CreateObservableGauge(
             "membership.state.limit", () => engine.Store.Summary.Limit.BytesMax, "By", "The size at which the state refuses to grow; 0 before state version 9.");
         meter.CreateObservableGauge(
@@ -83,5 +86,8 @@ internal static class ReplicaGauges
         meter.CreateObservableGauge("membership.values.size", () => engine.Store.Counts.ValueBytes, "By", "The size of all values. Its limit is 256 MiB.");
         meter.CreateObservableGauge(
             "membership.sessions", () => engine.Store.Counts.Sessions, "{session}", "Sessions of clients, which detect repeated requests.");
+
+        IEnumerable<Measurement<double>> MeasureWindow() =>
+            engine.Store.Read(0, static (state, _) => state.AuditWindow) is { } window ? [new(window.TotalSeconds)] : [];
     }
 }

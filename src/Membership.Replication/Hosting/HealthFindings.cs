@@ -169,6 +169,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
         var engine = replica.Engine;
         var tolerance = await engine.Tolerance.ReadAsync(cancellationToken).ConfigureAwait(false);
         var (status, state) = (replica.Status, engine.Store.Summary);
+        var window = engine.Store.Read(0, static (state, _) => state.AuditWindow);
         HealthFinding[] findings =
         [
             HealthFindings.NotStopped(status.Fault),
@@ -184,6 +185,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.Lag(engine.Lag, replica.ReadyLagMax),
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
             new("state_has_room", StateWarnings.OfSize(state.Bytes, state.Limit.BytesMax), IsServed: true),
+            new("audit_window", StateWarnings.OfAuditWindow(window), IsServed: true),
             new("leases_expire", StateWarnings.OfLeaseGrace(state.LeaseGraceMs), IsServed: true),
             new("expired_are_removed", StateWarnings.OfExpiryHold(state.ExpiryHoldMs), IsServed: true),
             HealthFindings.DiskWritable(await engine.Disk.FindProblemAsync(cancellationToken).ConfigureAwait(false)),
@@ -193,6 +195,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             : [.. findings, HealthFindings.ReaderHasState(engine.WaitsForState), HealthFindings.ReaderIsFresh(status.StateAge)];
         var figures = FiguresOf(status).Concat(FiguresOf(tolerance)).ToDictionary();
         figures["thread_pool_delay_ms"] = (long)ThreadPoolWatch.Shared.Delay.TotalMilliseconds;
+        if (window is { } kept) figures["audit_window_s"] = (long)kept.TotalSeconds;
         if (status.HeldStateVersion is { } held) figures["held_version"] = held;
         if (status.StateAge is { } age) figures["age_ms"] = (long)age.TotalMilliseconds;
         return HealthFinding.ToResult(findings, context, figures, status.Fault?.Exception, tolerance?.ToString());

@@ -49,8 +49,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         var history = new ConnectionHistory { ValidToken = connection.ValidToken };
         var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps)
         {
-            MutationRate = Limits.Rate,
-            Work = Limits.Work,
+            Budgets = Limits.Budgets,
             Limits = Limits.Sources,
             History = history,
         };
@@ -63,9 +62,10 @@ internal sealed class CommandEndpoint(IServiceProvider services)
             if (!EventIds.TryResume(context.Request, request.Request)) refusal = ErrorContent.Of(new(Code.InvalidArgument) { Field = EventIds.Header });
             var answer = refusal ?? await _handlers.Value.HandleAsync(
                 request, source with { SendPage = page => SendPageAsync(context, page, history) }, position: null, command, token);
-            if (answer.HasShownCredential) HttpAdmission.SetAuthenticated(context);
+            Payer? caller = answer.HasShownCredential ? Payer.Of(answer.Caller) : null;
+            HttpAdmission.SetAuthenticated(context, caller);
             connection.ValidToken = history.ValidToken ?? connection.ValidToken;
-            answer = Limits.HoldAnswer(request, answer, answer.HasShownCredential);
+            answer = Limits.HoldAnswer(request, answer, caller);
             using (new HeldBytes(Limits.Buffers, answer.Content.Length)) await WriteAsync(context, answer, body.IsUnsupported);
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested && !context.RequestAborted.IsCancellationRequested)
@@ -75,11 +75,12 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     }
 
     // A large body is accepted only with a valid credential, like a large frame at the registry's own endpoint. So a small request checks the token first.
-    private async ValueTask<bool> ProveAsync(HttpContext context, string? shown, RequestSource source, CancellationToken token)
+    private async ValueTask<Payer?> ProveAsync(HttpContext context, string? shown, RequestSource source, CancellationToken token)
     {
-        if (shown is null || !(await _handlers.Value.HandleAsync(RequestBody.ComposeStatus(shown), source, token)).HasShownCredential) return false;
-        HttpAdmission.SetAuthenticated(context);
-        return true;
+        if (shown is null || await _handlers.Value.HandleAsync(RequestBody.ComposeStatus(shown), source, token) is not { HasShownCredential: true } answer)
+            return null;
+        HttpAdmission.SetAuthenticated(context, Payer.Of(answer.Caller));
+        return Payer.Of(answer.Caller);
     }
 
     private static ValueTask WriteAsync(HttpContext context, RegistryAnswer answer, bool isUnsupported = false)
@@ -97,8 +98,8 @@ internal sealed class CommandEndpoint(IServiceProvider services)
 
     private async ValueTask SendPageAsync(HttpContext context, ReadOnlyMemory<byte> page, ConnectionHistory history)
     {
-        if (history.IsAuthenticated) HttpAdmission.SetAuthenticated(context);
-        using var held = Limits.HoldPage(page, history.IsAuthenticated);
+        HttpAdmission.SetAuthenticated(context, history.Caller);
+        using var held = Limits.HoldPage(page, history.Caller);
         if (!context.Response.HasStarted)
         {
             context.Response.ContentType = "text/event-stream";

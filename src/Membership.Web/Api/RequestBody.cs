@@ -7,6 +7,7 @@ using Membership.Protocol.Commands;
 using Membership.Protocol.Json;
 using Membership.Protocol.Requests;
 using Membership.Registry;
+using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
@@ -45,20 +46,20 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
         Encoding.UTF8.GetBytes($"{{{Field(FieldNames.Type, "status")},{Field("consistency", "stale")},{Field(FieldNames.AdminToken, token)}}}");
 
     /// <summary>Reads the whole body. Aborts the connection when the body is not complete within the idle timeout.</summary>
-    /// <param name="prove">Returns whether the request has a valid token. The body of such a request may be larger.</param>
+    /// <param name="prove">Returns the caller, if the request has a valid token. The body of such a request may be larger.</param>
     /// <param name="token">Cancels the read.</param>
     /// <returns>Null for a valid body; otherwise the error.</returns>
-    public async ValueTask<RegistryAnswer?> ReadAsync(Func<ValueTask<bool>> prove, CancellationToken token)
+    public async ValueTask<RegistryAnswer?> ReadAsync(Func<ValueTask<Payer?>> prove, CancellationToken token)
     {
         var piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
-        bool? isProven = null;
+        (Payer? Caller, bool IsKnown) proof = default;
         try
         {
             await using var idle = limits.Time.CreateTimer(_ => request.HttpContext.Abort(), null, limits.IdleTimeout, Timeout.InfiniteTimeSpan);
             while (await request.Body.ReadAsync(piece, token) is var read and > 0)
             {
-                var refusal = TryHold(_held + read, isProven ?? false);
-                if (refusal is not null && isProven is null && (isProven = await prove()).Value) refusal = TryHold(_held + read, isProven: true);
+                var refusal = TryHold(_held + read, proof.Caller);
+                if (refusal is not null && !proof.IsKnown && (proof = (await prove(), true)).Caller is not null) refusal = TryHold(_held + read, proof.Caller);
                 if (refusal is not null) return refusal;
                 _content.Write(piece, 0, read);
             }
@@ -147,10 +148,10 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
             ? RequestFault.Argument(guard[..Math.Min(guard.Length, GuardNames.LengthMax)]) with { Problem = "has no effect in the address: send fields in the body" }
             : null;
 
-    private RegistryAnswer? TryHold(long bytes, bool isProven)
+    private RegistryAnswer? TryHold(long bytes, Payer? caller)
     {
-        if (bytes > limits.RequestBytesMax(isProven)) return limits.TooLarge;
-        if (!limits.TryHoldRequest(_held, bytes, isProven, isOnly: true)) return ErrorContent.Overloaded;
+        if (bytes > limits.RequestBytesMax(caller is not null)) return limits.TooLarge;
+        if (!limits.TryHoldRequest(_held, bytes, caller, isOnly: true)) return ErrorContent.Overloaded;
         _held = bytes;
         return null;
     }

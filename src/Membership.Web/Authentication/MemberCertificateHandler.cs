@@ -12,6 +12,8 @@ internal sealed class MemberCertificateHandler(
     IOptionsMonitor<MemberCertificateOptions> options, ILoggerFactory loggers, UrlEncoder encoder, CertificateKeyCache keys, SeenSignatures seen)
     : SignedRequestHandler<MemberCertificateOptions>(options, loggers, encoder)
 {
+    private NodeAddress _member;
+
     protected override string Header => SignatureBase.CertificateHeader;
 
     protected override async Task<Refusal?> IdentifyAsync(PublicKey key, ClaimsIdentity identity)
@@ -24,12 +26,13 @@ internal sealed class MemberCertificateHandler(
         if (certificate.PublicKey != key) return new(Code.SignatureInvalid, "The certificate names another key.");
         if (TimeProvider.GetUtcNow() - Options.ClockSkew >= certificate.ExpiresAt) return new(Code.StaleCredential, "The certificate has expired. Fetch a new one.");
         NodeClaims.Add(identity, certificate);
+        _member = certificate.Address;
         return null;
     }
 
     protected override async Task<Refusal?> UseOnceAsync(SignatureUse use, ClaimsPrincipal caller)
     {
-        var refusal = seen.Add(use, caller.GetNode());
+        var refusal = seen.Add(use, _member);
         if (refusal is not null || Options.TryRecordSignature is not { } record) return refusal;
 
         // The clock of another instance may be behind.

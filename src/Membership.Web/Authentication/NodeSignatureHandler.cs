@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using System.Text.Encodings.Web;
 using Membership.Client;
 using Membership.Queries;
+using Membership.Registry;
+using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.Web.Http;
 using Microsoft.Extensions.Logging;
@@ -23,6 +25,12 @@ internal sealed class NodeSignatureHandler(
 
     protected override string Header => SignatureBase.InputHeader;
 
+    private RequestSource Source => new(RequestOrigin.AddressOf(Context), Request.IsHttps) { Budgets = admission.Limits.Budgets };
+
+    protected override Task DelayAsync(Refusal refusal, Actor? caller) => Cost.OfAnswer(refusal.Code, request: null, bytes: 0) is > 0 and var units
+        ? admission.Gate.DelayAsync(caller, Source, units, Context.RequestAborted)
+        : Task.CompletedTask;
+
     protected override async Task<Refusal?> IdentifyAsync(PublicKey key, ClaimsIdentity identity)
     {
         if (!replica.IsStarted) return Unavailable;
@@ -39,12 +47,16 @@ internal sealed class NodeSignatureHandler(
 
         // A known replay adds nothing to the log, and does not count towards the rate of its node.
         if (replica.Read((actor, id), static (state, of) => new SessionRecords(state).IsDecided(of.actor, of.id))) return Refusal.Replay;
-        if (!admission.Limits.Rate.TryTake(actor.Node, RequestOrigin.AddressOf(Context))) return new(Code.RateLimited, "The node sends too many requests.");
+        using var permit = await admission.Gate.EnterAsync(actor, (id, IsFresh: true), Source, Cost.OfRoute, Context.RequestAborted);
+        if (permit.Refusal is { } refused) return new(refused.Code, "The node sends too many requests.") { RetryAfter = refused.RetryAfter };
 
         // Each copy of the request has another fingerprint. So only the first copy succeeds, even if its replica must propose it twice.
         var proposal = new Proposal(id, Fingerprint.FromBytes(RandomNumberGenerator.GetBytes(Fingerprint.Length)), actor, new RenewNode(actor.Node)) { IssuedAt = use.Created };
-        return (await replica.OpenLane().ProposeAsync(proposal, Context.RequestAborted)).Code switch
+        var outcome = await replica.OpenLane().ProposeAsync(proposal, Context.RequestAborted);
+        return outcome.Code switch
         {
+            // A renewal passes even if its outcome finds no room. The signature could then be used again.
+            Code.Ok when outcome.Results.Flag => new(Code.TooManySessions, "The registry has no room to remember another signature of the node."),
             Code.Ok => null,
             Code.RequestIdReused => Refusal.Replay,
             Code.StaleCredential or Code.NodeNotFound => Unknown,

@@ -24,7 +24,7 @@ internal static class RefusalAnswer
         context.Features.Set<IHttpResponseBodyFeature>(buffer);
         try
         {
-            await new Problem(refusal.Code.ToName(), refusal.Status, refusal.Detail).ExecuteAsync(context);
+            await new Problem(refusal.Code.ToName(), refusal.Status, refusal.Detail) { RetryAfter = refusal.RetryAfter }.ExecuteAsync(context);
             await buffer.CompleteAsync();
         }
         finally

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Encodings.Web;
 using Membership.Client;
 using Membership.Protocol.Signing;
+using Membership.Registry.Throttling;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
@@ -29,13 +30,22 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
     /// <summary>Records the use of a signature. Returns the reason to refuse it; null for its first use.</summary>
     protected abstract Task<Refusal?> UseOnceAsync(SignatureUse use, ClaimsPrincipal caller);
 
+    /// <summary>Delays the answer to a refused request. A gateway has no replica to protect, and answers at once.</summary>
+    protected virtual Task DelayAsync(Refusal refusal, Actor? caller) => Task.CompletedTask;
+
     protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
     {
         if (!Request.Headers.ContainsKey(Header)) return AuthenticateResult.NoResult();
         var identity = new ClaimsIdentity(Scheme.Name, ClaimTypes.NameIdentifier, roleType: null);
         _refusal = await CheckAsync(identity);
-        if (_refusal is not null) return AuthenticateResult.Fail(_refusal.Detail);
-        HttpAdmission.SetAuthenticated(Context);
+        Actor? caller = identity.Claims.Any() ? Actor.ForNode(new ClaimsPrincipal(identity).GetNode()) : null;
+        if (_refusal is not null)
+        {
+            await DelayAsync(_refusal, caller);
+            return AuthenticateResult.Fail(_refusal.Detail);
+        }
+
+        HttpAdmission.SetAuthenticated(Context, Payer.Of(caller));
         return AuthenticateResult.Success(new(new(identity), Scheme.Name));
     }
 
@@ -102,6 +112,9 @@ internal readonly record struct SignatureUse(UInt128 Id, long Created)
 internal sealed record Refusal(Code Code, string Detail)
 {
     public static Refusal Replay { get; } = new(Code.RequestIdReused, "The signature was used before. Sign each attempt again, with a new nonce.");
+
+    /// <summary>The time after which a new signature can succeed; null when it is unknown.</summary>
+    public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>401, unless the same credential can succeed later or with a smaller body.</summary>
     public int Status => Code.ToHttpStatus() is var status and (413 or 429 or >= 500) ? status : StatusCodes.Status401Unauthorized;

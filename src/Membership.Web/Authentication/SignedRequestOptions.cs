@@ -57,7 +57,8 @@ public sealed class MemberCertificateOptions : SignedRequestOptions
     public TimeSpan ClockSkew { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The number of signatures that this process remembers, at least 16; default 1 048 576. One node can have a sixteenth of them. Further requests are refused.
+    /// The number of signatures that this process remembers, at least 16; default 1 048 576. One node can have a sixteenth of them, and one network
+    /// four fifths. Further requests are refused.
     /// </summary>
     public int SignaturesMax { get; set; } = 1 << 20;
 

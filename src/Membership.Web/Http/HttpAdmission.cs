@@ -1,7 +1,9 @@
+using System.Globalization;
 using System.Net;
 using Membership.Registry;
 using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
+using Membership.Replication;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -13,18 +15,22 @@ namespace Membership.Web.Http;
 internal sealed class HttpAdmission(IServiceProvider services)
 {
     private readonly Lazy<ClientLimits> _limits = new(() => LimitsOf(services));
+    private readonly Lazy<Gate> _gate = new(() => services.GetService<RegistryHandlers>()?.Gate
+        ?? new(services.GetRequiredService<MembershipReplica>(), new(), services.GetService<TimeProvider>() ?? TimeProvider.System));
 
     public ClientLimits Limits => _limits.Value;
+
+    public Gate Gate => _gate.Value;
 
     /// <summary>Returns the limits of the registry's endpoint, or new default limits.</summary>
     public static ClientLimits LimitsOf(IServiceProvider services) => services.GetService<RegistryServer>()?.Services.Limits
         ?? new(new() { EndPoint = new(IPAddress.Loopback, 0) }, services.GetService<TimeProvider>() ?? TimeProvider.System);
 
-    /// <summary>Records that the request has a valid credential, so that its connection never makes room for another one.</summary>
-    public static void SetAuthenticated(HttpContext context)
+    /// <inheritdoc cref="SourceLease.SetAuthenticated"/>
+    public static void SetAuthenticated(HttpContext context, Payer? caller)
     {
-        context.Features.Get<SourceLease>()?.SetAuthenticated();
-        (context.Items[typeof(SourceLease)] as SourceLease)?.SetAuthenticated();
+        context.Features.Get<SourceLease>()?.SetAuthenticated(caller);
+        (context.Items[typeof(SourceLease)] as SourceLease)?.SetAuthenticated(caller);
     }
 
     /// <summary>Sets the status and the headers of an answer.</summary>
@@ -35,7 +41,14 @@ internal sealed class HttpAdmission(IServiceProvider services)
         response.ContentLength = answer.Content.Length;
         response.Headers.CacheControl = "no-store";
         if (response.StatusCode == StatusCodes.Status401Unauthorized) response.Headers.WWWAuthenticate = "Bearer";
-        if (response.StatusCode is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable) response.Headers.RetryAfter = "1";
+        SetRetryAfter(response, response.StatusCode, answer.RetryAfter);
+    }
+
+    /// <summary>Says how long to wait, if the status invites another attempt. Without a known time, the wait is a second.</summary>
+    public static void SetRetryAfter(HttpResponse response, int status, TimeSpan? wait)
+    {
+        if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
+            response.Headers.RetryAfter = Math.Ceiling(wait?.TotalSeconds ?? 1).ToString(CultureInfo.InvariantCulture);
     }
 
     /// <summary>Serves a request if the limits allow it. Its connection is aborted when the client stops reading the answer.</summary>
@@ -47,7 +60,7 @@ internal sealed class HttpAdmission(IServiceProvider services)
 
         // A request counts as a connection, unless its connection is counted already. Behind a proxy, the client's address is that of the request.
         var address = RequestOrigin.AddressOf(context);
-        var lease = context.Features.Get<SourceLease>() is { } known && known.Use.Source.Equals(SourceLimits.NetworkOf(address)) ? known : null;
+        var lease = context.Features.Get<SourceLease>() is { } known && known.Use.Source == Payer.Of(address) ? known : null;
         SourceLease? own = null;
         var hasRoom = connection.BeginRequest() <= Limits.Options.InFlightMax
             && (lease is not null || Limits.Sources.TryConnect(address, out own, context.Abort))

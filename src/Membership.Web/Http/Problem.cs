@@ -9,11 +9,14 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
     /// <summary>Members in addition to the code. Those without a value are omitted.</summary>
     public (string Name, object? Value)[] Members { get; init; } = [];
 
+    /// <summary>The time after which the request can succeed; null when it is unknown.</summary>
+    public TimeSpan? RetryAfter { get; init; }
+
     public Task ExecuteAsync(HttpContext httpContext)
     {
         var details = new ProblemDetails { Status = status, Detail = detail };
         foreach (var (name, value) in Members.Prepend(("code", code)).Where(member => member.Item2 is not null)) details.Extensions[name] = value;
-        if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable) httpContext.Response.Headers.RetryAfter = "1";
+        HttpAdmission.SetRetryAfter(httpContext.Response, status, RetryAfter);
         return TypedResults.Problem(details).ExecuteAsync(httpContext);
     }
 }

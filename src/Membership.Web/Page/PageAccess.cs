@@ -42,7 +42,7 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
             : await CheckPasswordAsync(context);
         if (result is not { } refusal)
         {
-            HttpAdmission.SetAuthenticated(context);
+            HttpAdmission.SetAuthenticated(context, readers == PageReaders.Everyone ? Payer.Of(RequestOrigin.AddressOf(context)) : Payer.Admins);
             await next(context);
             return;
         }

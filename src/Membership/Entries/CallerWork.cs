@@ -20,6 +20,9 @@ public readonly record struct CallerWork(Actor Actor, int Units, long Time)
     // The replica that accepts the request checks each new public key.
     private const int UnitsOfNewKey = 20;
 
+    /// <summary>The records that the mutation has added to the two trails. A large audit record counts for more than one.</summary>
+    internal double TrailRecords { get; init; }
+
     /// <summary>Returns the units of a mutation.</summary>
     /// <param name="mutation">The mutation; null when it is unreadable.</param>
     /// <param name="bytes">The size of the encoded proposal.</param>

@@ -141,27 +141,40 @@ internal sealed class EntryRun(Draft state)
 
         _context.Begin(WithKeyVersion(header.Actor));
         var mutation = proposal.Mutation;
-        if (ExactlyOnce.Admit(_context, header, mutation, out var session) is { } outcome)
+        var refusal = ExactlyOnce.Admit(_context, header, mutation, out var session);
+        var (room, exemption) = refusal is null ? StateRoom.Check(_context, header, mutation, session) : default;
+        if (refusal is not null || (room != Code.Ok && exemption == Exemption.None))
         {
             // Anyone who has recorded a node's request can repeat it, but only the holder of a token can send the token.
             if (header.Actor.Kind == ActorKind.NetworkAdmin) ReportWork(mutation, bytes, edits: default);
-            return outcome;
+            return refusal ?? new(room, _context.Revision);
         }
 
-        if (StateRoom.Check(_context, header, mutation, session) is var room and not Code.Ok) return new(room, _context.Revision);
-        outcome = rejection is { } known ? known with { Revision = _context.Revision } : Decide(proposal);
-        if (header.Actor.Kind is ActorKind.Node or ActorKind.NetworkAdmin) ReportWork(mutation, bytes, state.Edits);
+        var saved = exemption == Exemption.Removal ? state.Save() : null;
+        var outcome = rejection is { } known ? known with { Revision = _context.Revision } : Decide(proposal);
+        var (edits, events, auditBytes) = (state.Edits, _events.Count, state.AuditBytes);
+        if (room != Code.Ok && (!outcome.IsOk || state.Tables.Bytes == saved?.Tables.Bytes))
+        {
+            if (saved is not null) state.RollBack(saved);
+            outcome = new(room, _context.Revision);
+        }
+
         Leases.EndGraceIfRenewed(state);
-        ExactlyOnce.Store(_context, header, session, outcome);
+        if (room == Code.Ok || (outcome.IsOk && exemption == Exemption.Removal)) ExactlyOnce.Store(_context, header, session, outcome);
+        else if (outcome.IsOk) outcome = outcome with { Results = outcome.Results with { Flag = true } };
         if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, header.RequestId, mutation!), mutation);
+        if (header.Actor.Kind is ActorKind.Node or ActorKind.NetworkAdmin)
+            ReportWork(mutation, bytes, edits, _events.Count - events, state.AuditBytes - auditBytes);
         return outcome;
     }
 
     // Most mutations of nodes are small. Their number has a limit of its own.
-    private void ReportWork(Mutation? mutation, int bytes, in EditCount edits)
+    private void ReportWork(Mutation? mutation, int bytes, in EditCount edits, int events = 0, long auditBytes = 0)
     {
         var units = CallerWork.UnitsOf(mutation, bytes, edits);
-        if (units > 1 || _context.Actor.Kind != ActorKind.Node) _work.Add(new(_context.Actor, units, state.LeaderTime));
+        var records = Math.Max(events, (double)auditBytes * state.Limits.AuditRecordsMax / Math.Max(1, state.Limits.AuditBytesKept));
+        if (units == 1 && _context.Actor.Kind == ActorKind.Node) units = 0;
+        if (units > 0 || records > 0) _work.Add(new(_context.Actor, units, state.LeaderTime) { TrailRecords = records });
     }
 
     // All events of a transaction have its last revision, so no page of a watch ends between them.

@@ -8,7 +8,7 @@ namespace Membership.Entries;
 internal static class IdempotencyKeys
 {
     // These numbers bound the work of one request. The first is above the weight of the largest transaction.
-    private const int RemovedForOneMax = 128;
+    public const int RemovedForOneMax = 128;
     private const int HoldersExaminedMax = 16;
 
     private static SessionKey Admins => SessionKey.First(ActorKind.Admin);
@@ -49,6 +49,14 @@ internal static class IdempotencyKeys
         while (max-- > 0 && FindEnded(state) is { } key) Remove(state, key);
     }
 
+    /// <summary>Removes the oldest key of a caller, if this key may end early.</summary>
+    public static bool TryRemoveSpare(Draft state, in SessionKey key)
+    {
+        if (FindSpare(state, key.Caller) is not { } oldest) return false;
+        Remove(state, oldest);
+        return true;
+    }
+
     // A caller at its limit gives up its own oldest keys. No caller needs the room of admins, and admins do not need the room of others.
     private static Code MakeRoomInShare(Draft state, in SessionKey key)
     {
@@ -56,8 +64,7 @@ internal static class IdempotencyKeys
         if (key.Kind == ActorKind.Admin) return ofAdmins < limits.SessionsMax ? Code.Ok : Code.Overloaded;
         for (var removed = 0; AmountOf(state, key) >= ExactlyOnce.LimitOf(limits, key.Kind); removed++)
         {
-            if (removed == RemovedForOneMax || FindSpare(state, key.Caller) is not { } oldest) return Code.TooManySessions;
-            Remove(state, oldest);
+            if (removed == RemovedForOneMax || !TryRemoveSpare(state, key)) return Code.TooManySessions;
         }
 
         return state.Tables.KeyedOutcomes.Count - ofAdmins < limits.SessionsMax ? Code.Ok : Code.Overloaded;

@@ -26,28 +26,43 @@ internal static class StateRoom
     }
 
     /// <summary>Checks a request that has passed <see cref="ExactlyOnce.Admit"/>. One request can exceed the limit by its own size.</summary>
-    public static Code Check(MutationContext c, in ProposalHeader header, Mutation? mutation, Session? session)
+    public static (Code Code, Exemption Exemption) Check(MutationContext c, in ProposalHeader header, Mutation? mutation, Session? session)
     {
-        var (max, bytes) = (c.State.Header.Limit.BytesMax, c.State.Tables.Bytes);
-        if (max == 0 || bytes < max / 2) return Code.Ok;
-
-        var (need, part) = (NeedOf(c.State, mutation), max / 16);
-        if (need == Need.Growth && bytes >= (c.Actor.IsAdmin ? max : max - 2 * part)) return Code.StateFull;
-
-        // Keys stay for minutes, so they must not take the room of records.
-        if (need > Need.Removal && header.RequestId.IsOfKey && c.State.Tables.KeyedBytes >= (c.Actor.IsAdmin ? 8 : 6) * part) return Code.Overloaded;
-
-        // The reserve lies above the size that the state had when it got its limit, which can be more than the limit.
-        var parts = (need == Need.Removal ? 3 : 1) + (c.Actor.IsAdmin ? 1 : 0);
-        if (bytes < Math.Max(max, c.State.Header.BytesAtLimit) + parts * part) return Code.Ok;
-        return need > Need.Outcome ? Code.StateFull : FreesItsRoom(header, mutation, session) ? Code.Ok : Code.Overloaded;
+        if (c.State.Header.Limit.BytesMax == 0) return default;
+        var (code, key) = (CheckSize(c, header, mutation, session), SessionKey.Of(header.Actor, header.RequestId.Client));
+        if (code != Code.Ok || c.State.Header.StateVersion < StateVersions.Shares) return (code, Exemption.None);
+        if (FreesItsRoom(header, mutation, session) || OutcomeRoom.TryMake(c, key)) return default;
+        var mayRemove = IsRemoval(c.State, mutation) && OutcomeRoom.HasReserve(c.State, key);
+        var exemption = mutation is RenewNode { IsAnnotated: false } ? Exemption.Renewal : mayRemove ? Exemption.Removal : Exemption.None;
+        return (OutcomeRoom.RefusalOf(c.State, key), exemption);
     }
 
     /// <summary>Returns the number of idempotency keys of admins, and of all other callers, above which the oldest ones end early.</summary>
     /// <remarks>In a full state, keys must not occupy the reserve for a day.</remarks>
     public static long KeysKept(Draft state) => state.Header.Limit.BytesMax is > 0 and var max
-        ? Math.Min(state.Limits.IdempotencyKeysKept, max / (state.Tables.Bytes < max ? 8 : 64) / RecordBytes.IdempotencyKey)
+        ? Math.Min(state.Limits.IdempotencyKeysKept, max / (state.Tables.LimitedBytes(state.Header) < max ? 8 : 64) / RecordBytes.IdempotencyKey)
         : state.Limits.IdempotencyKeysKept;
+
+    private static Code CheckSize(MutationContext c, in ProposalHeader header, Mutation? mutation, Session? session)
+    {
+        var (max, bytes) = (c.State.Header.Limit.BytesMax, c.State.Tables.LimitedBytes(c.State.Header));
+        if (bytes < max / 2) return Code.Ok;
+
+        var (need, part) = (NeedOf(c.State, mutation), max / 16);
+        if (need == Need.Growth && bytes >= (c.Actor.IsAdmin ? max : max - 2 * part)) return Code.StateFull;
+
+        // Before outcomes had their own room, keys could have taken the room of records for minutes.
+        var countsOutcomes = c.State.Header.StateVersion < StateVersions.Shares;
+        if (countsOutcomes && need > Need.Removal && header.RequestId.IsOfKey && c.State.Tables.KeyedBytes >= (c.Actor.IsAdmin ? 8 : 6) * part)
+            return Code.Overloaded;
+
+        // The reserve lies above the size that the state had when it got its limit, which can be more than the limit.
+        var parts = (need == Need.Removal ? 3 : 1) + (c.Actor.IsAdmin ? 1 : 0);
+        if (bytes < Math.Max(max, c.State.Header.BytesAtLimit) + parts * part) return Code.Ok;
+        return need > Need.Outcome ? Code.StateFull : !countsOutcomes || FreesItsRoom(header, mutation, session) ? Code.Ok : Code.Overloaded;
+    }
+
+    private static bool IsRemoval(Draft state, Mutation? mutation) => NeedOf(state, mutation) == Need.Removal;
 
     private static bool FreesItsRoom(in ProposalHeader header, Mutation? mutation, Session? session) =>
         mutation is not RunTransaction { Steps.Length: > 1 } && !header.RequestId.IsOfKey
@@ -81,4 +96,16 @@ internal static class StateRoom
         transaction.Steps.IsEmpty ? Need.Outcome : transaction.Steps.Max(step => NeedOf(state, step.Mutation));
 
     private static bool IsCursor(string name) => name.StartsWith(CursorPrefix, StringComparison.Ordinal);
+}
+
+/// <summary>The reason why a request runs although its caller has no room for another outcome.</summary>
+internal enum Exemption
+{
+    None,
+
+    /// <summary>A renewal without an audit record is harmless to repeat, so its outcome is not stored. Its result has <see cref="Results.Flag"/>.</summary>
+    Renewal,
+
+    /// <summary>A removal may use the reserve, but only if it finds something to remove.</summary>
+    Removal,
 }

@@ -67,7 +67,7 @@ public sealed record Limits
     /// <summary>The maximum number of live invites for one target.</summary>
     public int InboxMax { get; init; } = 100;
 
-    /// <summary>The maximum number of live invites from one inviter.</summary>
+    /// <summary>The maximum number of live invites from one inviter. Since state version 11, it applies in each network.</summary>
     public int InvitesByInviterMax { get; init; } = 10_000;
 
     /// <summary>The maximum number of expired invites that one entry removes. The same limit applies to join keys and to join requests.</summary>

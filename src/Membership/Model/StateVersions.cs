@@ -30,6 +30,9 @@ internal static class StateVersions
     /// <summary>Adds the limit of the state's size, the writers of values, and the scopes of declarations.</summary>
     public const uint Room = 9;
 
+    /// <summary>Gives stored outcomes their own room, and each caller a share of it and of the lasting records.</summary>
+    public const uint Shares = 11;
+
     /// <summary>Adds the access level <see cref="ValueAccess.Peers"/>.</summary>
     public const uint Peers = 10;
 

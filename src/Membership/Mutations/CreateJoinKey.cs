@@ -116,7 +116,9 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
     private bool IsFull(MutationContext c)
     {
         var (from, to) = JoinKeyName.RangeOf(Network);
-        if (c.State.Tables.Joins.Keys.CountBetween(from, to) < c.Limits.JoinKeysMax) return false;
+        var held = c.State.Tables.Joins.Keys.CountBetween(from, to);
+        if (!RecordShares.HasRoomInNetwork(c, held, RecordShares.JoinKeyBytes)) return true;
+        if (held < c.Limits.JoinKeysMax) return false;
         var live = 0;
         foreach (var (_, key) in c.State.Tables.Joins.Keys.Between(from, to))
         {

@@ -1,6 +1,7 @@
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -52,7 +53,7 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
         }
 
         if (c.State.CountLiveInbox(Target) >= c.Limits.InboxMax) return Code.InboxFull;
-        if (c.State.CountLiveSent(Inviter) >= c.Limits.InvitesByInviterMax) return Code.TooManyInvites;
+        if (IsAtLimit(c)) return Code.TooManyInvites;
 
         if (isHeld)
         {
@@ -63,6 +64,15 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
         c.State.AddInvite(Target, Network, new(Inviter, c.Now, c.Revision) { IsByInviter = !byToken && ImposedEnd.Binds(c) });
         c.Emit(new InviteCreated(Network, Inviter, Target));
         return Code.Ok;
+    }
+
+    // A token can name any inviter, so the invites of one network must not count in another one.
+    private bool IsAtLimit(MutationContext c)
+    {
+        if (c.State.Header.StateVersion < StateVersions.Shares) return c.State.CountLiveSent(Inviter) >= c.Limits.InvitesByInviterMax;
+        var (sent, all) = (Ranges.SentBy(Inviter, Network), Ranges.Members(Network));
+        return c.State.Tables.InvitesSent.CountBetween(sent.From, sent.To) >= c.Limits.InvitesByInviterMax
+            || !RecordShares.HasRoomInNetwork(c, c.State.Tables.InvitesByNetwork.CountBetween(all.From, all.To), RecordBytes.Invite);
     }
 
     private Code CheckInviter(MutationContext c)

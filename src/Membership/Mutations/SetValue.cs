@@ -56,7 +56,12 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         if (declaration is { Unique: true } && values.Unique.TryGetValue(UniqueKey.Of(key, bytes), out var place) && place != key.Place) return Code.ValueTaken;
         if (!exists && IsScopeFull(c)) return Code.TooManyValues;
         var row = new ValueRow(Content.Kind, bytes, c.Revision) { Writer = WriterOf(c) };
-        if (!HasRoom(c, row, exists ? old : null)) return Code.ValuesFull;
+        if (!HasRoom(c, row, exists ? old : null))
+        {
+            // A replacement that is not larger always passes. Without room in its writer's share, it stays in the share of the former writer.
+            if (!exists || bytes.Length > old.Bytes.Length) return Code.ValuesFull;
+            if (c.State.Header.StateVersion >= StateVersions.Shares && row.Writer != 0) row = row with { Writer = old.Writer };
+        }
 
         c.State.PutValue(key, row);
         if (declaration is not { Quiet: true } || c.IsAudited) c.Emit(new ValueSet(Scope, Name));
@@ -71,15 +76,15 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         _ => 0,
     };
 
-    // A replacement that is not larger always passes. The last eighth of the room is left to admins.
+    // The last eighth of the room is left to admins.
     private bool HasRoom(MutationContext c, in ValueRow row, ValueRow? old)
     {
         var (size, max, share) = (ValueRow.SizeOf(Name, row.Bytes.Length), c.Limits.ValuesBytesMax, c.State.Header.Limit.CallerBytesMax);
         var freed = old is { } former ? ValueRow.SizeOf(Name, former.Bytes.Length) : 0;
-        if (size <= freed) return true;
         ref readonly var values = ref c.State.Tables.Values;
         if (row.Writer == 0 || share == 0) return values.Bytes + size - freed <= max;
-        return values.Bytes + size - freed <= max - (max / 8) && values.BytesOf(row.Writer) + size - (old?.Writer == row.Writer ? freed : 0) <= share;
+        var own = values.BytesOf(row.Writer) + size - (old?.Writer == row.Writer ? freed : 0);
+        return values.Bytes + size - freed <= max - (max / 8) && own <= RecordShares.OfValues(c.State);
     }
 
     private Code CheckContent(Limits limits, ValueDeclaration? declaration)

@@ -31,7 +31,7 @@ internal sealed partial class Draft
     public Session PutSession(in SessionKey key, Session session)
     {
         if (TryGetSession(key, out var old)) RemoveSession(key, old);
-        return UseSession(key, new(owner: null, session) { Outcomes = default, Weight = 0, CountedWeight = 0 });
+        return UseSession(key, new(owner: null, session) { Outcomes = default, Weight = 0, CountedWeight = 0, Bytes = RecordBytes.Session, CountedBytes = 0 });
     }
 
     /// <summary>Adds an outcome to a session that <see cref="UseSession"/> returned.</summary>
@@ -41,13 +41,14 @@ internal sealed partial class Draft
         Add(new RecordMeasure(held.Hash, RecordBytes.Of(held)));
         session.Outcomes = session.Outcomes.Set(sequence, held, _mark);
         session.Weight += held.Weight;
+        session.Bytes += RecordBytes.Of(held);
     }
 
     /// <summary>Updates the share of the session's actor. Most requests add one outcome and settle another one, which changes nothing here.</summary>
     public void CountOutcomes(in SessionKey key, Session session)
     {
-        Tables.Shares.CountInSessions(key, session.Weight - session.CountedWeight, _mark);
-        session.CountedWeight = session.Weight;
+        Tables.Shares.CountInSessions(key, session.Weight - session.CountedWeight, session.Bytes - session.CountedBytes, _mark);
+        (session.CountedWeight, session.CountedBytes) = (session.Weight, session.Bytes);
     }
 
     /// <summary>Raises the lowest unsettled sequence of a session that <see cref="UseSession"/> returned. Drops the outcomes with lower sequences.</summary>
@@ -60,6 +61,7 @@ internal sealed partial class Draft
             Subtract(new RecordMeasure(first.Value.Hash, RecordBytes.Of(first.Value)));
             session.Outcomes = session.Outcomes.Remove(first.Key, _mark);
             session.Weight -= first.Value.Weight;
+            session.Bytes -= RecordBytes.Of(first.Value);
         }
     }
 
@@ -69,7 +71,7 @@ internal sealed partial class Draft
         foreach (var (_, outcome) in session.Outcomes) Subtract(new RecordMeasure(outcome.Hash, RecordBytes.Of(outcome)));
         RemoveFromIndexes(session);
         Tables.Sessions = Tables.Sessions.Remove(key, _mark);
-        Tables.Shares.CountInSessions(key, -session.CountedWeight, _mark);
+        Tables.Shares.CountInSessions(key, -session.CountedWeight, -session.CountedBytes, _mark);
     }
 
     /// <summary>Adds or replaces the outcome of an idempotency key.</summary>

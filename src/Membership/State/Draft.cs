@@ -90,6 +90,9 @@ internal sealed partial class Draft
         TrimValueEvents();
     }
 
+    /// <summary>The size of the audit trail. It falls only between entries.</summary>
+    public long AuditBytes => _audit.Trail.Bytes;
+
     /// <summary>Restores an audit record from a snapshot.</summary>
     /// <returns>False when the record leaves a gap.</returns>
     public bool TryRestoreAudit(ulong number, ulong revision, ReadOnlySpan<byte> encoded) => _audit.TryAdd(number, revision, encoded);
@@ -104,7 +107,7 @@ internal sealed partial class Draft
     /// <summary>Sets the limits of the state's size.</summary>
     public void SetLimit(StateLimit limit)
     {
-        if (limit.BytesMax != Header.Limit.BytesMax) Header.BytesAtLimit = Tables.Bytes;
+        if (limit.BytesMax != Header.Limit.BytesMax) Header.BytesAtLimit = Tables.LimitedBytes(Header);
         Header.Limit = limit;
     }
 

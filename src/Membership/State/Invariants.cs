@@ -234,6 +234,7 @@ public static partial class Invariants
             RequireSame(_t.SessionsByExpiry, r.SessionsByExpiry, "sessions by expiry");
             RequireSame(_t.KeyedByUse, r.KeyedByUse, "idempotency keys by use");
             RequireSame(_t.Shares.InSessions, r.Shares.InSessions, "outcomes in the sessions of each caller");
+            RequireSame(_t.Shares.BytesByCaller, r.Shares.BytesByCaller, "the size of each caller's outcomes");
             RequireSame(_t.Shares.InKeys, r.Shares.InKeys, "outcomes in the idempotency keys of each caller");
             RequireSame(_t.Shares.KeyHolders, r.Shares.KeyHolders, "callers with idempotency keys");
             RequireSame(_t.Shares.KeysByUse, r.Shares.KeysByUse, "idempotency keys by caller");

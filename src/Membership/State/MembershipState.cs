@@ -58,7 +58,7 @@ public sealed class MembershipState
         Limits = limits;
         AppliedIndex = index;
         AppliedTerm = term;
-        Bytes = tables.Bytes;
+        Bytes = tables.LimitedBytes(header);
         HoldsRecords = header.Hold.KeepsAny(tables, header.Time, header.Time - limits.InviteTtlMs);
         TimeToNextEnd = tables.TimeToNextEnd(header);
         if (TimeToNextEnd == 0 || header.Hold.IsActive) (_expiredNodes, _expiredMembers) = (tables.Ends.ExpiredNodes, tables.CountExpiredMembers());
@@ -117,6 +117,11 @@ public sealed class MembershipState
 
     /// <summary>The number of the latest audit record; 0 when there is none.</summary>
     public ulong LastAuditNumber => Header.LastAuditNumber;
+
+    /// <summary>The age of the oldest audit record by cluster time; null while the trail has lost no record.</summary>
+    public TimeSpan? AuditWindow => Tables.Audit is { First: > 1 } trail && trail.TryGet(trail.First, out var oldest)
+        ? TimeSpan.FromMilliseconds(Math.Max(0, ClusterTime - Audit.AuditRecordFormat.Decode(oldest.Encoded).Time))
+        : null;
 
     /// <summary>The SHA-256 of the latest audit record; empty when there is none.</summary>
     public ReadOnlyMemory<byte> AuditHead => Header.AuditHead.Bytes.ToArray();

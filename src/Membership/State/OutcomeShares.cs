@@ -18,6 +18,12 @@ internal struct OutcomeShares
     /// <summary>The idempotency keys of each caller, by the revision of their last use.</summary>
     public OrderedMap<(ulong Caller, ulong Revision), Present> KeysByUse;
 
+    /// <summary>The size of each caller's sessions, outcomes and idempotency keys.</summary>
+    public OrderedMap<ulong, long> BytesByCaller;
+
+    /// <summary>The sum of <see cref="BytesByCaller"/>.</summary>
+    public long Bytes;
+
     public static long AmountOf(in OrderedMap<ulong, long> amounts, ulong caller) => amounts.TryGetValue(caller, out var amount) ? amount : 0;
 
     public void AddKey(in SessionKey key, in KeyedOutcome keyed, EditMark mark)
@@ -32,9 +38,10 @@ internal struct OutcomeShares
         CountKey(key, -keyed.Weight, mark);
     }
 
-    public void CountInSessions(in SessionKey key, long change, EditMark mark)
+    public void CountInSessions(in SessionKey key, long change, long bytes, EditMark mark)
     {
         if (change != 0 && key.HasShare) Change(ref InSessions, key.Caller, change, mark);
+        if (bytes != 0) CountBytes(key, bytes, mark);
     }
 
     private static long Change(ref OrderedMap<ulong, long> amounts, ulong caller, long change, EditMark mark)
@@ -44,8 +51,15 @@ internal struct OutcomeShares
         return amount;
     }
 
+    private void CountBytes(in SessionKey key, long bytes, EditMark mark)
+    {
+        Change(ref BytesByCaller, key.Caller, bytes, mark);
+        Bytes += bytes;
+    }
+
     private void CountKey(in SessionKey key, int change, EditMark mark)
     {
+        CountBytes(key, (long)change * RecordBytes.IdempotencyKey, mark);
         var amount = Change(ref InKeys, key.Caller, change, mark);
         if (key.Kind == ActorKind.Admin) return;
         if (amount != change) KeyHolders = KeyHolders.Remove((change - amount, key.Caller), mark);

@@ -25,6 +25,7 @@ internal sealed class Session
         GreatestIssuedAt = other.GreatestIssuedAt;
         Outcomes = other.Outcomes;
         (Weight, CountedWeight) = (other.Weight, other.CountedWeight);
+        (Bytes, CountedBytes) = (other.Bytes, other.CountedBytes);
     }
 
     /// <summary>The lowest sequence that the client has not settled; 0 when it has settled none.</summary>
@@ -47,6 +48,12 @@ internal sealed class Session
 
     /// <summary>The weight that <see cref="OutcomeShares"/> has for this session.</summary>
     public int CountedWeight { get; set; }
+
+    /// <summary>The size of the session with its outcomes.</summary>
+    public int Bytes { get; set; } = RecordBytes.Session;
+
+    /// <summary>The size that <see cref="OutcomeShares"/> has for this session.</summary>
+    public int CountedBytes { get; set; }
 
     /// <summary>The current entry in the indexes and the digest; null when the session is not in them.</summary>
     public SessionIndexEntry? IndexEntry { get; set; }

@@ -56,7 +56,11 @@ public readonly record struct StateSummary(
     public ulong FoundingId { get; init; }
 
     /// <summary>The size of the state: an estimate of its memory in bytes, without the audit trail and the value trail.</summary>
+    /// <remarks>Since state version 11, it does not include <see cref="OutcomeBytes"/>.</remarks>
     public long Bytes { get; init; }
+
+    /// <summary>The size of the sessions, outcomes and idempotency keys.</summary>
+    public long OutcomeBytes { get; init; }
 
     /// <summary>The limits of <see cref="Bytes"/>.</summary>
     public StateLimit Limit { get; init; }
@@ -74,6 +78,7 @@ public readonly record struct StateSummary(
             TimeToNextEnd = state.TimeToNextEnd,
             FoundingId = state.FoundingId,
             Bytes = state.Bytes,
+            OutcomeBytes = state.Tables.Shares.Bytes,
             Limit = state.Header.Limit,
             LeaseGraceMs = state.Header.RenewalWait,
             ExpiryHoldMs = state.HoldsRecords ? state.Header.Hold.LeftMs : 0,

@@ -83,6 +83,12 @@ internal struct Tables
         RecordBytes + KeyedBytes + ((long)Sessions.Count * State.RecordBytes.Session) + ((long)Ends.MembersByEnd.Count * State.RecordBytes.ExpiringMember);
 
     public OutcomeShares Shares;
+
+    /// <summary>The size of the state without sessions, outcomes and idempotency keys.</summary>
+    public readonly long LastingBytes => Bytes - Shares.Bytes;
+
+    /// <summary>Returns the size that counts towards the state's limit.</summary>
+    public readonly long LimitedBytes(in StateHeader header) => header.StateVersion >= StateVersions.Shares ? LastingBytes : Bytes;
 }
 
 /// <summary>The values of the state that are not in a map. Revision, session time and id counters never decrease (invariant I10).</summary>

@@ -16,8 +16,9 @@ public sealed class HealthTests(ITestOutputHelper output)
 {
     private static readonly string[] looked =
     [
-        "applies", "calls_leader", "caught_up", "certificates_valid", "clock_agrees", "cluster_time", "disk_answers", "disk_writable", "expired_are_removed",
-        "has_leader", "has_vote", "lag", "leases_expire", "not_fenced", "not_stopped", "snapshots_have_room", "state_has_room", "thread_pool_serves",
+        "applies", "audit_window", "calls_leader", "caught_up", "certificates_valid", "clock_agrees", "cluster_time", "disk_answers", "disk_writable",
+        "expired_are_removed", "has_leader", "has_vote", "lag", "leases_expire", "not_fenced", "not_stopped", "snapshots_have_room", "state_has_room",
+        "thread_pool_serves",
     ];
 
     [Fact]
@@ -37,6 +38,25 @@ public sealed class HealthTests(ITestOutputHelper output)
         Assert.Equal(looked, ready.Data.Where(answer => answer.Value is "ok").Select(answer => answer.Key).Order(StringComparer.Ordinal));
         Assert.Equal(1UL, ready.Data["revision"]);
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync(host, "live")).Status);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task An_audit_trail_of_less_than_an_hour_degrades_the_check()
+    {
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
+        using var host = ReplicaHosts.Build(ReplicaHosts.SettingsOf(group, "r1"));
+        await host.StartAsync();
+        var replica = host.Services.GetRequiredService<MembershipReplica>();
+        Assert.True((await replica.RegisterAsync()).IsOk);
+        var changes = new RunTransaction([.. Enumerable.Range(0, 1_000).Select(i => new TransactionStep(new SetTaskExec(new(1), i % 2 == 0)))]);
+        for (var i = 0; i < 66; i++) Assert.True((await replica.ProposeAsync(changes, Actor.Admin())).IsOk);
+
+        var ready = await CheckAsync(host, "ready");
+
+        Assert.Equal(HealthStatus.Degraded, ready.Status);
+        Assert.Contains("reaches back only", (string)ready.Data["audit_window"], StringComparison.Ordinal);
+        Assert.InRange((long)ready.Data["audit_window_s"], 0, 3_599);
         await host.StopAsync();
     }
 

@@ -57,7 +57,7 @@ public sealed class FullStateTests(ITestOutputHelper output)
             var result = await client["a"].ForwardAsync([.. batch.Select(proposal => (ReadOnlyMemory<byte>)proposal.Encode())], TimeSpan.FromMinutes(1));
             Assert.Equal(ForwardVerdict.Decided, result.Verdict);
             if (result.Outcomes.Select(outcome => outcome.Code).FirstOrDefault(code => code != Code.Ok) is not (not Code.Ok and var refusal)) continue;
-            Assert.Contains(refusal, new[] { Code.StateFull, Code.Overloaded });
+            Assert.Contains(refusal, new[] { Code.StateFull, Code.Overloaded, Code.TooManySessions });
             return refusal;
         }
 

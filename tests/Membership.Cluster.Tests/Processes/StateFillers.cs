@@ -38,9 +38,9 @@ internal static class StateFillers
         [RecordKind.Value] = InSteps(Count(int.MaxValue).Select(i => new SetValue(Scope.Cluster, $"value-{i}", "content"))),
         [RecordKind.ValueEvent] = InSteps(Count(70_000).Select(i => new SetValue(Scope.Cluster, LongName(0), $"{i}"))),
         [RecordKind.Audit] = InSteps(Networks(1, id => Count(70_000).Select(i => new SetMemberTags(id, First, LongTags(i))))),
-        [RecordKind.Session] = Count(int.MaxValue).Select(i => Renewal(new(1_000 + i, 1))),
-        [RecordKind.Outcome] = Count(int.MaxValue).Select(i => Renewal(new(1_000 + (i / 1_000), 1 + (i % 1_000)))),
-        [RecordKind.KeyedOutcome] = Count(int.MaxValue).Select(i => Renewal(RequestId.ForKey($"{i}"))),
+        [RecordKind.Session] = Count(int.MaxValue).Select(i => OfNode(new(1_000 + i, 1))),
+        [RecordKind.Outcome] = Count(int.MaxValue).Select(i => OfNode(new(1_000 + (i / 1_000), 1 + (i % 1_000)))),
+        [RecordKind.KeyedOutcome] = Count(int.MaxValue).Select(i => OfNode(RequestId.ForKey($"{i}"))),
     };
 
     public static IEnumerable<Proposal> Preparation => InSteps(Count(Nodes).Select(i => new RegisterNode(KeyOf(i, 0))), client: 1);
@@ -70,7 +70,12 @@ internal static class StateFillers
     private static Mutation[] EnrolAndRemove(NetworkId network, uint node) =>
         [new EnrolNode(KeyOf(node, 0), network, 1, Verifier.Mac), new DeregisterNode(new(node))];
 
-    private static Proposal Renewal(RequestId id) => new(id, default, Actor.Admin(), new RenewNode(First));
+    // Only many nodes together can fill the room of outcomes.
+    private static Proposal OfNode(RequestId id)
+    {
+        var node = new NodeId(1 + (uint)(id.Client % Nodes));
+        return new(id, default, Actor.ForNode(node, keyVersion: 1), new SetTaskExec(node, false));
+    }
 
     private static IEnumerable<Proposal> InSteps(IEnumerable<Mutation> mutations, int steps = 1_000, ulong client = 2) => mutations.Chunk(steps).Select(
         (chunk, i) => new Proposal(new(client, (ulong)i + 1), default, Actor.Admin(), new RunTransaction([.. chunk.Select(step => new TransactionStep(step))]))

@@ -115,8 +115,8 @@ public sealed class TransactionTests(SharedReplica shared)
         var ((network, _), guest) = (await at.CreateAsync(JoinRule.Token, "sesame"), await at.RegisterAsync());
         var guess = new Transaction().JoinNetwork(guest.Id, network, "guess");
 
-        // An embedded client has the clock of its handlers, and the default pauses.
-        var clock = new AttemptClock(attempts: 1) { Pause = TimeSpan.FromMilliseconds(50) };
+        // An embedded client has the clock of its handlers. A remote one pauses for the second that the refusal states.
+        var clock = new AttemptClock(attempts: 1) { Pause = TimeSpan.FromMilliseconds(way == Way.Remote ? 1_000 : 50) };
         clock.AdjustTime(shared.Host.Time.GetUtcNow());
         var handlers = shared.Host.ClientAt(clock).Handlers;
         await using var server = new RegistryServer(handlers, new() { EndPoint = Endpoint.TestServer.Loopback });

@@ -123,44 +123,5 @@ public sealed class LimitTests
         Assert.Equal("status_ok", (await client.AskAsync(Json.Padded(990))).Type);
     }
 
-    [Fact]
-    public void Each_node_has_its_own_burst_and_rate()
-    {
-        var rate = new NodeMutationRate(perSecond: 1, burst: 5, _time);
-        for (var i = 0; i < 5; i++) Assert.True(rate.TryTake(new(1)));
-        Assert.False(rate.TryTake(new(1)));
-        Assert.True(rate.TryTake(new(2)));
-    }
-
-    [Fact]
-    public void A_node_can_send_again_after_a_pause()
-    {
-        var rate = new NodeMutationRate(perSecond: 50, burst: 2, _time);
-        Assert.True(rate.TryTake(new(1), count: 2));
-        _time.Advance(TimeSpan.FromMilliseconds(19));
-        Assert.False(rate.TryTake(new(1)));
-        _time.Advance(TimeSpan.FromMilliseconds(1));
-        Assert.Equal((false, true, false), (rate.TryTake(new(1), count: 2), rate.TryTake(new(1)), rate.TryTake(new(1))));
-
-        // A long pause restores one burst only.
-        _time.Advance(TimeSpan.FromHours(1));
-        Assert.Equal((true, false), (rate.TryTake(new(1), count: 2), rate.TryTake(new(1))));
-    }
-
-    [Fact]
-    public void Only_full_buckets_are_forgotten()
-    {
-        var buckets = new TokenBuckets<int>(perSecond: 1, size: 100, _time);
-        Assert.True(buckets.TryTake(0, count: 100));
-        for (var key = 1; key <= 10_000; key++)
-        {
-            Assert.True(buckets.TryTake(key));
-            if (key % 500 == 0) _time.Advance(TimeSpan.FromSeconds(1));
-        }
-
-        Assert.InRange(buckets.Count, 1, 1_024);
-        Assert.Equal((false, true), (buckets.TryTake(0, count: 21), buckets.TryTake(0, count: 20)));
-    }
-
     private static WireOptions Options => new() { EndPoint = TestServer.Loopback };
 }

@@ -87,7 +87,7 @@ public sealed class SourceLimitTests(SharedReplica shared)
     [Fact]
     public async Task After_many_invalid_credentials_checks_are_slowed_down()
     {
-        using var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 3 }, new FakeTimeProvider());
+        var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 3 }, new FakeTimeProvider());
         for (var i = 0; i < 4; i++) limits.CountFailure(Other);
         var tries = new List<Task>();
         await Wait.UntilAsync(
@@ -131,7 +131,7 @@ public sealed class SourceLimitTests(SharedReplica shared)
     public void The_slow_down_ends_after_a_while()
     {
         var time = new FakeTimeProvider();
-        using var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 600 }, time);
+        var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 600 }, time);
         for (var i = 0; i < 600; i++) limits.CountFailure(Other);
         time.Advance(TimeSpan.FromMilliseconds(100));
         limits.CountFailure(Other);
@@ -143,10 +143,27 @@ public sealed class SourceLimitTests(SharedReplica shared)
         Assert.True(limits.MayCheckAtOnce(Other));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(64)]
+    public void Nodes_at_two_addresses_leave_room_for_an_admin_and_keep_their_shares(uint nodes)
+    {
+        var limits = new SourceLimits(Options with { ConnectionsMax = 64, ConnectionsPerSourceMax = 32 }, new FakeTimeProvider());
+        var evicted = new List<uint>();
+        foreach (var i in Enumerable.Range(0, 64).Select(i => (uint)i))
+        {
+            Assert.True(limits.TryConnect(new([10, 0, 0, (byte)(i % 2)]), out var lease, () => evicted.Add(i)));
+            lease!.SetAuthenticated(Payer.Of(Actor.ForNode(new(1 + (i % nodes)))));
+        }
+
+        Assert.True(limits.TryConnect(IPAddress.Loopback, out _));
+        Assert.Equal([nodes == 1 ? 4u : 56u], evicted);
+    }
+
     [Fact]
     public void An_IPv6_network_of_64_bits_is_one_source()
     {
-        using var limits = new SourceLimits(Options with { ConnectionsPerSourceMax = 1 });
+        var limits = new SourceLimits(Options with { ConnectionsPerSourceMax = 1 });
         Assert.True(limits.TryConnect(IPAddress.Parse("2001:db8:1:2::1"), out var taken));
         Assert.False(limits.TryConnect(IPAddress.Parse("2001:db8:1:2:ffff::9"), out _));
         Assert.True(limits.TryConnect(IPAddress.Parse("2001:db8:1:3::1"), out _));

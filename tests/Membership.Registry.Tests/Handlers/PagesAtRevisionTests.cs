@@ -60,6 +60,33 @@ public sealed class PagesAtRevisionTests
     }
 
     [Fact]
+    public async Task Kept_states_of_strangers_make_room_for_nodes_and_those_of_nodes_for_admins()
+    {
+        await using var host = await ReplicaHost.StartAsync();
+        var client = host.ClientAt(host.StoppedClock());
+        var (busy, other) = (await client.RegisterAsync(), await client.RegisterAsync());
+        Func<(string, object?)[], Task<Protocol.Answers.Answer>> stranger = fields => client.SendAsync(Fields("list_networks", fields));
+        Func<(string, object?)[], Task<Protocol.Answers.Answer>> admin = fields => client.AdminAsync("list_networks", fields);
+
+        Assert.Equal(8, await KeepAsync(stranger, 9));
+        Assert.Equal(8, await KeepAsync(fields => client.SignedAsync(busy, "list_networks", fields), 9));
+        Assert.Equal(4, await KeepAsync(fields => client.SignedAsync(other, "list_networks", fields), 9));
+        Assert.Equal((0, 8), (await KeepAsync(stranger, 1), await KeepAsync(admin, 9)));
+
+        async Task<int> KeepAsync(Func<(string, object?)[], Task<Protocol.Answers.Answer>> ask, int attempts)
+        {
+            var kept = 0;
+            while (attempts-- > 0)
+            {
+                await client.RegisterAsync();
+                if (!(await ask([("at_revision", 0), ("min_revision", host.Replica.State.Revision)])).IsError) kept++;
+            }
+
+            return kept;
+        }
+    }
+
+    [Fact]
     public async Task An_unknown_revision_is_refused_and_an_old_state_is_not_shared()
     {
         await using var host = await ReplicaHost.StartAsync();

@@ -40,10 +40,11 @@ public sealed class RegistrationTests(SharedReplica shared)
         Refused(Code.RateLimited, await RegisterAsync(proofs, Elsewhere));
         Ok(await RegisterAsync(proofs, Remote with { IsEncrypted = true }));
         Ok(await proofs.AdminAsync("register_node", ("public_key", TestNode.NewKey().PublicKey.ToString())));
-        time.Advance(TimeSpan.FromSeconds(59));
+        time.Advance(TimeSpan.FromSeconds(5));
         Refused(Code.RateLimited, await RegisterAsync(proofs, Elsewhere));
         time.Advance(TimeSpan.FromSeconds(2));
         Ok(await RegisterAsync(proofs, Elsewhere));
+        Refused(Code.RateLimited, await RegisterAsync(proofs, Elsewhere));
     }
 
     [Fact]

@@ -96,7 +96,7 @@ public sealed class RoleSignatureTests(SharedReplica shared)
     public async Task A_wrong_token_beside_the_signature_is_a_failed_guess()
     {
         var (net, owner, _) = await NetworkAsync();
-        using var limits = new SourceLimits(new() { EndPoint = TestServer.Loopback, FailedCredentialsPerMinute = 1 }, new FakeTimeProvider());
+        var limits = new SourceLimits(new() { EndPoint = TestServer.Loopback, FailedCredentialsPerMinute = 1 }, new FakeTimeProvider());
         var source = new RequestSource(IPAddress.Loopback, IsEncrypted: false) { Limits = limits };
         var rename = Of(owner, net, "rename_network", ("name", $"lab-{net}"));
         foreach (var (token, isGuess) in new[] { ("", false), ("guess", true) })

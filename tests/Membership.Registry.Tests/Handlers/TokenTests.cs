@@ -102,7 +102,7 @@ public sealed class TokenTests(SharedReplica shared)
     public async Task A_wrong_token_is_a_failed_guess_with_any_code(string configured, Code code, string? signature)
     {
         var net = await _client.CreateAsync(await _client.RegisterAsync(), ("network_admin_token", "net"));
-        using var limits = new SourceLimits(new() { EndPoint = TestServer.Loopback, FailedCredentialsPerMinute = 1 }, new FakeTimeProvider());
+        var limits = new SourceLimits(new() { EndPoint = TestServer.Loopback, FailedCredentialsPerMinute = 1 }, new FakeTimeProvider());
         var source = new RequestSource(IPAddress.Loopback, IsEncrypted: false) { Limits = limits };
         var guess = Fields("set_network_enterprise", ("network_id", net), ("enterprise", true), ("signature", signature), ("admin_token", "guess"));
         for (var i = 0; i < 2; i++) Refused(code, await _host.Client(null, configured).SendAsync(guess, source));

@@ -87,6 +87,39 @@ public sealed class LimitTableTests(SharedReplica shared)
         Assert.Null(await stranger.ReceiveAsync());
     });
 
+    [Fact]
+    public Task A_refusal_says_how_long_to_wait() => TryAsync(Entrance.Api, Usual with { CallerWorkPerSecond = 1, CallerWorkBurst = 100 }, async at =>
+    {
+        var network = await _client.CreateAsync(await _client.RegisterAsync(), ("network_admin_token", "token-of-the-network"));
+        at.Server.Services.Limits.Budgets.Work.Charge(new(ActorKind.NetworkAdmin, (uint)network), 141.5);
+        at.Application.Http.DefaultRequestHeaders.Authorization = new("Bearer", "token-of-the-network");
+        using var body = new StringContent($$"""{"network_id":{{network}},"key_id":1}""", Encoding.UTF8, "application/json");
+
+        using var answer = await at.Application.Http.PostAsync("/v1/revoke_join_key", body);
+
+        Assert.Equal((HttpStatusCode.TooManyRequests, TimeSpan.FromSeconds(42)), (answer.StatusCode, answer.Headers.RetryAfter?.Delta));
+        Assert.Contains("\"retry_after_ms\":41500", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    });
+
+    [Theory]
+    [InlineData(Entrance.Tcp)]
+    [InlineData(Entrance.Api)]
+    public Task A_caller_has_a_sixteenth_of_the_streams(string entrance) => TryAsync(entrance, Usual with { ConnectionsMax = 32 }, async at =>
+    {
+        var (busy, other, clients) = (await _client.RegisterAsync(), await _client.RegisterAsync(), new List<EntranceClient>());
+        Code?[] codes = [await OpenAsync(busy), await OpenAsync(busy), await OpenAsync(busy), await OpenAsync(other)];
+        Assert.Equal([Code.Ok, Code.Ok, Code.RateLimited, Code.Ok], codes);
+        clients.ForEach(client => client.Dispose());
+        await Wait.UntilAsync(() => at.Server.Services.Limits.Budgets.Streams.Count == 0, "the end of the streams");
+
+        async Task<Code?> OpenAsync(TestNode node)
+        {
+            clients.Add(await at.ConnectAsync());
+            var request = Sign(node, _client.Payload(node, "watch_peers", ("node_id", node.Id), ("follow", true)));
+            return await clients[^1].AskAsync(at.Command("watch_peers", request, null));
+        }
+    });
+
     [Theory]
     [InlineData(Entrance.Tcp)]
     [InlineData(Entrance.Api)]

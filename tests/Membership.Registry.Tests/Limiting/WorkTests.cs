@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Membership.Protocol.Answers;
-using Membership.Protocol.Requests;
 using Membership.Registry.Requests;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Throttling;
@@ -18,11 +17,13 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     private const string Token = "token-of-the-network";
 
     private readonly RegistryClient _client = shared.Host.ClientAt(shared.Host.StoppedClock());
-    private readonly WorkAccounts _accounts = new(perSecond: 1, burst: 100, new FakeTimeProvider());
+    private readonly Budgets _budgets = new(Slow, new FakeTimeProvider(), shared.Host.Replica);
 
-    private RequestSource Source => RequestSource.InProcess with { Work = _accounts };
+    private static WireOptions Slow => new() { EndPoint = Endpoint.TestServer.Loopback, CallerWorkPerSecond = 1, CallerWorkBurst = 100 };
 
-    public void Dispose() => _accounts.Dispose();
+    private RequestSource Source => RequestSource.InProcess with { Budgets = _budgets };
+
+    public void Dispose() => _budgets.Dispose();
 
     [Theory]
     [InlineData("run_transaction")]
@@ -57,14 +58,14 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
         var owner = await cluster.AddNodeAsync();
         var net = (await cluster.Client.CreateNetworkAsync(new() { Creator = owner.Id, Name = "busy", AdminToken = "first" })).Require().Network;
         var (first, second) = (cluster.Followers[0], cluster.Followers[1]);
-        _accounts.Follow(second.Replica);
+        using var budgets = new Budgets(Slow, new FakeTimeProvider(), second.Replica);
         var rename = Fields("rename_network", ("network_id", net.Value), ("name", "busy"));
         var all = Fields("run_transaction", ("steps", Enumerable.Repeat(rename, 200)), ("admin_token", "first"));
         Assert.Equal(Code.Ok, await SendAsync(first.Handlers, all.ToJsonString(), RequestSource.InProcess));
 
         (await cluster.Client.SetNetworkAdminTokenAsync(net, Token)).Require();
         rename["admin_token"] = Token;
-        Assert.Equal(Code.RateLimited, await SendAsync(second.Handlers, rename.ToJsonString(), Source));
+        Assert.Equal(Code.RateLimited, await SendAsync(second.Handlers, rename.ToJsonString(), Source with { Budgets = budgets }));
     }
 
     [Fact]
@@ -72,145 +73,67 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
     {
         var net = await _client.CreateAsync(await _client.RegisterAsync(), ("network_admin_token", Token));
         var time = new ManualClock(shared.Host.Time.GetUtcNow());
-        using var accounts = new WorkAccounts(perSecond: 2, burst: 1, time);
-        accounts.Charge(Actor.NetworkAdmin(new((ushort)net), version: 1), 2, TimeSpan.Zero);
+        using var budgets = new Budgets(Slow with { CallerWorkPerSecond = 2, CallerWorkBurst = 1 }, time);
+        budgets.Work.Charge(Payer.Of(Actor.NetworkAdmin(new((ushort)net), version: 1)), 2);
         var request = Fields("revoke_join_key", ("network_id", net), ("key_id", 1), ("admin_token", Token)).ToJsonString();
 
-        var sending = SendAsync(shared.Host.ClientAt(time).Handlers, request, Source with { Work = accounts });
+        var sending = SendAsync(shared.Host.ClientAt(time).Handlers, request, Source with { Budgets = budgets });
 
         await time.EndPauseAsync(sending, TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(500));
         Assert.Equal(Code.JoinKeyNotFound, await sending);
     }
 
-    [Fact]
-    public async Task The_refusal_of_a_large_transaction_takes_a_second()
+    [Theory]
+    [InlineData("set_task_exec")]
+    [InlineData("run_transaction")]
+    [InlineData("forged")]
+    [InlineData("unreadable")]
+    public async Task A_refusal_of_a_sender_in_debt_waits_a_second_and_the_next_mutation_of_its_connection_does_not(string kind)
     {
-        var node = await _client.RegisterAsync();
-        _accounts.Charge(Actor.ForNode(node.Id), 1_000, TimeSpan.Zero);
-        var (steps, time) = (Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 750), new ManualClock(shared.Host.Time.GetUtcNow()));
-
-        var refusal = SendAsync(shared.Host.ClientAt(time).Handlers, Sign(node, _client.Payload(node, "run_transaction", ("steps", steps))), Source);
-
-        await time.EndPauseAsync(refusal, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1.2));
-        Assert.Equal(Code.RateLimited, await refusal);
-    }
-
-    [Fact]
-    public async Task A_delayed_refusal_keeps_neither_its_steps_nor_the_turn_of_its_caller()
-    {
-        await using var host = await ReplicaHost.StartAsync();
-        var (client, time) = (host.Client(), new ManualClock(host.Time.GetUtcNow()));
-        var net = await client.CreateAsync(await client.RegisterAsync(), ("network_admin_token", Token));
-        var handlers = new RegistryHandlers(host.Replica, new(), host.Secret, time);
-        using var accounts = new WorkAccounts(perSecond: 1, burst: 100, time);
-        var source = Source with { Work = accounts };
-        var steps = Enumerable.Repeat(Fields("rename_network", ("network_id", net), ("name", "busy")), 750);
-        var json = Fields("run_transaction", ("steps", steps), ("admin_token", Token)).ToJsonString();
-        Assert.Equal(Code.Ok, await SendAsync(handlers, json, source));
-
-        var (refusal, step) = Begin();
-        await Wait.UntilAsync(() => IsCollected(step), "the collection of the steps");
-        (await accounts.TakeTurnAsync(Actor.NetworkAdmin(new((ushort)net), version: 1), CancellationToken.None).WaitAsync(Wait.Limit)).Turn.Release();
-
-        Assert.False(refusal.IsCompleted);
-        await Wait.UntilAsync(() => HasEndedAfterASecond(refusal), "the refusal");
-        Assert.Equal(Code.RateLimited, (await refusal).Code);
-
-        (Task<RegistryAnswer>, WeakReference) Begin()
+        var (node, time) = (await _client.RegisterAsync(), new ManualClock(shared.Host.Time.GetUtcNow()));
+        var (handlers, payer) = (shared.Host.ClientAt(time).Handlers, Payer.Of(Actor.ForNode(node.Id)));
+        _budgets.Work.Charge(payer, 1_000);
+        _budgets.Refusals.Charge(kind is "forged" or "unreadable" ? Payer.Of(Source.Address) : payer, 2_000);
+        var (request, code) = kind switch
         {
-            var read = ReadRequest.Of(Encoding.UTF8.GetBytes(json), handlers.Parser);
-            var first = new WeakReference(((MutationCommand)read.Request!.Command).Steps[0].Mutation);
-            return (handlers.HandleAsync(read, source, position: null, CancellationToken.None).AsTask(), first);
-        }
-
-        bool HasEndedAfterASecond(Task task)
-        {
-            time.Advance(TimeSpan.FromSeconds(1));
-            return task.IsCompleted;
-        }
-
-        static bool IsCollected(WeakReference reference)
-        {
-            GC.Collect();
-            return !reference.IsAlive;
-        }
-    }
-
-    [Fact]
-    public async Task A_delayed_refusal_does_not_delay_the_next_mutation_of_its_connection()
-    {
-        await using var host = await ReplicaHost.StartAsync();
-        var (client, time) = (host.Client(), new ManualClock(host.Time.GetUtcNow()));
-        var node = await client.RegisterAsync();
-        var handlers = new RegistryHandlers(host.Replica, new(), host.Secret, time);
-        using var accounts = new WorkAccounts(perSecond: 1, burst: 100, time);
-        accounts.Charge(Actor.ForNode(node.Id), 1_000, TimeSpan.Zero);
-        var steps = Enumerable.Repeat(Fields("renew_node", ("node_id", node.Id)), 750);
-        var read = ReadRequest.Of(Encoding.UTF8.GetBytes(Sign(node, client.Payload(node, "run_transaction", ("steps", steps)))), handlers.Parser);
+            "set_task_exec" => (Sign(node, _client.Payload(node, kind, ("node_id", node.Id), ("enabled", true))), Code.RateLimited),
+            "run_transaction" => (Sign(node, _client.Payload(node, kind, ("steps", new[] { Fields("renew_node", ("node_id", node.Id)) }))), Code.RateLimited),
+            "forged" => (Sign(node with { Key = TestNode.NewKey() }, _client.Payload(node, "list_networks")), Code.SignatureInvalid),
+            _ => ("{", Code.InvalidJson),
+        };
         var position = new PipelinePosition(new(max: 1), earlier: 0, Task.CompletedTask);
 
-        var refusal = handlers.HandleAsync(read, Source with { Work = accounts }, position, CancellationToken.None).AsTask();
+        var refusal = handlers.HandleAsync(ReadRequest.Of(Encoding.UTF8.GetBytes(request), handlers.Parser), Source, position, CancellationToken.None).AsTask();
+
         await position.Proposed.WaitAsync(Wait.Limit);
-
-        Assert.False(refusal.IsCompleted);
-        Assert.Equal(Code.RateLimited, (await time.RunUntilAsync(refusal, step: TimeSpan.FromSeconds(1))).Code);
+        Assert.Equal(Code.Ok, await SendAsync(node, "renew_node"));
+        await time.EndPauseAsync(refusal, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
+        Assert.Equal(code, (await refusal).Code);
     }
 
     [Fact]
-    public void Refusals_are_quick_until_they_add_up()
+    public async Task A_node_that_has_used_up_its_changes_can_still_renew()
     {
-        var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
-        using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
-        for (var i = 0; i < 300; i++, time.Advance(TimeSpan.FromMilliseconds(5))) Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
-        Assert.Equal(TimeSpan.FromSeconds(1), accounts.CountRefusal(node, parts: 1_000));
-        Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(Actor.ForNode(new(2)), parts: 2));
-
-        time.Advance(TimeSpan.FromSeconds(2));
-        Assert.Equal(TimeSpan.Zero, accounts.CountRefusal(node, parts: 2));
+        var node = await _client.RegisterAsync();
+        _budgets.Changes.Charge(Payer.Of(Actor.ForNode(node.Id)), 600);
+        Assert.Equal((Code.RateLimited, Code.Ok), (await SendAsync(node, "set_task_exec", ("enabled", true)), await SendAsync(node, "renew_node")));
     }
 
     [Fact]
-    public void Simultaneous_small_refusals_are_spread_over_at_most_a_second()
+    public async Task One_burst_displaces_a_small_part_of_the_audit_trail()
     {
-        using var accounts = new WorkAccounts(perSecond: 10, burst: 100, new FakeTimeProvider());
-        for (var i = 0; i < 300; i++) Assert.Equal(Math.Min(4 * i, 1_000), accounts.CountRefusal(Actor.ForNode(new(1)), parts: 1).TotalMilliseconds, tolerance: 0.01);
-    }
+        await using var host = await ReplicaHost.StartAsync(limits: new() { AuditRecordsMax = 1_600, AuditBytesKept = 1_600 * 192 });
+        var client = host.ClientAt(host.StoppedClock());
+        var owner = await client.RegisterAsync();
+        var net = await client.CreateAsync(owner, ("network_admin_token", Token));
+        using var budgets = new Budgets(Slow with { CallerWorkBurst = 40_000, NodeMutationsPerSecond = 1 }, new FakeTimeProvider(), host.Replica);
+        var steps = Enumerable.Range(0, 20)
+            .Select(i => Fields("set_member_tags", ("network_id", net), ("target_node_id", owner.Id), ("tags", new[] { $"t{i}" })));
+        var request = Fields("run_transaction", ("steps", steps), ("audit_reason", new string('r', 256)), ("admin_token", Token)).ToJsonString();
 
-    [Theory]
-    [InlineData(2, 0, 15)]
-    [InlineData(600, 0, 1.1)]
-    [InlineData(44, 3, 0.5)]
-    public void Four_connections_get_few_refusals_a_second(int parts, int megabytes, double rateMax)
-    {
-        var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
-        using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
-        accounts.CountRefusal(node, parts: 1_000);
-        var (began, answers) = (time.GetUtcNow(), new PriorityQueue<int, DateTimeOffset>(Enumerable.Range(0, 4).Select(i => (i, time.GetUtcNow()))));
-        for (var i = 0; i < 200 && answers.TryDequeue(out var connection, out var answered); i++)
-        {
-            time.SetUtcNow(answered);
-            var wait = accounts.CountRefusal(node, parts, megabytes * 1_000_000);
-            Assert.InRange(wait.TotalSeconds, 0, 4 + (2 * megabytes));
-            answers.Enqueue(connection, answered + wait);
-        }
+        for (var i = 0; i < 100 && await SendAsync(client.Handlers, request, Source with { Budgets = budgets }) == Code.Ok;) i++;
 
-        Assert.InRange(200 / (time.GetUtcNow() - began).TotalSeconds, 0, rateMax);
-    }
-
-    [Fact]
-    public void A_debt_is_paid_with_time_and_is_at_most_one_burst_or_one_mutation()
-    {
-        var (time, node) = (new FakeTimeProvider(), Actor.ForNode(new(1)));
-        using var accounts = new WorkAccounts(perSecond: 10, burst: 100, time);
-        accounts.Charge(node, 1_000, age: TimeSpan.FromHours(1));
-        Assert.Equal(TimeSpan.Zero, accounts.DebtOf(node));
-        for (var i = 0; i < 100; i++) accounts.Charge(node, 50, TimeSpan.Zero);
-        Assert.Equal(TimeSpan.FromSeconds(10), accounts.DebtOf(node));
-
-        time.Advance(TimeSpan.FromSeconds(10));
-        accounts.Charge(node, 1_000, TimeSpan.Zero);
-        for (uint other = 2; other < 3_000; other++) accounts.Charge(Actor.ForNode(new(other)), 1, TimeSpan.FromSeconds(1));
-        Assert.Equal(TimeSpan.FromSeconds(100), accounts.DebtOf(node));
+        Assert.InRange(host.Replica.State.AuditCount, 20, 100);
     }
 
     [Fact]

@@ -105,21 +105,35 @@ public sealed class GatewayTests : IAsyncLifetime
     }
 
     [Fact]
+    public void The_members_of_one_network_leave_room_for_those_of_another()
+    {
+        var (seen, now) = (new SeenSignatures(1_600, _time), _time.GetUtcNow().ToUnixTimeSeconds());
+        var accepted = Enumerable.Range(0, 5_000).Count(i => seen.Add(new((uint)i, now), new(new(1), new((uint)i + 2))) is null);
+
+        Assert.Equal(1_280, accepted);
+        for (var i = 0u; i < 20; i++) Assert.Null(seen.Add(new(5_000 + i, now), new(new(2), new(1))));
+    }
+
+    [Fact]
     public void A_full_memory_refuses_signatures_and_forgets_only_expired_ones()
     {
         var (seen, now) = (new SeenSignatures(32, _time), _time.GetUtcNow().ToUnixTimeSeconds());
-        for (var i = 0u; i < 32; i++) Assert.Null(seen.Add(new(i, now), new(1 + (i / 2))));
-        Assert.Equal(Code.RateLimited, seen.Add(new(32, now), new(1))?.Code);
-        Assert.Equal(Code.Overloaded, seen.Add(new(32, now), new(17))?.Code);
+        static NodeAddress Member(uint node) => new(new((ushort)node), new(node));
+        for (var i = 0u; i < 2; i++) Assert.Null(seen.Add(new(i, now), Member(1)));
+        Assert.Equal(
+            (Code.RateLimited, DateTimeOffset.FromUnixTimeSeconds(now + 121) - _time.GetUtcNow()),
+            seen.Add(new(32, now), Member(1)) is { } own ? (own.Code, own.RetryAfter) : default);
+        for (var i = 2u; i < 32; i++) Assert.Null(seen.Add(new(i, now), Member(i)));
+        Assert.Equal(Code.Overloaded, seen.Add(new(32, now), Member(32))?.Code);
 
         _time.Advance(TimeSpan.FromSeconds(120));
-        Assert.Equal(Code.RequestIdReused, seen.Add(new(0, now), new(1))?.Code);
+        Assert.Equal(Code.RequestIdReused, seen.Add(new(0, now), Member(1))?.Code);
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Null(seen.Add(new(32, now + 121), new(1)));
+        Assert.Null(seen.Add(new(32, now + 121), Member(1)));
 
         // A clock that goes back does not revive a forgotten signature.
         _time.AdjustTime(DateTimeOffset.FromUnixTimeSeconds(now));
-        Assert.Equal(Code.RequestExpired, seen.Add(new(0, now), new(1))?.Code);
+        Assert.Equal(Code.RequestExpired, seen.Add(new(0, now), Member(1))?.Code);
     }
 
     [Fact]

@@ -22,7 +22,8 @@ internal sealed partial class MembershipModel
         }
 
         if (Invites.Count(invite => invite.Target == m.Target.Value && IsLive(invite)) >= Limits.InboxMax) return Code.InboxFull;
-        if (Invites.Count(invite => invite.Inviter == m.Inviter.Value && IsLive(invite)) >= Limits.InvitesByInviterMax)
+        var sent = Invites.Where(invite => invite.Inviter == m.Inviter.Value);
+        if (sent.Count(invite => Version >= 11 ? invite.Network == m.Network.Value : IsLive(invite)) >= Limits.InvitesByInviterMax)
             return Code.TooManyInvites;
 
         // The event about the end of the old invite must come before the event about the new invite. Otherwise watchers would assume that the new invite has

@@ -11,7 +11,7 @@ namespace Membership.Tests.Properties;
 /// <summary>One account counts the bytes of all records, and a full state refuses only to grow.</summary>
 public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
-    // The reserve is a part of the limit, so the large value gives it room for some sessions. The clock stands still, and no sweep changes the size.
+    // The room of outcomes follows the limit, so the large value gives it room for some sessions. The clock stands still, and no sweep changes the size.
     internal static readonly Arbitrary<History> OfFullStates = Histories.Of(
         new(30, Generators.Mix(
         [
@@ -24,7 +24,11 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
     [SeededProperty(30)]
     public Property The_account_equals_a_recount() => AfterEveryStep(
         Model.Logs.Of(200).Convert(log => log.History, history => new(history)),
-        step => Assert.Equal(Recount(step.After.Tables), BytesOf(step.After)),
+        step =>
+        {
+            var (all, ofOutcomes) = (Recount(step.After.Tables), RecountOutcomes(step.After.Tables));
+            Assert.Equal((step.After.Version >= StateVersions.Shares ? all - ofOutcomes : all, ofOutcomes), (BytesOf(step.After), OutcomeBytesOf(step.After)));
+        },
         ("the steps of a transaction are undone", step => step.Outcomes.Any(outcome => outcome is { Repeated: false, Transaction.FailedStep: > 0 })),
         ("a session ends", step => step.After.Counts.Sessions < step.Before.Counts.Sessions),
         ("an idempotency key ends", step => step.After.Tables.KeyedOutcomes.Count < step.Before.Tables.KeyedOutcomes.Count),
@@ -37,18 +41,32 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
         step =>
         {
             if (step is not { Proposals: [var sent], Outcomes: [var outcome] } || LimitOf(step.Before) == 0) return;
-            if (outcome.Code is not (Code.StateFull or Code.Overloaded))
+            var unlimited = step.Earlier.Then(new LimitState(0)).Then(step.Command).Steps[^1];
+            var wanted = unlimited.Outcomes[0];
+            if (outcome.Code is Code.TooManyInvites or Code.TooManyJoinKeys && outcome.Code != wanted.Code)
             {
-                Assert.Equal(step.Earlier.Then(new LimitState(0)).Then(step.Command).Steps[^1].Outcomes[0], outcome);
+                Assert.True(!sent.Actor.IsAdmin && BytesOf(step.Before) > LimitOf(step.Before) / 2, "A share has shrunk too early.");
+                return;
+            }
+
+            if (outcome.Code is not (Code.StateFull or Code.Overloaded or Code.TooManySessions))
+            {
+                Assert.Equal(wanted, sent.Mutation is RenewNode ? outcome with { Results = outcome.Results with { Flag = false } } : outcome);
                 Assert.False(IsFull(step) && RecordsOf(step.After) > RecordsOf(step.Before), "A full state has grown.");
                 return;
             }
 
-            Assert.True(IsFull(step), "A state with room has refused a request.");
+            var isCrowded = 32 * OutcomeBytesOf(step.Before) >= LimitOf(step.Before) - 1;
+            Assert.True(outcome.Code == Code.StateFull ? IsFull(step) : isCrowded, "A state with room has refused a request.");
             Assert.Equal(step.Unreadable().Digest, step.After.Digest);
             if (sent.Mutation is KickMember or LeaveNetwork or DeleteNetwork or DeregisterNode or RemoveValue or RevokeInvite or RevokeJoinKey)
-                Assert.True(outcome.Code == Code.Overloaded && HasUsedReserve(step.Before, sixteenths: 3), "A removal was refused.");
-            if (sent.Mutation is RenewNode) Assert.True(outcome.Code == Code.Overloaded && HasUsedReserve(step.Before, sixteenths: 1), "A renewal was refused.");
+            {
+                var removesNothing = BytesOf(unlimited.After) == BytesOf(step.Before);
+                Assert.True(outcome.Code != Code.StateFull && (removesNothing || HasUsedReserve(step.Before, sent.Actor)), "A removal was refused.");
+            }
+
+            if (sent.Mutation is RenewNode renewal)
+                Assert.True(outcome.Code != Code.StateFull && (!wanted.IsOk || renewal.IsAnnotated), "A renewal was refused.");
         },
         ("an admin is refused", step => step.Had<Mutation>(Code.StateFull) && step.Proposals[0].Actor.IsAdmin),
         ("a node is refused below the limit", step => step.Had<Mutation>(Code.StateFull) && BytesOf(step.Before) < LimitOf(step.Before)),
@@ -59,26 +77,31 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
 
     private static long BytesOf(MembershipState state) => StateSummary.Of(state).Bytes;
 
+    private static long OutcomeBytesOf(MembershipState state) => StateSummary.Of(state).OutcomeBytes;
+
     private static long LimitOf(MembershipState state) => StateSummary.Of(state).Limit.BytesMax;
 
     /// <summary>The last eighth is left to admins.</summary>
     private static bool IsFull(Step step) =>
         LimitOf(step.Before) is > 0 and var limit && BytesOf(step.Before) >= limit - (step.Proposals[0].Actor.IsAdmin ? 0 : limit / 16 * 2);
 
-    private static bool HasUsedReserve(MembershipState state, int sixteenths) =>
-        BytesOf(state) >= Math.Max(LimitOf(state), state.Header.BytesAtLimit) + (LimitOf(state) / 16 * sixteenths);
+    private static bool HasUsedReserve(MembershipState state, Actor actor) =>
+        (15 * OutcomeShares.AmountOf(state.Tables.Shares.BytesByCaller, SessionKey.Of(actor, 0).Caller)) + OutcomeBytesOf(state) >= LimitOf(state) / 8 * 5;
 
     private static int RecordsOf(MembershipState state) =>
         state.NodeCount + state.NetworkCount + state.MemberCount + state.Counts.Invites + state.Counts.Values + state.Tables.Values.Declarations.Count
         + state.Tables.PreAssignments.Count + state.Tables.ExprPolicies.Count + state.Tables.Joins.Keys.Count + state.Tables.Joins.Requests.Count;
+
+    private static int RecountOutcomes(Tables t) =>
+        Sum(t.Sessions, session => RecordBytes.Session + Sum(session.Outcomes, outcome => RecordBytes.Of(outcome)))
+        + Sum(t.KeyedOutcomes, keyed => keyed.Weight * RecordBytes.IdempotencyKey);
 
     private static long Recount(Tables t)
     {
         var bytes = Sum(t.Networks, RecordBytes.Of) + Sum(t.ExprPolicies, RecordBytes.OfPolicy) + Sum(t.PreAssignments, RecordBytes.Of)
             + Sum(t.Nodes, RecordBytes.Of) + Sum(t.Joins.Keys, RecordBytes.Of) + Sum(t.Values.Declarations, RecordBytes.Of)
             + Sum(t.Values.Rows, row => RecordBytes.Of(row)) + Sum(t.Values.Names, use => RecordBytes.ValueName + RecordBytes.Of(use.Name))
-            + Sum(t.Sessions, session => RecordBytes.Session + Sum(session.Outcomes, outcome => RecordBytes.Of(outcome)))
-            + Sum(t.KeyedOutcomes, keyed => (int)keyed.Weight * RecordBytes.IdempotencyKey)
+            + RecountOutcomes(t)
             + (t.FreedIds.Count * RecordBytes.FreedId) + (t.FormerKeys.Count * RecordBytes.FormerKey) + (t.Invites.Count * RecordBytes.Invite)
             + (t.Joins.Requests.Count * RecordBytes.JoinRequest) + (((2 * t.Ends.Nodes.Count) + t.Ends.Members.Count) * RecordBytes.Expiry);
         foreach (var ((node, network), member) in t.Members)

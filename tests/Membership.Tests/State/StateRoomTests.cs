@@ -27,6 +27,8 @@ public sealed class StateRoomTests
 
     private long Bytes => StateSummary.Of(_local.State).Bytes;
 
+    private long OutcomeBytes => StateSummary.Of(_local.State).OutcomeBytes;
+
     [Theory]
     [InlineData(Limit)]
     [InlineData(Limit / 4)]
@@ -91,14 +93,92 @@ public sealed class StateRoomTests
     {
         _local.SetLimit(Limit);
         var codes = Enumerable.Range(2, 500).Select(i => hasKeys ? RequestId.ForKey($"{i}") : new((ulong)i, 1))
-            .Select(id => _local.Send(new Proposal(id, default, Actor.Admin(), new RenewNode(Guest))).Code).ToList();
+            .Select(id => _local.Send(new Proposal(id, default, Actor.Admin(), new SetTaskExec(Guest, true))).Code).ToList();
 
         Assert.Equal([Code.Ok, Code.Overloaded], codes.Distinct());
-        Assert.InRange(Bytes, Limit / 2, Limit + (Limit / 4));
+        Assert.InRange(OutcomeBytes, Limit / 2, (Limit / 2) + 1024);
         _local.Change(new RenewNode(Guest));
         Assert.Equal(Code.Ok, _local.Send(new Proposal(RequestId.ForKey("kick"), default, Actor.Admin(), new KickMember(Ops, Guest))).Code);
         _local.Pass(5 * 60_000);
-        Assert.InRange(Bytes, 0, Limit / 3);
+        Assert.InRange(Bytes + OutcomeBytes, 0, Limit / 3);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Rejections_fill_only_the_share_of_their_caller_who_can_still_renew_and_remove(bool hasKeys)
+    {
+        _local.SetLimit(16 * Limit);
+        var (owner, before, sent) = (Actor.ForNode(Owner), Bytes, 1UL);
+        Outcome Send(Mutation mutation, Actor actor) =>
+            _local.Send(new Proposal(hasKeys ? RequestId.ForKey($"{++sent}") : new(++sent, 1), default, actor, mutation));
+
+        var codes = Enumerable.Range(0, 500).Select(i => Send(i % 2 == 0 ? new RevokeInvite(Ops, Guest) : new RemoveValue(Owner, "note"), owner).Code).ToList();
+        _local.Restart();
+
+        Assert.Equal([Code.InviteNotFound, Code.Ok, Code.TooManySessions], codes.Distinct());
+        Assert.Equal(before, Bytes);
+        Assert.InRange(OutcomeBytes, Limit / 2, Limit * 5 / 8);
+        Assert.Equal((Code.Ok, true), Send(new RenewNode(Owner), owner) is var own ? (own.Code, own.Results.Flag) : default);
+        Assert.Equal((Code.Ok, false), Send(new RenewNode(Guest), Actor.ForNode(Guest)) is var other ? (other.Code, other.Results.Flag) : default);
+        Assert.Equal(Code.Ok, Send(new KickMember(Ops, Guest), owner).Code);
+        _local.Pass(5 * 60_000);
+        Assert.Equal(Code.Ok, Send(new RenameNetwork(Ops, "calm"), owner).Code);
+    }
+
+    [Fact]
+    public void Before_state_version_11_outcomes_count_towards_the_limit_and_have_no_share()
+    {
+        var local = new LocalState(version: 10);
+        local.Register(1);
+        local.SetLimit(Limit);
+        var codes = Enumerable.Range(2, 100).Select(i => local.Send(new Proposal(new((ulong)i, 1), default, Actor.ForNode(Owner), new RenewNode(Owner))).Code);
+
+        Assert.Equal([Code.Ok, Code.Overloaded], codes.Distinct().ToList());
+        Assert.InRange(StateSummary.Of(local.State).Bytes, Limit + (Limit / 16), Limit + (Limit / 8));
+    }
+
+    [Fact]
+    public void A_replaced_value_frees_no_share_unless_its_new_writer_has_room()
+    {
+        _local.SetLimit(Limit, callerBytesMax: 1500);
+        Code Set(NodeId node, Scope scope, string name, char fill) => _local.Send(new SetValue(scope, name, new string(fill, 1024)), Actor.ForNode(node)).Code;
+        Assert.Equal((Code.Ok, Code.Ok), (Set(Guest, Scope.Of(Ops, Guest), "note", 'a'), Set(Owner, Scope.Of(Ops, Guest), "note", 'b')));
+        Assert.Equal((Code.Ok, Code.Ok), (Set(Guest, Scope.Of(Ops, Guest), "more", 'a'), Set(Owner, Scope.Of(Ops, Guest), "more", 'b')));
+
+        Assert.Equal((Code.ValuesFull, Code.ValuesFull), (Set(Guest, Guest, "note", 'a'), Set(Owner, Owner, "note", 'a')));
+    }
+
+    [Fact]
+    public void The_shares_of_values_shrink_so_that_twenty_callers_leave_room_for_another()
+    {
+        _local.Register(30);
+        _local.SetLimit(16 * Limit, callerBytesMax: Limit);
+        var quarter = new string('x', (int)Limit / 4);
+        foreach (var node in Enumerable.Range(4, 20).Select(id => new NodeId((uint)id)))
+        {
+            foreach (var name in new[] { "note", "more" }) _local.Send(new SetValue(node, name, quarter + quarter[..^200]), Actor.ForNode(node));
+        }
+
+        Assert.InRange(Bytes, 8 * Limit, 12 * Limit);
+        Assert.Equal(Code.Ok, _local.Send(new SetValue(Guest, "note", Kilobyte), Actor.ForNode(Guest)).Code);
+    }
+
+    [Fact]
+    public void The_invites_of_a_network_have_a_share_and_do_not_count_for_their_inviter_elsewhere()
+    {
+        var local = new LocalState(new() { InvitesByInviterMax = 5 });
+        local.Register(30);
+        local.Change(
+            new CreateNetwork { Creator = Owner, Name = "ops", Enterprise = true, JoinRule = JoinRule.Invite },
+            new CreateNetwork { Creator = Guest, Name = "other", Enterprise = true, JoinRule = JoinRule.Invite });
+        local.SetLimit(50_000);
+        int Invite(NetworkId network, NodeId inviter, Actor actor) => Enumerable.Range(4, 20)
+            .Count(target => local.Send(new InviteToNetwork(network, inviter, new((uint)target)), actor) is { IsOk: true, Results.Flag: false });
+
+        Assert.Equal(5, Invite(Ops, Guest, Actor.Admin()));
+        Assert.Equal(4, Invite(Ops, Owner, Actor.ForNode(Owner)));
+        Assert.Equal(5, Invite(new(2), Guest, Actor.ForNode(Guest)));
     }
 
     [Fact]

@@ -1,0 +1,40 @@
+using Membership.Mutations;
+using Membership.State;
+
+namespace Membership.Entries;
+
+/// <summary>Divides the room of sessions, outcomes and idempotency keys. Since state version 11, this room lies beside that of lasting records.</summary>
+/// <remarks>Source: command specification, section 5, room.</remarks>
+internal static class OutcomeRoom
+{
+    /// <summary>Returns true when the caller may store another outcome. A caller at its share first gives up its old idempotency keys.</summary>
+    public static bool TryMake(MutationContext c, in SessionKey key)
+    {
+        for (var removed = 0; !Has(c.State, key, reserve: 0); removed++)
+        {
+            if (removed == IdempotencyKeys.RemovedForOneMax || !IdempotencyKeys.TryRemoveSpare(c.State, key)) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Returns true when the caller has room in the reserve for removals, which is a further eighth of the limit.</summary>
+    public static bool HasReserve(Draft state, in SessionKey key) => Has(state, key, state.Header.Limit.BytesMax / 8);
+
+    /// <summary>Returns the code for a caller without room. It tells a caller that holds its share from one that finds the room used up by others.</summary>
+    public static Code RefusalOf(Draft state, in SessionKey key) => key.HasShare && HeldBy(state, key) > 0 ? Code.TooManySessions : Code.Overloaded;
+
+    // Admins and all other callers each have up to half of the limit, and together three quarters.
+    private static bool Has(Draft state, in SessionKey key, long reserve)
+    {
+        var (max, all) = (state.Header.Limit.BytesMax, state.Tables.Shares.Bytes);
+        if (Share.Allows(all, (max / 2) - all)) return true;
+        var ofAdmins = HeldBy(state, SessionKey.First(ActorKind.Admin));
+        var free = reserve + Math.Min((max / 2) - (key.Kind == ActorKind.Admin ? ofAdmins : all - ofAdmins), max - (max / 4) - all);
+
+        // The keys of all new machines count as one caller, so they may have as much as remains free.
+        return Share.Allows(HeldBy(state, key), free, key.Kind switch { ActorKind.Admin => 0, ActorKind.Key => 1, _ => Share.Parts });
+    }
+
+    private static long HeldBy(Draft state, in SessionKey key) => OutcomeShares.AmountOf(state.Tables.Shares.BytesByCaller, key.Caller);
+}

@@ -1,0 +1,18 @@
+using Membership.State;
+using Xunit;
+
+namespace Membership.Tests.State;
+
+/// <summary>A new kind of record needs a share, and a row in the manual that states it.</summary>
+public sealed class ShareTableTests
+{
+    [Fact]
+    public void Each_kind_of_record_has_one_row_in_the_table_of_shares()
+    {
+        var rows = File.ReadLines(Path.Combine(SourceTree.Root, "src/docs/reference/shares.md"))
+            .Where(line => line.StartsWith("| ", StringComparison.Ordinal)).Skip(1);
+        var kinds = rows.SelectMany(row => row.Split('|')[2].Split([' ', ',', '`'], StringSplitOptions.RemoveEmptyEntries));
+
+        Assert.Equal(Enum.GetNames<RecordKind>().Order(StringComparer.Ordinal), kinds.Order(StringComparer.Ordinal));
+    }
+}
