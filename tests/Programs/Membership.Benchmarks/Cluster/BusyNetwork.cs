@@ -16,6 +16,9 @@ internal sealed class BusyNetwork(string kind, NetworkId network, NodeId owner, 
     /// <summary>The number of invites of the network. The nodes from 1 to this number must exist.</summary>
     public const int Invites = 10_000;
 
+    /// <summary>The owner and the token.</summary>
+    public const int Callers = 2;
+
     private const int Connections = 4;
     private const int TokenStepsMax = 1_000;
     private const int NodeStepsMax = 600;
@@ -44,7 +47,8 @@ internal sealed class BusyNetwork(string kind, NetworkId network, NodeId owner, 
         // Signing would take the processor from the replicas, so each request is prepared once. Only a request that has run needs a new id.
         var codes = new ConcurrentDictionary<string, int>();
         using var end = new CancellationTokenSource();
-        var sending = Task.WhenAll(Enumerable.Range(0, 2 * Connections).Select(i => SendAsync(isOwner: i % 2 == 0, Prepare(i % 2 == 0), codes, end.Token)));
+        var sending = Task.WhenAll(
+            Enumerable.Range(0, Callers * Connections).Select(i => SendAsync(isOwner: i % 2 == 0, Prepare(i % 2 == 0), codes, end.Token)));
         var result = await measure();
         await end.CancelAsync();
         await sending;

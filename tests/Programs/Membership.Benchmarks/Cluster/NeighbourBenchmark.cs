@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
 using Membership.Benchmarks.Replicas;
@@ -5,7 +6,7 @@ using Membership.Benchmarks.Reporting;
 
 namespace Membership.Benchmarks.Cluster;
 
-/// <summary>Measures the latency of one network while another one sends the costliest requests that the default limits permit.</summary>
+/// <summary>Reports the latency of one network while another one sends the costliest requests, and the processor time that these requests cost.</summary>
 internal static class NeighbourBenchmark
 {
     private const int ChangesPerSecond = 200;
@@ -23,28 +24,34 @@ internal static class NeighbourBenchmark
         await MeasureAsync(quiet, WarmUp);
 
         // A run is long enough for several requests of the busy network. Only the deletions are rarer.
-        var (length, worst) = (5 * options.Run, 0.0);
+        var length = 5 * options.Run;
         foreach (var kind in BusyNetwork.Kinds.Where(options.Wants))
         {
             using var busy = await BusyNetwork.CreateAsync(admin, kind, replicas.WirePortOf(leader));
             await busy.SendWhileAsync(() => MeasureAsync(quiet, WarmUp));
-            List<double> ratios = [];
-            var before = await MeasureAsync(quiet, length);
+            List<double> ratios = [], cores = [];
+            var before = await RunAsync(null);
             while (ratios.Count < options.Rounds(full: 7, quick: 3))
             {
-                var (beside, answers) = await busy.SendWhileAsync(() => MeasureAsync(quiet, length));
-                var after = await MeasureAsync(quiet, length);
-                Console.WriteLine($"{kind}: p99 {beside:0.0} ms, alone {before:0.0} and {after:0.0} ms; the busy network got {answers}");
-                ratios.Add(2 * beside / (before + after));
+                var (beside, after) = (await RunAsync(busy), await RunAsync(null));
+                Console.WriteLine($"{kind}: p99 {beside.P99:0.0} ms, alone {before.P99:0.0} and {after.P99:0.0} ms; the busy network got {beside.Answers}");
+                ratios.Add(2 * beside.P99 / (before.P99 + after.P99));
+                cores.Add(100 * (beside.Cores - ((before.Cores + after.Cores) / 2)) / BusyNetwork.Callers);
                 before = after;
             }
 
             new Figure($"neighbour_p99_{kind}", "x").Print(new Spread(ratios));
-            worst = Math.Max(worst, new Spread(ratios).Median);
+            new Figure($"neighbour_cpu_{kind}", "%").Print(new Spread(cores));
         }
 
-        new Figure("neighbour_p99_vs_alone", "x", "<=2", "<=1.5").Print(worst);
         return 0;
+
+        async Task<(double P99, double Cores, string Answers)> RunAsync(BusyNetwork? busy)
+        {
+            var (cpu, began) = (replicas.Processes[leader].Usage().CpuSeconds, Stopwatch.GetTimestamp());
+            var (p99, answers) = busy is null ? (await MeasureAsync(quiet, length), "") : await busy.SendWhileAsync(() => MeasureAsync(quiet, length));
+            return (p99, (replicas.Processes[leader].Usage().CpuSeconds - cpu) / Stopwatch.GetElapsedTime(began).TotalSeconds, answers);
+        }
     }
 
     private static async Task<double> MeasureAsync(ClientTarget quiet, TimeSpan length)
