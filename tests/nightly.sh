@@ -28,6 +28,7 @@ suites=(
   "Tests Membership.Tests.Model MEMBERSHIP_CASES=2000"
   "Tests Membership.Tests.Hostile|Membership.Tests.Collections|Membership.Tests.State MEMBERSHIP_CASES=5000 MEMBERSHIP_HOSTILE_INPUTS=200000"
   "Registry.Tests Membership.Registry.Tests.Hostile MEMBERSHIP_WIRE_RUNS=2000000 MEMBERSHIP_AUTH_RUNS=400000"
+  "Registry.Tests IsolationProperties MEMBERSHIP_CASES=10"
   "Cluster.Tests Damage|HostileBytes|OutcomeFormat|EventRing MEMBERSHIP_DAMAGES=500 MEMBERSHIP_FILE_DAMAGES=3 MEMBERSHIP_HOSTILE_INPUTS=200000"
   "Cluster.Tests KillLoop MEMBERSHIP_KILLS=60"
   "Cluster.Tests FiveProcesses MEMBERSHIP_KILLS=25 MEMBERSHIP_CASES=3"

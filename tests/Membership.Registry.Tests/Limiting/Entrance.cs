@@ -57,9 +57,11 @@ internal sealed class Entrance : IAsyncDisposable
     /// <summary>Returns a request for <c>status</c> of about the given size.</summary>
     public byte[] Padded(int bytes, string? token) => Command("status", $$"""{"padding":"{{new string('x', bytes)}}"}""", token);
 
-    public byte[] Command(string command, string fields, string? token)
+    public byte[] Command(string command, string fields, string? token) => Command(Name != Tcp, command, fields, token);
+
+    public static byte[] Command(bool isHttp, string command, string fields, string? token)
     {
-        if (Name != Tcp)
+        if (isHttp)
         {
             var header = token is null ? "" : $"Authorization: Bearer {token}\r\n";
             return Encoding.UTF8.GetBytes(

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json.Nodes;
 using Membership.Protocol.Answers;
 
 namespace Membership.Registry.Tests.Limiting;
@@ -12,9 +13,10 @@ internal sealed class EntranceClient(Socket socket, bool isHttp) : IDisposable
 {
     private readonly NetworkStream _stream = new(socket, ownsSocket: true);
 
-    public static async Task<EntranceClient> ConnectAsync(IPEndPoint endPoint, bool isHttp)
+    public static async Task<EntranceClient> ConnectAsync(IPEndPoint endPoint, bool isHttp, IPAddress? from = null)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveBufferSize = 4096 };
+        if (from is not null) socket.Bind(new IPEndPoint(from, 0));
         try
         {
             await socket.ConnectAsync(endPoint);
@@ -23,7 +25,7 @@ internal sealed class EntranceClient(Socket socket, bool isHttp) : IDisposable
         {
             // The server has refused the connection so quickly that this call reports it. The next connection shows the same.
             socket.Dispose();
-            return await ConnectAsync(endPoint, isHttp);
+            return await ConnectAsync(endPoint, isHttp, from);
         }
 
         return new(socket, isHttp);
@@ -78,6 +80,8 @@ internal sealed class EntranceClient(Socket socket, bool isHttp) : IDisposable
         if (headers.TryGetValue("Content-Length", out var length)) body.AddRange(await ReadAsync(int.Parse(length, CultureInfo.InvariantCulture)));
         for (var size = length is null ? 1 : 0; size > 0; await ReadLineAsync())
             body.AddRange(await ReadAsync(size = Convert.ToInt32(await ReadLineAsync(), 16)));
+        if (headers.GetValueOrDefault("Content-Type") == "application/problem+json")
+            return Enum.GetValues<Code>().Single(code => code.ToName() == (string?)JsonNode.Parse([.. body])!["code"]);
         return status switch { "200" => Code.Ok, "401" => Code.AdminTokenInvalid, _ => CodeOf([.. body]) };
     }
 

@@ -1,0 +1,45 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Membership.Registry.Tests.Requests;
+using Xunit.Abstractions;
+
+namespace Membership.Registry.Tests.Limiting;
+
+/// <summary>An admin and a second tenant keep succeeding beside any requests of one tenant and strangers, and the memory stays within its bound.</summary>
+public sealed class IsolationProperties(ITestOutputHelper output)
+{
+    // A flood takes about a second, so only a longer run has many.
+    private static readonly int FloodsOfCase = Seed.Cases is null ? 3 : 12;
+
+    // A flood wraps any command in a transaction or a dry run by itself.
+    private static readonly string[] Commands = [.. CommandTable.Commands.Keys.Except(["run_transaction", "dry_run"]).Order(StringComparer.Ordinal)];
+
+    [TheoryNeeding(Needs.SecondLoopback)]
+    [InlineData(TenantWorld.Tcp, 0)]
+    [InlineData(TenantWorld.Http, 1)]
+    [InlineData(TenantWorld.SignedRoute, 2)]
+    [InlineData(TenantWorld.Enrolment, 3)]
+    public void One_tenant_cannot_keep_out_an_admin_or_another_tenant(string entrance, ulong seedOffset)
+    {
+        // A tenant that removes itself can send little afterwards, so these floods come last.
+        var floods = Gen.Zip(Gen.Elements(Commands), Gen.Choose(0, int.MaxValue / 2)).Select(pair => new Flood(pair.Item1, pair.Item2)).ArrayOf(FloodsOfCase)
+            .Select(all => all.OrderBy(flood => flood.Command is "deregister_node" or "delete_network" or "leave_network").ToArray());
+        Check.One(
+            Config.QuickThrowOnFailure.WithMaxTest(Seed.Cases ?? 1).WithReplay((4 * (ulong)Seed.Value) + seedOffset, 0x9E3779B97F4A7C15)
+                .WithQuietOnSuccess(true),
+            Prop.ForAll(Arb.From(floods, Halves), all => Task.Run(() => RunAsync(entrance, all)).GetAwaiter().GetResult()));
+    }
+
+    private static IEnumerable<Flood[]> Halves(Flood[] floods) => floods.Length < 2 ? [] : [floods[(floods.Length / 2)..], floods[..(floods.Length / 2)]];
+
+    private async Task RunAsync(string entrance, Flood[] floods)
+    {
+        await using var world = await TenantWorld.StartAsync(entrance);
+        foreach (var flood in floods)
+        {
+            var (sent, harms) = await world.SufferAsync(flood);
+            output.WriteLine(sent);
+            Assert.True(harms.Count == 0, $"{string.Join("; ", harms)}\nafter {sent}");
+        }
+    }
+}
