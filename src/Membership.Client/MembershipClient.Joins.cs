@@ -29,7 +29,7 @@ public sealed partial class MembershipClient
 
     /// <summary>Registers a machine, and adds it to the network of a join key. The key pair signs the request, so the client needs no credential.</summary>
     /// <remarks>
-    /// An enrolled member can repeat the call, also when the join key has ended. This renews an ephemeral node, and does not count as a use. A join key
+    /// An enrolled member can repeat the call, also when the join key is gone. This renews an ephemeral node, and does not count as a use. A join key
     /// admits each node only once, and no key pair that was removed. <see cref="Transaction.EnrolNode"/> lets a host enrol a machine together with
     /// other changes.
     /// </remarks>

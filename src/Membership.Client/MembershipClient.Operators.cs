@@ -90,7 +90,7 @@ public sealed partial class MembershipClient
 
     /// <summary>Reads a piece of a snapshot. Registry admins only.</summary>
     /// <param name="index">
-    /// The log index of the snapshot. For the first piece, use null: the replica then takes a snapshot of its present state. For the other pieces, use the
+    /// The log index of the snapshot. For the first piece, use null: the replica then takes a snapshot of its current state. For the other pieces, use the
     /// <see cref="SnapshotPieceAnswer.Index"/> of the first piece, with at most half a minute between two requests. At the end, compare
     /// <see cref="SnapshotPieceAnswer.Sha256"/> with the hash of all bytes.
     /// </param>

@@ -59,7 +59,7 @@ public sealed partial class MembershipClient
     /// <param name="cursor">The <see cref="PeerUpdate.Cursor"/> of the last item of an earlier stream; null to begin with the list.</param>
     /// <param name="cancel">Ends the stream with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="MembershipRequestException">
-    /// The node has ended, has left the selected network, or has replaced the caller's key. With <see cref="MembershipRequestException.MayRetry"/>, no replica
+    /// The node is gone, has left the selected network, or has replaced the caller's key. With <see cref="MembershipRequestException.MayRetry"/>, no replica
     /// answered in time: continue with the last cursor.
     /// </exception>
     public async IAsyncEnumerable<PeerUpdate> WatchPeersAsync(

@@ -14,7 +14,7 @@ public sealed partial class MembershipClient
         MutateAsync(ValueCommands.DeclareValue.With(Required(declaration)), cancel);
 
     /// <summary>Creates or replaces a value. Allowed for registry admins, and for the <see cref="ValueDeclaration.Writers"/> of the name.</summary>
-    /// <param name="scope">The node, network, member or cluster. The value ends with it.</param>
+    /// <param name="scope">The node, network, member or cluster. The value is removed with it.</param>
     /// <param name="name">1 to 128 characters of <c>a-z 0-9 . _ - / :</c>.</param>
     /// <param name="content">Text, JSON or bytes.</param>
     /// <param name="cancel">Ends the wait.</param>

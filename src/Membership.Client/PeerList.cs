@@ -54,7 +54,7 @@ public sealed class PeerList : IAsyncDisposable
     }
 
     /// <summary>
-    /// Returns the present list as added peers, and then each difference from the previous item. A slow caller gets merged changes. The sequence ends when
+    /// Returns the current list as added peers, and then each difference from the previous item. A slow caller gets merged changes. The sequence ends when
     /// the object is disposed.
     /// </summary>
     /// <exception cref="MembershipRequestException">The access has ended. The last item has removed all peers.</exception>

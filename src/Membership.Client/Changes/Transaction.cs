@@ -139,13 +139,13 @@ public sealed class Transaction
     /// <summary>Makes a node a member with a role, under any join rule.</summary>
     public Transaction SetMember(NetworkRef network, NodeId target, Role role) => Add(MemberCommands.SetMember.With((network, target, role)));
 
-    /// <summary>Sets, moves or removes the end of a membership.</summary>
+    /// <summary>Sets, moves or removes the expiry of a membership.</summary>
     public Transaction SetMemberExpiry(NetworkRef network, NodeId target, Expiry expiry) => Add(MemberCommands.SetMemberExpiry.With((network, target, expiry)));
 
-    /// <summary>Sets, moves or removes the fixed end of a node.</summary>
+    /// <summary>Sets, moves or removes the fixed expiry of a node.</summary>
     public Transaction SetNodeExpiry(NodeId node, Expiry expiry) => Add(NodeCommands.SetNodeExpiry.With((node, expiry)));
 
-    /// <summary>Lets a node end unless it renews itself within each lifetime. Null makes it permanent.</summary>
+    /// <summary>Lets a node expire unless it renews itself within each lifetime. Null makes it permanent.</summary>
     public Transaction SetNodeEphemeral(NodeId node, TimeSpan? lifetime) => Add(NodeCommands.SetNodeEphemeral.With((node, Seconds(lifetime))));
 
     /// <summary>Keeps an ephemeral node for another lifetime.</summary>

@@ -18,7 +18,7 @@ namespace Membership.Client;
 /// <param name="Role">The role.</param>
 /// <param name="Tags">The tags.</param>
 /// <param name="Revision">The revision of the state that the certificate describes.</param>
-/// <param name="ExpiresAt">The end of the certificate.</param>
+/// <param name="ExpiresAt">The expiry of the certificate.</param>
 public sealed record MemberCertificate(
     string Cluster, NodeAddress Address, string NetworkName, PublicKey PublicKey, Role Role, ImmutableArray<string> Tags, ulong Revision, DateTimeOffset ExpiresAt)
 {
@@ -28,7 +28,7 @@ public sealed record MemberCertificate(
     /// <param name="token">The JWT.</param>
     /// <param name="keys">The result of <see cref="IMembership.GetCertificateKeysAsync"/>.</param>
     /// <param name="network">The network whose members you accept.</param>
-    /// <param name="now">The present time.</param>
+    /// <param name="now">The current time.</param>
     /// <param name="certificate">The content.</param>
     /// <returns>False for a token that is damaged, altered or expired, or that belongs to another cluster or network.</returns>
     public static bool TryVerify(

@@ -30,7 +30,7 @@ public sealed record WatchFilter
 
     /// <summary>
     /// The cluster that the first revision comes from: <see cref="WatchItem.Cluster"/> of the last item of an earlier watch. If the registry was restored since
-    /// then, the watch begins with the <see cref="PresentState"/>. Null (default) for the present cluster.
+    /// then, the watch begins with the <see cref="PresentState"/>. Null (default) for the current cluster.
     /// </summary>
     public string? HistoryOf { get; init; }
 

@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 
 namespace Membership.Client;
 
-/// <summary>The properties of a new join key. The defaults make a key without an end that admits any number of nodes.</summary>
+/// <summary>The properties of a new join key. The defaults make a key without an expiry that admits any number of nodes.</summary>
 public sealed record NewJoinKey
 {
     /// <summary>A text for people: up to 256 UTF-8 bytes without control characters.</summary>
     public string? Label { get; init; }
 
-    /// <summary>The end of the key: a <see cref="TimeSpan"/> or a <see cref="DateTimeOffset"/> within the next ten years.</summary>
+    /// <summary>The expiry of the key: a <see cref="TimeSpan"/> or a <see cref="DateTimeOffset"/> within the next ten years.</summary>
     public Expiry Expiry { get; init; }
 
     /// <summary>The number of nodes that the key admits; 0 for any number.</summary>
@@ -17,7 +17,7 @@ public sealed record NewJoinKey
     /// <summary>The tags of the new members.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];
 
-    /// <summary>The time after which each new membership ends; null for no end.</summary>
+    /// <summary>The time after which each new membership expires; null for no expiry.</summary>
     public TimeSpan? MemberLifetime { get; init; }
 
     /// <summary>True when the key also registers nodes, even where registration is closed. Only registry admins can create such a key.</summary>
@@ -59,13 +59,13 @@ public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
 /// <summary>A join key in a list.</summary>
 /// <param name="KeyId">The id.</param>
 /// <param name="Label">The label; empty for none.</param>
-/// <param name="Creator">The member that created the key; null when a token did. The key ends when this member no longer manages the network.</param>
+/// <param name="Creator">The member that created the key; null when a token did. The key is removed when this member no longer manages the network.</param>
 /// <param name="CreatedAt">The cluster time of the creation, to the second.</param>
-/// <param name="ExpiresAt">The end, to the second; null for none.</param>
+/// <param name="ExpiresAt">The expiry, to the second; null for none.</param>
 /// <param name="Uses">The number of nodes that the key admits in all; 0 for any number.</param>
 /// <param name="Used">The number of nodes that the key has admitted.</param>
 /// <param name="Tags">The tags of the new members.</param>
-/// <param name="MemberLifetime">The time after which each new membership ends; null for no end.</param>
+/// <param name="MemberLifetime">The time after which each new membership expires; null for no expiry.</param>
 public sealed record JoinKeyInfo(
     uint KeyId, string Label, NodeId? Creator, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt, uint Uses, uint Used, ImmutableArray<string> Tags,
     TimeSpan? MemberLifetime)

@@ -14,7 +14,7 @@ namespace Membership.Client;
 /// </param>
 public sealed record Admission(NetworkId Network, NodeAddress Address, Role Role, RuleSet? Rules, string? ExprPolicy)
 {
-    /// <summary>The end that a join key has given to the membership, to the second; null for none.</summary>
+    /// <summary>The expiry that the membership got when it began, to the second; null for none.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 }
 
@@ -55,18 +55,18 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
     /// <summary>The node's external id, empty for none; null when the list does not contain external ids.</summary>
     public string? ExternalId { get; init; }
 
-    /// <summary>The time at which the membership or its node ends, to the second; null when neither has an end.</summary>
+    /// <summary>The time at which the membership or its node expires, to the second; null when neither has an expiry.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>True when the membership has an end of its own.</summary>
+    /// <summary>True when the membership has an expiry of its own.</summary>
     public bool IsTemporary { get; init; }
 
     /// <summary>The expiry of the membership itself, to the second; null for none. Its node may expire earlier.</summary>
     public DateTimeOffset? OwnExpiresAt { get; init; }
 }
 
-/// <summary>The end of a membership.</summary>
+/// <summary>The expiry of a membership.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
-/// <param name="ExpiresAt">The end, to the second; null for none.</param>
+/// <param name="ExpiresAt">The expiry, to the second; null for none.</param>
 public sealed record MemberExpiry(NetworkId Network, NodeId Target, DateTimeOffset? ExpiresAt);

@@ -31,7 +31,7 @@ public sealed record NewNetwork
     public override string ToString() => $"{Name} of {Creator}, {JoinRule.ToText()}";
 }
 
-/// <summary>A change of a network's policy. A property that is null leaves the present value unchanged. At least one property must have a value.</summary>
+/// <summary>A change of a network's policy. A property that is null leaves the current value unchanged. At least one property must have a value.</summary>
 public sealed record PolicyChange
 {
     /// <summary>The maximum number of members, 0 to 10000; 0 for no limit.</summary>

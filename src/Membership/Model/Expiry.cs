@@ -2,22 +2,22 @@ namespace Membership;
 
 #pragma warning disable RS0030 // Callers pass a date, and this type reads no clock.
 
-/// <summary>The time at which a membership, a node or a join key ends. The default is <see cref="Never"/>.</summary>
+/// <summary>The time at which a membership, a node or a join key expires. The default is <see cref="Never"/>.</summary>
 /// <remarks>Source: command specification, section 3, expiry. A <see cref="TimeSpan"/> and a <see cref="DateTimeOffset"/> convert to an expiry.</remarks>
 public readonly record struct Expiry
 {
     internal Expiry(long seconds, bool isDate) => (Seconds, IsDate) = (seconds, isDate && seconds != 0);
 
-    /// <summary>No end.</summary>
+    /// <summary>No expiry.</summary>
     public static Expiry Never => default;
 
-    /// <summary>The seconds after the change, or the date in Unix seconds; 0 for no end.</summary>
+    /// <summary>The seconds after the change, or the date in Unix seconds; 0 for no expiry.</summary>
     public long Seconds { get; }
 
     /// <summary>True when <see cref="Seconds"/> is a date.</summary>
     public bool IsDate { get; }
 
-    /// <summary>Returns an end at this time after the change. The time is rounded up to whole seconds.</summary>
+    /// <summary>Returns an expiry at this time after the change. The time is rounded up to whole seconds.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The time is not positive.</exception>
     public static Expiry In(TimeSpan time)
     {
@@ -25,7 +25,7 @@ public readonly record struct Expiry
         return new(((time.Ticks - 1) / TimeSpan.TicksPerSecond) + 1, isDate: false);
     }
 
-    /// <summary>Returns an end at this date. The date is rounded down to whole seconds.</summary>
+    /// <summary>Returns an expiry at this date. The date is rounded down to whole seconds.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The date is not after the start of 1970.</exception>
     public static Expiry At(DateTimeOffset date)
     {

@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# Builds the manual and the API reference into artifacts/site, and fails on any warning. Further arguments go to docfx, such as --serve.
+set -eu -o pipefail
+cd "$(dirname "$0")/../.."
+
+source=artifacts/site-source
+rm -rf "$source" artifacts/site
+mkdir -p "$source"/{api,assemblies,references}
+
+for project in Server Pilot Testing.FsCheck; do
+  dotnet build "src/Membership.$project" --nologo -v q -p:RunAnalyzers=false -p:CopyLocalLockFileAssemblies=true
+  find "src/Membership.$project/bin/Debug/net10.0" -maxdepth 1 -name '*.dll' ! -iname 'membership*' -exec cp -t "$source/references" {} +
+done
+for package in Membership{,.Protocol,.Client,.Replication,.Registry,.Web,.Pilot,.Testing,.Testing.FsCheck}; do
+  cp "src/$package/bin/Debug/net10.0/$package".{dll,xml} "$source/assemblies"
+done
+
+# The pages keep their places, so that their links work in the repository and on the site. Of the other files, the site gets those that a page links to.
+find . -name '*.md' ! -path './artifacts/*' ! -path '*/node_modules/*' ! -path '*/bin/*' ! -path '*/obj/*' ! -path './src/site/*' | while read -r page; do
+  cp --parents "$page" "$source"
+  { grep -oP '\]\(\K[^):#]+(?=[)#])' "$page" || true; } | while read -r link; do
+    target=$(realpath --relative-to=. "$(dirname "$page")/$link")
+    [ ! -f "$target" ] || cp --parents "$target" "$source"
+  done
+done
+cp src/site/{docfx.json,toc.yml} "$source"
+cp src/site/api.md "$source/api/index.md"
+printf -- '---\nredirect_url: README.html\n---\n' >"$source/index.md"
+
+# The manual's index is also its table of contents.
+sed -nE 's/^## (.*)/- name: \1\n  expanded: true\n  items:/p; s/^- \[([^]]*)\]\(([^)]*)\).*/  - name: "\1"\n    href: \2/p' src/docs/README.md \
+  >"$source/src/docs/toc.yml"
+
+dotnet tool exec --yes docfx@2.81.0 -- "$source/docfx.json" --warningsAsErrors "$@"
