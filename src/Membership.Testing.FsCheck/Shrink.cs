@@ -51,6 +51,9 @@ internal static class Shrink
         ForClubs clubs => [clubs with { Count = clubs.Count / 2 }, clubs with { Count = clubs.Count - 1 }],
         Batch batch => List(batch.Parts, Simpler).Select(parts => new Batch([.. parts])),
         Request request => Simpler(request),
+
+        // Under a lower limit, fewer records fill the state.
+        LimitState { Bytes: > 64 } limit => [new LimitState(limit.Bytes / 2), new LimitState(limit.Bytes * 7 / 8)],
         _ => [],
     };
 
