@@ -50,6 +50,9 @@ public sealed class CutOffLeaderTests(ITestOutputHelper output)
         replicas.Links.Isolate("r1", Traffic.Raft);
         await replicas.UntilAsync(() => old.Status.Leader is null, "the leader to step down");
 
+        // The status changes before the event that starts the time without a leader, and the hour must come after that start.
+        old.Engine.Voter!.Requests.Leader.Refresh();
+
         // The replica has known no leader for an hour, and its wall clock stays right. The simulator checks a request that is in progress meanwhile.
         replicas.Clocks["r1"].Advance(TimeSpan.FromHours(1));
         replicas.Clocks["r1"].Offset = TimeSpan.FromHours(-1);
