@@ -1,45 +1,98 @@
 namespace Membership.Registry.Throttling;
 
-/// <summary>Limits the memory that requests and answers of all clients use together.</summary>
+/// <summary>Limits the memory that requests and answers of all clients use together, and gives each caller its <see cref="Share"/> of it.</summary>
 /// <param name="max">The limit in bytes.</param>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class BufferedBytes(long max)
 {
+    private readonly Lock _sync = new();
+    private readonly Dictionary<Payer, HashSet<Account>> _accounts = [];
     private long _count;
 
     /// <summary>The present use in bytes.</summary>
     public long Count => Interlocked.Read(ref _count);
 
-    /// <summary>Counts received bytes. Returns false, and does not count them, if the sum would exceed the limit.</summary>
-    /// <param name="bytes">The number of bytes.</param>
-    /// <param name="caller">The caller of the connection; null until it has shown a valid credential.</param>
-    public bool TryAdd(long bytes, Payer? caller)
-    {
-        if (Interlocked.Add(ref _count, bytes) <= LimitOf(caller)) return true;
-        Release(bytes);
-        return false;
-    }
-
-    /// <summary>Counts an answer, unless the sum is above the limit already. So the sum exceeds the limit by at most one answer.</summary>
-    public bool TryAddAnswer(long bytes, Payer? caller)
-    {
-        if (Interlocked.Add(ref _count, bytes) - bytes <= LimitOf(caller)) return true;
-        Release(bytes);
-        return false;
-    }
-
-    /// <summary>Counts bytes that cannot be refused.</summary>
-    public void Add(long bytes) => Interlocked.Add(ref _count, bytes);
-
-    /// <summary>Counts bytes as released.</summary>
-    public void Release(long bytes) => Interlocked.Add(ref _count, -bytes);
-
     // Strangers leave half of the memory to the other callers, and these leave an eighth to admins.
     private long LimitOf(Payer? caller) => caller switch { null => max / 2, { IsAdmin: true } => max, _ => max - (max / 8) };
+
+    // The accounts are summed only while all callers together hold more than one share.
+    private bool HasShare(Payer? caller, long ofThisRequest)
+    {
+        var all = Count - ofThisRequest;
+        if (caller is not { IsAdmin: false } payer || Share.Allows(all, max - all)) return true;
+        lock (_sync) return Share.Allows((_accounts.GetValueOrDefault(payer)?.Sum(account => account.Held) ?? 0) - ofThisRequest, max - all);
+    }
+
+    private void Move(Account account, Payer? from, Payer? to)
+    {
+        if (from is { } former && _accounts.TryGetValue(former, out var its) && its.Remove(account) && its.Count == 0) _accounts.Remove(former);
+        if (to is not { IsAdmin: false } payer) return;
+        if (!_accounts.TryGetValue(payer, out its)) _accounts[payer] = its = [];
+        its.Add(account);
+    }
+
+    /// <summary>The bytes of one connection, or of one request over HTTP. They count for its latest caller. Thread-safe.</summary>
+    internal sealed class Account(BufferedBytes all) : IDisposable
+    {
+        private volatile Tuple<Payer>? _caller;
+        private long _held;
+        private bool _isDisposed;
+
+        public long Held => Interlocked.Read(ref _held);
+
+        /// <summary>Counts further bytes. Returns false, and does not count them, if the sum would exceed the limit or the caller has its share.</summary>
+        /// <param name="bytes">The number of bytes.</param>
+        /// <param name="ofThisRequest">The counted bytes of the same request. They never stop it, so that a request can be larger than a share.</param>
+        /// <param name="caller">The caller of the connection; null until it has shown a valid credential.</param>
+        public bool TryAdd(long bytes, long ofThisRequest, Payer? caller) => HasShare(caller, ofThisRequest) && TryCount(bytes, all.LimitOf(caller));
+
+        /// <summary>Counts an answer, unless the sum or the share is exceeded already. So the sum exceeds the limit by at most one answer.</summary>
+        public bool TryAddAnswer(long bytes, Payer? caller) => HasShare(caller, ofThisRequest: 0) && TryCount(bytes, all.LimitOf(caller) + bytes);
+
+        /// <summary>Counts bytes that cannot be refused, and returns the sum of all clients.</summary>
+        public long Add(long bytes)
+        {
+            Interlocked.Add(ref _held, bytes);
+            return Interlocked.Add(ref all._count, bytes);
+        }
+
+        /// <summary>Counts bytes as released.</summary>
+        public void Release(long bytes) => Add(-bytes);
+
+        public void Dispose()
+        {
+            lock (all._sync)
+            {
+                all.Move(this, _caller?.Item1, to: null);
+                _isDisposed = true;
+            }
+        }
+
+        private bool TryCount(long bytes, long limit)
+        {
+            if (Add(bytes) <= limit) return true;
+            Release(bytes);
+            return false;
+        }
+
+        private bool HasShare(Payer? caller, long ofThisRequest)
+        {
+            if (caller is { } payer && payer != _caller?.Item1)
+            {
+                lock (all._sync)
+                {
+                    if (!_isDisposed) all.Move(this, _caller?.Item1, payer);
+                    _caller = new(payer);
+                }
+            }
+
+            return all.HasShare(caller, ofThisRequest);
+        }
+    }
 }
 
 /// <summary>Counted bytes, which are released by disposal.</summary>
-internal readonly struct HeldBytes(BufferedBytes buffers, long bytes) : IDisposable
+internal readonly struct HeldBytes(BufferedBytes.Account account, long bytes) : IDisposable
 {
-    public void Dispose() => buffers.Release(bytes);
+    public void Dispose() => account.Release(bytes);
 }

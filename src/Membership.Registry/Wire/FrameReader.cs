@@ -10,14 +10,16 @@ namespace Membership.Registry.Wire;
 
 /// <summary>Reads the frames of one connection, and counts their bytes as soon as they are received.</summary>
 /// <param name="input">The received bytes.</param>
-/// <param name="limits">The limits for frames and for the memory of all clients.</param>
+/// <param name="limits">The limits for frames.</param>
+/// <param name="buffers">Counts the memory of the connection.</param>
 /// <param name="history">Shows whether the connection is authenticated. The frames of an authenticated connection may be larger.</param>
 /// <param name="pending">The answers that the connection still has to send.</param>
 /// <param name="socket">
 /// The socket of the connection; null if it has none. The socket may have received bytes that are not in <paramref name="input"/> yet.
 /// </param>
 /// <remarks>Only one thread may read at a time. <see cref="Cancel"/> is thread-safe.</remarks>
-internal sealed class FrameReader(PipeReader input, ClientLimits limits, ConnectionHistory history, PendingResponses pending, Socket? socket) : IDisposable
+internal sealed class FrameReader(
+    PipeReader input, ClientLimits limits, BufferedBytes.Account buffers, ConnectionHistory history, PendingResponses pending, Socket? socket) : IDisposable
 {
     // The maximum wait for the start of the next read. The read may never start, for example when the client has sent half a frame.
     private static readonly TimeSpan UntilReadingMax = TimeSpan.FromMilliseconds(20);
@@ -97,7 +99,7 @@ internal sealed class FrameReader(PipeReader input, ClientLimits limits, Connect
     /// <summary>Returns the number of buffered bytes of the last frame. The caller must release them.</summary>
     public long TakeHeldBytes() => Interlocked.Exchange(ref _heldBytes, 0);
 
-    public void Dispose() => limits.Buffers.Release(TakeHeldBytes());
+    public void Dispose() => buffers.Release(TakeHeldBytes());
 
     // The transport reads the next bytes from the socket only after the previous ones are processed. Received bytes can therefore still be in the socket.
     private bool HasMoreInSocket()
@@ -144,7 +146,7 @@ internal sealed class FrameReader(PipeReader input, ClientLimits limits, Connect
     private bool TryHold(long bytes)
     {
         if (bytes <= _heldBytes) return true;
-        if (!limits.TryHoldRequest(_heldBytes, bytes, history.Caller, isOnly: pending.AreAllSent))
+        if (!buffers.TryHoldRequest(_heldBytes, bytes, history.Caller, isOnly: pending.AreAllSent))
         {
             Dispose();
             return false;

@@ -27,6 +27,7 @@ internal sealed class WireConnection : IDisposable
     private readonly SourceLease? _lease;
     private readonly WireServices _services;
     private readonly ConnectionHistory _history;
+    private readonly BufferedBytes.Account _buffers;
     private readonly FrameReader _frames;
     private readonly AnswerSender _sender;
     private readonly SemaphoreSlim _slots;
@@ -52,7 +53,8 @@ internal sealed class WireConnection : IDisposable
         _services = services;
         _history = source.History ?? new();
         _pending = new(services.Options.InFlightMax);
-        _frames = new(context.Transport.Input, services.Limits, _history, _pending, context.Features.Get<IConnectionSocketFeature>()?.Socket);
+        _buffers = new(services.Buffers);
+        _frames = new(context.Transport.Input, services.Limits, _buffers, _history, _pending, context.Features.Get<IConnectionSocketFeature>()?.Socket);
         _sender = new(context.Transport.Output, services.Limits, () => Abort(AnswerSender.Stalled));
         _slots = new(services.Options.InFlightMax);
         _lastActive = services.Time.GetTimestamp();
@@ -114,6 +116,7 @@ internal sealed class WireConnection : IDisposable
     {
         lock (_sync) _isDisposed = true;
         _frames.Dispose();
+        _buffers.Dispose();
         _slots.Dispose();
         _writeLock.Dispose();
         _waitEnd?.Dispose();
@@ -142,7 +145,7 @@ internal sealed class WireConnection : IDisposable
             if (frame.Refusal is { } refusal)
             {
                 _history.StartRejecting();
-                _services.Buffers.Add(refusal.Content.Length);
+                _buffers.Add(refusal.Content.Length);
                 await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
                 Enqueue(refusal);
                 if (refusal.CloseAfter) return;
@@ -166,7 +169,7 @@ internal sealed class WireConnection : IDisposable
         if (_lease is { } lease && !lease.TryBeginRequest())
         {
             _history.StartRejecting();
-            _services.Buffers.Add(ErrorContent.Overloaded.Content.Length);
+            _buffers.Add(ErrorContent.Overloaded.Content.Length);
             await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
             Enqueue(ErrorContent.Overloaded);
             return true;
@@ -276,7 +279,7 @@ internal sealed class WireConnection : IDisposable
             var answer = await _services.Handle(request, _source, position, token).ConfigureAwait(false);
             if (answer.HasShownCredential) _history.SetAuthenticated(answer.Caller);
             _lease?.SetAuthenticated(_history.Caller);
-            return _services.Limits.HoldAnswer(request, answer, _history.Caller);
+            return _buffers.HoldAnswer(request, answer, _history.Caller);
         }
         catch (Exception e)
         {
@@ -347,7 +350,7 @@ internal sealed class WireConnection : IDisposable
         await _writeLock.WaitAsync(_broken.Token).ConfigureAwait(false);
         try
         {
-            using var held = _services.Limits.HoldPage(page, _history.Caller);
+            using var held = _buffers.HoldPage(page, _history.Caller);
             if (!await _sender.WriteAsync(page).ConfigureAwait(false) || !await _sender.FlushAsync().ConfigureAwait(false)) Break();
             _broken.Token.ThrowIfCancellationRequested();
         }
@@ -363,7 +366,7 @@ internal sealed class WireConnection : IDisposable
         isReleased = true;
         Interlocked.Exchange(ref _lastActive, _services.Time.GetTimestamp());
         answer.Lease?.EndRequest();
-        _services.Buffers.Release(heldBytes);
+        _buffers.Release(heldBytes);
         if (answer.IsUnordered) _pending.MarkUnorderedSent();
         else _pending.MarkSent();
     }

@@ -55,18 +55,19 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         };
         try
         {
-            using var body = new RequestBody(context.Request, Limits);
+            using var buffers = new BufferedBytes.Account(Limits.Buffers);
+            using var body = new RequestBody(context.Request, Limits, buffers);
             var shown = RequestBody.ReadToken(context);
             var refusal = await body.ReadAsync(() => ProveAsync(context, shown, source, token), token);
             var request = refusal is null ? await body.ParseAsync(command, shown, _handlers.Value.Parser.Strict) : default;
             if (!EventIds.TryResume(context.Request, request.Request)) refusal = ErrorContent.Of(new(Code.InvalidArgument) { Field = EventIds.Header });
             var answer = refusal ?? await _handlers.Value.HandleAsync(
-                request, source with { SendPage = page => SendPageAsync(context, page, history) }, position: null, command, token);
+                request, source with { SendPage = page => SendPageAsync(context, page, history, buffers) }, position: null, command, token);
             Payer? caller = answer.HasShownCredential ? Payer.Of(answer.Caller) : null;
             HttpAdmission.SetAuthenticated(context, caller);
             connection.ValidToken = history.ValidToken ?? connection.ValidToken;
-            answer = Limits.HoldAnswer(request, answer, caller);
-            using (new HeldBytes(Limits.Buffers, answer.Content.Length)) await WriteAsync(context, answer, body.IsUnsupported);
+            answer = buffers.HoldAnswer(request, answer, caller);
+            using (new HeldBytes(buffers, answer.Content.Length)) await WriteAsync(context, answer, body.IsUnsupported);
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested && !context.RequestAborted.IsCancellationRequested)
         {
@@ -96,10 +97,10 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         return context.Response.Body.WriteAsync(answer.Content, context.RequestAborted);
     }
 
-    private async ValueTask SendPageAsync(HttpContext context, ReadOnlyMemory<byte> page, ConnectionHistory history)
+    private static async ValueTask SendPageAsync(HttpContext context, ReadOnlyMemory<byte> page, ConnectionHistory history, BufferedBytes.Account buffers)
     {
         HttpAdmission.SetAuthenticated(context, history.Caller);
-        using var held = Limits.HoldPage(page, history.Caller);
+        using var held = buffers.HoldPage(page, history.Caller);
         if (!context.Response.HasStarted)
         {
             context.Response.ContentType = "text/event-stream";

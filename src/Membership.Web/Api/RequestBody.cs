@@ -17,7 +17,8 @@ namespace Membership.Web.Api;
 /// <summary>Reads the body of an HTTP request, and converts it to the content of a frame, the message format of the registry's own endpoint.</summary>
 /// <param name="request">The request.</param>
 /// <param name="limits">The limits of the registry's endpoint.</param>
-internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : IDisposable
+/// <param name="buffers">Counts the memory of the request.</param>
+internal sealed class RequestBody(HttpRequest request, ClientLimits limits, BufferedBytes.Account buffers) : IDisposable
 {
     private const int PieceBytes = 16 * 1024;
     private const string Scheme = "Bearer ";
@@ -98,7 +99,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
 
     public void Dispose()
     {
-        limits.Buffers.Release(_held);
+        buffers.Release(_held);
         _content.Dispose();
     }
 
@@ -151,7 +152,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits) : ID
     private RegistryAnswer? TryHold(long bytes, Payer? caller)
     {
         if (bytes > limits.RequestBytesMax(caller is not null)) return limits.TooLarge;
-        if (!limits.TryHoldRequest(_held, bytes, caller, isOnly: true)) return ErrorContent.Overloaded;
+        if (!buffers.TryHoldRequest(_held, bytes, caller, isOnly: true)) return ErrorContent.Overloaded;
         _held = bytes;
         return null;
     }

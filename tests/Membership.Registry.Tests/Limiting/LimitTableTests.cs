@@ -87,6 +87,38 @@ public sealed class LimitTableTests(SharedReplica shared)
         Assert.Null(await stranger.ReceiveAsync());
     });
 
+    // Over HTTP, the large body of a network's token counts as that of a stranger.
+    [Fact]
+    public Task A_caller_with_slow_large_requests_leaves_memory_for_another() =>
+        TryAsync(Entrance.Tcp, Usual with { UnansweredBytesMax = 200_000, AnonymousFrameBytesMax = 1_000 }, async at =>
+        {
+            var (greedy, other) = (await NewTenantAsync(), await NewTenantAsync());
+            using EntranceClient slow = await ProveAsync(greedy), second = await ProveAsync(greedy), neighbour = await ProveAsync(other);
+            await slow.SendAsync(RequestOf(greedy, 50_000).AsMemory(..^20));
+            await Wait.UntilAsync(() => at.Server.BufferedBytes > 49_000, "the start of a request that is larger than a share");
+
+            Assert.Equal(Code.Overloaded, await second.AskAsync(RequestOf(greedy, 10_000)));
+            Assert.Equal(Code.Ok, await neighbour.AskAsync(RequestOf(other, 50_000)));
+            await slow.SendAsync(RequestOf(greedy, 50_000).AsMemory(^20..));
+            Assert.Equal(Code.Ok, await slow.ReceiveAsync());
+
+            async Task<(string Fields, string Token)> NewTenantAsync()
+            {
+                var token = $"token-{Guid.NewGuid():n}";
+                return ($"\"network_id\":{await _client.CreateAsync(await _client.RegisterAsync(), ("network_admin_token", token))}", token);
+            }
+
+            byte[] RequestOf((string Fields, string Token) tenant, int bytes) =>
+                at.Command("list_join_keys", $$"""{{{tenant.Fields}},"padding":"{{new string('x', bytes)}}"}""", tenant.Token);
+
+            async Task<EntranceClient> ProveAsync((string Fields, string Token) tenant)
+            {
+                var client = await at.ConnectAsync();
+                Assert.Equal(Code.Ok, await client.AskAsync(RequestOf(tenant, 0)));
+                return client;
+            }
+        });
+
     [Fact]
     public Task A_refusal_says_how_long_to_wait() => TryAsync(Entrance.Api, Usual with { CallerWorkPerSecond = 1, CallerWorkBurst = 100 }, async at =>
     {
