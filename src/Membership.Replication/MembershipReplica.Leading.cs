@@ -6,8 +6,8 @@ public sealed partial class MembershipReplica
     /// <summary>The replica's clock.</summary>
     internal TimeProvider Time => _time;
 
-    /// <summary>The length of a <see cref="Jobs.DeliveryLease"/>.</summary>
-    internal TimeSpan DeliveryLease => TimeSpan.FromMilliseconds(int.Min(_options.ElectionTimeoutMinMs, Jobs.DeliveryLease.LengthMaxMs));
+    /// <summary>The shortest election timeout.</summary>
+    internal TimeSpan ElectionTimeout => TimeSpan.FromMilliseconds(_options.ElectionTimeoutMinMs);
 
     /// <summary>
     /// Runs work once for each leadership of this replica. When the work begins, <see cref="State"/> contains every change of earlier leaders. The next run

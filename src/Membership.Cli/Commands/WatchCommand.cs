@@ -67,6 +67,10 @@ internal static class WatchCommand
         ? $"{item["revision"]} earlier events are gone; present state: networks {TextFormat.Of(item["networks"])}"
         : $"{item["time"]} {item["revision"]} {item["actor"]} {item["action"]} {TextFormat.Of(item["attributes"])}";
 
+    // The name of a person appears as it does in the audit record.
+    private static IReadOnlyDictionary<string, object> AttributesOf(WatchedEvent happened) =>
+        happened.OnBehalfOf is { } person ? happened.Attributes.Append(new("on_behalf_of", person)).ToDictionary() : happened.Attributes;
+
     private static Fields ToFields(WatchItem item) => item switch
     {
         WatchedEvent happened => new()
@@ -78,7 +82,7 @@ internal static class WatchCommand
             { "actor_role", happened.ActorRole },
             { "request_id", happened.RequestId },
             { "action", happened.Action },
-            { "attributes", happened.Attributes },
+            { "attributes", AttributesOf(happened) },
             { "next_revision", happened.NextRevision },
             { "cluster", happened.Cluster },
         },

@@ -64,7 +64,10 @@ public sealed class Transaction
     public Transaction RotateNodeKey(NodeId node, NodeKey newKey)
     {
         ArgumentNullException.ThrowIfNull(newKey);
-        return Add(cluster => NodeCommands.RotateNodeKey.With(NodeCommands.NewKey(node, newKey, cluster)));
+
+        // The replica checks the proof against the id in the mutation, where a stand-in has no tag.
+        var signed = StandIns.Read(node) is var (step, _) ? TransactionStep.NodeOf(step) : node;
+        return Add(cluster => NodeCommands.RotateNodeKey.With(NodeCommands.NewKey(signed, newKey, cluster) with { Item1 = node }));
     }
 
     /// <summary>Deletes a node and removes it from every network.</summary>

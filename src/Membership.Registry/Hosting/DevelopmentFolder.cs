@@ -23,7 +23,7 @@ internal sealed class DevelopmentFolder : IDisposable
         PrivateFiles.CreateIfMissing(SecretFile, RandomNumberGenerator.GetBytes(SecretBytes));
 
         // The folder is often in a repository, which must not receive the secret.
-        PrivateFiles.CreateIfMissing(Path.Combine(_path, ".gitignore"), "*\n"u8);
+        PrivateFiles.CreateIfMissing(Path.Combine(_path, ".gitignore"), "/.gitignore\n/data/\n/secret\n"u8);
         logger.RunsForDevelopment(_isTemporary ? "its state is deleted when the host ends" : $"keeps its state and its secret in {_path}");
     }
 

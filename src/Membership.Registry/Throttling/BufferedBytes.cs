@@ -1,3 +1,5 @@
+using Membership.Protocol.Frames;
+
 namespace Membership.Registry.Throttling;
 
 /// <summary>Limits the memory that requests and answers of all clients use together, and gives each caller its <see cref="Share"/> of it.</summary>
@@ -7,6 +9,9 @@ internal sealed class BufferedBytes(long max)
 {
     private readonly Lock _sync = new();
     private readonly Dictionary<Payer, HashSet<Account>> _accounts = [];
+
+    // The largest frame must not keep its caller's next requests out.
+    private readonly long _shareMin = Math.Min(Frame.BytesMax + (64 << 10), max / 3);
     private long _count;
 
     /// <summary>The present use in bytes.</summary>
@@ -20,7 +25,11 @@ internal sealed class BufferedBytes(long max)
     {
         var all = Count - ofThisRequest;
         if (caller is not { IsAdmin: false } payer || Share.Allows(all, max - all)) return true;
-        lock (_sync) return Share.Allows((_accounts.GetValueOrDefault(payer)?.Sum(account => account.Held) ?? 0) - ofThisRequest, max - all);
+        lock (_sync)
+        {
+            var held = (_accounts.GetValueOrDefault(payer)?.Sum(account => account.Held) ?? 0) - ofThisRequest;
+            return held < _shareMin || Share.Allows(held, max - all);
+        }
     }
 
     private void Move(Account account, Payer? from, Payer? to)

@@ -2,7 +2,7 @@ using Membership.Protocol.Requests;
 
 namespace Membership.Registry.Throttling;
 
-/// <summary>The table of costs: what a request pays at the <see cref="Gate"/>. The state machine reports the work and the records afterwards.</summary>
+/// <summary>The table of costs: what a request pays at the gate. The state machine reports the work and the records afterwards.</summary>
 /// <remarks>Source: command specification, section 7, the gate.</remarks>
 internal readonly record struct Cost
 {

@@ -9,23 +9,23 @@ namespace Membership.Replication.Jobs;
 /// </remarks>
 internal sealed class DeliveryLease(MembershipReplica replica, Leadership leadership)
 {
-    /// <summary>The greatest length. Each change of leader delays deliveries by the length.</summary>
-    public const int LengthMaxMs = 300;
-
     // On a link that is slower than the lease, each proof is too old when it arrives. Deliveries must not end there, so the last one counts from its arrival.
     private const int AttemptsMax = 3;
 
+    // Each change of leader delays deliveries by the length of the lease.
+    private static readonly TimeSpan LengthMax = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly TimeProvider _time = replica.Time;
+    private readonly TimeSpan _length = replica.ElectionTimeout < LengthMax ? replica.ElectionTimeout : LengthMax;
     private readonly long _createdAt = replica.Time.GetTimestamp();
     private long? _provenAt;
 
-    private bool IsValid => _provenAt is { } at && _time.GetElapsedTime(at) < replica.DeliveryLease;
+    private bool IsValid => _provenAt is { } at && _time.GetElapsedTime(at) < _length;
 
     /// <summary>Waits until the lease of every former leader has ended.</summary>
     public Task OutlastFormerAsync() =>
-        replica.Engine.Cluster.Members.Count > 1 && replica.DeliveryLease - _time.GetElapsedTime(_createdAt) is { Ticks: > 0 } left
+        replica.Engine.Cluster.Members.Count > 1 && _length - _time.GetElapsedTime(_createdAt) is { Ticks: > 0 } left
             ? _time.PauseAsync(left, leadership.Ended)
             : Task.CompletedTask;
 

@@ -29,7 +29,7 @@ internal sealed class Subscription(
     // The first revision that is not handled completely. It is beyond every revision until the first event waits.
     private ulong _open = ulong.MaxValue;
 
-    private string History => field ??= replica.Read(0, static (state, _) => $"{state.ClusterId}.{state.FoundingId:x16}");
+    private string History => replica.Read(0, static (state, _) => $"{state.ClusterId}.{state.FoundingId:x16}");
 
     /// <summary>Delivers events until the leadership ends.</summary>
     /// <exception cref="InvalidOperationException">The cluster did not store the cursor.</exception>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Membership.Registry;
+using Membership.Registry.Handling;
 using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Membership.Replication;
@@ -24,7 +25,10 @@ internal sealed class HttpAdmission(IServiceProvider services)
 
     /// <summary>Returns the limits of the registry's endpoint, or new default limits.</summary>
     public static ClientLimits LimitsOf(IServiceProvider services) => services.GetService<RegistryServer>()?.Services.Limits
-        ?? new(new() { EndPoint = new(IPAddress.Loopback, 0) }, services.GetService<TimeProvider>() ?? TimeProvider.System);
+        ?? new(
+            new() { EndPoint = new(IPAddress.Loopback, 0) },
+            services.GetService<TimeProvider>() ?? TimeProvider.System,
+            services.GetService<Replication.MembershipReplica>());
 
     /// <inheritdoc cref="SourceLease.SetAuthenticated"/>
     public static void SetAuthenticated(HttpContext context, Payer? caller)

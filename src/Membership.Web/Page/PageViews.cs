@@ -105,7 +105,7 @@ internal sealed record EventView(
         applied.Actor.ToString(),
         applied.ActorRole,
         applied.Event.Action,
-        applied.Event.ReadAttributes());
+        applied.OnBehalfOf is { } person ? applied.Event.ReadAttributes().Append(new("on_behalf_of", person)).ToDictionary() : applied.Event.ReadAttributes());
 
     public static EventView Of(AuditEntry entry) => new(
         entry.Number.ToString(CultureInfo.InvariantCulture), entry.Revision, entry.Time, entry.Actor, entry.ActorRole, entry.Action, entry.Attributes);

@@ -83,7 +83,7 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
         "member.expiry_set" => new MemberExpirySet(Network(), Node(), (uint)Number()),
         "node.expiry_set" => new NodeExpirySet(Node(), (uint)Number()),
         "node.ephemeral_set" => new NodeEphemeralSet(Node(), (uint)Number()),
-        "request.recorded" => new RequestRecorded(Text(), NextScope()),
+        "request.recorded" => new RequestRecorded(Text(), NextScope()) { Name = IsNext("name"u8) ? Text() : null },
         "join_key.created" => new JoinKeyCreated(Network(), (uint)Number(), Text(), (uint)Number(), (uint)Number(), Texts(), (uint)Number())
         {
             Enrols = IsNext("enrols"u8) && Flag(),

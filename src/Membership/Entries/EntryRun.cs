@@ -193,7 +193,7 @@ internal sealed class EntryRun(Draft state)
         _context.IsAudited = mutation.IsAnnotated && state.Header.StateVersion >= StateVersions.People;
         var code = mutation.Apply(_context);
         if (code == Code.Ok && _context is { IsAudited: true, HasEvents: false, Results.Node: var node })
-            _context.Emit(new RequestRecorded(MutationTable.Find(mutation.Kind)!.Name, new(mutation.Subject.Network, node.IsNobody ? null : node)));
+            _context.Emit(new RequestRecorded(mutation.Kind.ToText(), new(mutation.Subject.Network, node.IsNobody ? null : node)));
         return new(code, _context.Revision, code == Code.Ok ? _context.Results : default) { Transaction = _context.Transaction };
     }
 

@@ -7,11 +7,15 @@ namespace Membership.Entries;
 /// <remarks>Source: command specification, section 5, room.</remarks>
 internal static class OutcomeRoom
 {
+    // The load of others shrinks each share. A caller that holds less than this part of the limit must not lose its keys to it.
+    private const int SafePart = 512;
+
     /// <summary>Returns true when the caller may store another outcome. A caller at its share first gives up its old idempotency keys.</summary>
     public static bool TryMake(MutationContext c, in SessionKey key)
     {
         for (var removed = 0; !Has(c.State, key, reserve: 0); removed++)
         {
+            if (HeldBy(c.State, key) < c.State.Header.Limit.BytesMax / SafePart) return false;
             if (removed == IdempotencyKeys.RemovedForOneMax || !IdempotencyKeys.TryRemoveSpare(c.State, key)) return false;
         }
 

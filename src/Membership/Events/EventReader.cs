@@ -59,7 +59,7 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
             "node.key_rotated" => new NodeKeyRotated(Node(), Number("key_version")),
             "node.registered" => new NodeRegistered(Node()),
             "rbac.preassignments_set" => new PreAssignmentsSet(Network, (int)Number("count")),
-            "request.recorded" => new RequestRecorded(Text("command"), Scope),
+            "request.recorded" => new RequestRecorded(Text("command"), Scope) { Name = attributes.GetValueOrDefault("name") as string },
             "signing_key.rotated" => new SigningKeyRotated(Number("key_id"), Flag("revoked")),
             "task_exec.changed" => new TaskExecChanged(Node(), Flag("old_enabled"), Flag("new_enabled")),
             "value.declared" => new ValueDeclared(Declaration()),

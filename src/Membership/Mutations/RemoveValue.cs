@@ -39,7 +39,8 @@ public sealed record RemoveValue(Scope Scope, string Name) : Mutation
 
         c.Results = new(Flag: true);
         c.State.RemoveValue(key, row);
-        if (declaration is not { Quiet: true } || c.IsAudited) c.Emit(new ValueRemoved(Scope, Name));
+        if (declaration is not { Quiet: true }) c.Emit(new ValueRemoved(Scope, Name));
+        else if (c.IsAudited) c.Emit(new RequestRecorded(Kind.ToText(), Scope) { Name = Name });
         return Code.Ok;
     }
 }

@@ -64,7 +64,8 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         }
 
         c.State.PutValue(key, row);
-        if (declaration is not { Quiet: true } || c.IsAudited) c.Emit(new ValueSet(Scope, Name));
+        if (declaration is not { Quiet: true }) c.Emit(new ValueSet(Scope, Name));
+        else if (c.IsAudited) c.Emit(new RequestRecorded(Kind.ToText(), Scope) { Name = Name });
         return Code.Ok;
     }
 

@@ -60,7 +60,8 @@ public sealed class ChannelProperties
         await foreach (var item in admin.WatchAsync(0, new() { Max = 7 }))
         {
             results.Add(Describe(item));
-            if (item.NextRevision > (await admin.GetAuditAsync()).Require().Records[^1].Revision) break;
+            var records = (await admin.GetAuditAsync()).Require().Records;
+            if (item.NextRevision > records.Last(record => record.Action != "request.recorded").Revision) break;
         }
 
         return results;

@@ -25,13 +25,34 @@ public sealed class PeopleTests(SharedReplica shared)
         (await host.WithAuditReason("ticket 7").RunTransactionAsync(new Transaction().SetValue(network, name, "allow all"))).Require();
 
         var records = await at.Admin.EnumerateAuditAsync(new() { Network = network, FromRevision = from }).ToListAsync();
-        Assert.Equal(["network.renamed", "value.set"], records.Select(record => record.Action));
+        Assert.Equal(["network.renamed", "request.recorded"], records.Select(record => record.Action));
         Assert.All(records, record => Assert.Equal(Person, record.Attributes["on_behalf_of"]));
-        Assert.Equal("ticket 7", records[1].Attributes["audit_reason"]);
+        Assert.Equal(["ticket 7", name], [records[1].Attributes["audit_reason"], records[1].Attributes["name"]]);
         Assert.Equal(Person, (await FirstEventAsync(at.Admin)).OnBehalfOf);
         Assert.Equal(("network.renamed", null), await FirstEventAsync(at.As(owner)) is var seen ? (seen.Action, seen.OnBehalfOf) : default);
 
         async Task<WatchedEvent> FirstEventAsync(IMembership viewer) => (WatchedEvent)await viewer.WatchAsync(from, new() { Network = network }).FirstAsync();
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_request_without_an_event_has_an_audit_record_that_a_plain_watch_does_not_get(Way way)
+    {
+        await using var at = await Entrance.OpenAsync(shared.Host, way);
+        var (network, owner) = await at.CreateAsync();
+        var (host, from) = (at.Admin.OnBehalfOf(Person), (await at.Admin.GetNetworkAsync(network)).Revision + 1);
+        var waiting = FirstActionAsync([]);
+
+        (await host.SetMemberAsync(network, owner.Id, Role.Owner)).Require();
+        Assert.Equal("request.recorded", await FirstActionAsync(["request.recorded"]));
+        (await host.SetValueAsync(network, "rules", "allow all")).Require();
+
+        Assert.Equal(["value.set", "value.set"], [await waiting, await FirstActionAsync([])]);
+        var records = await at.Admin.EnumerateAuditAsync(new() { Network = network, FromRevision = from }).ToListAsync();
+        Assert.Equal(["request.recorded", "value.set"], records.Select(record => record.Action));
+
+        async Task<string> FirstActionAsync(string[] actions) =>
+            ((WatchedEvent)await at.Admin.WatchAsync(from, new() { Network = network, Actions = [.. actions] }).FirstAsync()).Action;
     }
 
     [Theory]

@@ -60,6 +60,18 @@ public sealed class StandInTests(SharedReplica shared)
         Assert.Contains("not in conditions", rejected.Detail, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_later_step_can_replace_the_key_of_a_stand_in(Way way)
+    {
+        await using var at = await Entrance.OpenAsync(shared.Host, way);
+        var ((all, node, _), key) = (NewTransaction(), TestNode.NewKey());
+
+        var id = (await at.Admin.RunTransactionAsync(all.RotateNodeKey(node, key))).Require().IdOf(node);
+
+        Assert.Equal(key.PublicKey, (await at.Admin.GetNodeAsync(id)).Require().PublicKey);
+    }
+
     [Fact]
     public async Task The_replica_refuses_a_stand_in_where_a_missing_node_would_succeed()
     {

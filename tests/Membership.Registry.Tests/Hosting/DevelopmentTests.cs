@@ -41,7 +41,7 @@ public sealed class DevelopmentTests : IDisposable
             await host.StopAsync();
         }
 
-        Assert.Equal("*\n", await File.ReadAllTextAsync(Path.Combine(_root.FullName, "kept", ".gitignore")));
+        Assert.Equal("/.gitignore\n/data/\n/secret\n", await File.ReadAllTextAsync(Path.Combine(_root.FullName, "kept", ".gitignore")));
         Assert.Single(_log.All, line => line.Contains("Founding the new cluster", StringComparison.Ordinal));
     }
 
@@ -59,15 +59,17 @@ public sealed class DevelopmentTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_replica_whose_folder_has_vanished_acknowledges_nothing_more(bool isMoved)
+    [InlineData("deleted")]
+    [InlineData("moved")]
+    [InlineData("replaced by an older copy")]
+    public async Task A_replica_whose_folder_has_vanished_acknowledges_nothing_more(string how)
     {
         using var host = await StartAsync("kept");
         await RegisterAsync(host);
         var folder = Path.Combine(_root.FullName, "kept");
         Directory.Move(folder, folder + "-moved");
-        if (!isMoved) Directory.Delete(folder + "-moved", recursive: true);
+        if (how == "deleted") Directory.Delete(folder + "-moved", recursive: true);
+        else if (how != "moved") CopyLog(folder + "-moved", folder);
 
         Assert.False((await host.Services.GetRequiredService<IMembership>().Within(TimeSpan.FromSeconds(2)).SetValueAsync(Scope.Cluster, "a", "b")).IsDone);
 
@@ -79,6 +81,17 @@ public sealed class DevelopmentTests : IDisposable
     {
         _root.Delete(recursive: true);
         _log.Dispose();
+    }
+
+    private static void CopyLog(string from, string to)
+    {
+        foreach (var file in Directory.GetFiles(from, "*.log", SearchOption.AllDirectories))
+        {
+            var copy = Path.Combine(to, Path.GetRelativePath(from, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Create(copy).Dispose();
+            File.SetLastWriteTimeUtc(copy, DateTime.UtcNow.AddMinutes(-1));
+        }
     }
 
     private static async Task<NodeId> RegisterAsync(IHost host) =>

@@ -94,12 +94,12 @@ public sealed class LimitTableTests(SharedReplica shared)
         {
             var (greedy, other) = (await NewTenantAsync(), await NewTenantAsync());
             using EntranceClient slow = await ProveAsync(greedy), second = await ProveAsync(greedy), neighbour = await ProveAsync(other);
-            await slow.SendAsync(RequestOf(greedy, 50_000).AsMemory(..^20));
-            await Wait.UntilAsync(() => at.Server.BufferedBytes > 49_000, "the start of a request that is larger than a share");
+            await slow.SendAsync(RequestOf(greedy, 80_000).AsMemory(..^20));
+            await Wait.UntilAsync(() => at.Server.BufferedBytes > 79_000, "the start of a request that is larger than a share");
 
             Assert.Equal(Code.Overloaded, await second.AskAsync(RequestOf(greedy, 10_000)));
             Assert.Equal(Code.Ok, await neighbour.AskAsync(RequestOf(other, 50_000)));
-            await slow.SendAsync(RequestOf(greedy, 50_000).AsMemory(^20..));
+            await slow.SendAsync(RequestOf(greedy, 80_000).AsMemory(^20..));
             Assert.Equal(Code.Ok, await slow.ReceiveAsync());
 
             async Task<(string Fields, string Token)> NewTenantAsync()

@@ -50,7 +50,7 @@ internal sealed partial class MembershipModel
     private long? RefusesFrom(ushort network, ModelJoinKey key, PublicKey pair, ModelNode? node)
     {
         if (node?.UsedKeys.FindAll(used => (used.Network, used.Id) == (network, key.Made.KeyId)) is [var own])
-            return key.Made.Enrols && (Version < 11 || key.Made.Uses != 1) ? 0 : own.End;
+            return Version < 11 || (key.Made.Enrols && key.Made.Uses != 1) ? 0 : own.End;
         return key.RemovedPairs.Where(removed => removed.Key == pair || node?.FormerKeys.Contains(removed.Key) is true)
             .Min(removed => (long?)removed.Value.End);
     }

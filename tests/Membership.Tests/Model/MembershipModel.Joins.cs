@@ -117,6 +117,7 @@ internal sealed partial class MembershipModel
         Inherit(network, member, key.Creator, EndIn(key.Made.MemberLifetimeS * 1000L), RefusesFrom(network.Id, key, node.Key, node));
         _results = new(Role: member.Role, Number: DateOf(member.End));
 
+        if (!network.Keys.ContainsKey(id)) return;
         network.Keys = network.Keys.SetItem(id, key with { Used = key.Used + 1 });
         if (key.Used + 1 == key.Made.Uses) DropKey(network, id, "used_up");
         if (key.Made.Enrols || (Version >= 11 && network.Keys.ContainsKey(id))) Remember(network, key, node);

@@ -132,7 +132,8 @@ internal sealed partial class MembershipModel
         List<(string, object)> attributes = [("name", value.Name)];
         if (value.Scope.Network is { } network) attributes.Add(("network_id", network));
         if (value.Scope.Node is { } node) attributes.Add(("node_id", node));
-        Own(action, [.. attributes]);
+        if (!RulesOf(value.Name).Quiet) Own(action, [.. attributes]);
+        else Own("request.recorded", [.. attributes, ("command", action == "value.set" ? "set_value" : "remove_value")]);
     }
 
     private void RemoveLeftovers()

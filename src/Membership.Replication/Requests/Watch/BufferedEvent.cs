@@ -114,6 +114,7 @@ internal static class EventBytes
         MemberTagsChanged x => Of(x.Tags),
         JoinKeyCreated x => Of(x.Label) + Of(x.Tags),
         ValueEvent x => Of(x.Name),
+        RequestRecorded x => Of(x.Name ?? ""),
         ValueDeclared x => Of(x.Declaration.Name),
         _ => 0,
     };

@@ -341,7 +341,8 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
         public bool TryTake(SharedPage shared)
         {
             var events = shared.Page.Events;
-            if (!_wantsAll || events[0].Revision < from) events = events.RemoveAll(applied => applied.Revision < from || !filter.Selects(applied));
+            if (!_wantsAll || shared.HasRecordsOfRequests || events[0].Revision < from)
+                events = events.RemoveAll(applied => applied.Revision < from || !filter.Selects(applied));
             if (events.IsEmpty) return false;
             Page = events.Length > max ? null : events == shared.Page.Events ? shared : new(shared.Page with { Events = events });
             return true;
@@ -352,6 +353,9 @@ internal sealed class EventDelivery(EventRing ring, TimeProvider time, Cancellat
 /// <summary>A page of events that many watchers may receive. It stores the responses that are made from it, so each response is made only once.</summary>
 internal sealed class SharedPage(EventPage page)
 {
+    /// <summary>True when the page has events that an empty filter does not select.</summary>
+    public bool HasRecordsOfRequests { get; } = page.Events.Any(static applied => applied.Event is RequestRecorded);
+
     public EventPage Page { get; } = page;
 
     /// <summary>The events as text; null until the first watcher needs it.</summary>

@@ -14,14 +14,14 @@ public sealed record WatchFilter
     /// <summary>A node that the events name in any role; null for all.</summary>
     public NodeId? Node { get; init; }
 
-    /// <summary>The actions of the events, such as <c>network.joined</c>; empty for all.</summary>
+    /// <summary>The actions of the events, such as <c>network.joined</c>; empty for all but <see cref="RequestRecorded"/>.</summary>
     public IReadOnlySet<string> Actions { get; init; } = FrozenSet<string>.Empty;
 
     /// <summary>Returns whether the filter selects this event.</summary>
     public bool Selects(AppliedEvent applied)
     {
         ArgumentNullException.ThrowIfNull(applied);
-        if (Actions.Count > 0 && !Actions.Contains(applied.Event.Action)) return false;
+        if (Actions.Count > 0 ? !Actions.Contains(applied.Event.Action) : applied.Event is RequestRecorded) return false;
         return (Network is null && Node is null) || Selects(EventSubjects.Of(applied.Event));
     }
 

@@ -154,6 +154,10 @@ internal sealed class LogSegment : IDisposable
         DataSync.Flush(_handle!);
     }
 
+    /// <summary>Returns false when the open file is no longer the one at its path. Call it just after a write, so that a copy has an earlier time.</summary>
+    /// <remarks>Windows cannot delete or move an open file.</remarks>
+    public bool IsInPlace() => OperatingSystem.IsWindows() || System.IO.File.GetLastWriteTimeUtc(File) == System.IO.File.GetLastWriteTimeUtc(_handle!);
+
     /// <summary>Writes the end mark. The next segment's file must already exist. The mark is on the disk when the method returns.</summary>
     public void Close()
     {

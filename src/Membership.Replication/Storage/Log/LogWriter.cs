@@ -275,8 +275,8 @@ internal sealed class LogWriter : IDisposable
         }
 
         // The write to an open file succeeds after its folder was deleted, but the next start would not find it.
-        if (_group[^1].Segment.File is var file && !File.Exists(file))
-            throw new FileNotFoundException($"'{file}' has vanished: the data folder was deleted or moved while the replica ran.", file);
+        if (_group[^1].Segment is { File: var file } last && !last.IsInPlace())
+            throw new FileNotFoundException($"'{file}' has vanished: the data folder was deleted, moved or replaced while the replica ran.", file);
         _group.Clear();
         Flushes.EndLogWrite(_groupBegun);
         Interlocked.Exchange(ref _writeStarted, NotWriting);

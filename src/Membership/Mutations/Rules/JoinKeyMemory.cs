@@ -20,7 +20,7 @@ internal static class JoinKeyMemory
         foreach (var used in node?.UsedJoinKeys ?? [])
         {
             // A member has only shown a key that still has its single use.
-            if (used.Name == name) return key.Enrols && !(key.UsesMax == 1 && ImposedEnd.Binds(c)) ? Removed : used.End;
+            if (used.Name == name) return !ImposedEnd.Binds(c) || (key.Enrols && key.UsesMax != 1) ? Removed : used.End;
         }
 
         return PairsOf(c, pair).Min(held => c.State.Tables.Joins.RemovedPairs.TryGetValue(new(name, held), out var removed) ? removed.End : EndTables.Never);

@@ -26,6 +26,8 @@ internal static class JoinKeyUse
         var end = Math.Min(c.State.EndIn(key.MemberLifetimeS * 1000L), JoinKeyMemory.EndOf(c, name, key, node.PublicKey, node));
         c.Results = c.Results with { Number = Admission.Limit(c, name.Network, id, key.Creator, end) };
 
+        // The admission revokes the key if the new member has an imposed end, and its own token has created the key.
+        if (!c.State.TryGetJoinKey(name, out _)) return;
         var used = key.Used == uint.MaxValue ? key.Used : key.Used + 1;
         if (used == key.UsesMax) JoinKeyRemoval.Remove(c, name, key, JoinKeyCause.UsedUp);
         else c.State.PutJoinKey(name, key with { Used = used });

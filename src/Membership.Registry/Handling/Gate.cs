@@ -2,9 +2,10 @@ using System.Collections.Concurrent;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Queries;
+using Membership.Registry.Throttling;
 using Membership.Replication;
 
-namespace Membership.Registry.Throttling;
+namespace Membership.Registry.Handling;
 
 /// <summary>Lets a request pass, lets it wait, or refuses it. Every entrance calls the gate between the authentication and the proposal.</summary>
 /// <remarks>Source: command specification, section 7. A caller within the process has no <see cref="Budgets"/>. Thread-safe.</remarks>
