@@ -19,12 +19,12 @@ beside check "drill" timeout 300 tests/Scripts/drill.sh artifacts/server/members
 # A native program has no unused code, so its tests run every kind of command.
 if command -v gcc >/dev/null || command -v clang >/dev/null; then
   step "publish the native tool" compile publish src/Membership.Cli --use-current-runtime -p:Native=true -o artifacts/tool
+  check "drill with the native tool" timeout 300 tests/Scripts/drill.sh artifacts/server/membership-server artifacts/tool/membership
   wait
   export MEMBERSHIP_TOOL=$PWD/artifacts/tool/membership
   beside check "operator's manual" tests/Scripts/walk-through.sh "$(program_of "${releases[0]}")"
   step "publish the native host" compile publish tests/Programs/Membership.NativeHost --use-current-runtime -p:Native=true -o artifacts/tool/host
   check "native host" timeout 120 artifacts/tool/host/Membership.NativeHost artifacts/tool/host/data
-  check "drill with the native tool" timeout 300 tests/Scripts/drill.sh artifacts/server/membership-server artifacts/tool/membership
   step "native tool" tests tests/Membership.EndToEnd --no-build --filter "FullyQualifiedName~Commands.NetworkTests|FullyQualifiedName~Files.OfflineTests"
 else
   check "native programs, which need a C compiler" bash -c "exit 77"
