@@ -12,7 +12,8 @@ public sealed record WatchFilter
     public NodeId? Node { get; init; }
 
     /// <summary>
-    /// Only events with one of these actions, such as <c>network.joined</c>; empty for all actions. A <see cref="PresentState"/> ignores this filter.
+    /// Only events with one of these actions, such as <c>network.joined</c>; empty for all actions except <c>request.recorded</c>.
+    /// A <see cref="PresentState"/> ignores this filter.
     /// </summary>
     public IReadOnlyList<string> Actions { get; init; } = [];
 

@@ -72,7 +72,7 @@ public sealed record GetAudit(AuditFilter Filter, int? Limit, ulong? After) : Qu
 /// <param name="FromRevision">The first revision whose events are returned.</param>
 /// <param name="Id">Selects the events of this network; null for all networks.</param>
 /// <param name="Node">Selects the events that name this node; null for all nodes.</param>
-/// <param name="Actions">Selects the events with these actions; empty for all actions.</param>
+/// <param name="Actions">Selects the events with these actions; empty for all actions except <c>request.recorded</c>.</param>
 /// <param name="Max">The largest number of events, 1 to 1000.</param>
 /// <param name="WaitMs">The longest wait for the first event, 0 to 30000 ms.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
