@@ -16,28 +16,16 @@ public sealed partial class MembershipClient
     public async Task<ClientOutcome<ImmutableArray<Peer>>> GetPeersAsync(PeerSelection selection, QueryOptions? options = null, CancellationToken cancel = default)
     {
         var first = new ListOptions { Consistency = options?.Consistency ?? default, MaxLagMs = options?.MaxLagMs, MinRevision = options?.MinRevision };
-        var (part, peers, attempts) = (first, ImmutableArray.CreateBuilder<Peer>(), 0);
-        while (true)
-        {
-            var outcome = await ListPeersAsync(selection, part, cancel).ConfigureAwait(false);
-            if (outcome is Done<ListPage<Peer>> { Answer: var page })
-            {
-                if (part.After is null) peers.Clear();
-                peers.AddRange(page.Items);
-                if (page.Next is null) return new Done<ImmutableArray<Peer>>(peers.DrainToImmutable(), outcome.Revision, sent: null) { Age = outcome.Age };
+        var outcome = await ListPeersAsync(selection, first, cancel).ConfigureAwait(false);
+        if (outcome is not Done<ListPage<Peer>> { Answer: var page }) return Refused(outcome);
+        if (page.Next is null) return new Done<ImmutableArray<Peer>>([.. page.Items], outcome.Revision, sent: null) { Age = outcome.Age };
 
-                // Only a long list needs a kept state, which slows down changes.
-                if (part.AtRevision is null) part = first = first with { AtRevision = 0, MinRevision = outcome.Revision };
-                else part = first with { AtRevision = outcome.Revision, After = page.Next };
-                continue;
-            }
-
-            // The state is lost when the client moves to another replica.
-            var reason = (outcome as Rejected<ListPage<Peer>>)?.Reason ?? Rejection.From(Code.Unavailable);
-            if (reason.Field != Field.AtRevision.Name) return new Rejected<ImmutableArray<Peer>>(reason, sent: null);
-            if (++attempts == ListAttemptsMax) return new Rejected<ImmutableArray<Peer>>(Rejection.From(Code.Unavailable), sent: null);
-            part = first;
-        }
+        // A stream cannot follow a quiet value, and replicas of 0.6 refuse a stale one. Only these lists need a kept state, which slows down changes.
+        var streamed = await ListByStreamAsync(selection, new() { Consistency = first.Consistency, MaxLagMs = first.MaxLagMs, MinRevision = first.MinRevision }, cancel)
+            .ConfigureAwait(false);
+        return streamed.Code is Code.InvalidArgument or Code.UnknownCommand
+            ? await ListKeptAsync(selection, first with { AtRevision = 0, MinRevision = outcome.Revision }, cancel).ConfigureAwait(false)
+            : streamed;
     }
 
     /// <summary>Lists one page of the peers of a node, ordered by id. A page can be short although more pages follow. Each page has its own revision.</summary>
@@ -70,7 +58,7 @@ public sealed partial class MembershipClient
         using var channel = _channel.OpenAnother(_options.AnswerLimit + wait);
         var (client, isFirst) = (this, true);
         FollowingAnswers? following = null;
-        ImmutableSortedDictionary<NodeId, Peer>? listed = null;
+        Dictionary<NodeId, Peer>? listed = null;
         while (true)
         {
             var page = await NextPageAsync<PeerUpdate>(channel, following, PeerCommands.WatchPeers, wait, cancel).ConfigureAwait(false);
@@ -81,13 +69,64 @@ public sealed partial class MembershipClient
             if (client.NamedCluster is not null) client = new(this) { NamedCluster = null };
             if (page.IsPartial || listed is not null)
             {
-                listed = page.ApplyTo(listed ?? ImmutableSortedDictionary<NodeId, Peer>.Empty);
+                Merge(page, listed ??= []);
                 if (page.IsPartial) continue;
-                (page, listed) = (page with { IsReset = true, Peers = [.. listed.Values], Removed = [] }, null);
+                (page, listed) = (page with { IsReset = true, Peers = InOrder(listed), Removed = [] }, null);
             }
 
             if (isFirst || page is not { IsReset: false, Peers: [], Removed: [] }) yield return page;
             isFirst = false;
         }
     }
+
+    private static Rejected<ImmutableArray<Peer>> Refused<T>(ClientOutcome<T>? outcome) =>
+        new((outcome as Rejected<T>)?.Reason ?? Rejection.From(Code.Unavailable), sent: null);
+
+    // Each page also has the changes of the earlier ones, so the last page completes the list of its revision.
+    private async Task<ClientOutcome<ImmutableArray<Peer>>> ListByStreamAsync(PeerSelection selection, QueryOptions options, CancellationToken cancel)
+    {
+        var (watch, peers, lists) = (new WatchPeers(selection, Cursor: null, WaitMs: 0, IsFollowed: false), new Dictionary<NodeId, Peer>(), 0);
+        while (lists <= ListAttemptsMax)
+        {
+            var outcome = await AskAsync(PeerCommands.WatchPeers.With(watch), options, cancel).ConfigureAwait(false);
+            if (outcome is not Done<PeerUpdate> { Answer: var page }) return Refused(outcome);
+            Merge(page, peers);
+            if (!page.IsPartial) return new Done<ImmutableArray<Peer>>(InOrder(peers), outcome.Revision, sent: null) { Age = outcome.Age };
+            (watch, lists) = (watch with { Cursor = page.Cursor }, lists + (page.IsReset ? 1 : 0));
+        }
+
+        return Refused<PeerUpdate>(outcome: null);
+    }
+
+    private async Task<ClientOutcome<ImmutableArray<Peer>>> ListKeptAsync(PeerSelection selection, ListOptions first, CancellationToken cancel)
+    {
+        var (part, peers) = (first, ImmutableArray.CreateBuilder<Peer>());
+        for (var attempts = 0; attempts < ListAttemptsMax;)
+        {
+            var outcome = await ListPeersAsync(selection, part, cancel).ConfigureAwait(false);
+            if (outcome is Done<ListPage<Peer>> { Answer: var page })
+            {
+                peers.AddRange(page.Items);
+                if (page.Next is null) return new Done<ImmutableArray<Peer>>(peers.DrainToImmutable(), outcome.Revision, sent: null) { Age = outcome.Age };
+                part = first with { AtRevision = outcome.Revision, After = page.Next };
+                continue;
+            }
+
+            // The state is lost when the client moves to another replica.
+            if ((outcome as Rejected<ListPage<Peer>>)?.Reason.Field != Field.AtRevision.Name) return Refused(outcome);
+            (part, attempts) = (first, attempts + 1);
+            peers.Clear();
+        }
+
+        return Refused<PeerUpdate>(outcome: null);
+    }
+
+    private static void Merge(PeerUpdate page, Dictionary<NodeId, Peer> peers)
+    {
+        if (page.IsReset) peers.Clear();
+        foreach (var node in page.Removed) peers.Remove(node);
+        foreach (var peer in page.Peers) peers[peer.Node] = peer;
+    }
+
+    private static ImmutableArray<Peer> InOrder(Dictionary<NodeId, Peer> peers) => [.. peers.Values.OrderBy(static peer => peer.Node)];
 }

@@ -63,6 +63,9 @@ public sealed partial class MembershipReplica
     /// <summary>The latest events.</summary>
     internal EventRing Events => Engine.Events;
 
+    /// <summary>Lets streams wait for the latest events.</summary>
+    internal EventDelivery Delivery => Serving.Delivery;
+
     /// <summary>Proposes changes with an idempotency key.</summary>
     internal KeyedProposals KeyedProposals => Engine.Proposals.Checks.Keyed;
 

@@ -1,5 +1,6 @@
 using Membership.Events;
 using Membership.Protocol.Commands;
+using Membership.Protocol.Forms;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 
@@ -82,6 +83,17 @@ public sealed partial class AnswerWriter
     /// <summary>Writes the answer to <c>watch</c> with the JSON from <see cref="ToText"/>.</summary>
     internal bool WriteEvents(Request request, ulong revision, WatchAnswer answer, ReadOnlyMemory<byte> eventsJson) =>
         HistoryCommands.Watch.Write(this, request, revision, new(new(answer, Cluster, eventsJson)));
+
+    /// <summary>Returns one object as JSON, which many answers can share.</summary>
+    internal static byte[] ToText<TFrom, TTo>(Shape<TFrom, TTo> shape, TFrom item)
+    {
+        using var writer = new AnswerWriter();
+        writer.Text.WriteStartObject();
+        shape.Form(new(writer.Form, item));
+        writer.Text.WriteEndObject();
+        writer.Text.Flush();
+        return writer.Json.ToArray();
+    }
 
     /// <summary>Returns events as a JSON list, which the answers of many watchers can share.</summary>
     internal static byte[] ToText(IEnumerable<AppliedEvent> events)

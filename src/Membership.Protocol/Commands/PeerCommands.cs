@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Membership.Client;
+using Membership.Protocol.Answers;
 using Membership.Protocol.Forms;
 using Membership.Protocol.Json;
 using Membership.Protocol.Requests;
@@ -51,7 +52,7 @@ internal static class PeerCommands
             var page = a.Of(x => x.Value.Page);
             var (isReset, isPartial) = (page.IfTrue(Field.Reset, p => p.IsReset), page.IfTrue(Field.Partial, p => p.IsPartial));
             var update = new PeerUpdate(
-                a.Revision(), isReset, page.List(Field.Peers, Peer, p => p.Peers), page.Take(Field.Removed, p => p.Removed), page.Take(Field.Cursor, p => p.Cursor.ToString()));
+                a.Revision(), isReset, SharedPeers(a.Of(x => x.Value)), page.Take(Field.Removed, p => p.Removed), page.Take(Field.Cursor, p => p.Cursor.ToString()));
             a.IfTrue(Field.More, x => x.Value.IsFollowed);
             return update with { IsPartial = isPartial };
         },
@@ -59,6 +60,15 @@ internal static class PeerCommands
     {
         IsPlain = false,
     };
+
+    // Many streams send the same objects, or the same bytes.
+    private static ImmutableArray<Peer> SharedPeers(Fields<FoundPeers> a)
+    {
+        if (a.Sent(x => x) is not { } found) return a.List(Field.Peers, Peer, _ => []);
+        if (!a.Message.IsWriting) return found.Page.Peers;
+        a.Message.SendJsonItems(Field.Peers, found.Page.Items, item => item.Text ??= found.Rendering?.Invoke(item.Peer) ?? AnswerWriter.ToText(Peer, item.Peer));
+        return [];
+    }
 
     private static PeerSelection Selection(Fields<PeerSelection> f)
     {
@@ -70,5 +80,11 @@ internal static class PeerCommands
     }
 }
 
-/// <summary>A page of a stream of peers, and whether the replica sends another one without a request.</summary>
-internal sealed record FoundPeers(PeerPage Page, bool IsFollowed);
+/// <summary>Returns a peer as valid JSON. The result may depend only on the peer, because all streams with this function share it.</summary>
+internal delegate byte[] PeerRendering(Peer peer);
+
+/// <summary>A page of a stream of peers.</summary>
+/// <param name="Page">The page.</param>
+/// <param name="IsFollowed">True when the replica sends another page without a request.</param>
+/// <param name="Rendering">The host's JSON for a peer; null for that of the protocol.</param>
+internal sealed record FoundPeers(PeerPage Page, bool IsFollowed, PeerRendering? Rendering);

@@ -92,6 +92,14 @@ internal sealed class Message
         return true;
     }
 
+    /// <summary>Writes a list whose items exist as JSON already.</summary>
+    public void SendJsonItems<T>(NamedField field, IReadOnlyList<T> items, Func<T, byte[]> jsonOf)
+    {
+        _writer!.WriteStartArray(field.Key);
+        for (var i = 0; i < items.Count && !IsTooLarge; i++) _writer.WriteRawValue(jsonOf(items[i]), skipInputValidation: true);
+        _writer.WriteEndArray();
+    }
+
     /// <summary>Reads a required field.</summary>
     public T Receive<T>(Field<T> field)
     {

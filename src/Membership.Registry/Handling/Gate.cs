@@ -26,9 +26,13 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
     public static Permit EnterStream(Actor? caller, RequestSource source)
     {
         var (payer, permit) = (Payer.Of(caller, source.Address), new Permit());
-        if (payer.IsAdmin || source.Budgets?.Streams is not { } streams) return permit;
-        if (streams.TryTake(payer)) permit.Ended += () => streams.Release(payer);
-        else permit.Refusal = new(Code.RateLimited) { RetryAfter = WaitMax, Detail = "the caller has its share of the streams" };
+        if (!payer.IsAdmin && source.Budgets?.Streams is { } streams)
+        {
+            if (streams.TryTake(payer)) permit.Ended += () => streams.Release(payer);
+            else permit.Refusal = new(Code.RateLimited) { RetryAfter = WaitMax, Detail = "the caller has its share of the streams" };
+        }
+
+        if (permit.Refusal is null) source.OnStream?.Invoke();
         return permit;
     }
 

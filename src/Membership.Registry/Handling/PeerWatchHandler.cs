@@ -5,25 +5,29 @@ using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry.Authentication;
-using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.State;
 
 namespace Membership.Registry.Handling;
 
 /// <summary>Answers <c>watch_peers</c> with a page as soon as the peers differ from the cursor. If the client asked for them, further pages follow.</summary>
-/// <remarks>Source: command specification, section 6. The replica confirms its state before the first page, and before each empty one. Thread-safe.</remarks>
+/// <remarks>
+/// Source: command specification, section 6. The replica confirms its state before the first page, and before each empty one. Each page waits for its turn
+/// among all streams. Thread-safe.
+/// </remarks>
 internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler queries, Authenticator authenticator, TimeProvider time)
 {
-    private static readonly TimeSpan WaitStep = TimeSpan.FromMilliseconds(1);
+    // A stream holds its page until the client has taken it, and thousands may receive their lists at once. Further pages cost such a stream no request.
+    private const int FollowedListBytes = 48 * 1024;
 
-    private readonly PeerSignals _signals = new(replica, time);
+    private readonly PeerPages _pages = new(replica, Math.Min(ProcessResources.Own.BufferBytes, 64L << 20));
 
     /// <summary>Sends all pages except the last one. Writes the last page as the answer, and returns the caller's identity.</summary>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped, or cannot confirm its state.</exception>
     public async ValueTask<Identity> HandleAsync(Request request, WatchPeers watch, RequestSource source, AnswerWriter writer, CancellationToken token)
     {
         if (FindInvalidField(watch, out var cursor) is { } field) return End(writer, new(Code.InvalidArgument) { Field = field }, Identity.Nobody);
+        if (watch.Consistency != Consistency.Linearizable) queries.RequireState();
         var (identity, isAnswered) = await queries.BeginAsync(request, watch, source, writer, token).ConfigureAwait(false);
         if (isAnswered) return identity;
 
@@ -31,55 +35,23 @@ internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler q
         if (identity.IsProven) source.History?.SetAuthenticated(identity.Actor);
         using var permit = Gate.EnterStream(identity.Actor, source);
         if (permit.Refusal is { } refused) return End(writer, refused, identity);
-
-        var send = watch.IsFollowed ? source.SendPage : null;
-        var wait = TimeSpan.FromMilliseconds(send is null ? watch.WaitMs : Math.Max(watch.WaitMs, WatchHandler.FollowedWaitMinMs));
-        var (isDue, since) = (watch.IsFollowed || watch.WaitMs == 0, time.GetTimestamp());
-        using var listener = _signals.Listen(watch.Selection);
-        while (true)
+        if (watch.Consistency == Consistency.Stale) writer.Age = replica.StateAge;
+        try
         {
-            var unread = listener.Take();
-            if (cursor is { } known && known.NextRevision < unread) cursor = known with { NextRevision = unread };
-            Reading? read;
-            while ((read = replica.Read((this, watch.Selection, identity.Actor, cursor), Read)) is null) await time.PauseAsync(WaitStep, token).ConfigureAwait(false);
-            replica.Events.ThrowIfRefused();
-
-            // An actor without a key version stands for the node with any key.
-            if (request.Caller is not { MeansCurrentKey: true } && authenticator.HasEnded(request, identity.Actor))
-                return End(writer, new(Code.StaleCredential), Identity.Refused(Code.StaleCredential));
-            if (read.Page is not { } page) return End(writer, read.Error!, identity);
-
-            cursor = page.Cursor;
-            if (isDue || !page.IsEmpty)
-            {
-                if (!PeerCommands.WatchPeers.Write(writer, request, page.Cursor.NextRevision - 1, new(new(page, send is not null))) || send is null) return identity;
-                await send(writer.Take()).ConfigureAwait(false);
-                writer.Rest();
-                since = time.GetTimestamp();
-            }
-
-            // A waiting stream must not keep its list in memory.
-            var (isPartial, expiry) = (page.IsPartial, read.NextExpiry);
-            listener.Follow(read.Networks);
-            (read, page) = (null, null);
-            var left = wait - time.GetElapsedTime(since);
-            isDue = left <= TimeSpan.Zero;
-            if (isDue || !replica.HasLeader) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
-            if (isDue || isPartial) continue;
-
-            replica.Meter.WatchConsumers.Add(1);
-            var limit = TimeSpan.FromMilliseconds(Math.Clamp(expiry - replica.ClockMs ?? long.MaxValue, 1, (long)left.TotalMilliseconds + 1));
-            await listener.WaitAsync().WaitAsync(limit, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            replica.Meter.WatchConsumers.Add(-1);
-            token.ThrowIfCancellationRequested();
+            return await StreamAsync(request, new(watch, identity, source.Rendering, watch.IsFollowed ? source.SendPage : null), cursor, writer, token).ConfigureAwait(false);
+        }
+        finally
+        {
+            // The caller's code must not run inside the loop that serves streams.
+            await default(PoolTurn);
         }
     }
 
-    // An old state would keep a kicked node among the peers without end.
+    // An old state would keep a kicked node among the peers without end. So only a request that does not wait may choose its consistency.
     private static string? FindInvalidField(WatchPeers watch, out PeerCursor? cursor)
     {
         cursor = watch.Cursor is { } text && PeerCursor.TryParse(text, out var parsed) ? parsed : null;
-        return watch.Consistency != Consistency.Linearizable ? Field.Consistency.Name
+        return watch is { Consistency: not Consistency.Linearizable } and not { WaitMs: 0, IsFollowed: false } ? Field.Consistency.Name
             : watch.AtRevision is not null ? Field.AtRevision.Name
             : watch.Cursor is not null && cursor is null ? Field.Cursor.Name
             : null;
@@ -91,30 +63,87 @@ internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler q
         return identity;
     }
 
-    private static Reading? Read(MembershipState state, (PeerWatchHandler Handler, PeerSelection Selection, Actor? Caller, PeerCursor? Cursor) of) =>
-        of.Handler.Read(state, of.Selection, of.Caller, of.Cursor);
+    private async ValueTask<Identity> StreamAsync(Request request, Consumer consumer, PeerCursor? cursor, AnswerWriter writer, CancellationToken token)
+    {
+        var (watch, identity, rendering, send) = consumer;
+        var wait = TimeSpan.FromMilliseconds(send is null ? watch.WaitMs : Math.Max(watch.WaitMs, WatchHandler.FollowedWaitMinMs));
+        var (isDue, since) = (watch.IsFollowed || watch.WaitMs == 0, time.GetTimestamp());
+        Func<Event, bool> follows = e => PeerStream.Follows(e) && (e is not ValueEvent value || watch.Selection.Values.Contains(value.Name));
+        using var timeout = new PageTimeout(time, token);
+        await replica.Delivery.WaitForTurnAsync().ConfigureAwait(false);
+        while (true)
+        {
+            token.ThrowIfCancellationRequested();
+            var read = await ReadAsync(consumer, cursor, token).ConfigureAwait(false);
 
-    // Returns null when the events of the state are not available yet. They follow shortly after it.
-    private Reading? Read(MembershipState state, PeerSelection selection, Actor? caller, PeerCursor? cursor)
+            // An actor without a key version stands for the node with any key.
+            if (request.Caller is not { MeansCurrentKey: true } && authenticator.HasEnded(request, identity.Actor))
+                return End(writer, new(Code.StaleCredential), Identity.Refused(Code.StaleCredential));
+            if (read.Page is not { } page) return End(writer, read.Error!, identity);
+
+            var (next, isSent, networks, expiry) = (page.Cursor, isDue || !page.IsEmpty, read.Networks, read.NextExpiry);
+            if (isSent && (!PeerCommands.WatchPeers.Write(writer, request, next.NextRevision - 1, new(new(page, send is not null, rendering))) || send is null))
+                return identity;
+
+            // A waiting stream must not keep its peers in memory.
+            (read, page) = (null, null);
+            if (isSent)
+            {
+                await send!(writer.Json).ConfigureAwait(false);
+                writer.Rest();
+                since = time.GetTimestamp();
+            }
+
+            var left = wait - time.GetElapsedTime(since);
+            isDue = left <= TimeSpan.Zero;
+            if (isDue || !replica.HasLeader) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+            cursor = next;
+            if (isDue || !next.ListedUntil.IsNobody)
+            {
+                await replica.Delivery.WaitForTurnAsync().ConfigureAwait(false);
+                continue;
+            }
+
+            var end = timeout.Begin(TimeSpan.FromMilliseconds(Math.Clamp(expiry - replica.ClockMs ?? long.MaxValue, 1, (long)left.TotalMilliseconds + 1)));
+            replica.Meter.WatchConsumers.Add(1);
+            try
+            {
+                var unread = await replica.Delivery.WaitForPeersAsync(next.NextRevision, watch.Selection.Node, networks, follows, end).ConfigureAwait(false);
+                cursor = next with { NextRevision = unread };
+            }
+            finally
+            {
+                replica.Meter.WatchConsumers.Add(-1);
+            }
+        }
+    }
+
+    private async ValueTask<Reading> ReadAsync(Consumer consumer, PeerCursor? cursor, CancellationToken token)
+    {
+        while (true)
+        {
+            var next = replica.Events.NextRevision;
+            var read = replica.Read((Handler: this, consumer, cursor), static (state, of) => of.Handler.Read(state, of.consumer, of.cursor));
+            replica.Events.ThrowIfRefused();
+            if (read is not null) return read;
+            await replica.Events.WaitForRevisionAsync(next, token).ConfigureAwait(false);
+        }
+    }
+
+    // Returns null when the events of the state are not available yet.
+    private Reading? Read(MembershipState state, Consumer consumer, PeerCursor? cursor)
     {
         replica.Events.ThrowIfRefused();
         if (replica.Events.NextRevision <= state.Revision) return null;
         var now = replica.ClockMs;
-        var (code, view) = new Viewer(state, caller).At(now).ViewPeers(selection);
+        var (code, view) = new Viewer(state, consumer.Identity.Actor).At(now).ViewPeers(consumer.Watch.Selection);
         if (view is null) return new(null, new(code));
         if (view.SelectsQuietValue()) return new(null, new(Code.InvalidArgument) { Field = Field.ValueNames.Name, Detail = "a quiet value has no changes to watch" });
-        return new(view.Continue(cursor, from => ReadEvents(view, from)), null) { Networks = view.Networks, NextExpiry = view.NextExpiry(now) };
+        var page = _pages.Continue(view, cursor, consumer.Rendering, consumer.Send is null ? PeerView.PageBytes : FollowedListBytes);
+        return new(page, null) { Networks = view.Networks, NextExpiry = view.NextExpiry(now) };
     }
 
-    private ImmutableArray<AppliedEvent>? ReadEvents(PeerView view, ulong from)
-    {
-        var positions = new List<long>();
-        var next = replica.Events.ReadSubjects(from, (position, subjects) =>
-        {
-            if (view.MayConcern(subjects)) positions.Add(position);
-        });
-        return next is null ? null : replica.Events.ReadAt(positions);
-    }
+    private sealed record Consumer(WatchPeers Watch, Identity Identity, PeerRendering? Rendering, Func<ReadOnlyMemory<byte>, ValueTask>? Send);
 
     private sealed record Reading(PeerPage? Page, ErrorAnswer? Error)
     {

@@ -17,8 +17,6 @@ namespace Membership.Registry.Handling;
 /// </remarks>
 internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions options, QueryHandler queries, Authenticator authenticator, TimeProvider time)
 {
-    private static readonly TimeSpan WaitStep = TimeSpan.FromMilliseconds(1);
-
     /// <summary>The minimum wait for events before the replica sends a further page without events. It limits the rate of such pages.</summary>
     public const int FollowedWaitMinMs = 1_000;
 
@@ -112,8 +110,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
     {
         if (watch.Consistency == Consistency.Linearizable) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
         var revision = replica.Revision;
-        while (replica.ReadEvents(revision, 1, _ => false) is { OldestRevision: null } page && page.NextRevision <= revision)
-            await time.PauseAsync(WaitStep, token).ConfigureAwait(false);
+        while (replica.Events.NextRevision is var next && next <= revision) await replica.Events.WaitForRevisionAsync(next, token).ConfigureAwait(false);
         return revision;
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Membership.Protocol.Commands;
 using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
 
@@ -26,6 +27,12 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
 
     /// <summary>Sends an answer that is not the last answer to its request. Null when each request has exactly one answer.</summary>
     internal Func<ReadOnlyMemory<byte>, ValueTask>? SendPage { get; init; }
+
+    /// <summary>The host's JSON for the peers in a stream; null for that of the protocol.</summary>
+    internal PeerRendering? Rendering { get; init; }
+
+    /// <summary>Called when the request has got a place among the streams, so that it needs none among the requests; null for no call.</summary>
+    internal Action? OnStream { get; init; }
 
     /// <summary>True when no third party can have read the request on its way.</summary>
     internal bool IsPrivate => IsEncrypted || Address is null || IPAddress.IsLoopback(Address);

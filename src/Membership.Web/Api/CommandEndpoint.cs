@@ -52,6 +52,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
             Budgets = Limits.Budgets,
             Limits = Limits.Sources,
             History = history,
+            OnStream = () => HttpAdmission.BeginStream(context),
         };
         try
         {

@@ -17,8 +17,13 @@ internal sealed class NodeSignatureHandler(
     IOptionsMonitor<NodeSignatureOptions> options, ILoggerFactory loggers, UrlEncoder encoder, MembershipReplica replica, HttpAdmission admission)
     : SignedRequestHandler<NodeSignatureOptions>(options, loggers, encoder)
 {
-    // The signatures of one second share a session, which ends by itself after they have expired.
+    // The state machine knows a signature by this client, to which its second is added.
     private const ulong FirstSession = 0x9421UL << 48;
+
+    private static readonly Refusal Replay = Refusal.Replay with
+    {
+        Detail = "The signature was used before, or too many later ones of the node were. Sign each attempt again, with a new nonce.",
+    };
 
     private static readonly Refusal Unknown = new(Code.UnknownSigner, "The key is not the current key of a node. It may be replaced, or its node may have expired.");
     private static readonly Refusal Unavailable = new(Code.Unavailable, "The registry cannot check the request now. Send it again with a new signature.");
@@ -46,7 +51,7 @@ internal sealed class NodeSignatureHandler(
         var (actor, id) = (caller.GetActor(), new RequestId(FirstSession + (ulong)use.Created, (ulong)(use.Id >> 65)));
 
         // A known replay adds nothing to the log, and does not count towards the rate of its node.
-        if (replica.Read((actor, id), static (state, of) => new SessionRecords(state).IsDecided(of.actor, of.id))) return Refusal.Replay;
+        if (replica.Read((actor, id), static (state, of) => new SessionRecords(state).IsDecided(of.actor, of.id))) return Replay;
         using var permit = await admission.Gate.EnterAsync(actor, (id, IsFresh: true), Source, Cost.OfRoute, Context.RequestAborted);
         if (permit.Refusal is { } refused) return new(refused.Code, "The node sends too many requests.") { RetryAfter = refused.RetryAfter };
 
@@ -55,10 +60,8 @@ internal sealed class NodeSignatureHandler(
         var outcome = await replica.OpenLane().ProposeAsync(proposal, Context.RequestAborted);
         return outcome.Code switch
         {
-            // A renewal passes even if its outcome finds no room. The signature could then be used again.
-            Code.Ok when outcome.Results.Flag => new(Code.TooManySessions, "The registry has no room to remember another signature of the node."),
             Code.Ok => null,
-            Code.RequestIdReused => Refusal.Replay,
+            Code.RequestIdReused or Code.RequestSettled => Replay,
             Code.StaleCredential or Code.NodeNotFound => Unknown,
             var code when code is Code.RequestExpired or Code.RequestFromFuture or Code.TooManyUnsettled or Code.TooManySessions or Code.StateFull => new(code, code.ToText()),
             _ => Unavailable,

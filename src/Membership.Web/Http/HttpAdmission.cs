@@ -37,6 +37,9 @@ internal sealed class HttpAdmission(IServiceProvider services)
         (context.Items[typeof(SourceLease)] as SourceLease)?.SetAuthenticated(caller);
     }
 
+    /// <summary>Frees the place of a request that has become a stream. Otherwise the streams on a proxy's connection would keep all requests out.</summary>
+    public static void BeginStream(HttpContext context) => (context.Items[typeof(RequestPlace)] as RequestPlace)?.Dispose();
+
     /// <summary>Sets the status and the headers of an answer.</summary>
     public static void Describe(HttpResponse response, RegistryAnswer answer)
     {
@@ -69,9 +72,10 @@ internal sealed class HttpAdmission(IServiceProvider services)
         var hasRoom = connection.BeginRequest() <= Limits.Options.InFlightMax
             && (lease is not null || Limits.Sources.TryConnect(address, out own, context.Abort))
             && (lease ??= own)!.TryBeginRequest();
+        using var place = new RequestPlace(connection, hasRoom ? lease : null);
         try
         {
-            context.Items[typeof(SourceLease)] = own;
+            (context.Items[typeof(SourceLease)], context.Items[typeof(RequestPlace)]) = (own, place);
             if (!hasRoom) Describe(context.Response, ErrorContent.Overloaded);
             await (hasRoom ? serve(context) : guarded.WriteAsync(ErrorContent.Overloaded.Content).AsTask());
             await context.Response.BodyWriter.FlushAsync();
@@ -83,8 +87,19 @@ internal sealed class HttpAdmission(IServiceProvider services)
         finally
         {
             context.Features.Set(body);
-            if (hasRoom) lease!.EndRequest();
             own?.Dispose();
+        }
+    }
+
+    // The place of a request in its connection and in its source.
+    private sealed class RequestPlace(HttpConnectionState connection, SourceLease? lease) : IDisposable
+    {
+        private bool _isFree;
+
+        public void Dispose()
+        {
+            if (Interlocked.Exchange(ref _isFree, true)) return;
+            lease?.EndRequest();
             connection.EndRequest();
         }
     }

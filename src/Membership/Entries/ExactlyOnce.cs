@@ -28,12 +28,15 @@ internal static class ExactlyOnce
         var key = SessionKey.Of(header.Actor, header.RequestId.Client);
         session = FindLive(c.State, key);
         if (session is not null && FindStoredOutcome(c, session, header) is { } stored) return stored;
-        var hasKey = IdempotencyKeys.AreUsedBy(c.State, header);
+        var (hasKey, isSignature) = (IdempotencyKeys.AreUsedBy(c.State, header), UsedSignatures.AreUsedBy(c.State, header));
+        if (isSignature) session = FindLive(c.State, key = UsedSignatures.KeyOf(header.Actor));
+        if (isSignature && session is not null && UsedSignatures.Find(c, session, header) is { } used) return used;
         if (hasKey && IdempotencyKeys.Find(c, key, header) is { } keyed) return keyed;
         var code = CheckFreshness(c, header);
         if (code == Code.Ok && (!ActorGate.IsCurrent(c) || mutation?.HasStaleProof(c) is true)) code = Code.StaleCredential;
         if (code == Code.Ok && hasKey) return IdempotencyKeys.MakeRoom(c, key) is var room and not Code.Ok ? new Outcome(room, c.Revision) : null;
-        if (code == Code.Ok && !HasRoomInShare(c, key, session, header.Settled)) code = Code.TooManyUnsettled;
+        if (code == Code.Ok && isSignature) code = UsedSignatures.CheckRoom(c, header, session);
+        else if (code == Code.Ok && !HasRoomInShare(c, key, session, header.Settled)) code = Code.TooManyUnsettled;
         if (code == Code.Ok) code = session is null ? MakeRoom(c, key, mutation) : CheckUnsettled(c, session, header.Settled);
         if (code != Code.Ok) return new Outcome(code, c.Revision);
 
@@ -55,9 +58,20 @@ internal static class ExactlyOnce
             return;
         }
 
+        var isSignature = UsedSignatures.AreUsedBy(c.State, header);
+        if (isSignature && !outcome.IsOk) return;
+        if (isSignature) key = UsedSignatures.KeyOf(header.Actor);
         var session = c.State.UseSession(key, admitted);
-        c.State.AddOutcome(key, session, header.RequestId.Sequence, stored);
-        c.State.RaiseFloor(session, header.Settled + 1 ?? 0);
+        if (isSignature)
+        {
+            UsedSignatures.Store(c, header, session);
+        }
+        else
+        {
+            c.State.AddOutcome(key, session, header.RequestId.Sequence, stored);
+            c.State.RaiseFloor(session, header.Settled + 1 ?? 0);
+        }
+
         c.State.CountOutcomes(key, session);
         session.LastUse = c.State.SessionNow;
         session.LastUseRevision = c.Revision;

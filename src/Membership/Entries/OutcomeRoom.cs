@@ -13,7 +13,7 @@ internal static class OutcomeRoom
     /// <summary>Returns true when the caller may store another outcome. A caller at its share first gives up its old idempotency keys.</summary>
     public static bool TryMake(MutationContext c, in SessionKey key)
     {
-        for (var removed = 0; !Has(c.State, key, reserve: 0); removed++)
+        for (var removed = 0; !Has(c.State, key); removed++)
         {
             if (HeldBy(c.State, key) < c.State.Header.Limit.BytesMax / SafePart) return false;
             if (removed == IdempotencyKeys.RemovedForOneMax || !IdempotencyKeys.TryRemoveSpare(c.State, key)) return false;
@@ -21,6 +21,9 @@ internal static class OutcomeRoom
 
         return true;
     }
+
+    /// <summary>Returns true when the caller holds less than its share.</summary>
+    public static bool Has(Draft state, in SessionKey key) => state.Header.Limit.BytesMax == 0 || Has(state, key, reserve: 0);
 
     /// <summary>Returns true when the caller has room in the reserve for removals, which is a further eighth of the limit.</summary>
     public static bool HasReserve(Draft state, in SessionKey key) => Has(state, key, state.Header.Limit.BytesMax / 8);

@@ -22,7 +22,13 @@ public readonly record struct RequestId(ulong Client, ulong Sequence) : ISpanPar
     /// <summary>The sequence of all ids that stand for an idempotency key.</summary>
     internal const ulong KeySequence = ulong.MaxValue;
 
+    /// <summary>The client of an id that stands for the signature of an HTTP request, less the Unix second of that signature.</summary>
+    internal const ulong SignatureClient = 0x9421UL << 48;
+
     private const int KeyBytesMax = 256;
+
+    /// <summary>The Unix second of the signature for which the id stands; null for other ids.</summary>
+    internal uint? SignedAt => Client is > SignatureClient and <= SignatureClient + uint.MaxValue ? (uint)(Client - SignatureClient) : null;
 
     /// <summary>True when the id stands for an idempotency key.</summary>
     internal bool IsOfKey => Sequence == KeySequence;

@@ -33,6 +33,9 @@ internal static class StateVersions
     /// <summary>Gives stored outcomes their own room, and each caller a share of it and of the lasting records.</summary>
     public const uint Shares = 11;
 
+    /// <summary>Keeps the signatures of a node's HTTP requests in one session.</summary>
+    public const uint Signatures = 11;
+
     /// <summary>Adds the access level <see cref="ValueAccess.Peers"/>.</summary>
     public const uint Peers = 10;
 

@@ -19,42 +19,60 @@ internal static class PeerStream
         or OwnerChanged or OwnershipTransferred or MemberExpirySet or NetworkCreated or NetworkDeleted or InviteResponded { Accepted: true }
         or NodeKeyRotated or NodeDeregistered or NodeExpirySet or NodeEphemeralSet or ValueEvent { Scope.Node: not null } or ValueDeclared or ClusterTimeCorrected;
 
-    /// <summary>Returns false when an event with these subjects cannot change a peer.</summary>
-    public static bool MayConcern(this PeerView view, in EventSubjects subjects) =>
-        subjects.Network is { } network ? view.Networks.BinarySearch(network) >= 0 : subjects.Node.IsNobody || view.NetworksWith(subjects.Node).Any();
-
     /// <summary>Returns true when a selected value changes without events, so that a stream would miss its changes.</summary>
     public static bool SelectsQuietValue(this PeerView view) => view.Selection.Values.Any(name => view.State.Tables.Values.DeclarationOf(name) is { Quiet: true });
 
     /// <summary>Returns the page that brings a consumer to the state of the view.</summary>
     /// <param name="view">The present peers.</param>
     /// <param name="cursor">The cursor of the last page; null for a consumer without a list.</param>
-    /// <param name="readEvents">Returns the events from a revision on, or null when some are gone. It may omit those that cannot concern the view.</param>
+    /// <param name="readEvents">Reads the events.</param>
     /// <param name="bytes">The size at which a page ends.</param>
-    public static PeerPage Continue(this PeerView view, PeerCursor? cursor, Func<ulong, IEnumerable<AppliedEvent>?> readEvents, int bytes = PeerView.PageBytes)
+    /// <param name="shared">The work of the streams with the same <see cref="PeerSight"/>; null to share none.</param>
+    /// <param name="listBytes">A smaller size for the part of a page that continues a list.</param>
+    public static PeerPage Continue(
+        this PeerView view, PeerCursor? cursor, PeerEvents readEvents, int bytes = PeerView.PageBytes, SharedPeers? shared = null, int listBytes = PeerView.PageBytes)
     {
         var (state, left) = (view.State, bytes);
         var next = new PeerCursor(state.Revision + 1, BasisOf(view), state.Tables.Ends.Now, state.Tables.Ends.FixedNow, ListedUntil: default);
-        if (cursor is not { } last || last.Basis != next.Basis || FindChanged(view, last, readEvents) is not { } changed) return Restart();
+        var last = cursor ?? default;
+        shared ??= new();
+        var changed = cursor is not null && last.Basis == next.Basis && IsPossible(view, last) ? shared.FindChanged(view, last, readEvents) : null;
+        if (changed is [] && last.ListedUntil.IsNobody) return new([], [], next) { IsEmpty = true };
 
-        var (peers, removed) = (ImmutableArray.CreateBuilder<Peer>(changed.Count), ImmutableArray.CreateBuilder<NodeId>(0));
-        foreach (var id in changed)
+        shared.MoveTo(view, next with { Basis = HeirsOf(view) }, readEvents);
+        var (peers, removed) = (new List<SharedPeer>(changed?.Length ?? 0), ImmutableArray.CreateBuilder<NodeId>(0));
+        foreach (var (id, isOfNetwork) in changed ?? [])
         {
             if (!last.ListedUntil.IsNobody && id > last.ListedUntil) break;
-            var peer = view.Find(id);
-            if ((left -= PeerView.BytesOf(peer)) < 0) return Restart();
+            var peer = shared.Find(view, id);
+            if (peer is null && (id == view.Selection.Node || (!isOfNetwork && IsStranger(view, id)))) continue;
+            if ((left -= peer?.Bytes ?? PeerView.BytesOf(null)) < 0) break;
             if (peer is null) removed.Add(id);
             else peers.Add(peer);
         }
 
-        if (last.ListedUntil.IsNobody) return new(peers.DrainToImmutable(), removed.DrainToImmutable(), next) { IsEmpty = changed.Count == 0 };
-        var rest = view.List(last.ListedUntil, limit: null, left);
-        return new([.. peers, .. rest.Items], removed.DrainToImmutable(), next with { ListedUntil = rest.Next ?? default });
-
-        PeerPage Restart()
+        if (changed is null || left < 0)
         {
-            var first = view.List(after: default, limit: null, bytes);
-            return new(first.Items, [], next with { ListedUntil = first.Next ?? default }) { IsReset = true };
+            peers.Clear();
+            return new(peers, [], next with { ListedUntil = List(after: default, bytes) }) { IsReset = true };
+        }
+
+        if (!last.ListedUntil.IsNobody) next = next with { ListedUntil = List(last.ListedUntil, left) };
+        return new(peers, removed.DrainToImmutable(), next) { IsEmpty = last.ListedUntil.IsNobody && left == bytes };
+
+        // Adds at least one peer, if there is one. Returns the last one when more follow.
+        NodeId List(NodeId after, int room)
+        {
+            var (first, rest) = (peers.Count, Math.Min(room, listBytes));
+            foreach (var id in shared.MembersAfter(view, after))
+            {
+                if (id == view.Selection.Node) continue;
+                if (peers.Count - first == PeerView.PageItemsMax || (rest <= 0 && peers.Count > first)) return peers[^1].Peer.Node;
+                peers.Add(shared.Find(view, id)!);
+                rest -= peers[^1].Bytes;
+            }
+
+            return default;
         }
     }
 
@@ -74,82 +92,52 @@ internal static class PeerStream
         return next == EndTables.Never ? null : next;
     }
 
-    // Returns null when the consumer needs a new list.
-    private static SortedSet<NodeId>? FindChanged(PeerView view, PeerCursor last, Func<ulong, IEnumerable<AppliedEvent>?> readEvents)
-    {
-        // A caller can make up a cursor. It must not learn who left before it joined.
-        if (last.NextRevision > view.State.Revision + 1 || view.Networks.Any(network => OwnMember(view, network).JoinRevision >= last.NextRevision)) return null;
-        if (readEvents(last.NextRevision) is not { } events) return null;
+    // A caller can make up a cursor. It must not learn who left before it joined.
+    private static bool IsPossible(PeerView view, PeerCursor last) =>
+        last.NextRevision <= view.State.Revision + 1 && view.Networks.All(network => view.OwnMember(network).JoinRevision < last.NextRevision);
 
-        var changed = new SortedSet<NodeId>();
-        foreach (var (revision, _, _, _, _, happened) in events)
-        {
-            var subjects = happened.Subjects;
-            if (revision > view.State.Revision || !Follows(happened) || !view.MayConcern(subjects)) continue;
-            if (happened is ClusterTimeCorrected || (happened is ValueDeclared declared && view.Selection.Values.Contains(declared.Declaration.Name))) return null;
-            if (happened is ValueEvent value && !view.Shows(value.Scope, value.Name)) continue;
-            if (subjects.Network is null && view.NetworksWith(subjects.Node).All(network => IsStranger(view, network, subjects.Node))) continue;
-            changed.UnionWith([subjects.Node, subjects.Named, subjects.AlsoNamed]);
-        }
-
-        // An expiry hides a member before an event reports its removal. The clock of the last replica may have been ahead of this one.
-        var now = view.State.Tables.Ends;
-        var then = now with { Now = last.Now, FixedNow = last.FixedNow };
-        foreach (var network in view.Networks)
-        {
-            foreach (var ((_, _, id), _) in now.MembersByNetwork.Between(new(network, 0, default), new(network, Math.Max(now.FixedNow, last.FixedNow) + 1, default)))
-            {
-                if (then.IsExpired(network, id) != now.IsExpired(network, id) && !IsStranger(view, network, id)) changed.Add(id);
-            }
-        }
-
-        changed.ExceptWith([NodeId.Nobody, view.Selection.Node]);
-        return changed;
-    }
-
-    // A member that expired before the node joined has never been its peer, although it may still wait for its removal.
-    private static bool IsStranger(PeerView view, NetworkId network, NodeId id) => view.State.Tables.Ends.IsExpired(network, id)
-        && ClusterClock.DateOf(view.State.Header, view.State.Tables.Ends.EndOf(network, id)) <= OwnMember(view, network).JoinedAt;
-
-    private static Member OwnMember(PeerView view, NetworkId network) => view.State.Tables.TryGetMember(network, view.Selection.Node, out var member) ? member : default;
+    private static bool IsStranger(PeerView view, NodeId id) => view.NetworksWith(id).All(network => view.IsStranger(network, id));
 
     // The hash covers the facts that change many peers, or that change without an event. With the strangers in it, no page reports their removal.
     private static ulong BasisOf(PeerView view)
     {
         var (state, selection) = (view.State, view.Selection);
         var basis = XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(string.Join(' ', [state.ClusterId, .. selection.Values])));
-        Add(state.FoundingId);
-        Add(selection.Node.Value);
+        basis = Add(Add(basis, state.FoundingId), selection.Node.Value);
         foreach (var network in view.Networks)
         {
-            var own = OwnMember(view, network);
-            Add(network.Value);
-            Add(own.JoinRevision);
-            Add(own.Role >= Role.Admin && !selection.Values.IsEmpty ? 1UL : 0);
-            Add(state.Tables.HeirOf(network).Value);
+            var own = view.OwnMember(network);
+            basis = Add(Add(basis, network.Value), own.JoinRevision);
+            basis = Add(Add(basis, own.Role >= Role.Admin && !selection.Values.IsEmpty ? 1UL : 0), state.Tables.HeirOf(network).Value);
             foreach (var ((_, _, id), _) in state.Tables.Ends.MembersByNetwork.Between(new(network, 0, default), new(network, state.Tables.Ends.FixedNow + 1, default)))
             {
-                if (IsStranger(view, network, id)) Add(id.Value);
+                if (view.IsStranger(network, id)) basis = Add(basis, id.Value);
             }
         }
 
         return basis;
+    }
 
-        void Add(ulong number)
-        {
-            Span<byte> bytes = stackalloc byte[sizeof(ulong)];
-            BinaryPrimitives.WriteUInt64BigEndian(bytes, number);
-            basis = XxHash64.HashToUInt64(bytes, (long)basis);
-        }
+    // The successor of an expired owner shows its new role before an event reports it.
+    private static ulong HeirsOf(PeerView view) => view.Networks.Aggregate(0UL, (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Value));
+
+    private static ulong Add(ulong basis, ulong number)
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(bytes, number);
+        return XxHash64.HashToUInt64(bytes, (long)basis);
     }
 }
 
 /// <summary>A page of a stream of peers.</summary>
-/// <param name="Peers">The peers to add or to replace.</param>
+/// <param name="Items">The peers to add or to replace.</param>
 /// <param name="Removed">The nodes that are no longer peers.</param>
 /// <param name="Cursor">The position after this page.</param>
-internal sealed record PeerPage(ImmutableArray<Peer> Peers, ImmutableArray<NodeId> Removed, PeerCursor Cursor)
+internal sealed record PeerPage(IReadOnlyList<SharedPeer> Items, ImmutableArray<NodeId> Removed, PeerCursor Cursor)
 {
+    /// <summary>The peers of <see cref="Items"/>.</summary>
+    public ImmutableArray<Peer> Peers => [.. Items.Select(static item => item.Peer)];
+
     /// <summary>True when the page begins a new list.</summary>
     public bool IsReset { get; init; }
 

@@ -9,7 +9,8 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     /// <summary>The size at which a page ends. With one further peer, a page fits into a frame even when JSON escapes every byte.</summary>
     public const int PageBytes = 256 * 1024;
 
-    private const int PageItemsMax = 1_000;
+    /// <summary>The largest number of peers that a page lists.</summary>
+    public const int PageItemsMax = 1_000;
 
     // Without this limit, one peer could make a page too large for all other members.
     private const int ValueBytesMax = 160 * 1024;
@@ -62,9 +63,17 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
         return new(id, node.PublicKey, networks.DrainToImmutable(), values.DrainToImmutable()) { IsTruncated = bytes > ValueBytesMax };
     }
 
-    /// <summary>Returns true when a value is selected, and the node may read it.</summary>
-    public bool Shows(Scope scope, string name) =>
-        selection.Values.Contains(name) && Access.Grants(state.Tables, Actor.ForNode(selection.Node), scope, state.Tables.Values.DeclarationOf(name)?.Readers);
+    /// <summary>Returns true when a value is selected, and the node may read it of its peers. The answer is the same for each peer.</summary>
+    public bool Shows(Scope scope, string name) => selection.Values.Contains(name) && state.Tables.Values.DeclarationOf(name)?.Readers is { } level
+        && (level is ValueAccess.Peers or ValueAccess.Viewers
+            || (scope.Network is { } network && Access.Grants(state.Tables, Actor.ForNode(selection.Node), network, level)));
+
+    /// <summary>Returns the node's own membership of one of its networks.</summary>
+    public Member OwnMember(NetworkId network) => state.Tables.TryGetMember(network, selection.Node, out var member) ? member : default;
+
+    /// <summary>Returns true for a member that had expired before the node joined. It has never been a peer, although it may still wait for its removal.</summary>
+    public bool IsStranger(NetworkId network, NodeId id) =>
+        state.Tables.Ends.IsExpired(network, id) && ClusterClock.DateOf(state.Header, state.Tables.Ends.EndOf(network, id)) <= OwnMember(network).JoinedAt;
 
     /// <summary>Returns the peers after an id, in ascending order. The page has at least one peer, if there is one.</summary>
     public Page<Peer, NodeId> List(NodeId after, int? limit, int bytes = PageBytes)

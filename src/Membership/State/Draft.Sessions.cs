@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 
 namespace Membership.State;
 
@@ -31,7 +32,21 @@ internal sealed partial class Draft
     public Session PutSession(in SessionKey key, Session session)
     {
         if (TryGetSession(key, out var old)) RemoveSession(key, old);
-        return UseSession(key, new(owner: null, session) { Outcomes = default, Weight = 0, CountedWeight = 0, Bytes = RecordBytes.Session, CountedBytes = 0 });
+        var put = UseSession(key, new(owner: null, session)
+        {
+            Outcomes = default, Signatures = [], Weight = 0, CountedWeight = 0, Bytes = RecordBytes.Session, CountedBytes = 0,
+        });
+        PutSignatures(put, session.Signatures);
+        return put;
+    }
+
+    /// <summary>Replaces the signatures of a session that <see cref="UseSession"/> returned.</summary>
+    public void PutSignatures(Session session, ImmutableArray<UsedSignature> signatures)
+    {
+        var growth = (signatures.Length - session.Signatures.Length) * RecordBytes.Signature;
+        session.Signatures = signatures;
+        session.Bytes += growth;
+        Tables.RecordBytes += growth;
     }
 
     /// <summary>Adds an outcome to a session that <see cref="UseSession"/> returned.</summary>
@@ -69,6 +84,7 @@ internal sealed partial class Draft
     {
         IndexUsedSessions();
         foreach (var (_, outcome) in session.Outcomes) Subtract(new RecordMeasure(outcome.Hash, RecordBytes.Of(outcome)));
+        Tables.RecordBytes -= session.Signatures.Length * RecordBytes.Signature;
         RemoveFromIndexes(session);
         Tables.Sessions = Tables.Sessions.Remove(key, _mark);
         Tables.Shares.CountInSessions(key, -session.CountedWeight, -session.CountedBytes, _mark);

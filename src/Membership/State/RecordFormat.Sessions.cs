@@ -5,21 +5,31 @@ namespace Membership.State;
 
 internal static partial class RecordFormat
 {
+    private const int SessionFields = 8;
     private const int OutcomeFields = 13;
 
     public static void Write(ref FieldWriter w, in SessionKey key, Session session)
     {
-        w.WriteArrayHeader(8);
+        w.WriteArrayHeader(session.Signatures.IsEmpty ? SessionFields : SessionFields + 1);
         Write(ref w, key);
         w.Write(session.MinSequence);
         w.Write(session.LastUse);
         w.Write(session.LastUseRevision);
         w.Write(session.GreatestIssuedAt);
+        if (session.Signatures.IsEmpty) return;
+        w.WriteArrayHeader(session.Signatures.Length);
+        foreach (var (id, second, attempt) in session.Signatures)
+        {
+            w.WriteArrayHeader(3);
+            w.Write(id);
+            w.Write(second);
+            w.Write(attempt);
+        }
     }
 
     public static (SessionKey Key, Session Session) ReadSession(ref FieldReader r)
     {
-        r.ReadArrayHeaderOf(8);
+        var hasSignatures = r.ReadArrayHeaderOfOneMore(SessionFields);
         var key = ReadSessionKey(ref r);
         return (key, new(owner: null)
         {
@@ -27,6 +37,7 @@ internal static partial class RecordFormat
             LastUse = r.ReadTime(),
             LastUseRevision = r.ReadUInt64(),
             GreatestIssuedAt = r.ReadTime(),
+            Signatures = hasSignatures ? ReadSignatures(ref r) : [],
         });
     }
 
@@ -65,6 +76,18 @@ internal static partial class RecordFormat
         r.ReadArrayHeaderOf(3);
         var (key, _, outcome) = ReadOutcome(ref r);
         return (key, new(outcome, r.ReadTime(), r.ReadUInt64()));
+    }
+
+    private static ImmutableArray<UsedSignature> ReadSignatures(ref FieldReader r)
+    {
+        var signatures = ImmutableArray.CreateBuilder<UsedSignature>();
+        for (var count = r.ReadArrayHeader(ushort.MaxValue); count > 0; count--)
+        {
+            r.ReadArrayHeaderOf(3);
+            signatures.Add(new(r.ReadUInt64(), r.ReadUInt32(), r.ReadUInt32()));
+        }
+
+        return signatures.DrainToImmutable();
     }
 
     private static void Write(ref FieldWriter w, in Results results)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Membership.Collections;
 
 namespace Membership.State;
@@ -23,7 +24,7 @@ internal sealed class Session
         LastUse = other.LastUse;
         LastUseRevision = other.LastUseRevision;
         GreatestIssuedAt = other.GreatestIssuedAt;
-        Outcomes = other.Outcomes;
+        (Outcomes, Signatures) = (other.Outcomes, other.Signatures);
         (Weight, CountedWeight) = (other.Weight, other.CountedWeight);
         (Bytes, CountedBytes) = (other.Bytes, other.CountedBytes);
     }
@@ -43,13 +44,16 @@ internal sealed class Session
     /// <summary>The outcomes by sequence, all of them unsettled.</summary>
     public OrderedMap<ulong, StoredOutcome> Outcomes { get; set; }
 
+    /// <summary>The used signatures of HTTP requests, the oldest second first. <see cref="MinSequence"/> is the first second that the session accepts.</summary>
+    public ImmutableArray<UsedSignature> Signatures { get; set; } = [];
+
     /// <summary>The sum of <see cref="StoredOutcome.Weight"/> over all outcomes.</summary>
     public int Weight { get; set; }
 
     /// <summary>The weight that <see cref="OutcomeShares"/> has for this session.</summary>
     public int CountedWeight { get; set; }
 
-    /// <summary>The size of the session with its outcomes.</summary>
+    /// <summary>The size of the session with its outcomes and signatures.</summary>
     public int Bytes { get; set; } = RecordBytes.Session;
 
     /// <summary>The size that <see cref="OutcomeShares"/> has for this session.</summary>
@@ -67,6 +71,12 @@ internal sealed class Session
     /// <summary>Returns true when the batch of <paramref name="mark"/> can change the session.</summary>
     public bool IsOwnedBy(EditMark mark) => ReferenceEquals(_owner, mark);
 }
+
+/// <summary>The signature of an HTTP request.</summary>
+/// <param name="Id">A hash of all that was signed.</param>
+/// <param name="Second">The time of the signature in Unix seconds.</param>
+/// <param name="Attempt">A random number of the proposal that has used the signature.</param>
+internal readonly record struct UsedSignature(ulong Id, uint Second, uint Attempt);
 
 /// <summary>The keys of a session in the indexes, and its hash in the digest.</summary>
 /// <param name="Key">The key in the index by expiry. Its revision is the key in the index by last use.</param>

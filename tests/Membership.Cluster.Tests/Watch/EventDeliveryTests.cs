@@ -15,7 +15,7 @@ public sealed class EventDeliveryTests : IDisposable
     private readonly EventDelivery _delivery;
     private ulong _revision;
 
-    public EventDeliveryTests() => _delivery = new(_ring, TimeProvider.System, _stop.Token);
+    public EventDeliveryTests() => _delivery = new(_ring, _ => [new(7)], TimeProvider.System, _stop.Token);
 
     public void Dispose() => _stop.Dispose();
 

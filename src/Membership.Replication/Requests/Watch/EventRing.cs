@@ -29,6 +29,7 @@ internal sealed class EventRing
     private long _head;
     private long _bytes;
     private AsyncSignal? _signal;
+    private int _waitingForRevisions;
     private volatile bool _isClosed;
 
     /// <summary>Creates an empty ring for the events that follow a state.</summary>
@@ -66,7 +67,10 @@ internal sealed class EventRing
         foreach (var applied in events) Put(applied);
         var lastEvent = events.IsEmpty ? _mark.LastEvent : events[^1].Revision;
         Volatile.Write(ref _mark, new(_head, revision, lastEvent, events));
-        if (!events.IsEmpty) Wake();
+
+        // A reader counts itself before it reads the mark. With the barrier, it sees the new mark or is seen here.
+        Interlocked.MemoryBarrier();
+        if (!events.IsEmpty || Volatile.Read(ref _waitingForRevisions) > 0) Wake();
     }
 
     /// <summary>Adds the events that led to a later state, as far as that state keeps them. <see cref="Append"/> must not run at the same time.</summary>
@@ -166,7 +170,34 @@ internal sealed class EventRing
 
     /// <summary>Waits for an event of this revision or a later one. Also returns when the events from this revision on are gone.</summary>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped or is in quarantine.</exception>
-    public async ValueTask WaitAsync(ulong from, CancellationToken token)
+    public ValueTask WaitAsync(ulong from, CancellationToken token) => WaitUntilAsync(static (mark, from) => mark.LastEvent >= from, from, token);
+
+    /// <summary>Waits as <see cref="WaitAsync"/> does, but also returns when a repair has set the ring back to an earlier revision.</summary>
+    public ValueTask WaitUntilDifferentAsync(ulong from, CancellationToken token) =>
+        WaitUntilAsync(static (mark, from) => mark.LastEvent >= from || mark.Revision + 1 < from, from, token);
+
+    /// <summary>Waits until <see cref="NextRevision"/> changes, even without events. The events of a revision are added shortly after its state.</summary>
+    /// <exception cref="ReplicaUnavailableException">The replica has stopped or is in quarantine.</exception>
+    public async ValueTask WaitForRevisionAsync(ulong next, CancellationToken token)
+    {
+        Interlocked.Increment(ref _waitingForRevisions);
+        try
+        {
+            await WaitUntilAsync(static (mark, next) => mark.Revision + 1 != next, next, token).ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waitingForRevisions);
+        }
+    }
+
+    /// <summary>Makes all waiting readers check again.</summary>
+    public void Wake()
+    {
+        if (Interlocked.Exchange(ref _signal, null) is { } signal) ThreadPool.UnsafeQueueUserWorkItem(signal, preferLocal: false);
+    }
+
+    private async ValueTask WaitUntilAsync(Func<Mark, ulong, bool> isOver, ulong revision, CancellationToken token)
     {
         while (true)
         {
@@ -175,15 +206,9 @@ internal sealed class EventRing
             // The signal is taken before the check, so an event that arrives after the check sets this signal.
             var signal = Volatile.Read(ref _signal) ?? NewSignal();
             ThrowIfRefused();
-            if (Volatile.Read(ref _mark).LastEvent >= from) return;
+            if (isOver(Volatile.Read(ref _mark), revision)) return;
             await signal.Task.WaitAsync(token).ConfigureAwait(false);
         }
-    }
-
-    /// <summary>Makes all waiting readers check again.</summary>
-    public void Wake()
-    {
-        if (Interlocked.Exchange(ref _signal, null) is { } signal) ThreadPool.UnsafeQueueUserWorkItem(signal, preferLocal: false);
     }
 
     private AsyncSignal NewSignal()

@@ -1,0 +1,200 @@
+using Membership.Events;
+
+namespace Membership.Replication.Watch;
+
+/// <summary>Assigns new events to the topics under which consumers wait, and decides which consumers are served next.</summary>
+/// <remarks>
+/// A topic is served in rounds, and collects the events for its next round meanwhile. Three lanes take turns: topics with few consumers, topics with many, and
+/// consumers that need no event. So a round of a large network does not delay a small one. Not thread-safe.
+/// </remarks>
+/// <param name="ring">The events.</param>
+/// <param name="networksOf">Returns the present networks of the node that an event names.</param>
+internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, NetworkId[]> networksOf)
+{
+    private const int EventsMax = 1_000;
+    private const int FewMax = 64;
+
+    private readonly Dictionary<Topic, Waitlist> _topics = [];
+    private readonly Lane[] _lanes = [new(), new(), new()];
+    private int _turn;
+    private int _topicsOfPeers;
+
+    /// <summary>Events before this revision were assigned to their topics.</summary>
+    public ulong Sorted { get; set; }
+
+    /// <summary>True while any topic needs the next events.</summary>
+    public bool HasTopics => _topics.Count > 0;
+
+    /// <summary>The first revision whose events wait in the topics that are being served.</summary>
+    public ulong Undelivered => Math.Min(_lanes[0].Current?.First ?? Sorted, _lanes[1].Current?.First ?? Sorted);
+
+    /// <summary>Lets a consumer wait. Returns false when events that it lacks have passed one of its topics already.</summary>
+    public bool TryAdd(Waiter waiter)
+    {
+        foreach (var topic in waiter.Topics)
+        {
+            if (waiter.From < (_topics.GetValueOrDefault(topic)?.Since ?? Sorted)) return false;
+        }
+
+        foreach (var topic in waiter.Topics)
+        {
+            if (!_topics.TryGetValue(topic, out var list))
+            {
+                _topics.Add(topic, list = new(topic, Sorted));
+                if (topic.IsOfPeers) _topicsOfPeers++;
+            }
+
+            list.Waiting.Add(waiter);
+        }
+
+        return true;
+    }
+
+    /// <summary>Takes a consumer out of its topics. Returns false when it does not wait there.</summary>
+    public bool TryRemove(Waiter waiter)
+    {
+        var unread = Sorted;
+        foreach (var topic in waiter.Topics)
+        {
+            if (!_topics.TryGetValue(topic, out var list) || !list.Waiting.Remove(waiter)) return false;
+            unread = Math.Min(unread, list.First ?? Sorted);
+            RemoveIfUnused(list);
+        }
+
+        waiter.Unread = Math.Max(waiter.From, unread);
+        return true;
+    }
+
+    /// <summary>Gives a turn to a consumer that is in no topic.</summary>
+    public void AddDue(Waiter waiter) => _lanes[2].Round.Enqueue(waiter);
+
+    /// <summary>Assigns the new events. When some are gone, or a repair has set the state back, all consumers continue and read for themselves.</summary>
+    public void Sort()
+    {
+        var next = ring.NextRevision < Sorted ? null : ring.ReadSubjects(Sorted, Assign);
+        if (next is null)
+        {
+            foreach (var list in _topics.Values) Note(list, position: null);
+        }
+
+        Sorted = next ?? ring.NextRevision;
+    }
+
+    /// <summary>Moves the next consumers of one lane into a batch. The batch stays empty when no consumer is due.</summary>
+    public void TakeNext(List<Waiter> batch, int max)
+    {
+        foreach (var lane in _lanes) EndRound(lane);
+        for (var tried = 0; tried < _lanes.Length && batch.Count == 0; tried++)
+        {
+            var lane = _lanes[_turn = (_turn + 1) % _lanes.Length];
+            while (lane.Round.Count == 0 && lane.Topics.TryDequeue(out var list)) BeginRound(lane, list);
+            while (batch.Count < max && lane.Round.TryDequeue(out var waiter)) batch.Add(waiter);
+        }
+    }
+
+    /// <summary>Removes and returns all consumers.</summary>
+    public HashSet<Waiter> Clear()
+    {
+        HashSet<Waiter> all = [.. _topics.Values.SelectMany(static list => list.Waiting), .. _lanes.SelectMany(static lane => lane.Round)];
+        _topics.Clear();
+        _topicsOfPeers = 0;
+        for (var i = 0; i < _lanes.Length; i++) _lanes[i] = new();
+        return all;
+    }
+
+    private void Assign(long position, EventSubjects subjects)
+    {
+        Add(default);
+        if (subjects.Network is { } network) AddForAll(new(network, null));
+        AddForAll(new(null, subjects.Node));
+        if (subjects.Named != subjects.Node) AddForAll(new(null, subjects.Named));
+        if (subjects.AlsoNamed != subjects.Node && subjects.AlsoNamed != subjects.Named) AddForAll(new(null, subjects.AlsoNamed));
+        if (_topicsOfPeers == 0 || subjects.Network is not null) return;
+
+        // The present networks are enough, because the departure of a node is another event.
+        if (subjects.Node.IsNobody) Add(new(null, null, IsOfPeers: true));
+        else foreach (var joined in networksOf(subjects)) Add(new(joined, null, IsOfPeers: true));
+
+        void AddForAll(Topic topic)
+        {
+            Add(topic);
+            if (_topicsOfPeers > 0) Add(topic with { IsOfPeers = true });
+        }
+
+        void Add(Topic topic)
+        {
+            if (_topics.TryGetValue(topic, out var list)) Note(list, position);
+        }
+    }
+
+    private void Note(Waitlist list, long? position)
+    {
+        list.First ??= Sorted;
+        if (position is { } known && list.Positions.Count < EventsMax) list.Positions.Add(known);
+        else list.IsIncomplete = true;
+        if (!list.IsBusy) Schedule(list);
+    }
+
+    private void Schedule(Waitlist list)
+    {
+        list.IsBusy = true;
+        _lanes[list.Waiting.Count > FewMax ? 1 : 0].Topics.Enqueue(list);
+    }
+
+    // The event objects are created only now, because objects that live for long are expensive to collect. The consumer that lacks the most comes first.
+    private void BeginRound(Lane lane, Waitlist list)
+    {
+        var page = list is { IsIncomplete: false, Waiting.Count: > 0 } && ring.ReadAt(list.Positions) is { } events ? new SharedPage(new(events, Sorted)) : null;
+        foreach (var waiter in list.Waiting.Where(waiter => page is null || waiter.TryTake(page)).OrderBy(static waiter => waiter.From))
+        {
+            TryRemove(waiter);
+            lane.Round.Enqueue(waiter);
+        }
+
+        list.Positions.Clear();
+        (list.Since, list.First, list.IsIncomplete, lane.Current) = (Sorted, null, false, list);
+        EndRound(lane);
+    }
+
+    private void EndRound(Lane lane)
+    {
+        if (lane is not { Round.Count: 0, Current: { } list }) return;
+        (lane.Current, list.IsBusy) = (null, false);
+        if (list.First is null) RemoveIfUnused(list);
+        else Schedule(list);
+    }
+
+    private void RemoveIfUnused(Waitlist list)
+    {
+        if (list is { IsBusy: false, Waiting.Count: 0 } && _topics.Remove(list.Topic) && list.Topic.IsOfPeers) _topicsOfPeers--;
+    }
+
+    private sealed class Waitlist(Topic topic, ulong since)
+    {
+        public Topic Topic => topic;
+
+        public HashSet<Waiter> Waiting { get; } = [];
+
+        // The positions in the ring of the topic's events from the revision Since on. None of them is older than First.
+        public List<long> Positions { get; } = [];
+
+        public ulong Since { get; set; } = since;
+
+        public ulong? First { get; set; }
+
+        // True when some positions are missing.
+        public bool IsIncomplete { get; set; }
+
+        // True while the topic waits for its round, or has it.
+        public bool IsBusy { get; set; }
+    }
+
+    private sealed class Lane
+    {
+        public Queue<Waitlist> Topics { get; } = [];
+
+        public Waitlist? Current { get; set; }
+
+        public Queue<Waiter> Round { get; } = [];
+    }
+}
