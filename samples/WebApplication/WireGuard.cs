@@ -20,7 +20,7 @@ internal static class WireGuard
     public static void MapWireGuard(this IEndpointRouteBuilder routes)
     {
         // The registry checks the join key, and that the machine has its private key.
-        routes.MapPost("/enrol", EnrolAsync);
+        routes.MapMembershipEnrolment("/enrol", EnrolAsync);
         routes.MapPut("/me/tunnel", PublishAsync)
             .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
         var members = routes.MapGroup("/networks/{network}/wireguard").RequireMember();
@@ -28,12 +28,11 @@ internal static class WireGuard
         members.MapGet("/changes", FollowAsync);
     }
 
-    private static async Task<IResult> EnrolAsync(Enrolment enrolment, IMembership membership)
+    private static async Task<IResult> EnrolAsync(EnrolmentContext machine)
     {
-        var change = new Transaction();
-        var (node, network) = change.EnrolNode(enrolment);
-        var id = (await membership.RunTransactionAsync(change)).Require().IdOf(node);
-        return Results.Ok(new { node = id, network, address = $"{AddressOf(network, id)}/96" });
+        var enrolled = await machine.EnrolAsync();
+        var (node, network) = (enrolled.Node, enrolled.Network);
+        return Results.Ok(new { node, network, address = $"{AddressOf(network, node)}/96", keyNotApplied = enrolled.KeyNotApplied });
     }
 
     // Only this route can write the values. It parses both, because their text becomes part of the configuration of other machines.

@@ -218,7 +218,9 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
             {
                 var request = Prepare(change, stamp with { OmitsTime = omitsTime });
                 var result = await _channel.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
-                if (omitsTime || request.IsSigned || result.Rejection?.Code is not (Code.RequestExpired or Code.RequestFromFuture))
+
+                // A refusal with a field is about the clock of a machine that enrols.
+                if (omitsTime || request.IsSigned || result.Rejection is not { Code: Code.RequestExpired or Code.RequestFromFuture, Field: null })
                     return result.ToOutcome(change, new(request, change));
 
                 // Every copy of the request was answered without an effect, so a new request is safe.

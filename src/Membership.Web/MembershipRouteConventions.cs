@@ -48,8 +48,7 @@ public static class MembershipRouteConventions
         }
         catch (MembershipRequestException e) when (!context.HttpContext.Response.HasStarted)
         {
-            // The message of the exception can have the addresses of replicas.
-            return new Problem(e.CodeName, e.Code.ToHttpStatus(), e.Code?.ToText() ?? "rejected") { Members = [("field", e.Field), ("step", e.Step), ("condition", e.Condition)] };
+            return Problem.Of(e);
         }
         catch (ReplicaUnavailableException) when (!context.HttpContext.Response.HasStarted)
         {

@@ -46,7 +46,10 @@ public sealed class Transaction
     public NodeId RegisterNewNode(PublicKey key, string? externalId = null) => AddNode(NodeCommands.RegisterNode.With((key, externalId, true)));
 
     /// <summary>Enrols a machine in its name. Allowed for registry admins. A wrong proof gives <c>signature_invalid</c>.</summary>
-    /// <remarks>The later steps also run for a member that has enrolled in this network before. Its join key is then not checked.</remarks>
+    /// <remarks>
+    /// The later steps also run for a member that has enrolled in this network before, even if its join key is not valid. A proof that is two minutes old
+    /// gives <c>request_expired</c>, and one that is a minute ahead gives <c>request_from_future</c>.
+    /// </remarks>
     /// <returns>A stand-in for the node, as <see cref="RegisterNode"/> returns it, and the network of the join key.</returns>
     public (NodeId Node, NetworkId Network) EnrolNode(Enrolment enrolment)
     {

@@ -49,6 +49,9 @@ public sealed class MembershipRequestException : Exception
 
     /// <summary>The id of the mutation; null for a query.</summary>
     public RequestId? RequestId { get; }
+
+    /// <inheritdoc cref="ErrorAnswer.RetryAfter"/>
+    internal TimeSpan? RetryAfter { get; init; }
 }
 
 /// <summary>The reason why a request was rejected.</summary>

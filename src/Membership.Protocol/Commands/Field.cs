@@ -123,9 +123,13 @@ internal static class Field
     public static readonly Field<JsonValue> Json = new("json", new JsonType(_ => [], takesNull: true), "The content as any JSON value.", """{"zone":"eu"}""");
     public static readonly Field<string> Key = new("key", FieldTypes.Token, "A join key, including its secret.", Quoted("mjk_1_70123_9f86d081884c7d659a2feaa0c55ad015"));
     public static readonly Field<uint> KeyId = new("key_id", FieldTypes.UInt, "The id of the join key, or the number of the signing key.", "70123");
+    public static readonly Field<bool> KeyNotApplied = new(
+        "key_not_applied", FieldTypes.Flag, "True when the node has not got all lifetimes and tags of the join key.", "true");
     public static readonly Field<string> KeyProof = new(
-        "key_proof", FieldTypes.Text, "The key's signature of enrol_node:CLUSTER:PUBLIC_KEY:KEY, in base64. It is not needed if this key signs the request.",
-        Quoted("ixldrVor1wZYOGCy1KoATe/YeiXUMnYzbpxYqjyLcIcKZv+I2V0NgyU1erFezlJjuvd1eLZT/6eKry6N6EOhDw=="));
+        "key_proof", FieldTypes.Text,
+        "TIME:SIGNATURE, with Unix seconds and the key's signature of enrol_node_at:TIME:CLUSTER:PUBLIC_KEY:KEY in base64. "
+            + "It is not needed if this key signs the request.",
+        Quoted("1763900000:ixldrVor1wZYOGCy1KoATe/YeiXUMnYzbpxYqjyLcIcKZv+I2V0NgyU1erFezlJjuvd1eLZT/6eKry6N6EOhDw=="));
     public static readonly Field<uint> KeyVersion = new("key_version", FieldTypes.UInt, "The number of the node's key, from 1.", "1");
     public static readonly Field<string> OnBehalfOf = new(
         "on_behalf_of", FieldTypes.Note, "The person that a registry admin acts for, up to 256 bytes. It gives no rights.", Quoted("user-17"));

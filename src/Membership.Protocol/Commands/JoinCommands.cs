@@ -87,7 +87,7 @@ internal static class JoinCommands
         request: f =>
         {
             var (publicKey, text) = (f.Take(NodeCommands.KeyText, i => i.PublicKey.ToString()), f.Take(Field.Key, i => i.Key));
-            var proof = f.Maybe(Field.KeyProof, i => i.Proof);
+            var proof = f.Maybe(Field.KeyProof, i => i.Proof) is { } shown ? new EnrolmentProof(publicKey, text, shown) : null;
             if (Parse(text, f.Message) is not { } key) return new EnrolNode(default, default, 0, Blank);
             var mutation = new EnrolNode(NodeCommands.KeyOf(publicKey), key.Network, key.Id, Blank);
             return new(mutation)
@@ -95,10 +95,9 @@ internal static class JoinCommands
                 Complete = inputs => mutation with
                 {
                     Proof = inputs.MakeProof(key),
-                    Verdict = proof is not null && SignedText.Verify(mutation.PublicKey, SignedText.EnrolNode(inputs.ClusterId, publicKey, text), proof)
-                        ? Code.Ok
-                        : Code.SignatureInvalid,
+                    Verdict = proof?.IsSignedBy(mutation.PublicKey, inputs.ClusterId) is true ? Code.Ok : Code.SignatureInvalid,
                 },
+                EnrolmentProof = proof,
                 CarriesToken = true,
             };
         },
@@ -107,6 +106,7 @@ internal static class JoinCommands
             a.Take(Field.Role, x => x.Results.Role), a.Flag(Field.Existing, x => x.Results.Flag))
         {
             ExpiresAt = a.NewExpiry(),
+            KeyNotApplied = a.IfTrue(Field.KeyNotApplied, x => !x.Results.Network.IsBackbone),
         })
     {
         ShowsKey = true,

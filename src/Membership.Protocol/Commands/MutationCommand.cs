@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Membership.Protocol.Commands;
 using Membership.Protocol.Forms;
+using Membership.Protocol.Signing;
 using Membership.Protocol.Tokens;
 
 namespace Membership.Protocol.Requests;
@@ -43,6 +44,9 @@ public sealed record MutationCommand : Command
 
     /// <summary>The commands of a transaction's steps; empty for other mutations.</summary>
     internal IReadOnlyList<MutationCommand> Steps { get; init; } = [];
+
+    /// <summary>The machine's proof in <c>enrol_node</c>; null for none.</summary>
+    internal EnrolmentProof? EnrolmentProof { get; init; }
 
     /// <summary>True when the command or one of its steps shows a join token. Such a token may be a guess.</summary>
     internal bool ShowsJoinToken => CarriesToken && (Mutation is JoinNetwork or JoinWithKey or EnrolNode || Steps.Any(static step => step.ShowsJoinToken));

@@ -1,5 +1,6 @@
 using Membership.Protocol.Forms;
 using Membership.Protocol.Requests;
+using Membership.Protocol.Signing;
 using Membership.Protocol.Tokens;
 
 namespace Membership.Protocol.Commands;
@@ -76,7 +77,10 @@ internal sealed class Change<TIn, T, TOut>(
         var mutation = new AuditNotes(reason, person).AddTo(parsed.Mutation);
 
         // A step has no legacy signature, and its challenge would keep the whole parsed JSON in memory.
-        return new(this, mutation, parsed.Complete, f.Message.Links is null ? parsed.Challenge : null) { CarriesToken = parsed.CarriesToken, Steps = parsed.Steps ?? [] };
+        return new(this, mutation, parsed.Complete, f.Message.Links is null ? parsed.Challenge : null)
+        {
+            CarriesToken = parsed.CarriesToken, Steps = parsed.Steps ?? [], EnrolmentProof = parsed.EnrolmentProof,
+        };
     }
 }
 
@@ -93,6 +97,9 @@ internal readonly record struct ParsedMutation<T>(T Mutation)
 
     /// <inheritdoc cref="MutationCommand.Steps"/>
     public IReadOnlyList<MutationCommand>? Steps { get; init; }
+
+    /// <inheritdoc cref="MutationCommand.EnrolmentProof"/>
+    public EnrolmentProof? EnrolmentProof { get; init; }
 
     /// <summary>Returns the text of a legacy signature. Null if the mutation has all values of this text.</summary>
     public Func<LegacyChallenge?>? Challenge { get; init; }

@@ -15,7 +15,14 @@ public static class SignedText
     /// <param name="publicKey">The new key as the node sends it.</param>
     public static string RotateNodeKey(string cluster, NodeId node, string publicKey) => $"rotate_node_key:{cluster}:{node}:{publicKey}";
 
-    /// <summary>Returns <c>enrol_node:&lt;cluster&gt;:&lt;key&gt;:&lt;join key&gt;</c>, with both keys as the request has them.</summary>
+    /// <summary>
+    /// Returns <c>enrol_node_at:&lt;time&gt;:&lt;cluster&gt;:&lt;key&gt;:&lt;join key&gt;</c>, with the time in Unix seconds, and both keys as the request has
+    /// them.
+    /// </summary>
+    public static string EnrolNodeAt(long time, string cluster, string publicKey, string joinKey) =>
+        string.Create(CultureInfo.InvariantCulture, $"enrol_node_at:{time}:{cluster}:{publicKey}:{joinKey}");
+
+    /// <summary>Returns <c>enrol_node:&lt;cluster&gt;:&lt;key&gt;:&lt;join key&gt;</c>, the text of version 0.6. Its signature never expires.</summary>
     public static string EnrolNode(string cluster, string publicKey, string joinKey) => $"enrol_node:{cluster}:{publicKey}:{joinKey}";
 
     /// <summary>Returns <c>join_network:&lt;node&gt;:&lt;net&gt;</c>.</summary>

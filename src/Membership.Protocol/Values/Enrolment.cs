@@ -3,22 +3,31 @@ using Membership.Protocol.Signing;
 namespace Membership.Client;
 
 /// <summary>The request of a machine to enrol, which a host passes on as a step of a transaction. The registry checks the proof.</summary>
-/// <remarks>The proof does not expire. Keep it as secret as the join key.</remarks>
+/// <remarks>The proof expires after two minutes, so create a new request for each attempt. Keep the request as secret as the join key.</remarks>
 /// <param name="PublicKey">The key of the machine.</param>
 /// <param name="JoinKey">The text of the join key.</param>
-/// <param name="Proof">The machine's signature of <see cref="SignedText.EnrolNode"/>, in base64.</param>
+/// <param name="Proof">The time in Unix seconds, a colon, and the machine's signature of <see cref="SignedText.EnrolNodeAt"/> in base64.</param>
 public sealed record Enrolment(PublicKey PublicKey, string JoinKey, string Proof)
 {
-    /// <summary>Creates the request on the machine.</summary>
+    /// <summary>Creates the request on the machine, with the time of the system clock.</summary>
     /// <param name="key">The key pair of the machine.</param>
     /// <param name="joinKey">The text of the join key.</param>
     /// <param name="cluster">The cluster's id.</param>
-    public static Enrolment Create(NodeKey key, string joinKey, string cluster)
+    public static Enrolment Create(NodeKey key, string joinKey, string cluster) => Create(key, joinKey, cluster, TimeProvider.System.GetUtcNow());
+
+    /// <summary>Creates the request on a machine whose clock may be wrong.</summary>
+    /// <param name="key">The key pair of the machine.</param>
+    /// <param name="joinKey">The text of the join key.</param>
+    /// <param name="cluster">The cluster's id.</param>
+    /// <param name="now">The registry's time. After <c>request_expired</c> or <c>request_from_future</c>, pass the header <c>Date</c> of the answer.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The time is before 1970.</exception>
+    public static Enrolment Create(NodeKey key, string joinKey, string cluster, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(joinKey);
         ArgumentNullException.ThrowIfNull(cluster);
-        return new(key.PublicKey, joinKey, key.SignText(SignedText.EnrolNode(cluster, key.PublicKey.ToString(), joinKey)));
+        ArgumentOutOfRangeException.ThrowIfLessThan(now, DateTimeOffset.UnixEpoch);
+        return new(key.PublicKey, joinKey, EnrolmentProof.Create(key, joinKey, cluster, now.ToUnixTimeSeconds()));
     }
 
     /// <summary>Returns a text without the secrets.</summary>
@@ -30,9 +39,15 @@ public sealed record Enrolment(PublicKey PublicKey, string JoinKey, string Proof
 /// <param name="Network">The network of the join key.</param>
 /// <param name="Address">The address of the node in this network.</param>
 /// <param name="Role">The role of the node.</param>
-/// <param name="Existing">True when the node was a member before, so the request does not count as a use of the key.</param>
+/// <param name="Existing">True when the node was a member before.</param>
 public sealed record EnrolledNode(NodeId Node, NetworkId Network, NodeAddress Address, Role Role, bool Existing)
 {
     /// <summary>The time at which the membership or the node expires, to the second; null for no expiry. An ephemeral node must renew its lease earlier.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>
+    /// True when the join key has not taken effect. An existing member then keeps its lifetimes and tags, and the key keeps its use. A new member lacks only
+    /// the key's <see cref="NewJoinKey.NodeLifetime"/>. Always false before state version 11, where no key changes an existing node.
+    /// </summary>
+    public bool KeyNotApplied { get; init; }
 }

@@ -60,6 +60,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
             }
 
             if (wait == default && cost.Guesses) wait = Guess(caller, permit);
+            if (wait == default && cost.Enrols && source.Budgets is { } all) wait = Enrol(payer, all.Enrolments, permit);
             if (wait != default) permit.Refusal = new(Code.RateLimited) { RetryAfter = wait };
             return permit;
         }
@@ -96,6 +97,14 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
             return replica.Credentials.FindNode(caller.PublicKey) is { } node ? _guesses.Take(Payer.Of(Actor.ForNode(node))) : default;
         var wait = _guesses.Take(Payer.Of(caller));
         if (wait == default) permit.Ended += () => _guesses.Charge(Payer.Of(caller), permit.WasRight ? -1 : 0);
+        return wait;
+    }
+
+    // Wrong keys must not keep out the other machines of their address. They pay as refusals.
+    private static TimeSpan Enrol(Payer address, Budget enrolments, Permit permit)
+    {
+        var wait = enrolments.Take(address);
+        if (wait == default) permit.Ended += () => enrolments.Charge(address, permit.Code == Code.JoinTokenInvalid ? -1 : 0);
         return wait;
     }
 
@@ -145,6 +154,9 @@ internal sealed class Permit : IDisposable
     /// <summary>The revision of the outcome; 0 when nothing was proposed.</summary>
     public ulong Revision { get; private set; }
 
+    /// <summary>The code of the outcome; null when the request has ended without one.</summary>
+    public Code? Code { get; private set; }
+
     /// <summary>True when the request has not shown a new wrong join token.</summary>
     public bool WasRight { get; private set; }
 
@@ -152,7 +164,7 @@ internal sealed class Permit : IDisposable
     public void End(in Outcome outcome)
     {
         if (Ended is null) return;
-        (Revision, WasRight) = (outcome.Revision, outcome.Code != Code.JoinTokenInvalid || outcome.Repeated);
+        (Revision, Code, WasRight) = (outcome.Revision, outcome.Code, outcome.Code != Membership.Code.JoinTokenInvalid || outcome.Repeated);
         Dispose();
     }
 

@@ -14,7 +14,7 @@ namespace Membership.Registry.Handling;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class MutationHandler(
     MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, QueryHandler queries, Gate gate,
-    TimeProvider time)
+    EnrolmentProofs proofs, TimeProvider time)
 {
     private readonly OutcomeAnswers _answers = new(replica, options, time);
     private readonly Func<CredentialRecords> _credentials = () => replica.Credentials;
@@ -48,6 +48,13 @@ internal sealed class MutationHandler(
         if (identity.Actor is not { } actor) return Refuse(writer, identity, new(identity.Code));
         if (ClaimsPerson(request, command, identity)) return Refuse(writer, identity, new(Code.AdminRequired));
         if (hasOrder && source.History is { IsRejecting: true }) return Refuse(writer, identity, new(Code.Overloaded));
+        if (command.Enrols && actor.IsAdmin && proofs.CheckTimes(command) is { } untimely)
+        {
+            // A repetition gets its stored outcome, although its proof has expired.
+            await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
+            if (command.IsDryRun || !IsDecided(request, actor)) return Refuse(writer, identity, untimely);
+        }
+
         var cost = Cost.Of(command, actor, IsLegacy(request, actor));
         if (cost.Registers && options.Registration != RegistrationMode.Proof) return Refuse(writer, identity, new(Code.AdminRequired));
         (RequestId, bool)? signed = request is { Claims: not null, RequestId: { } id }
@@ -68,6 +75,7 @@ internal sealed class MutationHandler(
         if (command.Enrols && actor.Kind is ActorKind.Key or ActorKind.Admin
             && await FindRefusalOfEnrolmentAsync(change, actor, token).ConfigureAwait(false) is { } refusal)
         {
+            permit.End(refusal);
             await _answers.WriteAsync(change, refusal, actor, writer, token).ConfigureAwait(false);
             return identity;
         }
@@ -147,12 +155,14 @@ internal sealed class MutationHandler(
         var outcome = await TryAsync(enrolments).ConfigureAwait(false);
         if (outcome.Code is Code.Ok or Code.NetworkFull or Code.TooManyMemberships or Code.TooManyNodes) return null;
         if (whole is RunTransaction) outcome = await TryAsync(whole).ConfigureAwait(false);
-        var isDecided = change.Request.RequestId is { } id && replica.Read((actor, id), static (state, of) => new SessionRecords(state).IsDecided(of.actor, of.id));
-        return isDecided || outcome.IsOk ? null : outcome with { Revision = 0 };
+        return IsDecided(change.Request, actor) || outcome.IsOk ? null : outcome with { Revision = 0 };
 
         async Task<Outcome> TryAsync(Mutation mutation) =>
             (await replica.DryRunAsync(mutation, actor, change.Request.IssuedAt, canGoElsewhere: true, static _ => [], token).ConfigureAwait(false)).Outcome;
     }
+
+    private bool IsDecided(Request request, Actor actor) =>
+        request.RequestId is { } id && replica.Read((actor, id), static (state, of) => new SessionRecords(state).IsDecided(of.actor, of.id));
 
     // The proof of a join token depends on the state, so the state must be current.
     private async Task<Mutation> CompleteConfirmedAsync(RequestedChange change, CancellationToken token)

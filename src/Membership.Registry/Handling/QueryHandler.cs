@@ -90,10 +90,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     /// <summary>Checks a signature against a given state.</summary>
     public static Identity CheckSignature(SignedClaims claims, Identity identity, MembershipState state, TimeProvider time)
     {
-        var now = Math.Max(state.ClusterTime, time.GetUtcNow().ToUnixTimeMilliseconds());
-        var issuedAt = claims.IssuedAt * 1000;
-        if (issuedAt < now - state.Limits.FreshnessBehindMs) return Identity.Refused(Code.RequestExpired);
-        if (issuedAt > now + state.Limits.FreshnessAheadMs) return Identity.Refused(Code.RequestFromFuture);
+        if (Freshness.Check(claims.IssuedAt, state, time) is var code and not Code.Ok) return Identity.Refused(code);
         return identity.IsByFormerKey ? Identity.Refused(Code.StaleCredential) : identity;
     }
 

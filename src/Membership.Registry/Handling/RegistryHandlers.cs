@@ -72,7 +72,8 @@ public sealed partial class RegistryHandlers
         _authenticator = new(replica, options, tokens);
         _queries = new(replica, options, _authenticator, time);
         Gate = new(replica, options, time);
-        _mutations = new(replica, options, secret, _authenticator, _queries, Gate, time);
+        Proofs = new(replica, options, time);
+        _mutations = new(replica, options, secret, _authenticator, _queries, Gate, Proofs, time);
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
         _peers = new(replica, _queries, _authenticator, time);
@@ -84,6 +85,9 @@ public sealed partial class RegistryHandlers
 
     /// <summary>The gate of all entrances.</summary>
     internal Gate Gate { get; }
+
+    /// <summary>Checks the proofs of enrolment of all entrances.</summary>
+    internal EnrolmentProofs Proofs { get; }
 
     /// <summary>The replica's instruments.</summary>
     internal ReplicaMeter Meter => _replica.Meter;

@@ -18,6 +18,9 @@ public sealed class RegistryOptions
     /// <summary>True to accept the signatures of stock clients. These signatures contain no time, so an attacker can repeat them.</summary>
     public bool LegacySignatures { get; set; }
 
+    /// <summary>True to accept the proofs of enrolment of version 0.6. These proofs contain no time, so an attacker can repeat them.</summary>
+    public bool LegacyEnrolments { get; set; } = true;
+
     /// <summary>Determines who may register a node.</summary>
     public RegistrationMode Registration { get; set; } = RegistrationMode.Admin;
 

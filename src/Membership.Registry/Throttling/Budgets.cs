@@ -9,6 +9,7 @@ namespace Membership.Registry.Throttling;
 /// <remarks>Every replica charges the work of the entries that it applies, so a caller gains nothing from using several replicas. Thread-safe.</remarks>
 internal sealed class Budgets : IDisposable
 {
+    private const int EnrolmentsPerChange = 4;
     private const int RefusalsPerSecond = 100;
     private const int RefusalsBurst = 1_000;
 
@@ -19,6 +20,7 @@ internal sealed class Budgets : IDisposable
         var (perSecond, burst) = options.GetWorkLimits();
         Changes = new(options.NodeMutationsPerSecond, options.NodeMutationsBurst, time);
         Renewals = new(options.NodeMutationsPerSecond, options.NodeMutationsBurst, time);
+        Enrolments = new(options.NodeMutationsPerSecond, (double)EnrolmentsPerChange * options.NodeMutationsBurst, time);
         Work = new(perSecond, burst, time);
 
         // A host that has raised the burst of work keeps what it has allowed.
@@ -34,6 +36,9 @@ internal sealed class Budgets : IDisposable
 
     /// <summary>Renewals have their own budget, so that a busy node does not expire.</summary>
     public Budget Renewals { get; }
+
+    /// <summary>The enrolments of an address. The burst is larger than a node's, because a whole fleet can start behind one address.</summary>
+    public Budget Enrolments { get; }
 
     public Budget Work { get; }
 

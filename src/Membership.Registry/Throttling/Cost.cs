@@ -15,6 +15,9 @@ internal readonly record struct Cost
     /// <summary>True when the source pays for a new node.</summary>
     public bool Registers { get; init; }
 
+    /// <summary>True when the source pays for an enrolment. It gets the cost back if the join key is wrong.</summary>
+    public bool Enrols { get; init; }
+
     /// <summary>True when the node pays for an attempt with a join token or a join key.</summary>
     public bool Guesses { get; init; }
 
@@ -27,6 +30,9 @@ internal readonly record struct Cost
     /// <summary>The cost of a signed request at a route of the host.</summary>
     public static Cost OfRoute => new() { Changes = 1 };
 
+    /// <summary>The cost of an enrolment for the machine, at every entrance.</summary>
+    public static Cost OfEnrolment => new() { Enrols = true, Guesses = true };
+
     /// <summary>Returns the cost of a mutation or a dry run. Anyone can repeat a legacy signature, so it puts no work on the node's account.</summary>
     public static Cost Of(MutationCommand command, Actor caller, bool isLegacy) => (caller.Kind, command.Mutation) switch
     {
@@ -38,7 +44,7 @@ internal readonly record struct Cost
         (ActorKind.NetworkAdmin, var mutation) => new() { Works = true, TakesTurn = mutation is RunTransaction },
 
         // The join key limits the new nodes. Many machines may share an address, so the limit of registrations would be too low.
-        (ActorKind.Key, _) => command.Enrols ? new() { Changes = 1, Guesses = true } : new() { Registers = true },
+        (ActorKind.Key, _) => command.Enrols ? OfEnrolment : new() { Registers = true },
         _ => default,
     };
 

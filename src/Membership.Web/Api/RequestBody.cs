@@ -33,6 +33,12 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
     /// <summary>True when the body was refused for its media type or its encoding.</summary>
     public bool IsUnsupported { get; private set; }
 
+    /// <summary>A limit of the route below that of the endpoint.</summary>
+    public int BytesMax { get; init; } = int.MaxValue;
+
+    /// <summary>The bytes that were read.</summary>
+    public ReadOnlyMemory<byte> Content => _content.GetBuffer().AsMemory(0, (int)_content.Length);
+
     /// <summary>
     /// Returns the admin token in the header. Null when the header has no token, and when the application authenticates the request itself.
     /// </summary>
@@ -105,7 +111,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
 
     private ReadRequest Parse(string command, string? token, RequestParser parser)
     {
-        ReadOnlyMemory<byte> body = _content.Length == 0 ? "{}"u8.ToArray() : _content.GetBuffer().AsMemory(0, (int)_content.Length);
+        ReadOnlyMemory<byte> body = _content.Length == 0 ? "{}"u8.ToArray() : Content;
         if (!JsonObject.TryParse(body, out var fields)) return ReadRequest.Of(body, parser);
         if (token is not null && !fields[FieldNames.AdminToken].IsAbsent)
             return new(body, Request: null, ErrorAnswer.From(RequestFault.Argument(FieldNames.AdminToken)), Call: null);
@@ -151,7 +157,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
 
     private RegistryAnswer? TryHold(long bytes, Payer? caller)
     {
-        if (bytes > limits.RequestBytesMax(caller is not null)) return limits.TooLarge;
+        if (bytes > Math.Min(BytesMax, limits.RequestBytesMax(caller is not null))) return limits.TooLarge;
         if (!buffers.TryHoldRequest(_held, bytes, caller, isOnly: true)) return ErrorContent.Overloaded;
         _held = bytes;
         return null;

@@ -1,3 +1,4 @@
+using Membership.Client;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 
@@ -11,6 +12,13 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
 
     /// <summary>The time after which the request can succeed; null when it is unknown.</summary>
     public TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>Returns the problem of a rejected request. It omits the message of the exception, which can have the addresses of replicas.</summary>
+    public static Problem Of(MembershipRequestException e) => new(e.CodeName, e.Code.ToHttpStatus(), e.Code?.ToText() ?? "rejected")
+    {
+        Members = [("field", e.Field), ("step", e.Step), ("condition", e.Condition)],
+        RetryAfter = e.RetryAfter,
+    };
 
     public Task ExecuteAsync(HttpContext httpContext)
     {

@@ -1,0 +1,41 @@
+using Membership.Client;
+using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
+using Membership.Protocol.Requests;
+using Membership.Protocol.Signing;
+using Membership.Replication;
+
+namespace Membership.Registry.Authentication;
+
+/// <summary>Checks the proofs with which an admin enrols machines in their name.</summary>
+/// <remarks>
+/// The age of a proof is not part of the mutation, because a repeated request must keep its fingerprint. Source: command specification, <c>enrol_node</c>.
+/// Thread-safe.
+/// </remarks>
+internal sealed class EnrolmentProofs(MembershipReplica replica, RegistryOptions options, TimeProvider time)
+{
+    /// <summary>Returns the refusal of the first proof in a command or its steps whose time is not accepted; null for none.</summary>
+    public ErrorAnswer? CheckTimes(MutationCommand command) => command.EnrolmentProof is { } proof
+        ? CheckTime(proof)
+        : command.Steps.Select((step, i) => CheckTimes(step) is { } refusal ? refusal with { Step = i } : null).FirstOrDefault(refusal => refusal is not null);
+
+    /// <summary>Authenticates a machine at a route of the host. Returns the reason to refuse it; null for none.</summary>
+    public ErrorAnswer? Authenticate(Enrolment enrolment)
+    {
+        if (!replica.IsStarted) return new(Code.Unavailable);
+        var proof = new EnrolmentProof(enrolment.PublicKey.ToString(), enrolment.JoinKey, enrolment.Proof);
+        return !KeyValidity.IsValid(enrolment.PublicKey) ? new(Code.KeyInvalid)
+            : !proof.IsSignedBy(enrolment.PublicKey, replica.ClusterId) ? Refuse(Code.SignatureInvalid, $"the proof must be for cluster {replica.ClusterId}")
+            : CheckTime(proof);
+    }
+
+    private ErrorAnswer? CheckTime(EnrolmentProof proof)
+    {
+        if (proof.IssuedAt is not { } issuedAt)
+            return options.LegacyEnrolments ? null : Refuse(Code.LegacyDisabled, "the proof of enrolment has no time, and LegacyEnrolments is off");
+        var code = replica.Read((issuedAt, time), static (state, of) => Freshness.Check(of.issuedAt, state, of.time));
+        return code == Code.Ok ? null : Refuse(code, $"create the proof of enrolment again, with the registry's time, which is {time.GetUtcNow():u}");
+    }
+
+    private static ErrorAnswer Refuse(Code code, string detail) => new(code) { Field = Field.KeyProof.Name, Detail = detail };
+}

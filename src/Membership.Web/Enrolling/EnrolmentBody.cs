@@ -1,0 +1,43 @@
+using System.Text.Json;
+using Membership.Client;
+using Membership.Protocol.Answers;
+using Membership.Protocol.Requests;
+using Membership.Protocol.Tokens;
+
+namespace Membership.Web.Enrolling;
+
+/// <summary>Reads the JSON of an <see cref="Enrolment"/>, without reflection and whatever the naming policy of the sender is.</summary>
+internal static class EnrolmentBody
+{
+    /// <summary>The greatest size of a body. An enrolment has about 250 bytes.</summary>
+    public const int BytesMax = 4 << 10;
+
+    /// <summary>Returns the enrolment, or the reason why the body is invalid.</summary>
+    public static (Enrolment? Enrolment, ErrorAnswer? Fault) Parse(ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(body.Span.StartsWith("\uFEFF"u8) ? body[3..] : body);
+            var fields = json.RootElement;
+            if (!PublicKey.TryParse(Find(fields, "publicKey") ?? "", out var key)) return Refuse("publicKey", "must be an Ed25519 key in base64");
+            if (Find(fields, "joinKey") is not { } joinKey || JoinKeyText.Parse(joinKey) is null)
+                return Refuse("joinKey", "is not a whole join key, which begins with mjk_");
+            return Find(fields, "proof") is { } proof ? (new(key, joinKey, proof), null) : Refuse("proof", "must be a text");
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            // The body is not a JSON object, or a text in it is not valid Unicode.
+            return (null, new(Code.InvalidJson));
+        }
+    }
+
+    // A field that is given twice counts as missing.
+    private static string? Find(JsonElement fields, string name) =>
+        fields.EnumerateObject().Where(field => name.Equals(field.Name.Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase)).ToList()
+            is [{ Value: { ValueKind: JsonValueKind.String } text }]
+            ? text.GetString()
+            : null;
+
+    private static (Enrolment?, ErrorAnswer) Refuse(string field, string problem) =>
+        (null, ErrorAnswer.From(RequestFault.Argument(field) with { Problem = problem }));
+}

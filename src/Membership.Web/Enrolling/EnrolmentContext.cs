@@ -1,0 +1,32 @@
+using Membership.Client;
+using Microsoft.AspNetCore.Http;
+
+namespace Membership.Web;
+
+/// <summary>The request of a machine at the route for enrolment. The machine has proven its key pair, but its join key is not checked yet.</summary>
+public sealed class EnrolmentContext
+{
+    private readonly Enrolment _enrolment;
+    private readonly Func<Transaction, Task<TransactionResult>> _run;
+
+    internal EnrolmentContext(HttpContext http, Enrolment enrolment, Func<Transaction, Task<TransactionResult>> run) =>
+        (HttpContext, _enrolment, _run) = (http, enrolment, run);
+
+    /// <summary>The request. Its body has been read.</summary>
+    public HttpContext HttpContext { get; }
+
+    /// <summary>The key of the machine.</summary>
+    public PublicKey PublicKey => _enrolment.PublicKey;
+
+    /// <summary>Enrols the machine and runs the host's steps, in one transaction with the rights of an admin. After a rejection, the host may call it again.</summary>
+    /// <remarks>The steps also run each time that a member enrols again, even if its join key is no longer valid.</remarks>
+    /// <param name="addSteps">Gets the transaction, a stand-in for the node, and the network of the join key; null for no further steps.</param>
+    /// <exception cref="MembershipRequestException">The enrolment or a step was rejected. The route answers with the code, unless the host catches it.</exception>
+    public async Task<EnrolledNode> EnrolAsync(Action<Transaction, NodeId, NetworkId>? addSteps = null)
+    {
+        var change = new Transaction();
+        var (node, network) = change.EnrolNode(_enrolment);
+        addSteps?.Invoke(change, node, network);
+        return (EnrolledNode)(await _run(change)).Steps[0];
+    }
+}

@@ -1,0 +1,70 @@
+using Membership.Client;
+using Membership.Protocol.Answers;
+using Membership.Registry;
+using Membership.Registry.Throttling;
+using Membership.Web.Api;
+using Membership.Web.Http;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Membership.Web.Enrolling;
+
+/// <summary>Serves the host's route for enrolment. The host sends the transaction as an admin, but the machine pays for it as for its own <c>enrol_node</c>.</summary>
+/// <param name="services">The application's services. They contain the registry.</param>
+/// <param name="answer">The host's part of the route.</param>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class EnrolmentEndpoint(IServiceProvider services, Func<EnrolmentContext, Task<IResult>> answer)
+{
+    private readonly Lazy<RegistryHandlers> _handlers = new(services.GetRequiredService<RegistryHandlers>);
+    private readonly HttpAdmission _admission = new(services);
+
+    public Task AnswerAsync(HttpContext context) => _admission.ServeAsync(context, async _ =>
+    {
+        var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps) { Budgets = _admission.Limits.Budgets };
+        var (result, code) = await FindAnswerAsync(context, source);
+        if (Cost.OfAnswer(code, request: null, bytes: 0) is > 0 and var units)
+            await _admission.Gate.DelayAsync(caller: null, source, units, context.RequestAborted);
+        context.Response.Headers.CacheControl = "no-store";
+        await result.ExecuteAsync(context);
+    });
+
+    private static (IResult, Code) Refuse(ErrorAnswer error, int? status = null) =>
+        (new Problem(error.Code.ToName(), status ?? error.Code.ToHttpStatus(), error.Text) { Members = [("field", error.Field)] }, error.Code);
+
+    private async Task<(IResult Result, Code Code)> FindAnswerAsync(HttpContext context, RequestSource source)
+    {
+        using var buffers = new BufferedBytes.Account(_admission.Limits.Buffers);
+        using var body = new RequestBody(context.Request, _admission.Limits, buffers) { BytesMax = EnrolmentBody.BytesMax };
+        if (await body.ReadAsync(prove: static () => default, context.RequestAborted) is { Code: var code })
+        {
+            return body.IsUnsupported
+                ? Refuse(new(code) { Detail = "send application/json without a Content-Encoding" }, StatusCodes.Status415UnsupportedMediaType)
+                : Refuse(new(code) { Detail = code == Code.InvalidFrame ? $"an enrolment has at most {EnrolmentBody.BytesMax} bytes" : null });
+        }
+
+        var (enrolment, fault) = EnrolmentBody.Parse(body.Content);
+        if ((fault ?? _handlers.Value.Proofs.Authenticate(enrolment!)) is { } refusal) return Refuse(refusal);
+        try
+        {
+            return (await answer(new(context, enrolment!, change => RunAsync(change, enrolment!.PublicKey, context, source))), Code.Ok);
+        }
+        catch (MembershipRequestException e) when (!context.Response.HasStarted)
+        {
+            return (Problem.Of(e), e.Code ?? Code.Unavailable);
+        }
+    }
+
+    private async Task<TransactionResult> RunAsync(Transaction change, PublicKey machine, HttpContext context, RequestSource source)
+    {
+        var sources = _admission.Limits.Sources;
+        using (var alone = new SemaphoreSlim(1)) await sources.WaitToCheckAsync(source.Address, alone, isProven: static () => false, context.RequestAborted);
+        using var permit = await _admission.Gate.EnterAsync(Actor.ForKey(machine), signed: null, source, Cost.OfEnrolment, context.RequestAborted);
+        if (permit.Refusal is { } refused) throw new MembershipRequestException(Rejection.From(refused), requestId: null) { RetryAfter = refused.RetryAfter };
+
+        // A caller must not escape the count of its wrong keys by closing the connection.
+        var outcome = await context.RequestServices.GetRequiredService<IMembership>().RunTransactionAsync(change, CancellationToken.None);
+        permit.End(new(outcome.Code ?? Code.OutcomeUnknown, outcome.Revision));
+        if (outcome.Code == Code.JoinTokenInvalid) sources.CountFailure(source.Address);
+        return outcome.Require();
+    }
+}

@@ -1,0 +1,38 @@
+using System.Diagnostics.CodeAnalysis;
+using Membership.Client;
+using Membership.Registry;
+using Membership.Web;
+using Membership.Web.Enrolling;
+using Membership.Web.Http;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace Microsoft.AspNetCore.Builder;
+
+/// <summary>Adds the route at which machines enrol to a web application.</summary>
+public static class MembershipEnrolmentEndpoints
+{
+    /// <summary>
+    /// Serves <c>POST</c> with an <see cref="Enrolment"/> as its JSON body of at most 4 KiB. The route needs no credential, and has the limits of the
+    /// registry's own endpoint. Each refusal is answered with its code, as by <see cref="MembershipRouteConventions.WithMembershipProblems"/>.
+    /// </summary>
+    /// <example><code>
+    /// app.MapMembershipEnrolment("/enrol", async machine =>
+    ///     Results.Ok(await machine.EnrolAsync((change, node, network) => change.SetValue(node, "zone", "eu"))));
+    /// </code></example>
+    /// <param name="endpoints">The application, or a group of its routes.</param>
+    /// <param name="pattern">The path of the route.</param>
+    /// <param name="answer">Calls <see cref="EnrolmentContext.EnrolAsync"/>, and returns the answer. Until that call returns, the join key may be wrong.</param>
+    /// <returns>The route, so that the application can add conventions to it.</returns>
+    /// <exception cref="InvalidOperationException">The application has no registry.</exception>
+    public static IEndpointConventionBuilder MapMembershipEnrolment(
+        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, Func<EnrolmentContext, Task<IResult>> answer)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        ArgumentNullException.ThrowIfNull(pattern);
+        ArgumentNullException.ThrowIfNull(answer);
+        RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembership");
+        RequestDelegate serve = new EnrolmentEndpoint(endpoints.ServiceProvider, answer).AnswerAsync;
+        return endpoints.MapPost(pattern, serve);
+    }
+}
