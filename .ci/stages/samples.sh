@@ -1,9 +1,10 @@
 # shellcheck shell=bash disable=SC2154
 # The samples and the README's trial. Those that a newcomer writes use the packed packages.
 
-require curl npm ip=iproute2 wg=wireguard-tools wireguard-go ping=iputils-ping
+require curl npm ip=iproute2 wg=wireguard-tools wireguard-go ping=iputils-ping nginx=nginx-light
 
 for project in ThreeNodeCluster WireGuardAgent; do compile build "samples/$project"; done
+compile build tests/Programs/Membership.BadDay
 step "three nodes" timeout 300 dotnet run --project samples/ThreeNodeCluster --no-build -- --exit --results "$results/ThreeNodeCluster.trx"
 beside check "TypeScript client" timeout 300 samples/TypeScriptClient/try.sh "$PWD/src/Membership.Server/bin/Debug/net10.0/membership-server"
 
@@ -19,3 +20,4 @@ beside check "web application" timeout 300 samples/WebApplication/try.sh artifac
 check "WireGuard" timeout 400 tests/Scripts/wireguard.sh artifacts/web-application/bin samples/WireGuardAgent/bin/Debug/net10.0/WireGuardAgent
 step "tests of the web application" tests samples/WebApplication.Tests
 wait
+check "bad day" timeout 600 tests/Scripts/bad-day.sh artifacts/web-application/bin tests/Programs/Membership.BadDay/bin/Debug/net10.0/Membership.BadDay 100 40

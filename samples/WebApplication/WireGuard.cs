@@ -1,6 +1,6 @@
 using System.Net;
-using System.Net.ServerSentEvents;
 using System.Security.Claims;
+using System.Text.Json.Nodes;
 using Membership;
 using Membership.Client;
 using Membership.Queries;
@@ -11,7 +11,7 @@ namespace SmallRegistry;
 
 internal sealed record Tunnel(PublicKey Key, string Endpoint);
 
-/// <summary>Coordinates a WireGuard mesh. A machine enrols with a join key, publishes its tunnel, and follows the configuration of its peers.</summary>
+/// <summary>Coordinates a WireGuard mesh. A machine enrols with a join key, publishes its tunnel, and follows the changes of its peers.</summary>
 internal static class WireGuard
 {
     private const string Key = "wireguard.key";
@@ -21,8 +21,14 @@ internal static class WireGuard
     {
         // The registry checks the join key, and that the machine has its private key.
         routes.MapMembershipEnrolment("/enrol", EnrolAsync);
-        routes.MapPut("/me/tunnel", PublishAsync)
-            .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
+        routes.MapMembershipPeers("/networks/{network}/wireguard/peers", [Key, Endpoint], peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = Render(peer) });
+
+        // Each signed request renews the lease of its node, so the route for renewals has nothing left to do.
+        var me = routes.MapGroup("/me").RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
+        me.MapPut("/tunnel", PublishAsync);
+        me.MapPost("/renewal", () => Results.NoContent());
+
+        // These routes send whole configurations. They suit a script, but cost much more in a large network.
         var members = routes.MapGroup("/networks/{network}/wireguard").RequireMember();
         members.MapGet("/", ConfigureAsync);
         members.MapGet("/changes", FollowAsync);
@@ -48,29 +54,37 @@ internal static class WireGuard
         return Results.NoContent();
     }
 
-    private static async Task<string> ConfigureAsync(NetworkId network, ClaimsPrincipal user, IMembership membership) =>
-        Render(network, (await membership.As(user.GetActor()).GetPeersAsync(Select(network, user))).Require());
+    private static async Task<string> ConfigureAsync(NetworkId network, ClaimsPrincipal user, IMembership membership, CancellationToken cancel) =>
+        string.Concat((await membership.As(user.GetActor()).GetPeersAsync(Select(network, user), cancel: cancel)).Require().Select(Render));
 
-    // Each event has the whole configuration. When the node loses its access, the last event is empty.
+    // Each event has the whole configuration. When the node loses its access, the last event is empty. A waiting stream keeps no configuration.
     private static async Task FollowAsync(NetworkId network, HttpContext http, IMembership membership, IHostApplicationLifetime host)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, host.ApplicationStopping);
-        await using var peers = await PeerList.StartAsync(membership.As(http.User.GetActor()), Select(network, http.User), ends.Token);
+        (http.Response.ContentType, http.Response.Headers.CacheControl, http.Response.Headers["X-Accel-Buffering"]) = ("text/event-stream", "no-store", "no");
         try
         {
-            var events = peers.ReadChangesAsync(ends.Token).Select(change => new SseItem<string>(Render(network, change.Current.Values)));
-            await TypedResults.ServerSentEvents(events).ExecuteAsync(http);
+            await foreach (var _ in membership.As(http.User.GetActor()).WatchPeersAsync(Select(network, http.User), cancel: ends.Token)) await SendCurrentAsync();
         }
-        catch (Exception e) when (e is MembershipRequestException or OperationCanceledException)
+        catch (MembershipRequestException e) when (e.Code is Code.NotAMember or Code.NodeNotFound or Code.StaleCredential)
+        {
+            await SendAsync("");
+        }
+        catch (Exception e) when (e is MembershipRequestException or OperationCanceledException && http.Response.HasStarted)
         {
             // The machine connects again, and then learns the reason.
         }
+
+        async Task SendCurrentAsync() => await SendAsync(await ConfigureAsync(network, http.User, membership, ends.Token));
+
+        Task SendAsync(string peers) => http.Response.WriteAsync($"data: {peers.Replace("\n", "\ndata: ", StringComparison.Ordinal)}\n\n", ends.Token);
     }
 
     private static PeerSelection Select(NetworkId network, ClaimsPrincipal user) => new(user.GetNode()) { Network = network, Values = [Key, Endpoint] };
 
-    private static string Render(NetworkId network, IEnumerable<Peer> peers) => string.Concat(peers.Where(peer => peer.ValueOf(Key) is not null).Select(peer =>
-        $"[Peer]\nPublicKey = {peer.ValueOf(Key)}\nEndpoint = {peer.ValueOf(Endpoint)}\nAllowedIPs = {AddressOf(network, peer.Node)}/128\n"));
+    private static string Render(Peer peer) => peer.ValueOf(Key) is null
+        ? ""
+        : $"[Peer]\nPublicKey = {peer.ValueOf(Key)}\nEndpoint = {peer.ValueOf(Endpoint)}\nAllowedIPs = {AddressOf(peer.Networks[0].Network, peer.Node)}/128\n";
 
     // The registry never gives out a node id twice, so the addresses need no counter.
     private static string AddressOf(NetworkId network, NodeId node) => $"fd6d:656d:6272:{network.Value:x}::{node.Value >> 16:x}:{node.Value & 0xffff:x}";

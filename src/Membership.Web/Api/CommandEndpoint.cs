@@ -28,7 +28,10 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     /// <summary>Returns true for the commands that wait for changes. They can have several answers.</summary>
     public static bool IsWatch(string command) => command is "watch" or "watch_peers";
 
-    public Task AnswerAsync(HttpContext context) => _admission.ServeAsync(context, ServeAsync);
+    public Task AnswerAsync(HttpContext context) => _admission.ServeAsync(context, _ => ServeAsync(context, (string)context.GetRouteValue(Command)!, route: null));
+
+    /// <summary>Answers a request that a node has signed for a host's route.</summary>
+    public Task FollowPeersAsync(HttpContext context, PeerRoute route) => _admission.ServeAsync(context, _ => ServeAsync(context, PeerRoute.Command, route));
 
     /// <summary>Answers with the JWKS. The read is stale, so that peers get the keys while the cluster has no leader.</summary>
     public Task PublishKeysAsync(HttpContext context) => _admission.ServeAsync(context, async _ =>
@@ -38,10 +41,8 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         await WriteAsync(context, await _handlers.Value.HandleAsync(request, source, context.RequestAborted));
     });
 
-    private async Task ServeAsync(HttpContext context)
+    private async Task ServeAsync(HttpContext context, string command, PeerRoute? route)
     {
-        var command = (string)context.GetRouteValue(Command)!;
-
         // A watch waits for a long time, so it must end when the application stops.
         using var ends = IsWatch(command) ? CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _stopping) : null;
         var token = ends?.Token ?? context.RequestAborted;
@@ -52,15 +53,20 @@ internal sealed class CommandEndpoint(IServiceProvider services)
             Budgets = Limits.Budgets,
             Limits = Limits.Sources,
             History = history,
-            OnStream = () => HttpAdmission.BeginStream(context),
+            Rendering = route?.Rendering,
+            OnStream = () =>
+            {
+                HttpAdmission.SetAuthenticated(context, history.Caller);
+                HttpAdmission.BeginStream(context);
+            },
         };
         try
         {
             using var buffers = new BufferedBytes.Account(Limits.Buffers);
             using var body = new RequestBody(context.Request, Limits, buffers);
             var shown = RequestBody.ReadToken(context);
-            var refusal = await body.ReadAsync(() => ProveAsync(context, shown, source, token), token);
-            var request = refusal is null ? await body.ParseAsync(command, shown, _handlers.Value.Parser.Strict) : default;
+            var refusal = route is null ? await body.ReadAsync(() => ProveAsync(context, shown, source, token), token) : null;
+            var request = route?.Read(context) ?? (refusal is null ? await body.ParseAsync(command, shown, _handlers.Value.Parser.Strict) : default);
             if (!EventIds.TryResume(context.Request, request.Request)) refusal = ErrorContent.Of(new(Code.InvalidArgument) { Field = EventIds.Header });
             var answer = refusal ?? await _handlers.Value.HandleAsync(
                 request, source with { SendPage = page => SendPageAsync(context, page, history, buffers) }, position: null, command, token);

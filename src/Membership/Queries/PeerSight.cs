@@ -15,6 +15,7 @@ internal readonly record struct PeerSight(ImmutableArray<NetworkId> Networks, Im
         Networks.AsSpan().SequenceEqual(other.Networks.AsSpan()) && Managed.AsSpan().SequenceEqual(other.Managed.AsSpan())
         && Values.AsSpan().SequenceEqual(other.Values.AsSpan());
 
+#pragma warning disable RS0030 // The hash only finds a cache of this process.
     public override int GetHashCode()
     {
         var hash = default(HashCode);
@@ -22,4 +23,5 @@ internal readonly record struct PeerSight(ImmutableArray<NetworkId> Networks, Im
         foreach (var name in Values) hash.Add(name);
         return HashCode.Combine(hash.ToHashCode(), Managed.Length);
     }
+#pragma warning restore RS0030
 }

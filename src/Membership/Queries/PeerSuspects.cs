@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Membership.Events;
 
 namespace Membership.Queries;

@@ -1,6 +1,8 @@
 using System.Runtime.InteropServices;
 using Membership.State;
 
+#pragma warning disable RS0030 // No entry reads this cache, and nothing enumerates its dictionaries.
+
 namespace Membership.Queries;
 
 /// <summary>A peer that many streams send.</summary>

@@ -185,6 +185,71 @@ public sealed class EventDeliveryTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_stream_of_peers_wakes_for_its_networks_their_nodes_and_itself_and_skips_other_events()
+    {
+        Task<ulong> ofNetwork = WaitForPeersAsync(1, network: 8), ofNodes = WaitForPeersAsync(1, network: 7), ofItself = WaitForPeersAsync(1, network: 9, node: 5);
+        Happen(new NetworkJoined(new(3), new(6), Role.Member));
+        await ReadAsync(1, new());
+
+        // The node is a member of network 7.
+        Happen(new TaskExecChanged(new(3), true));
+        Assert.InRange(await ofNodes.WaitAsync(Long), 1UL, 2UL);
+        Assert.False(ofNetwork.IsCompleted || ofItself.IsCompleted);
+        Happen(new NetworkJoined(new(5), new(8), Role.Member));
+        Assert.Equal([3UL, 3UL], await Task.WhenAll(ofNetwork, ofItself).WaitAsync(Long));
+    }
+
+    [Fact]
+    public async Task A_small_network_does_not_wait_for_the_round_of_a_large_one()
+    {
+        const int Large = 3_000;
+        var (served, servedBefore) = (0, 0);
+        var waits = Enumerable.Range(0, Large).Select(_ => CountAsync(network: 1)).Append(CountAsync(network: 2)).ToArray();
+        _ring.Append([Joined(1), Joined(2)], ++_revision);
+        await Task.WhenAll(waits).WaitAsync(Long);
+        Assert.InRange(servedBefore, 0, Large / 10);
+
+        async Task CountAsync(ushort network)
+        {
+            await _delivery.WaitForPeersAsync(1, new(99), [new(network)], _ => true, CancellationToken.None).ConfigureAwait(false);
+            if (network == 2) servedBefore = Volatile.Read(ref served);
+            else Interlocked.Increment(ref served);
+        }
+
+        static AppliedEvent Joined(ushort network) => new(1, 0, Actor.System, "system", null, new NetworkJoined(new(3), new(network), Role.Member));
+    }
+
+    // Each consumer waits again with what it has, at a random moment, and sometimes gives up. None may sleep through an event of its networks.
+    [Fact]
+    public async Task A_stream_of_peers_never_skips_an_event_of_its_networks()
+    {
+        const int Events = 2_000;
+        var consumers = Enumerable.Range(0, 100).Select(i => Task.Run(() => FollowAsync(new(i), [new((ushort)(1 + (i % 3))), new((ushort)(4 + (i % 2)))]))).ToArray();
+        for (var revision = 1UL; revision <= Events + 5; revision++)
+        {
+            Happen(new NetworkJoined(new(3), NetworkAt(revision), Role.Member));
+            if (revision % 20 == 0) await Task.Yield();
+        }
+
+        await Task.WhenAll(consumers).WaitAsync(Long);
+
+        static NetworkId NetworkAt(ulong revision) => new((ushort)(1 + (revision > Events ? revision % 5 : revision / 50 % 9)));
+
+        async Task FollowAsync(Random random, ImmutableArray<NetworkId> networks)
+        {
+            for (var from = 1UL; from <= Events; from = Math.Max(from, _ring.NextRevision - (ulong)random.Next(2)))
+            {
+                var unread = await _delivery.WaitForPeersAsync(from, new(99), networks, _ => true, new(canceled: random.Next(10) == 0));
+                for (; from < unread; from++) Assert.DoesNotContain(NetworkAt(from), networks);
+                if (random.Next(2) == 0) await Task.Yield();
+            }
+        }
+    }
+
+    private Task<ulong> WaitForPeersAsync(ulong from, ushort network, uint node = 99) =>
+        _delivery.WaitForPeersAsync(from, new(node), [new(network)], _ => true, CancellationToken.None).AsTask();
+
     private async Task<EventPage> ReadAsync(ulong from, WatchFilter filter, int max = 1_000, CancellationToken end = default) =>
         (await _delivery.ReadAsync(from, max, filter, isPrompt: true, end, CancellationToken.None)).Page;
 

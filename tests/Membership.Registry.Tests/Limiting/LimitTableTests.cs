@@ -30,7 +30,8 @@ public sealed class LimitTableTests(SharedReplica shared)
     [
         Entrance.Tcp,
         .. typeof(MembershipApiEndpoints).Assembly.GetExportedTypes().SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static))
-            .Select(method => method.Name).Where(name => name.StartsWith("Map", StringComparison.Ordinal)).Distinct(),
+            .Select(method => method.Name).Where(name => name.StartsWith("Map", StringComparison.Ordinal)).Distinct()
+            .Except([nameof(MembershipPeerEndpoints.MapMembershipPeers)]), // This route runs the code of the API. PeerRouteTests has its limits.
     ];
 
     public static TheoryData<string, string> Table()
@@ -118,6 +119,19 @@ public sealed class LimitTableTests(SharedReplica shared)
                 return client;
             }
         });
+
+    [Fact]
+    public Task Streams_on_one_connection_leave_its_places_to_requests() => TryAsync(
+        Entrance.Api,
+        Usual with { InFlightMax = 1, InFlightPerSourceMax = 1 },
+        async at =>
+        {
+            var watch = Encoding.UTF8.GetString(at.Endless()).Split("\r\n\r\n")[1];
+            using HttpResponseMessage first = await SendOverHttp2Async(at, "watch", watch), second = await SendOverHttp2Async(at, "watch", watch);
+            using var request = await SendOverHttp2Async(at, "status", "{}");
+            Assert.All([first, second, request], answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
+        },
+        HttpProtocols.Http2);
 
     [Fact]
     public Task A_refusal_says_how_long_to_wait() => TryAsync(Entrance.Api, Usual with { CallerWorkPerSecond = 1, CallerWorkBurst = 100 }, async at =>
@@ -210,7 +224,16 @@ public sealed class LimitTableTests(SharedReplica shared)
     {
         using var first = await at.ConnectAsync();
         using var second = await at.ConnectAsync();
-        Assert.Equal(Code.Ok, await first.AskAsync(at.Endless()));
+        if (at.Name == Entrance.Api)
+        {
+            await first.SendAsync(at.Padded(6_000, null).AsMemory(..^20));
+            await Wait.UntilAsync(() => at.Server.BufferedBytes > 5_000, "the start of the request");
+        }
+        else
+        {
+            Assert.Equal(Code.Ok, await first.AskAsync(at.Endless()));
+        }
+
         Assert.Equal(Code.Overloaded, await second.AskAsync(at.Small()));
     }
 
@@ -226,23 +249,29 @@ public sealed class LimitTableTests(SharedReplica shared)
         Assert.Equal(Code.Ok, await client.ReceiveAsync());
     }
 
+    // Two requests wait for a revision that never comes, or for the page's feed.
     private static async Task SecondStreamIsRefusedAsync(Entrance at)
     {
-        using var first = await SendAsync();
-        using var second = await SendAsync();
-        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable), (first.StatusCode, second.StatusCode));
-        Assert.NotNull(second.Headers.RetryAfter);
+        using var end = new CancellationTokenSource();
+        Task<HttpResponseMessage>[] both = [SendAsync(), SendAsync()];
+        using var refused = await Task.WhenEach(both).Select(sent => sent.Result).FirstAsync(answer => !answer.IsSuccessStatusCode);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
+        Assert.NotNull(refused.Headers.RetryAfter);
+        _ = Assert.Single(both, sent => sent.IsCompleted && !sent.Result.IsSuccessStatusCode);
+        await end.CancelAsync();
 
-        async Task<HttpResponseMessage> SendAsync()
+        Task<HttpResponseMessage> SendAsync() => SendOverHttp2Async(at, "list_networks", """{"consistency":"stale","min_revision":1000000000}""", end.Token);
+    }
+
+    private static async Task<HttpResponseMessage> SendOverHttp2Async(Entrance at, string command, string fields, CancellationToken end = default)
+    {
+        using var request = at.Name == Entrance.Page ? new HttpRequestMessage(HttpMethod.Get, "/membership/api/feed") : new(HttpMethod.Post, $"/v1/{command}")
         {
-            using var request = at.Name == Entrance.Page ? new HttpRequestMessage(HttpMethod.Get, "/membership/api/feed") : new(HttpMethod.Post, "/v1/watch")
-            {
-                Content = new StringContent(Encoding.UTF8.GetString(at.Endless()).Split("\r\n\r\n")[1], Encoding.UTF8, "application/json"),
-            };
-            (request.Version, request.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
-            request.Headers.Add("Authorization", Web.ServedApplication.Password(AdminToken).Value);
-            return await at.Application.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        }
+            Content = new StringContent(fields, Encoding.UTF8, "application/json"),
+        };
+        (request.Version, request.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
+        request.Headers.Add("Authorization", Web.ServedApplication.Password(AdminToken).Value);
+        return await at.Application.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, end);
     }
 
     private static async Task GuessesAreSlowedAsync(Entrance at)

@@ -65,6 +65,7 @@ public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties
     private static void Follow(History history)
     {
         var (consumers, events) = (new Dictionary<NodeId, Consumer[]>(), new List<AppliedEvent>());
+        var shared = new Dictionary<PeerSight, SharedPeers>();
         foreach (var (number, step) in history.Steps.Index())
         {
             events.AddRange(step.Events);
@@ -83,11 +84,16 @@ public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties
                 Assert.Equal(peers, admin.ListPeers(selection).Answer!.Items);
 
                 // One consumer is prompt. One is slow. One gets a single small page in each step, so the state changes between the pages of its list.
-                if (!consumers.TryGetValue(node, out var three)) consumers[node] = three = [new(), new(), new()];
+                if (!consumers.TryGetValue(node, out var own)) consumers[node] = own = [new(), new(), new(), new(), new()];
                 var view = new Viewer(step.After, Actor.ForNode(node)).At(clock).ViewPeers(selection).Answer!;
-                three[0].Read(view, events, PeerView.PageBytes, peers);
-                if (number % 4 == node.Value % 4) three[1].Read(view, events, PeerView.PageBytes, peers);
-                three[2].Read(view, events, bytes: 300, peers);
+                own[0].Read(view, events, PeerView.PageBytes, peers);
+                if (number % 4 == node.Value % 4) own[1].Read(view, events, PeerView.PageBytes, peers);
+                own[2].Read(view, events, bytes: 300, peers);
+
+                // Two more share their work with all nodes of the same sight. One of them forgets its list again and again, and so reads the whole cache.
+                if (!shared.TryGetValue(PeerSight.Of(view), out var work)) shared[PeerSight.Of(view)] = work = new();
+                if ((number + node.Value) % 3 > 0) own[3].Read(view, events, node.Value % 2 == 0 ? 300 : PeerView.PageBytes, peers, work);
+                if ((number + node.Value) % 5 == 0) (own[4] = new()).Read(view, events, PeerView.PageBytes, peers, work);
             }
 
             // A removal may name only a node that has been a peer. A member can come and go within one entry.
@@ -125,12 +131,12 @@ public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties
 
         public HashSet<NodeId> Removed { get; } = [];
 
-        public void Read(PeerView view, List<AppliedEvent> events, int bytes, List<Peer> expected)
+        public void Read(PeerView view, List<AppliedEvent> events, int bytes, List<Peer> expected, SharedPeers? shared = null)
         {
             // The replica refuses the stream.
             if (view.SelectsQuietValue()) return;
             PeerCursor? cursor = _cursor is not null && PeerCursor.TryParse(_cursor, out var parsed) ? parsed : null;
-            var page = view.Continue(cursor, from => events.Where(applied => applied.Revision >= from), bytes);
+            var page = view.Continue(cursor, from => events.Where(applied => applied.Revision >= from), bytes, shared);
             Assert.Subset(expected.ToHashSet(), page.Peers.ToHashSet());
             _cursor = page.Cursor.ToString();
             if (page.IsReset) _list.Clear();

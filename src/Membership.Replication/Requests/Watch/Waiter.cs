@@ -14,7 +14,7 @@ internal readonly record struct Topic(NetworkId? Network, NodeId? Node, bool IsO
 internal abstract class Waiter(EventDelivery delivery, ulong from, Topic[] topics) : TaskCompletionSource
 {
     /// <summary>The first revision that the consumer lacks.</summary>
-    public ulong From => from;
+    public ulong From { get; } = from;
 
     public Topic[] Topics => topics;
 

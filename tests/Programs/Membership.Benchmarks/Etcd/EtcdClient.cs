@@ -83,6 +83,23 @@ internal sealed class EtcdClient : IDisposable
         return begun.Task;
     }
 
+    /// <summary>Watches the prefix of all prepared keys, and reports the revision of each answer. The result is a task that ends with the watch.</summary>
+    public async Task<Task> WatchAllAsync(Action<ulong> onRevision)
+    {
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var request = new ProtobufWriter().Message(1, new ProtobufWriter().Bytes(1, "k"u8).Bytes(2, "l"u8));
+        var watching = _connection.CallAsync(new("/etcdserverpb.Watch/Watch", _authority), request.Written, answer =>
+        {
+            if (!begun.TrySetResult()) onRevision(RevisionOf(answer));
+        });
+        await await Task.WhenAny(begun.Task, watching);
+        return watching;
+    }
+
+    /// <summary>Writes a text to one of the prepared keys, and returns the revision.</summary>
+    public async Task<ulong> PutAsync(int key, string text) =>
+        RevisionOf(await _connection.CallAsync(_put, PutOf(KeyOf('k', (ulong)key), Encoding.UTF8.GetBytes(text)).Written) ?? throw new IOException("etcd refused a put."));
+
     /// <summary>Writes 100 bytes to one of the prepared keys.</summary>
     public async Task<string?> PutAsync(int key) =>
         await _connection.CallAsync(_put, PutOf(KeyOf('k', (ulong)key), Value).Written) is null ? "put failed" : null;
@@ -123,6 +140,8 @@ internal sealed class EtcdClient : IDisposable
         if (await _connection.CallAsync(new($"/etcdserverpb.Auth/{method}", _authority), request.Written) is null)
             throw new InvalidOperationException($"etcd refused {method}.");
     }
+
+    private static ulong RevisionOf(byte[] answer) => ProtobufFields.Number(ProtobufFields.Bytes(answer, 1), 3);
 
     private static ProtobufWriter PutOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => new ProtobufWriter().Bytes(1, key).Bytes(2, value);
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
-using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
 using Membership.Benchmarks.Replicas;
@@ -18,8 +17,8 @@ internal sealed class BarePeerStream : IDisposable
 
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly TaskCompletionSource _listed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly List<(ulong Revision, long At)> _arrivals = [];
-    private Task _reading = Task.CompletedTask;
+
+    public Arrivals Arrivals { get; } = new();
 
     /// <summary>The number of lists, including the first one.</summary>
     public int Lists { get; private set; }
@@ -33,24 +32,7 @@ internal sealed class BarePeerStream : IDisposable
         BinaryPrimitives.WriteInt32BigEndian(frame, content.Length);
         Encoding.UTF8.GetBytes(content, frame.AsSpan(HeaderBytes));
         await _socket.SendAsync(frame);
-        await await Task.WhenAny(_listed.Task, _reading = ReadAsync());
-    }
-
-    /// <summary>Throws when the stream has ended.</summary>
-    public void Check()
-    {
-        if (_reading.IsCompleted) _reading.GetAwaiter().GetResult();
-    }
-
-    /// <summary>Returns the timestamp of the first page with this revision or a later one; null before that page.</summary>
-    public long? ArrivalOf(ulong revision)
-    {
-        Check();
-        lock (_arrivals)
-        {
-            var place = ~_arrivals.BinarySearch((revision, 0));
-            return place < _arrivals.Count ? _arrivals[place].At : null;
-        }
+        await await Task.WhenAny(_listed.Task, Arrivals.Reading = ReadAsync());
     }
 
     public void Dispose() => _socket.Dispose();
@@ -77,7 +59,7 @@ internal sealed class BarePeerStream : IDisposable
             throw new InvalidOperationException(Encoding.UTF8.GetString(start));
         if (start.IndexOf("\"reset\":true"u8) > 0) Lists++;
         if (start.IndexOf("\"partial\":true"u8) > 0) return;
-        lock (_arrivals) _arrivals.Add((revision, Stopwatch.GetTimestamp()));
+        Arrivals.Add(revision);
         _listed.TrySetResult();
     }
 }

@@ -1,7 +1,4 @@
-using System.Diagnostics;
 using System.Globalization;
-using Membership.Benchmarks.Infrastructure;
-using Membership.Benchmarks.Reporting;
 using Membership.Client;
 using Membership.Protocol.Signing;
 
@@ -52,44 +49,18 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
     {
         foreach (var stream in _streams.Values)
         {
-            stream.Check();
+            stream.Arrivals.Check();
             stream.Dispose();
         }
 
         _streams.Clear();
     }
 
-    /// <summary>Sets values of random members at a fixed rate. Returns the milliseconds until the last affected stream has each change.</summary>
-    public async Task<(Spread FromAnswer, Spread FromRequest)> ChangeAsync(int perSecond, TimeSpan length)
-    {
-        var sent = new List<Task<Change>>();
-        await Task.Factory.StartNew(
-            () =>
-            {
-                var start = Stopwatch.GetTimestamp();
-                for (var i = 0; i < perSecond * length.TotalSeconds; i++)
-                {
-                    PreciseSleep.Until(start + i * Stopwatch.Frequency / perSecond);
-                    sent.Add(SendAsync(_networks[Random.Shared.Next(_networks.Count)]));
-                }
-            },
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        var delays = new List<(double FromAnswer, double FromRequest)>();
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
-        foreach (var change in await Task.WhenAll(sent))
-        {
-            var last = change.At;
-            foreach (var stream in change.Members.Where(member => member != change.Node).Select(member => _streams[member]))
-            {
-                while (stream.ArrivalOf(change.Revision) is null) await Task.Delay(10, limit.Token);
-                last = Math.Max(last, stream.ArrivalOf(change.Revision)!.Value);
-            }
+    /// <summary>Sets values of random members at a fixed rate.</summary>
+    public Task<FanOut> ChangeAsync(int perSecond, TimeSpan length, Func<double> cpuSeconds) => FanOut.MeasureAsync(perSecond, length, SendAsync, cpuSeconds);
 
-            delays.Add((Stopwatch.GetElapsedTime(change.At, last).TotalMilliseconds, Stopwatch.GetElapsedTime(change.SentAt, last).TotalMilliseconds));
-        }
-
-        return (new(delays.Select(delay => delay.FromAnswer)), new(delays.Select(delay => delay.FromRequest)));
-    }
+    /// <summary>Returns the Raft term.</summary>
+    public async Task<long> ReadTermAsync() => (await _admin.GetStatusAsync()).Require().Term;
 
     public ValueTask DisposeAsync()
     {
@@ -103,13 +74,12 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
         return key.PublicKey;
     }
 
-    private async Task<Change> SendAsync(List<NodeId> members)
+    private async Task<(ulong Revision, IEnumerable<Arrivals> Streams)> SendAsync()
     {
-        var (node, sentAt) = (members[Random.Shared.Next(members.Count)], Stopwatch.GetTimestamp());
+        var members = _networks[Random.Shared.Next(_networks.Count)];
+        var node = members[Random.Shared.Next(members.Count)];
         var outcome = await _admin.SetValueAsync(node, BarePeerStream.Value, string.Create(CultureInfo.InvariantCulture, $"192.0.2.2:{++_changes}"));
         outcome.Require();
-        return new(members, node, outcome.Revision, sentAt, Stopwatch.GetTimestamp());
+        return (outcome.Revision, members.Where(member => member != node).Select(member => _streams[member].Arrivals));
     }
-
-    private sealed record Change(List<NodeId> Members, NodeId Node, ulong Revision, long SentAt, long At);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
 using Membership.Benchmarks.Replicas;
@@ -57,7 +58,7 @@ internal static class PeerStreamsBenchmark
         await using var crowd = await CrowdAtAsync(replicas);
         await crowd.AddNetworksAsync(Streams / NetworkSize / 10, NetworkSize);
         await crowd.OpenAsync();
-        await crowd.ChangeAsync(Rate, WarmUp);
+        await crowd.ChangeAsync(Rate, WarmUp, CpuOf(replicas));
         var few = await MeasureAsync(Streams / 10);
 
         await crowd.AddNetworksAsync(Streams / NetworkSize * 9 / 10, NetworkSize);
@@ -75,9 +76,8 @@ internal static class PeerStreamsBenchmark
             var rounds = new List<(double Median, double P99, double WholeMedian, double WholeP99, double Cpu)>();
             for (var round = 0; round < options.Rounds(full: 5, quick: 2); round++)
             {
-                var before = CpuSeconds();
-                var (delays, whole) = await crowd.ChangeAsync(Rate, Round);
-                rounds.Add((delays.Median, delays.Percentile(99), whole.Median, whole.Percentile(99), 1000 * (CpuSeconds() - before) / (Rate * Round.TotalSeconds)));
+                var (_, delays, whole, cpuMs) = await crowd.ChangeAsync(Rate, Round, CpuOf(replicas));
+                rounds.Add((delays.Median, delays.Percentile(99), whole.Median, whole.Percentile(99), cpuMs));
             }
 
             var (median, p99, cpu) = (new Spread(rounds.Select(one => one.WholeMedian)), new Spread(rounds.Select(one => one.P99)), new Spread(rounds.Select(one => one.Cpu)));
@@ -86,8 +86,6 @@ internal static class PeerStreamsBenchmark
             Console.WriteLine($"{streams} streams, ms of the replicas' CPU for a change: {cpu.ToText("0.0")}");
             return (median, p99, cpu);
         }
-
-        double CpuSeconds() => replicas.Processes.Sum(process => process.Usage().CpuSeconds);
     }
 
     private static async Task MeasureLargeAsync(Options options)
@@ -95,16 +93,41 @@ internal static class PeerStreamsBenchmark
         await using var replicas = await ReplicaGroup.StartAsync(options);
         await using var crowd = await CrowdAtAsync(replicas);
         await crowd.AddNetworksAsync(1, Streams);
-        var (heap, start) = (await HeapBytesAsync(replicas), Stopwatch.GetTimestamp());
+        var (term, heap, start) = (await crowd.ReadTermAsync(), await HeapBytesAsync(replicas), Stopwatch.GetTimestamp());
         await crowd.OpenAsync();
         new Figure("peer_large_lists", "s").Print(Stopwatch.GetElapsedTime(start).TotalSeconds);
         new Figure("peer_large_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / Streams);
-        foreach (var rate in new[] { 1, Rate })
+        new Figure("peer_large_rare_median", "ms").Print((await crowd.ChangeAsync(1, Round, CpuOf(replicas))).FromAnswer.Median);
+
+        // The two systems take turns. Both keep their streams open meanwhile.
+        await using var etcd = EtcdGroup.Version is null ? null : await EtcdGroup.StartAsync(options, keys: Streams);
+        using var watchers = etcd is null ? null : new EtcdCrowd(etcd, await etcd.ConnectAsync());
+        await (watchers?.OpenAsync(Streams) ?? Task.CompletedTask);
+        await crowd.ChangeAsync(Rate, Round, CpuOf(replicas));
+        List<FanOut> own = [], others = [];
+        for (var round = 0; round < options.Rounds(full: 5, quick: 2); round++)
         {
-            var (delays, whole) = await crowd.ChangeAsync(rate, Round);
-            Console.WriteLine($"one network, {rate} changes a second: {delays.ToText()} ms to the last peer, {whole.ToText()} from the request; {crowd.NewLists} new lists");
+            own.Add(await crowd.ChangeAsync(Rate, Round, CpuOf(replicas)));
+            if (watchers is not null) others.Add(await watchers.ChangeAsync(Rate, Round));
+        }
+
+        Print("peer_large", own);
+        new Figure("peer_large_elections", "terms").Print(await crowd.ReadTermAsync() - term);
+        new Figure("peer_large_new_lists", "lists").Print(crowd.NewLists);
+        crowd.Close();
+        if (watchers is null) return;
+        Print("etcd_large", others);
+        new Figure("peer_large_cpu_vs_etcd", "x").Print(new Spread(own.Zip(others, (one, other) => one.CpuMs / other.CpuMs)));
+
+        static void Print(string name, List<FanOut> rounds)
+        {
+            new Figure($"{name}_p99", "ms").Print(new Spread(rounds.Select(one => one.FromRequest.Percentile(99))));
+            new Figure($"{name}_acknowledgement", "ms").Print(new Spread(rounds.Select(one => one.Answer.Median)));
+            new Figure($"{name}_cpu", "ms").Print(new Spread(rounds.Select(one => one.CpuMs)));
         }
     }
+
+    private static Func<double> CpuOf(ReplicaGroup replicas) => () => replicas.Processes.Sum(process => process.Usage().CpuSeconds);
 
     private static async Task<PeerCrowd> CrowdAtAsync(ReplicaGroup replicas) =>
         new([.. Enumerable.Range(0, replicas.Count).Select(replicas.WirePortOf)], replicas.WirePortOf(await replicas.LeaderAsync()));

@@ -1,0 +1,134 @@
+using System.Text.Json;
+
+namespace WireGuardAgent;
+
+/// <summary>The parts of a machine that the agent needs.</summary>
+internal interface IMachine
+{
+    /// <summary>The machine's own end of all tunnels. The agent publishes a change with its next renewal.</summary>
+    Tunnel Tunnel { get; }
+
+    /// <summary>Returns the mesh that was applied before the agent started; null for none.</summary>
+    Mesh? Load();
+
+    /// <summary>Configures the address and the tunnels, and stores the mesh.</summary>
+    void Apply(Mesh mesh);
+
+    void Report(string problem);
+}
+
+/// <summary>All that a machine knows of its network.</summary>
+/// <param name="Me">The machine's node.</param>
+/// <param name="Cursor">The position from which the stream continues these peers; null without a list.</param>
+/// <param name="Peers">The configuration of each peer, by node id.</param>
+internal sealed record Mesh(Enrolled Me, string? Cursor, Dictionary<uint, string> Peers);
+
+/// <summary>Keeps the tunnels of a machine current. Only a removal ends them. After any other failure, the agent keeps them and tries again.</summary>
+internal sealed class Agent(Service service, IMachine machine, string cluster, string joinKey)
+{
+    // The shortest lease lasts 30 s.
+    private static readonly TimeSpan RenewalPause = TimeSpan.FromSeconds(10);
+
+    private Mesh? _mesh;
+    private bool _isEnrolled;
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        // A machine that starts during an outage has its tunnels at once.
+        if ((_mesh = machine.Load()) is not null) machine.Apply(_mesh);
+        await await Task.WhenAny(RepeatAsync(FollowAsync, stop), RepeatAsync(RenewAsync, stop));
+    }
+
+    private async Task RepeatAsync(Func<BackOff, CancellationToken, Task> work, CancellationToken stop)
+    {
+        for (var backOff = new BackOff(); ; await backOff.PauseAsync(stop))
+        {
+            try
+            {
+                await work(backOff, stop);
+            }
+            catch (Exception e) when (e is RefusedException or HttpRequestException or IOException or JsonException or OperationCanceledException)
+            {
+                stop.ThrowIfCancellationRequested();
+                machine.Report(e.Message);
+            }
+        }
+    }
+
+    private async Task FollowAsync(BackOff backOff, CancellationToken stop)
+    {
+        try
+        {
+            if (!_isEnrolled) await EnrolAsync(stop);
+
+            // A new list replaces the peers only when it is complete.
+            var peers = _mesh!.Peers;
+            await foreach (var page in service.FollowAsync(_mesh.Me.Network, _mesh.Cursor, stop))
+            {
+                backOff.Reset();
+                if (page.Reset) peers = [];
+                foreach (var node in page.Removed) peers.Remove(node);
+                foreach (var (node, config) in page.Peers) peers[node] = config;
+                if (page.Partial) continue;
+                var hasChanged = peers != _mesh.Peers || page.Removed.Length + page.Peers.Length > 0;
+                _mesh = _mesh with { Cursor = page.Cursor, Peers = peers };
+                if (hasChanged) machine.Apply(_mesh);
+            }
+        }
+        catch (RefusedException e) when (e.EndsAccess)
+        {
+            // The lease may have ended during a long absence, so the machine shows its join key again. The registry refuses a machine that an admin has removed.
+            _isEnrolled = false;
+            if (_mesh is { Cursor: not null }) machine.Apply(_mesh = new(_mesh.Me, Cursor: null, []));
+            throw;
+        }
+    }
+
+    // A machine shows its key at each start, so that a new key takes effect.
+    private async Task EnrolAsync(CancellationToken stop)
+    {
+        try
+        {
+            var me = await service.EnrolAsync(cluster, joinKey, stop);
+            if (me != _mesh?.Me) machine.Apply(_mesh = new(me, Cursor: null, []));
+        }
+        catch (RefusedException e) when (e.IsLasting && _mesh is { Cursor: not null })
+        {
+            // A wrong join key must not stop a member. The stream shows whether the machine still is one.
+            machine.Report(e.Message);
+        }
+
+        // If the service refuses the tunnel, the machine still follows its peers, and the renewals try again.
+        _isEnrolled = true;
+        await service.PublishAsync(machine.Tunnel, stop);
+    }
+
+    private async Task RenewAsync(BackOff backOff, CancellationToken stop)
+    {
+        while (true)
+        {
+            if (_isEnrolled) await (machine.Tunnel == service.Published ? service.RenewAsync(stop) : service.PublishAsync(machine.Tunnel, stop));
+            backOff.Reset();
+            await Task.Delay(BackOff.Spread(RenewalPause), TimeProvider.System, stop);
+        }
+    }
+
+    // The pauses grow and are random, so that a fleet does not return all at once.
+    private sealed class BackOff
+    {
+        private static readonly TimeSpan First = TimeSpan.FromMilliseconds(250);
+        private static readonly TimeSpan Longest = TimeSpan.FromSeconds(8);
+
+        private TimeSpan _next = First;
+
+        public static TimeSpan Spread(TimeSpan pause) => pause * (1 - (Random.Shared.NextDouble() / 2));
+
+        public void Reset() => _next = First;
+
+        public Task PauseAsync(CancellationToken stop)
+        {
+            (var pause, _next) = (_next, _next * 2 < Longest ? _next * 2 : Longest);
+            return Task.Delay(Spread(pause), TimeProvider.System, stop);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Membership.Protocol.Commands;
+using Membership.Protocol.Requests;
+using Membership.Queries;
+using Membership.Registry;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace Membership.Web.Api;
+
+/// <summary>A host's route for the peers of a node. It turns a signed request into the node's own <c>watch_peers</c>.</summary>
+internal sealed class PeerRoute
+{
+    /// <summary>The command for which a request stands.</summary>
+    public const string Command = "watch_peers";
+
+    private readonly string[] _values;
+
+    public PeerRoute(string[] values, Func<Peer, JsonNode> render)
+    {
+        (_values, Rendering) = (values, peer => Encoding.UTF8.GetBytes(render(peer).ToJsonString()));
+        if (Compose(new(1), network: null).Request is null) throw new ArgumentException("A route selects at most 16 valid names of values.", nameof(values));
+    }
+
+    public PeerRendering Rendering { get; }
+
+    /// <summary>Returns the command of an authenticated request.</summary>
+    public ReadRequest Read(HttpContext context)
+    {
+        var caller = context.User.GetActor();
+        var read = Compose(caller.Node, context.GetRouteValue("network") as string);
+        read.Request?.Caller = caller;
+        return read;
+    }
+
+    // A text that is not the id of a network stays a text, which the parser refuses.
+    private ReadRequest Compose(NodeId node, string? network)
+    {
+        var request = new JsonObject
+        {
+            [Field.Type.Name] = Command,
+            [Field.NodeId.Name] = node.Value,
+            [Field.ValueNames.Name] = new JsonArray([.. _values.Select(name => (JsonNode)name)]),
+            [Field.Follow.Name] = true,
+        };
+        if (network is not null) request[Field.NetworkId.Name] = NetworkId.TryParse(network, out var id) ? (JsonNode)id.Value : (JsonNode)network;
+        return ReadRequest.Of(Encoding.UTF8.GetBytes(request.ToJsonString()), RequestParser.Standard);
+    }
+}

@@ -1,0 +1,50 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Nodes;
+using Membership.Queries;
+using Membership.Registry;
+using Membership.Web;
+using Membership.Web.Api;
+using Membership.Web.Http;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Metadata;
+using Microsoft.AspNetCore.Routing;
+
+namespace Microsoft.AspNetCore.Builder;
+
+/// <summary>Adds a node's stream of peers to a web application.</summary>
+public static class MembershipPeerEndpoints
+{
+    /// <summary>
+    /// Answers the signed GET request of a node with its peers, and then with their changes, as server-sent events. Each event is a page of
+    /// <c>watch_peers</c> with the host's JSON for each peer. A node resumes with the header <c>Last-Event-ID</c>. The limits are those of the registry's own
+    /// endpoint. The host needs <c>AddNodeSignatures</c>.
+    /// </summary>
+    /// <param name="endpoints">The application, or a group of its routes.</param>
+    /// <param name="pattern">The route. Its parameter <c>network</c> selects one network. Without it, the node gets the peers of all its networks.</param>
+    /// <param name="values">Up to 16 names of values that <paramref name="render"/> needs. A peer has only those that the node may read.</param>
+    /// <param name="render">
+    /// Returns the JSON for a peer, which should contain its id. All nodes that see the same peer share the result, so it must depend only on the peer.
+    /// The function must not block.
+    /// </param>
+    /// <returns>The route, so that the application can add conventions to it.</returns>
+    /// <exception cref="ArgumentException">A name is invalid, or there are too many.</exception>
+    /// <exception cref="InvalidOperationException">The application has no registry.</exception>
+    public static IEndpointConventionBuilder MapMembershipPeers(
+        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, IEnumerable<string> values, Func<Peer, JsonNode> render)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        ArgumentNullException.ThrowIfNull(pattern);
+        ArgumentNullException.ThrowIfNull(values);
+        ArgumentNullException.ThrowIfNull(render);
+        RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembershipRegistry");
+        var (commands, route) = (new CommandEndpoint(endpoints.ServiceProvider), new PeerRoute([.. values], render));
+        RequestDelegate follow = context => commands.FollowPeersAsync(context, route);
+        return endpoints.MapGet(pattern, follow).WithMetadata(new NoBody())
+            .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
+    }
+
+    private sealed class NoBody : IRequestSizeLimitMetadata
+    {
+        public long? MaxRequestBodySize => 0;
+    }
+}
