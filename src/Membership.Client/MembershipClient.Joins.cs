@@ -30,8 +30,8 @@ public sealed partial class MembershipClient
     /// <summary>Registers a machine, and adds it to the network of a join key. The key pair signs the request, so the client needs no credential.</summary>
     /// <remarks>
     /// An enrolled member can repeat the call, also when the join key is gone. This renews an ephemeral node, and does not count as a use. A join key
-    /// admits each node only once, and no key pair that was removed. <see cref="Transaction.EnrolNode"/> lets a host enrol a machine together with
-    /// other changes.
+    /// admits each node only once, and no key pair that was removed. A new join key replaces the lifetimes and tags of a member, unless the answer has
+    /// <see cref="EnrolledNode.KeyNotApplied"/>. <see cref="Transaction.EnrolNode"/> lets a host enrol a machine together with other changes.
     /// </remarks>
     /// <param name="key">The key pair of the machine.</param>
     /// <param name="joinKey">The text of a join key with <see cref="NewJoinKey.Enrols"/>.</param>

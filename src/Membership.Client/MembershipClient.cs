@@ -193,6 +193,12 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     /// <summary>Returns a client whose requests name this cluster, unless they name one already. The endpoints may belong to several clusters by mistake.</summary>
     internal MembershipClient StayAt(string cluster) => new(this) { NamedCluster = NamedCluster ?? cluster };
 
+    /// <summary>Returns a new client for the cluster that now answers at this client's replicas; null when none answers. The caller disposes it.</summary>
+    internal async Task<MembershipClient?> FindRestoredAsync(CancellationToken cancel) =>
+        _channel is WireChannel && await As(ClientIdentity.Anonymous).GetStatusAsync(cancel).ConfigureAwait(false) is Done<StatusAnswer> status
+            ? new(_options with { Cluster = status.Answer.Cluster }, Identity) { Limit = Limit }
+            : null;
+
     /// <summary>Sends a change, or its dry run if this client is set to do so.</summary>
     internal Task<ClientOutcome<T>> MutateAsync<T>(Call<T> change, CancellationToken cancel) =>
         ReportDryRun is null ? SendAsync(change, cancel) : AskAsync(DryRunOf(change, ReportDryRun), options: null, cancel);

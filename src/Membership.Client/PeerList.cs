@@ -6,28 +6,32 @@ using Membership.Queries;
 namespace Membership.Client;
 
 /// <summary>Keeps the current peers of one node, until it is disposed or the node's access ends.</summary>
-/// <remarks>While no replica answers, the object keeps the last list and tries again. When the access ends, the list becomes empty. Thread-safe.</remarks>
+/// <remarks>
+/// The list becomes empty only when the node or its membership is gone, or its key was replaced. After any other failure, the object keeps the last list, and
+/// tries again with pauses that grow to ten seconds. Thread-safe.
+/// </remarks>
 public sealed class PeerList : IAsyncDisposable
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _following;
-    private volatile Stage _stage = new(ImmutableSortedDictionary<NodeId, Peer>.Empty, Revision: 0);
+    private volatile Stage _stage = new(PeerHistory.Empty, Revision: 0);
 
-    private PeerList(IMembership membership, PeerSelection selection, out Task first)
+    private PeerList(IMembership membership, PeerSelection selection, TimeProvider time, out Task first)
     {
         first = _stage.Next.Task;
-        _following = FollowAsync(membership, selection);
+        _following = FollowAsync(new(membership, selection), new(PauseMin, PauseMax, time));
     }
 
     /// <summary>The peers by id.</summary>
-    public ImmutableSortedDictionary<NodeId, Peer> Current => _stage.Peers;
+    public ImmutableSortedDictionary<NodeId, Peer> Current => _stage.Peers.Current;
 
     /// <summary>The revision of the last update of <see cref="Current"/>.</summary>
     public ulong Revision => _stage.Revision;
 
-    /// <summary>The reason why the list is not kept current: no replica answers, or the access has ended. Otherwise null.</summary>
+    /// <summary>The reason why the list is not current: no replica answers, the registry refuses, or the access has ended. Otherwise null.</summary>
     public Exception? Failure => _stage.Failure;
 
     /// <summary>Starts to follow the peers, and returns when the first list has arrived.</summary>
@@ -35,11 +39,15 @@ public sealed class PeerList : IAsyncDisposable
     /// <param name="selection">The node, and the values to include.</param>
     /// <param name="cancel">Ends the wait for the first list.</param>
     /// <exception cref="MembershipRequestException">The registry refused the stream, or no replica answered in time.</exception>
-    public static async Task<PeerList> StartAsync(IMembership membership, PeerSelection selection, CancellationToken cancel = default)
+    public static Task<PeerList> StartAsync(IMembership membership, PeerSelection selection, CancellationToken cancel = default) =>
+        StartAsync(membership, selection, TimeProvider.System, cancel);
+
+    /// <summary>Starts a list whose pauses follow a clock.</summary>
+    internal static async Task<PeerList> StartAsync(IMembership membership, PeerSelection selection, TimeProvider time, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(membership);
         ArgumentNullException.ThrowIfNull(selection);
-        var list = new PeerList(membership, selection, out var first);
+        var list = new PeerList(membership, selection, time, out var first);
         try
         {
             await first.WaitAsync(cancel).ConfigureAwait(false);
@@ -58,13 +66,14 @@ public sealed class PeerList : IAsyncDisposable
     /// the object is disposed.
     /// </summary>
     /// <exception cref="MembershipRequestException">The access has ended. The last item has removed all peers.</exception>
+    /// <exception cref="ObjectDisposedException">The client was disposed.</exception>
     public async IAsyncEnumerable<PeerChanges> ReadChangesAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
-        ImmutableSortedDictionary<NodeId, Peer>? seen = null;
+        PeerHistory? seen = null;
         while (true)
         {
             var stage = _stage;
-            var changes = PeerChanges.Between(seen ?? stage.Peers.Clear(), stage.Peers);
+            var changes = stage.Peers.Since(seen ?? PeerHistory.Empty);
             if (seen is null || changes is not { Added: [], Changed: [], Removed: [] }) yield return changes;
             seen = stage.Peers;
             if (stage is { IsLast: true, Failure: { } failure }) ExceptionDispatchInfo.Throw(failure);
@@ -80,29 +89,33 @@ public sealed class PeerList : IAsyncDisposable
         await _following.ConfigureAwait(false);
     }
 
-    private async Task FollowAsync(IMembership membership, PeerSelection selection)
+    private async Task FollowAsync(PeerSource source, BackOff first)
     {
-        string? cursor = null;
+        await using var owned = source.ConfigureAwait(false);
+        var backOff = first;
         while (!_stage.IsLast)
         {
             try
             {
-                if (_stage.Failure is not null) await Task.Delay(RetryPause, TimeProvider.System, _stop.Token).ConfigureAwait(false);
-                await foreach (var update in membership.WatchPeersAsync(selection, cursor, _stop.Token).ConfigureAwait(false))
+                if (_stage.Failure is not null) await backOff.PauseAsync(_stop.Token);
+                _stop.Token.ThrowIfCancellationRequested();
+                await foreach (var update in source.ReadAsync(_stage.Failure, _stop.Token).ConfigureAwait(false))
                 {
-                    cursor = update.Cursor;
-                    Publish(new(update.ApplyTo(Current), update.Revision));
+                    backOff = first;
+                    Publish(new(_stage.Peers.After(update), update.Revision));
                 }
 
-                Publish(new(Current, Revision, IsLast: true));
+                Publish(new(_stage.Peers, Revision, IsLast: true));
             }
             catch (Exception) when (_stop.IsCancellationRequested)
             {
-                Publish(new(Current, Revision, IsLast: true));
+                Publish(new(_stage.Peers, Revision, IsLast: true));
             }
             catch (Exception e)
             {
-                Publish(e is MembershipRequestException { MayRetry: true } ? new(Current, Revision, e) : new(Current.Clear(), Revision, e, IsLast: true));
+                Publish(source.EndsAccess(e)
+                    ? new(_stage.Peers.With([]), Revision, e, IsLast: true)
+                    : new(_stage.Peers, Revision, e, IsLast: e is ObjectDisposedException));
             }
         }
     }
@@ -113,7 +126,7 @@ public sealed class PeerList : IAsyncDisposable
         last.Next.SetResult();
     }
 
-    private sealed record Stage(ImmutableSortedDictionary<NodeId, Peer> Peers, ulong Revision, Exception? Failure = null, bool IsLast = false)
+    private sealed record Stage(PeerHistory Peers, ulong Revision, Exception? Failure = null, bool IsLast = false)
     {
         public TaskCompletionSource Next { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
@@ -124,11 +137,5 @@ public sealed class PeerList : IAsyncDisposable
 /// <param name="Added">The peers that only the later list has.</param>
 /// <param name="Changed">The peers that differ, as they are in the later list.</param>
 /// <param name="Removed">The peers that only the earlier list has.</param>
-public sealed record PeerChanges(ImmutableSortedDictionary<NodeId, Peer> Current, ImmutableArray<Peer> Added, ImmutableArray<Peer> Changed, ImmutableArray<Peer> Removed)
-{
-    internal static PeerChanges Between(ImmutableSortedDictionary<NodeId, Peer> earlier, ImmutableSortedDictionary<NodeId, Peer> later) => new(
-        later,
-        [.. later.Values.Where(peer => !earlier.ContainsKey(peer.Node))],
-        [.. later.Values.Where(peer => earlier.TryGetValue(peer.Node, out var former) && former != peer)],
-        [.. earlier.Values.Where(peer => !later.ContainsKey(peer.Node))]);
-}
+public sealed record PeerChanges(
+    ImmutableSortedDictionary<NodeId, Peer> Current, ImmutableArray<Peer> Added, ImmutableArray<Peer> Changed, ImmutableArray<Peer> Removed);

@@ -75,18 +75,29 @@ internal static class JoinKeyCommands
 
         new ChangeCommand(
             "node enrol", "Registers the key of --key, and adds its node to the network of a join key. A member can repeat the command.", Key.Options,
-            (context, registry) => context.ShowAsync(
-                registry.Client.EnrolNodeAsync(KeyToEnrol(context, registry), ReadKey(context), context.Cancel),
-                enrolled => new()
-                {
-                    { "node_id", enrolled.Node },
-                    { "network_id", enrolled.Network },
-                    { "address", enrolled.Address },
-                    { "role", enrolled.Role.ToText() },
-                    { "existing", enrolled.Existing },
-                    { "expires_at", Timestamp.OfEnd(enrolled.ExpiresAt) },
-                })),
+            EnrolAsync),
     ];
+
+    private static async Task EnrolAsync(CommandContext context, RegistryConnection registry)
+    {
+        var enrolling = registry.Client.EnrolNodeAsync(KeyToEnrol(context, registry), ReadKey(context), context.Cancel);
+        await context.ShowAsync(
+            enrolling,
+            enrolled => new()
+            {
+                { "node_id", enrolled.Node },
+                { "network_id", enrolled.Network },
+                { "address", enrolled.Address },
+                { "role", enrolled.Role.ToText() },
+                { "existing", enrolled.Existing },
+                { "expires_at", Timestamp.OfEnd(enrolled.ExpiresAt) },
+                { "key_not_applied", enrolled.KeyNotApplied },
+            });
+        if ((await enrolling).Require() is not { KeyNotApplied: true, Existing: var wasMember }) return;
+        context.Terminal.WriteError(wasMember
+            ? "warning: the join key has not taken effect, because it is not valid, or it would change an end of an owner, an admin or a node with other networks"
+            : "warning: the node keeps its own lifetime, because it is an owner or an admin, or has other networks");
+    }
 
     private static NodeKey KeyToEnrol(CommandContext context, RegistryConnection registry) => context.Get(CommonOptions.DryRun)
         ? throw ToolException.WrongArgument("a new key cannot sign a dry run, leave out --dry-run")

@@ -135,6 +135,7 @@ internal static class StatusCommands
         { "founding_id", replica.FoundingId },
         { "state_bytes", replica.StateBytes },
         { "state_bytes_max", replica.StateBytesMax },
+        { "own_state_bytes_max", replica.OwnStateBytesMax },
         { "secret_id", replica.SecretId },
         { "other_secret_id", replica.OtherSecretId },
         { "admin_tokens", replica.AdminTokens },

@@ -1,4 +1,5 @@
 using Membership.Client;
+using Membership.Protocol.Answers;
 
 namespace Membership.Cli.Errors;
 
@@ -6,6 +7,10 @@ namespace Membership.Cli.Errors;
 internal static class Advice
 {
     private const string SeeMembers = "see 'membership member list'";
+
+    /// <summary>Returns the advice for a refused request.</summary>
+    public static string For(MembershipRequestException refused) =>
+        refused.Field == AnswerNames.StateVersion ? "complete the upgrade: see 'membership health'" : For(refused.Code);
 
     /// <summary>Returns the advice for an error code of the registry.</summary>
     public static string For(Code? code) => code switch
@@ -56,7 +61,7 @@ internal static class Advice
         Code.ValueNameInvalid or Code.ValueInvalid => "see --help for the allowed values",
         Code.ValueTooLarge or Code.ValueNotUnique => "see 'membership value declarations'",
         Code.ValueTaken => "choose another content, or see 'membership value find'",
-        Code.StateFull => "delete records, or give each voter more memory: see 'membership health'",
+        Code.StateFull => "see state_has_room in 'membership health'",
         Code.TooManyValues or Code.ValuesFull or Code.ValueNameInUse => "remove values first: 'membership value remove'",
         Code.AnswerTooLarge => "request fewer items",
         Code.AuditTruncated => "start at a later revision: --from-revision",

@@ -6,8 +6,8 @@ namespace Membership.Client;
 
 /// <summary>Signs the requests of an <see cref="HttpClient"/> with a node's key, as HTTP Message Signatures (RFC 9421) with a digest of the body.</summary>
 /// <remarks>
-/// A server accepts each signature once, so put a handler for retries outside of this one. The body is buffered. The signature does not hide the request or
-/// protect the answer, so use TLS. Thread-safe.
+/// A server accepts each signature once, so put a handler for retries outside of this one, and turn off the inner handler's <c>AllowAutoRedirect</c>. The
+/// body is buffered. The signature does not hide the request or protect the answer, so use TLS. Thread-safe.
 /// </remarks>
 public sealed class NodeSigningHandler : DelegatingHandler
 {

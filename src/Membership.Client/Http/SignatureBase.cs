@@ -21,7 +21,7 @@ internal static class SignatureBase
     /// <summary>Returns a host and its port in lower case, without the default port of the scheme.</summary>
     public static string AuthorityOf(string host, string scheme)
     {
-        var usual = scheme == Uri.UriSchemeHttps ? ":443" : ":80";
+        var usual = scheme is "https" or "wss" ? ":443" : ":80";
         return (host.EndsWith(usual, StringComparison.Ordinal) ? host[..^usual.Length] : host).ToLowerInvariant();
     }
 }

@@ -1,3 +1,5 @@
+using Membership.Protocol.Answers;
+
 namespace Membership.Client;
 
 /// <summary>The rule behind each code, and what a program can do about it. The tool has advice of its own, which names its commands and flags.</summary>
@@ -5,6 +7,13 @@ internal static class Remedies
 {
     /// <summary>The text for a code that this library does not know.</summary>
     public const string OfUnknownCode = "This library does not know the code: update it to the release of the replicas.";
+
+    public static string For(Rejection reason) => reason switch
+    {
+        { Field: AnswerNames.StateVersion } => For(Code.UnknownCommand),
+        { Code: Code.LegacyDisabled, Field: not null } => "The machine needs version 0.7.0 or later for a proof with a time.",
+        _ => For(reason.Code),
+    };
 
     public static string For(Code? code) => code switch
     {
@@ -74,7 +83,7 @@ internal static class Remedies
         Code.ValueNameInUse => "A name cannot become unique, or stop being so, while values have it: remove them first.",
         Code.TooManyValues => "A node, network or member has at most 64 values, and a cluster 10000 declarations: remove some, or use Scope.Cluster.",
         Code.ValuesFull => "The values of the cluster or of this caller have reached their total size: remove some.",
-        Code.StateFull => "The state or this caller's share of it is full: delete records, or give each voter more memory.",
+        Code.StateFull => "The state or this caller's share of it is full: delete records, or raise the voters' StateBytesMax.",
         Code.AnswerTooLarge => "An answer must fit one frame: set a Limit, or use the method that enumerates.",
         Code.AuditTruncated => "The audit trail keeps only its latest records: start at a later revision.",
         Code.ReplicaNotFound or Code.ReplicaInUse => "The id or address does not fit the cluster's replicas: list them, and correct it.",

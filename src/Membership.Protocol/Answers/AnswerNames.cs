@@ -24,6 +24,9 @@ internal static class AnswerNames
     public const string Address = "address";
     public const string Role = "role";
     public const string Existing = "existing";
+
+    /// <summary>The <see cref="Field"/> of an error whose cause is the state version of the cluster.</summary>
+    internal const string StateVersion = "state_version";
     public const string KeyVersion = "key_version";
     public const string TaskExec = "task_exec";
     public const string MaxMembers = "max_members";

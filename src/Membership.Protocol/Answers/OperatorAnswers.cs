@@ -117,6 +117,9 @@ public sealed record ReplicaAnswer
     /// <summary>The limit of <see cref="StateBytes"/>.</summary>
     public long? StateBytesMax { get; init; }
 
+    /// <summary>The limit that this replica asks for. <see cref="StateBytesMax"/> is the lowest one of the voters.</summary>
+    public long? OwnStateBytesMax { get; init; }
+
     /// <summary>The remaining grace period of ephemeral nodes after an outage, in ms; null when there is none.</summary>
     public long? LeaseGraceMs { get; init; }
 

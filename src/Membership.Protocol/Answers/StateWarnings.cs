@@ -8,11 +8,7 @@ public static class StateWarnings
     /// <summary>Warns when the state has four fifths of its limit.</summary>
     /// <param name="bytes">The size of the state.</param>
     /// <param name="bytesMax">The limit; 0 for none.</param>
-    public static string? OfSize(long bytes, long bytesMax) => bytesMax == 0 || bytes < bytesMax - (bytesMax / 5)
-        ? null
-        : string.Create(
-            CultureInfo.InvariantCulture,
-            $"The state has {100 * bytes / bytesMax} % of its limit of {bytesMax >> 20} MiB: delete records, or give each voter more memory.");
+    public static string? OfSize(long bytes, long bytesMax) => OfSize(bytes, bytesMax, []);
 
     /// <summary>Warns during the grace period of leases.</summary>
     /// <param name="leftMs">The remaining time.</param>
@@ -33,5 +29,30 @@ public static class StateWarnings
         ? $"The audit trail reaches back only {Minutes((long)age.TotalMilliseconds)}: export it more often, and find the busy caller with 'membership audit'."
         : null;
 
+    /// <summary>Warns when the state has four fifths of its limit, and names the voters that set the limit.</summary>
+    internal static string? OfSize(long bytes, long bytesMax, IReadOnlyList<VoterLimit> voters) => bytesMax == 0 || bytes < bytesMax - (bytesMax / 5)
+        ? null
+        : string.Create(CultureInfo.InvariantCulture, $"The state has {100 * bytes / bytesMax} % of its limit: {OfLimit(bytesMax, voters)}.");
+
+    /// <summary>Returns the remedy for a full state. A voter that reports no limit counts as limiting, because the limit rises only when all answer.</summary>
+    internal static string OfLimit(long bytesMax, IReadOnlyList<VoterLimit> voters)
+    {
+        var limiting = voters.Where(voter => !(voter.BytesMax > bytesMax)).Select(voter => voter.IsSilent ? $"{voter.Id} (no answer)" : voter.Id).ToList();
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"delete records, or raise the limit of {bytesMax >> 20} MiB by StateBytesMax (--state-bytes) of {NameVoters(limiting)}, by default a fifth of the heap");
+    }
+
+    /// <summary>Returns words such as <c>voter a</c>. An empty list stands for all voters.</summary>
+    internal static string NameVoters(List<string> ids) => ids switch
+    {
+        [] => "every voter",
+        [var only] => $"voter {only}",
+        _ => $"the voters {string.Join(", ", ids)}",
+    };
+
     private static string Minutes(long ms) => string.Create(CultureInfo.InvariantCulture, $"{(ms + 59_999) / 60_000} min");
 }
+
+/// <summary>The limit of the state that one voter asks for; null when the voter does not report it.</summary>
+internal readonly record struct VoterLimit(string Id, long? BytesMax, bool IsSilent);

@@ -31,6 +31,7 @@ internal static class ClusterCommands
         FoundingId = a.Maybe(Field.FoundingId, r => r.FoundingId),
         StateBytes = a.Maybe(Field.StateBytes, r => r.StateBytes),
         StateBytesMax = a.Maybe(Field.StateBytesMax, r => r.StateBytesMax),
+        OwnStateBytesMax = a.Maybe(Field.OwnStateBytesMax, r => r.OwnStateBytesMax),
         LeaseGraceMs = a.Maybe(Field.LeaseGraceMs, r => r.LeaseGraceMs),
         ExpiryHoldMs = a.Maybe(Field.ExpiryHoldMs, r => r.ExpiryHoldMs),
         CertificateUntil = a.Maybe(Field.CertificateUntil, r => r.CertificateUntil),

@@ -131,6 +131,8 @@ internal static class Field
             + "It is not needed if this key signs the request.",
         Quoted("1763900000:ixldrVor1wZYOGCy1KoATe/YeiXUMnYzbpxYqjyLcIcKZv+I2V0NgyU1erFezlJjuvd1eLZT/6eKry6N6EOhDw=="));
     public static readonly Field<uint> KeyVersion = new("key_version", FieldTypes.UInt, "The number of the node's key, from 1.", "1");
+    public static readonly Field<long> OwnStateBytesMax = new(
+        "own_state_bytes_max", FieldTypes.Long, "The limit that the replica asks for. The cluster uses the lowest one of its voters.", "39845888");
     public static readonly Field<string> OnBehalfOf = new(
         "on_behalf_of", FieldTypes.Note, "The person that a registry admin acts for, up to 256 bytes. It gives no rights.", Quoted("user-17"));
     public static readonly Field<bool> RequireNew = new("require_new", FieldTypes.Flag, "Refuses a key that a node has, with key_in_use.", "true");

@@ -70,7 +70,7 @@ internal static class JoinCommands
             var node = f.Node(i => i.Node);
             if (Parse(f.Take(Field.Key, i => i.Key), f.Message) is not { } key) return new JoinWithKey(node, default, 0, Blank);
             var mutation = new JoinWithKey(node, key.Network, key.Id, Blank);
-            return new(mutation) { Complete = inputs => mutation with { Proof = inputs.MakeProof(key) }, CarriesToken = true };
+            return new(mutation) { Complete = inputs => mutation with { Proof = inputs.MakeProof(key) }, CarriesToken = true, ShownKey = key };
         },
         answer: a =>
         {
@@ -98,6 +98,7 @@ internal static class JoinCommands
                     Verdict = proof?.IsSignedBy(mutation.PublicKey, inputs.ClusterId) is true ? Code.Ok : Code.SignatureInvalid,
                 },
                 EnrolmentProof = proof,
+                ShownKey = key,
                 CarriesToken = true,
             };
         },

@@ -45,6 +45,9 @@ public sealed record MutationCommand : Command
     /// <summary>The commands of a transaction's steps; empty for other mutations.</summary>
     internal IReadOnlyList<MutationCommand> Steps { get; init; } = [];
 
+    /// <summary>The join key in <c>join_with_key</c> or <c>enrol_node</c>; null for other commands.</summary>
+    internal JoinKeyText? ShownKey { get; init; }
+
     /// <summary>The machine's proof in <c>enrol_node</c>; null for none.</summary>
     internal EnrolmentProof? EnrolmentProof { get; init; }
 

@@ -79,7 +79,7 @@ internal sealed class Change<TIn, T, TOut>(
         // A step has no legacy signature, and its challenge would keep the whole parsed JSON in memory.
         return new(this, mutation, parsed.Complete, f.Message.Links is null ? parsed.Challenge : null)
         {
-            CarriesToken = parsed.CarriesToken, Steps = parsed.Steps ?? [], EnrolmentProof = parsed.EnrolmentProof,
+            CarriesToken = parsed.CarriesToken, Steps = parsed.Steps ?? [], EnrolmentProof = parsed.EnrolmentProof, ShownKey = parsed.ShownKey,
         };
     }
 }
@@ -97,6 +97,9 @@ internal readonly record struct ParsedMutation<T>(T Mutation)
 
     /// <inheritdoc cref="MutationCommand.Steps"/>
     public IReadOnlyList<MutationCommand>? Steps { get; init; }
+
+    /// <inheritdoc cref="MutationCommand.ShownKey"/>
+    public JoinKeyText? ShownKey { get; init; }
 
     /// <inheritdoc cref="MutationCommand.EnrolmentProof"/>
     public EnrolmentProof? EnrolmentProof { get; init; }

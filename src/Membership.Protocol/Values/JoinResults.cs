@@ -23,7 +23,7 @@ public sealed record NewJoinKey
     /// <summary>True when the key also registers nodes, even where registration is closed. Only registry admins can create such a key.</summary>
     public bool Enrols { get; init; }
 
-    /// <summary>Makes the nodes that the key registers ephemeral, with this lifetime; null for permanent nodes. It needs <see cref="Enrols"/>.</summary>
+    /// <summary>Makes the nodes that enrol with the key ephemeral, with this lifetime; null for permanent nodes. It needs <see cref="Enrols"/>.</summary>
     public TimeSpan? NodeLifetime { get; init; }
 }
 

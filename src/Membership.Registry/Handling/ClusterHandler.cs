@@ -108,6 +108,7 @@ internal sealed class ClusterHandler(MembershipReplica replica, TimeProvider tim
         FoundingId = report.FoundingId,
         StateBytes = report.StateBytes,
         StateBytesMax = report.StateBytesMax,
+        OwnStateBytesMax = report.OwnStateBytesMax,
         LeaseGraceMs = (long?)report.LeaseGrace?.TotalMilliseconds,
         ExpiryHoldMs = (long?)report.ExpiryHold?.TotalMilliseconds,
         CertificateUntil = report.CertificateUntil?.ToUnixTimeMilliseconds(),

@@ -40,6 +40,7 @@ public sealed partial class RegistryHandlers
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly LogThrottle _refusals;
+    private readonly RefusedKeyLog _refusedKeys;
 
     /// <summary>Creates the handlers of a replica.</summary>
     /// <param name="replica">
@@ -64,6 +65,7 @@ public sealed partial class RegistryHandlers
         _time = time ??= TimeProvider.System;
         _instruments = new(replica, time);
         _refusals = new(LogThrottle.ConnectionPause, time);
+        _refusedKeys = new(replica, secret, time, _logger);
         _issuer = new(replica.ClusterId, secret, options.MemberCertificateLifetime, time);
         _lacksVote = () => replica.WaitsForVote;
         Parser = new(options.StockWords);
@@ -184,6 +186,7 @@ public sealed partial class RegistryHandlers
             }
 
             code = writer.Code;
+            if (code != Code.Ok && identity.IsProven) await RefusalCauses.AddAsync(_replica, request, writer, token).ConfigureAwait(false);
             Record(request, source, identity, writer);
         }
         catch (ReplicaUnavailableException)
@@ -203,6 +206,8 @@ public sealed partial class RegistryHandlers
         else if (writer.Code == Code.JoinTokenInvalid) LogRefusal(request, source, Identity.Refused(Code.JoinTokenInvalid));
         else if (identity.HasInvalidToken) LogRefusal(request, source, Identity.Refused(Code.AdminTokenInvalid));
         else if (source.History is { } history && IsByToken(identity)) history.ValidToken = request.AdminToken;
+        if (writer.Error is { Code: Code.JoinTokenInvalid } error && request.Command is MutationCommand refused)
+            _refusedKeys.Note(error.Step is { } step ? refused.Steps[step] : refused);
         if (writer.Code == Code.Ok && request.Command.Network is { } network) _instruments.Count(network);
         writer.Caller = identity.Actor;
     }

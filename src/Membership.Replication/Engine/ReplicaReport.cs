@@ -90,6 +90,9 @@ public sealed record ReplicaReport
     /// <summary>The limit of <see cref="StateBytes"/>.</summary>
     public long? StateBytesMax { get; init; }
 
+    /// <summary>The limit that this replica asks for. <see cref="StateBytesMax"/> is the lowest one of the voters.</summary>
+    public long? OwnStateBytesMax { get; init; }
+
     /// <summary>The remaining grace period of ephemeral nodes after an outage; null when there is none.</summary>
     public TimeSpan? LeaseGrace { get; init; }
 
@@ -116,6 +119,9 @@ public sealed record ReplicaReport
     /// <param name="reports">All reports of one call of <see cref="MembershipReplica.ClusterStatusAsync"/>.</param>
     public static FaultTolerance? ToleranceOf(IEnumerable<ReplicaReport> reports) =>
         FaultTolerance.Of(reports.Select(report => (report.IsVoter, report.Role is ReplicaRole.Leader or ReplicaRole.Follower, report.Health.Length)));
+
+    internal static List<VoterLimit> LimitsOf(IEnumerable<ReplicaReport> reports) =>
+        [.. reports.Where(report => report.IsVoter).Select(report => new VoterLimit(report.Address.Id, report.OwnStateBytesMax, report.Digest is null))];
 }
 
 /// <summary>Asks all known replicas for their status.</summary>
@@ -184,6 +190,7 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             FoundingId = FoundingCheck.ToText(answered.FoundingId),
             StateBytes = answered.StateBytesMax > 0 ? answered.StateBytes : null,
             StateBytesMax = answered.StateBytesMax > 0 ? answered.StateBytesMax : null,
+            OwnStateBytesMax = answered.OwnBytesMax > 0 ? answered.OwnBytesMax : null,
             LeaseGrace = answered.LeaseGraceMs > 0 ? TimeSpan.FromMilliseconds(answered.LeaseGraceMs) : null,
             ExpiryHold = answered.ExpiryHoldMs > 0 ? TimeSpan.FromMilliseconds(answered.ExpiryHoldMs) : null,
             CertificateUntil = answered.CertificateUntil is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,

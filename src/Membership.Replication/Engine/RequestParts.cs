@@ -39,7 +39,10 @@ internal sealed class RequestParts
         var witness = new TermWitness(() => Leadership.Current?.Term, () => storage.Term, raft.OtherVoters, AskTermAsync);
         Reads = new(cluster, witness, log, channels, leaderId, Leader, files.Quarantine, options, time, stopped);
         var forwarder = new LeaderForwarder(channels, log, leaderId, Leader, () => options.ForwardLimit(cluster.Stretch));
-        Proposals = new(Leadership, forwarder, Leader, files.Quarantine, options.Limits, options.RequestLimit, time, stopped) { Checks = new(store, Reads, time) };
+        Proposals = new(Leadership, forwarder, Leader, files.Quarantine, options.Limits, options.RequestLimit, time, stopped)
+        {
+            Checks = new(store, Reads, time) { Hold = options.Reader ? null : options.HoldStateVersion },
+        };
         lifetime.OnClose(Proposals.Dispose);
 
         var transfer = new LeadershipTransfer(cluster, raft.Elections, raft.Fitness, log, Leadership, channels, directory, options, time, logger);

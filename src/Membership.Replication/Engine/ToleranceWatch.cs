@@ -15,18 +15,18 @@ internal sealed class ToleranceWatch(ClusterReport report, TimeProvider time, Ca
     // Prometheus scrapes once a minute by default.
     private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(2);
 
+    // Clients can cause any number of refusals that need the reports.
+    private static readonly TimeSpan ReuseTime = TimeSpan.FromSeconds(1);
+
     private readonly Lock _sync = new();
     private Task _asking = Task.CompletedTask;
-    private (FaultTolerance? Tolerance, long Time) _last;
+    private (IReadOnlyList<ReplicaReport> Reports, long Time) _last = ([], 0);
 
     /// <summary>The last result; null when there is no recent one.</summary>
-    public FaultTolerance? Last
-    {
-        get
-        {
-            lock (_sync) return time.GetElapsedTime(_last.Time) <= AgeMax ? _last.Tolerance : null;
-        }
-    }
+    public FaultTolerance? Last => ReplicaReport.ToleranceOf(LastReports);
+
+    /// <summary>The reports behind <see cref="Last"/>; empty when there are no recent ones.</summary>
+    public IReadOnlyList<ReplicaReport> LastReports => ReportsWithin(AgeMax);
 
     /// <summary>Asks the replicas, unless a question is under way. The task ends when <see cref="Last"/> has the result, and never fails.</summary>
     public Task RefreshAsync()
@@ -41,18 +41,30 @@ internal sealed class ToleranceWatch(ClusterReport report, TimeProvider time, Ca
         return Last;
     }
 
+    /// <summary>Returns the reports of the last second, or else asks as <see cref="ReadAsync"/> does.</summary>
+    public async Task<IReadOnlyList<ReplicaReport>> ReadReportsAsync(CancellationToken token)
+    {
+        if (ReportsWithin(ReuseTime).Count == 0) await ReadAsync(token).ConfigureAwait(false);
+        return LastReports;
+    }
+
+    private IReadOnlyList<ReplicaReport> ReportsWithin(TimeSpan age)
+    {
+        lock (_sync) return time.GetElapsedTime(_last.Time) <= age ? _last.Reports : [];
+    }
+
     private async Task AskAsync()
     {
-        FaultTolerance? tolerance = null;
+        IReadOnlyList<ReplicaReport> reports = [];
         try
         {
-            tolerance = ReplicaReport.ToleranceOf(await report.AskAsync(withReaders: false, stopped).ConfigureAwait(false));
+            reports = await report.AskAsync(withReaders: false, stopped).ConfigureAwait(false);
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or IOException)
         {
             // The replica is stopping, or its disk fails. Other findings report that.
         }
 
-        lock (_sync) _last = (tolerance, time.GetTimestamp());
+        lock (_sync) _last = (reports, time.GetTimestamp());
     }
 }

@@ -184,7 +184,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.CaughtUp(status, engine.CommitIndexAtStart),
             HealthFindings.Lag(engine.Lag, replica.ReadyLagMax),
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
-            new("state_has_room", StateWarnings.OfSize(state.Bytes, state.Limit.BytesMax), IsServed: true),
+            new("state_has_room", StateWarnings.OfSize(state.Bytes, state.Limit.BytesMax, ReplicaReport.LimitsOf(engine.Tolerance.LastReports)), IsServed: true),
             new("audit_window", StateWarnings.OfAuditWindow(window), IsServed: true),
             new("leases_expire", StateWarnings.OfLeaseGrace(state.LeaseGraceMs), IsServed: true),
             new("expired_are_removed", StateWarnings.OfExpiryHold(state.ExpiryHoldMs), IsServed: true),

@@ -17,6 +17,9 @@ internal sealed class ProposalChecks(MembershipStore store, ReadBarrier reads, T
     // The state has at least this version.
     private volatile uint _version;
 
+    /// <summary>The state version at which this voter holds the cluster; null for none. A wait for a later version would be in vain.</summary>
+    public uint? Hold { get; init; }
+
     /// <summary>Gives proposals their fingerprints.</summary>
     public KeyedProposals Keyed => field ??= new(this, store, reads);
 
@@ -42,7 +45,8 @@ internal sealed class ProposalChecks(MembershipStore store, ReadBarrier reads, T
         try
         {
             await reads.ConfirmAsync(canGoElsewhere, token).ConfigureAwait(false);
-            for (var look = 0; look < UpgradeLooksMax && !HasVersion(version); look++) await time.PauseAsync(UpgradePause, token).ConfigureAwait(false);
+            for (var look = 0; look < UpgradeLooksMax && !HasVersion(version) && !(Hold < version); look++)
+                await time.PauseAsync(UpgradePause, token).ConfigureAwait(false);
             return true;
         }
         catch (Exception e) when (e is ReplicaUnavailableException or OperationCanceledException)

@@ -11,10 +11,11 @@ internal static class BodyDigest
     private const int ChunkBytes = 16 << 10;
 
     /// <summary>Returns the reason to refuse the body; null when it matches. The route can read the body again, from memory or from a temporary file.</summary>
+    /// <exception cref="MalformedHeaderException">The header is malformed.</exception>
     public static async Task<Refusal?> CheckAsync(HttpRequest request, int bytesMax)
     {
         if (request.ContentLength > bytesMax) return TooLarge(bytesMax);
-        var digests = StructuredFields.Parse(request.Headers[SignatureBase.DigestHeader]);
+        var digests = StructuredFields.Parse(request, SignatureBase.DigestHeader);
         var (name, algorithm) = digests.ContainsKey("sha-512") ? ("sha-512", HashAlgorithmName.SHA512) : ("sha-256", HashAlgorithmName.SHA256);
         using var hash = IncrementalHash.CreateHash(algorithm);
         using var chunk = MemoryPool<byte>.Shared.Rent(ChunkBytes);
@@ -37,7 +38,7 @@ internal static class BodyDigest
         request.Body.Position = 0;
         if (length > bytesMax) return TooLarge(bytesMax);
         if (length == 0 && !request.Headers.ContainsKey(SignatureBase.DigestHeader)) return null;
-        if (StructuredFields.BytesOf(digests.GetValueOrDefault(name)) is not { } stated)
+        if (digests.GetValueOrDefault(name)?.Bytes is not { } stated)
             return new(Code.SignatureInvalid, "A body needs a signed Content-Digest with sha-256 or sha-512.");
         return stated.AsSpan().SequenceEqual(hash.GetHashAndReset()) ? null : new(Code.SignatureInvalid, "The body does not match its Content-Digest.");
     }

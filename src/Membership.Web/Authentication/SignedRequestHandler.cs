@@ -19,6 +19,9 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
     : AuthenticationHandler<TOptions>(options, loggers, encoder)
     where TOptions : SignedRequestOptions, new()
 {
+    // Each check takes a tenth of a millisecond, and needs no credential.
+    private const int SignaturesMax = 4;
+
     private Refusal? _refusal;
 
     /// <summary>The header that shows that a request is meant for this scheme.</summary>
@@ -37,7 +40,15 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
     {
         if (!Request.Headers.ContainsKey(Header)) return AuthenticateResult.NoResult();
         var identity = new ClaimsIdentity(Scheme.Name, ClaimTypes.NameIdentifier, roleType: null);
-        _refusal = await CheckAsync(identity);
+        try
+        {
+            _refusal = await CheckAsync(identity);
+        }
+        catch (MalformedHeaderException e)
+        {
+            _refusal = new(Code.SignatureInvalid, e.Message);
+        }
+
         Actor? caller = identity.Claims.Any() ? Actor.ForNode(new ClaimsPrincipal(identity).GetNode()) : null;
         if (_refusal is not null)
         {
@@ -64,36 +75,50 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
         if (schemes.Count() == 1) await Response.BodyWriter.FlushAsync(Context.RequestAborted);
     }
 
+    // Other parties may have signed the request, too, and their keyid can look like the key of a node.
     private async Task<Refusal?> CheckAsync(ClaimsIdentity identity)
     {
-        if (MessageSignature.ReadAll(Request).FirstOrDefault(found => found.Key is not null) is not { Key: { } key } signature || signature.TimeOf("created") is not { } created)
-            return new(Code.SignatureInvalid, "The request needs Signature and Signature-Input, with created, and with the node's public key in base64 as keyid.");
-        if (CheckParameters(signature, created) is { } unfit) return unfit;
-        if (signature.BaseOf(Request) is not { } signed || !Ed25519.Verify(key, signed, signature.Bytes))
-            return new(Code.SignatureInvalid, "The signature does not match the request. A proxy must keep the host and the path.");
-        if ((await IdentifyAsync(key, identity) ?? await BodyDigest.CheckAsync(Request, Options.BodyBytesMax)) is { } refusal) return refusal;
+        var signatures = MessageSignature.ReadAll(Request).FindAll(signature => signature.Key is not null);
+        if (signatures is []) return Invalid("The request needs Signature and Signature-Input, with the node's public key in base64 as keyid.");
+        var fit = signatures.FindAll(signature => signature.FindFault(Request) is null);
+        if (fit is []) return Invalid(string.Join(' ', signatures.Take(SignaturesMax).Select(signature => signature.FindFault(Request)).Distinct()));
+        if (fit.Count > SignaturesMax) return Invalid($"More than {SignaturesMax} signatures by Ed25519 keys are not supported.");
+        if (!SignedTarget.IsFor(Request, Options.Hosts)) return Invalid($"The host is not in the option Hosts of this service. {SignedTarget.Describe(Request)}");
 
-        // The body may have taken a long time.
-        if (CheckParameters(signature, created) is { } late) return late;
-        if (Options.AllowReplayedReads && (HttpMethods.IsGet(Request.Method) || HttpMethods.IsHead(Request.Method))) return null;
-        return await UseOnceAsync(new(BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(signed)), created), new(identity));
+        Refusal? refusal = null;
+        foreach (var signature in fit)
+        {
+            var (key, signed) = (signature.Key!.Value, signature.BaseOf(Request));
+            var found = CheckTime(signature) ?? (Ed25519.Verify(key, signed, signature.Bytes)
+                ? await IdentifyAsync(key, identity)
+                : Invalid($"The signature does not match the request. {SignedTarget.Describe(Request)}"));
+            if (found is null) return await AcceptAsync(signature, signed, identity);
+
+            // A node ends its tunnels when it is unknown, so another party's key must not cause this answer.
+            if (refusal is null or { Code: Code.UnknownSigner }) refusal = found;
+        }
+
+        return refusal;
     }
 
-    private Refusal? CheckParameters(MessageSignature signature, long created)
+    private async Task<Refusal?> AcceptAsync(MessageSignature signature, byte[] signed, ClaimsIdentity identity)
     {
-        var now = TimeProvider.GetUtcNow().ToUnixTimeSeconds();
-        if (signature.Parameters.GetValueOrDefault("alg") is not (null or "\"ed25519\"")) return new(Code.SignatureInvalid, "The algorithm must be ed25519.");
-        if (signature.FindUncovered(Request) is { } component) return new(Code.SignatureInvalid, $"The signature must cover {component}.");
-        if (!IsForThisService()) return new(Code.SignatureInvalid, $"The request is for the host '{Request.Host}', which is not in the option Hosts of this service.");
+        // The body may take a long time.
+        if ((await BodyDigest.CheckAsync(Request, Options.BodyBytesMax) ?? CheckTime(signature)) is { } refusal) return refusal;
+        if (Options.AllowReplayedReads && (HttpMethods.IsGet(Request.Method) || HttpMethods.IsHead(Request.Method))) return null;
+        return await UseOnceAsync(new(BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(signed)), signature.TimeOf("created")!.Value), new(identity));
+    }
+
+    private Refusal? CheckTime(MessageSignature signature)
+    {
+        var (now, created) = (TimeProvider.GetUtcNow().ToUnixTimeSeconds(), signature.TimeOf("created"));
         if (created > now + SignatureUse.AheadMaxS) return new(Code.RequestFromFuture, "The signature is from the future. Check the clocks.");
-        return created < now - SignatureUse.AgeMaxS || (signature.Parameters.ContainsKey("expires") && !(now <= signature.TimeOf("expires")))
+        return created < now - SignatureUse.AgeMaxS || (signature.Parameter("expires") is not null && !(now <= signature.TimeOf("expires")))
             ? new(Code.RequestExpired, "The signature has expired. Sign the request again, and check the clocks.")
             : null;
     }
 
-    private bool IsForThisService() => Request.Host.HasValue && (Options.Hosts.Count == 0
-        ? RequestOrigin.NamesLoopback(Request)
-        : Options.Hosts.Intersect([Request.Host.Host, $"{Request.Host.Host}:{Request.Host.Port ?? (Request.IsHttps ? 443 : 80)}"], StringComparer.OrdinalIgnoreCase).Any());
+    private static Refusal Invalid(string detail) => new(Code.SignatureInvalid, detail);
 }
 
 /// <summary>A valid signature.</summary>

@@ -1,4 +1,5 @@
 using Membership.Client;
+using Membership.Protocol.Answers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 
@@ -14,7 +15,7 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>Returns the problem of a rejected request. It omits the message of the exception, which can have the addresses of replicas.</summary>
-    public static Problem Of(MembershipRequestException e) => new(e.CodeName, e.Code.ToHttpStatus(), e.Code?.ToText() ?? "rejected")
+    public static Problem Of(MembershipRequestException e) => new(e.CodeName, e.Code.ToHttpStatus(), TextOf(e))
     {
         Members = [("field", e.Field), ("step", e.Step), ("condition", e.Condition)],
         RetryAfter = e.RetryAfter,
@@ -27,4 +28,9 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
         HttpAdmission.SetRetryAfter(httpContext.Response, status, RetryAfter);
         return TypedResults.Problem(details).ExecuteAsync(httpContext);
     }
+
+    // Other details can be about the host's own steps, or about the machines of the cluster.
+    private static string TextOf(MembershipRequestException e) => e is { Code: { } known, Detail: { } cause } && (known == Code.StateFull || e.Field == AnswerNames.StateVersion)
+        ? $"{known.ToText()}: {cause}"
+        : e.Code?.ToText() ?? "rejected";
 }

@@ -32,7 +32,20 @@ internal static class RequestOrigin
     /// because some programs use HTTP/1.0 and send none.
     /// </summary>
     public static bool NamesLoopback(HttpRequest request) =>
-        !request.Host.HasValue || request.Host.Host == "localhost" || (IPAddress.TryParse(request.Host.Host, out var address) && IPAddress.IsLoopback(address));
+        HostOf(request) is not { HasValue: true, Host: var name } || name == "localhost" || (IPAddress.TryParse(name, out var address) && IPAddress.IsLoopback(address));
+
+    /// <summary>Returns the host of a request. Unlike <see cref="HttpRequest.Host"/>, it does not throw for invalid Punycode.</summary>
+    public static HostString HostOf(HttpRequest request)
+    {
+        try
+        {
+            return request.Host;
+        }
+        catch (ArgumentException)
+        {
+            return new(request.Headers.Host.ToString());
+        }
+    }
 }
 
 /// <summary>Finds routes that the application protects with its own policy.</summary>

@@ -30,7 +30,7 @@ public readonly record struct Outcome(Code Code, ulong Revision, Results Results
 /// ids.
 /// </summary>
 /// <param name="Node">The node that was created, found or replaced (<c>node_id</c>, <c>old_owner</c>).</param>
-/// <param name="Network">The network that was created.</param>
+/// <param name="Network">The network that was created, or that of a join key which has not taken effect (<c>key_not_applied</c>).</param>
 /// <param name="Role">The role that was assigned.</param>
 /// <param name="Number">
 /// The key version (<c>key_version</c>), the number of pre-assigned roles (<c>count</c>), the seconds by which time was set back (<c>set_back_s</c>),

@@ -53,4 +53,7 @@ internal static class StateVersions
 
     /// <summary>Lets an imposed end bind all that its member gives, and lets join keys remember removed key pairs.</summary>
     public const uint ImposedEnds = 11;
+
+    /// <summary>Lets a new join key take effect for a registered node that enrols with it.</summary>
+    public const uint EnrollingAgain = 11;
 }

@@ -6,6 +6,7 @@ using Membership.State;
 namespace Membership;
 
 /// <summary><c>enrol_node</c>: registers a public key, and adds its node to the network of a join key. A member gets its existing id.</summary>
+/// <remarks>Since state version 11, a key that is new to a member takes effect with its lifetimes and tags, or the results say that it did not.</remarks>
 /// <param name="PublicKey">The key of the machine.</param>
 /// <param name="Network">The network that the join key names.</param>
 /// <param name="KeyId">The id of the join key.</param>
@@ -52,26 +53,31 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
 
         var (id, name) = (holder.Node, new JoinKeyName(Network, KeyId));
         var isMember = c.State.TryGetNetwork(Network, out var network) && c.State.IsMember(Network, id);
+        var (hasTerms, isApplied) = (c.State.Header.StateVersion >= StateVersions.EnrollingAgain, true);
         if (JoinKeyUse.Find(c, name, Proof, PublicKey, known) is not { Enrols: true } key)
         {
             // The first request may have used up the join key, so a member that has enrolled here needs no live one.
-            if (!isMember || !known!.UsedJoinKeys.Any(used => used.Enrols && used.Name.Network == Network)) return Code.JoinTokenInvalid;
+            var last = isMember ? known!.UsedJoinKeys.LastOrDefault(used => used.Enrols && used.Name.Network == Network) : default;
+            if (!last.Enrols) return Code.JoinTokenInvalid;
+            isApplied = last.Name == name && last.End > c.Now;
         }
         else if (isMember)
         {
-            JoinKeyMemory.NoteUse(c, name, key, id);
+            if (hasTerms) isApplied = JoinKeyTerms.TryReplace(c, name, key, id, known!);
+            else JoinKeyMemory.NoteUse(c, name, key, id);
         }
         else
         {
             if (Admission.CheckRoom(c, network, id) is var room and not Code.Ok) return room;
             if (known is null && Register(c, key.NodeLifetimeS, out id) is var code and not Code.Ok) return code;
             JoinKeyUse.Admit(c, name, key, id);
+            if (hasTerms) isApplied = JoinKeyTerms.TrySetLifetime(c, Network, key, id);
         }
 
         RenewNode.Renew(c, id, c.State.EndOfNode(id));
         c.State.TryGetMember(Network, id, out var member);
         var (ofNode, own) = (c.Results.Number, c.State.DateOf(c.State.Tables.Ends.OwnEndOf(Network, id)));
-        c.Results = new(Node: id, Role: member.Role, Number: ofNode == 0 || (own > 0 && own < ofNode) ? own : ofNode, Flag: isMember);
+        c.Results = new(id, hasTerms && !isApplied ? Network : default, member.Role, ofNode == 0 || (own > 0 && own < ofNode) ? own : ofNode, isMember);
         return Code.Ok;
     }
 

@@ -47,14 +47,21 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
         if (end > old && end > ImposedEnd.OfActor(c, Network)) return Code.RoleRequired;
 
         c.Results = new(Number: c.State.DateOf(end));
-        c.State.PutMemberEnd(Network, Target, new(end, IsByMember: ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == EndTables.Never));
-        if (end != old)
+        Set(c, Network, Target, new(end, IsByMember: ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == EndTables.Never));
+        return Code.Ok;
+    }
+
+    /// <summary>Sets, moves or removes the expiry of a member.</summary>
+    internal static void Set(MutationContext c, NetworkId network, NodeId id, MemberEnd end)
+    {
+        var old = c.State.Tables.Ends.OwnEndOf(network, id);
+        c.State.PutMemberEnd(network, id, end);
+        if (end.Time != old && c.State.TryGetMember(network, id, out var member))
         {
-            c.State.ChangeMember(Network, Target, member);
-            c.Emit(new MemberExpirySet(Network, Target, c.Results.Number));
+            c.State.ChangeMember(network, id, member);
+            c.Emit(new MemberExpirySet(network, id, c.State.DateOf(end.Time)));
         }
 
-        ImposedEnd.RevokeTokens(c, Network, Target);
-        return Code.Ok;
+        ImposedEnd.RevokeTokens(c, network, id);
     }
 }

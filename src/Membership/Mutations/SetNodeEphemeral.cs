@@ -36,20 +36,26 @@ public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;
         if (!IsLifetime(LifetimeS, c.Limits)) return Code.ExpiryInvalid;
-        if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
+        if (!c.State.TryGetNode(Node, out _)) return Code.NodeNotFound;
         var old = c.State.EndOfNode(Node);
         if (!c.Actor.IsAdmin && old.LifetimeMaxS > 0 && (LifetimeS == 0 || LifetimeS > old.LifetimeMaxS)) return Code.NotAuthorized;
         if (LifetimeS > 0 && Admission.HasMemberships(c, Node, c.Limits.EphemeralMembershipsMax + 1)) return Code.TooManyMemberships;
 
-        var max = c.Actor.IsAdmin && c.State.Tables.Ends.AreDates ? LifetimeS : old.LifetimeMaxS;
-        RenewNode.Renew(c, Node, old with { LifetimeS = LifetimeS, LifetimeMaxS = max });
-        if (LifetimeS != old.LifetimeS)
+        Set(c, Node, LifetimeS, c.Actor.IsAdmin && c.State.Tables.Ends.AreDates ? LifetimeS : old.LifetimeMaxS);
+        return Code.Ok;
+    }
+
+    /// <summary>Gives a node a lifetime and the longest one that it may choose, and renews the node.</summary>
+    internal static void Set(MutationContext c, NodeId id, uint lifetimeS, uint maxS)
+    {
+        var old = c.State.EndOfNode(id);
+        RenewNode.Renew(c, id, old with { LifetimeS = lifetimeS, LifetimeMaxS = maxS });
+        if (lifetimeS != old.LifetimeS && c.State.TryGetNode(id, out var node))
         {
-            c.State.ChangeNode(Node, node);
-            c.Emit(new NodeEphemeralSet(Node, LifetimeS));
+            c.State.ChangeNode(id, node);
+            c.Emit(new NodeEphemeralSet(id, lifetimeS));
         }
 
-        if (max != old.LifetimeMaxS) ImposedEnd.RevokeTokens(c, Node);
-        return Code.Ok;
+        if (maxS != old.LifetimeMaxS) ImposedEnd.RevokeTokens(c, id);
     }
 }

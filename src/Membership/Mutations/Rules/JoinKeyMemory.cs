@@ -19,8 +19,7 @@ internal static class JoinKeyMemory
     {
         foreach (var used in node?.UsedJoinKeys ?? [])
         {
-            // A member has only shown a key that still has its single use.
-            if (used.Name == name) return !ImposedEnd.Binds(c) || (key.Enrols && key.UsesMax != 1) ? Removed : used.End;
+            if (used.Name == name) return !ImposedEnd.Binds(c) ? Removed : HasAdmittedNobody(key) ? EndTables.Never : key.Enrols ? Removed : used.End;
         }
 
         return PairsOf(c, pair).Min(held => c.State.Tables.Joins.RemovedPairs.TryGetValue(new(name, held), out var removed) ? removed.End : EndTables.Never);
@@ -57,7 +56,7 @@ internal static class JoinKeyMemory
         if (!ImposedEnd.Binds(c)) return;
         foreach (var (name, _, left) in node.UsedJoinKeys)
         {
-            if (!c.State.TryGetJoinKey(name, out _)) continue;
+            if (!c.State.TryGetJoinKey(name, out var key) || HasAdmittedNobody(key)) continue;
             var removed = new RemovedPair(Math.Min(left, EndAfter(c, name, id, c.State.EndOfNode(id).Fixed)), c.Revision);
             foreach (var pair in PairsOf(c, node.PublicKey)) c.State.PutRemovedPair(new(name, pair), removed);
             ForgetOldest(c, name.Network);
@@ -69,11 +68,12 @@ internal static class JoinKeyMemory
         ? [pair, .. c.State.Tables.FormerKeys.CopyRange(Ranges.FormerKeys(holder.Node)).Select(former => former.Value)]
         : [pair];
 
-    // A key with one use that still exists has not admitted the node. It is the node's next key, which a date must not spoil.
+    // Before state version 11, a node also remembered the keys that it had only shown.
+    private static bool HasAdmittedNobody(JoinKeyRow key) => key.Used == 0;
+
     private static long EndAfter(MutationContext c, JoinKeyName name, NodeId id, long date) =>
-        !c.State.TryGetJoinKey(name, out var key) ? EndTables.Never
+        !c.State.TryGetJoinKey(name, out var key) || HasAdmittedNobody(key) ? EndTables.Never
         : c.Actor.Kind != ActorKind.System && !c.Actor.Is(id) ? Removed
-        : key.UsesMax == 1 ? EndTables.Never
         : date;
 
     // Forgetting gives nobody more than a new key pair does. A tenth goes at once, so that the sorting is rare.

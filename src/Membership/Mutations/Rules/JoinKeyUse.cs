@@ -23,11 +23,19 @@ internal static class JoinKeyUse
         Admission.Admit(c, network, id, node, keyId: name.Id);
         Tag(c, name.Network, id, key);
 
-        var end = Math.Min(c.State.EndIn(key.MemberLifetimeS * 1000L), JoinKeyMemory.EndOf(c, name, key, node.PublicKey, node));
-        c.Results = c.Results with { Number = Admission.Limit(c, name.Network, id, key.Creator, end) };
+        c.Results = c.Results with { Number = Admission.Limit(c, name.Network, id, key.Creator, EndOfMember(c, name, key, node)) };
 
         // The admission revokes the key if the new member has an imposed end, and its own token has created the key.
-        if (!c.State.TryGetJoinKey(name, out _)) return;
+        if (c.State.TryGetJoinKey(name, out _)) Spend(c, name, key, id);
+    }
+
+    /// <summary>Returns the expiry that a key gives a node now, apart from the imposed end of its creator.</summary>
+    public static long EndOfMember(MutationContext c, JoinKeyName name, JoinKeyRow key, Node node) =>
+        Math.Min(c.State.EndIn(key.MemberLifetimeS * 1000L), JoinKeyMemory.EndOf(c, name, key, node.PublicKey, node));
+
+    /// <summary>Counts a use of a key by a member.</summary>
+    public static void Spend(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    {
         var used = key.Used == uint.MaxValue ? key.Used : key.Used + 1;
         if (used == key.UsesMax) JoinKeyRemoval.Remove(c, name, key, JoinKeyCause.UsedUp);
         else c.State.PutJoinKey(name, key with { Used = used });

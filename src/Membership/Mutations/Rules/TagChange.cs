@@ -51,10 +51,15 @@ internal readonly record struct TagChange(NetworkId Network, NodeId Target, Immu
 
         var tags = WithoutDuplicates(combine(member.Tags, Tags));
         if (tags.Length > c.Limits.TagsMax) return Code.TooManyTags;
-        if (tags.AsSpan().SequenceEqual(member.Tags.AsSpan())) return Code.Ok;
-
-        c.State.ChangeMember(Network, Target, member with { Tags = tags });
-        c.Emit(new MemberTagsChanged(Network, Target, tags));
+        Set(c, Network, Target, member, tags);
         return Code.Ok;
+    }
+
+    /// <summary>Replaces the tags of a member, if they differ.</summary>
+    public static void Set(MutationContext c, NetworkId network, NodeId id, in Member member, ImmutableArray<string> tags)
+    {
+        if (tags.AsSpan().SequenceEqual(member.Tags.AsSpan())) return;
+        c.State.ChangeMember(network, id, member with { Tags = tags });
+        c.Emit(new MemberTagsChanged(network, id, tags));
     }
 }

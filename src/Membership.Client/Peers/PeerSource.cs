@@ -1,0 +1,53 @@
+using System.Runtime.CompilerServices;
+using Membership.Protocol.Commands;
+using Membership.Queries;
+
+namespace Membership.Client;
+
+/// <summary>Opens the streams of a <see cref="PeerList"/>, each after the last item of the one before, and judges their failures.</summary>
+/// <remarks>
+/// A restore changes the id of the cluster, so the source then uses the id that its replicas state. It sends nothing but the query for peers under that id.
+/// Not thread-safe.
+/// </remarks>
+internal sealed class PeerSource(IMembership membership, PeerSelection selection) : IAsyncDisposable
+{
+    private MembershipClient? _restored;
+    private string? _cursor;
+
+    // Until a cluster with another id has accepted the node, it may be an unrelated one at the same address.
+    private bool _mayBeUnrelated;
+
+    /// <summary>Returns the items of the next stream.</summary>
+    /// <param name="failure">The failure of the last stream; null for none.</param>
+    /// <param name="cancel">Ends the stream.</param>
+    public async IAsyncEnumerable<PeerUpdate> ReadAsync(Exception? failure, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var refusal = failure as MembershipRequestException;
+        if (refusal?.Field == Field.Cursor.Name) _cursor = null;
+        if (refusal?.Code == Code.WrongCluster && membership is MembershipClient client
+            && await client.FindRestoredAsync(cancel).ConfigureAwait(false) is { } restored)
+        {
+            await DisposeAsync().ConfigureAwait(false);
+            (_restored, _mayBeUnrelated) = (restored, true);
+        }
+
+        await foreach (var update in (_restored ?? membership).WatchPeersAsync(selection, _cursor, cancel).ConfigureAwait(false))
+        {
+            (_cursor, _mayBeUnrelated) = (update.Cursor, false);
+            yield return update;
+        }
+    }
+
+    /// <summary>Returns true when a failure shows that the node or its membership is gone, or that its key was replaced.</summary>
+    public bool EndsAccess(Exception failure) => (failure as MembershipRequestException)?.Code switch
+    {
+        Code.NodeNotFound or Code.UnknownSigner => !_mayBeUnrelated,
+        Code.NotAMember or Code.NetworkNotFound => true,
+
+        // The replaced token of an admin says nothing about the node.
+        Code.StaleCredential => membership is not MembershipClient { Identity.Token: not null },
+        _ => false,
+    };
+
+    public ValueTask DisposeAsync() => _restored?.DisposeAsync() ?? default;
+}

@@ -1,0 +1,29 @@
+using Membership.Protocol.Answers;
+using Membership.Protocol.Requests;
+using Membership.Replication;
+
+namespace Membership.Registry.Handling;
+
+/// <summary>Names the voters and the setting behind a refusal that the request has not caused: a held upgrade, or a full state.</summary>
+internal static class RefusalCauses
+{
+    /// <summary>Adds the cause to the error of a mutation, if it has such a cause.</summary>
+    public static async Task AddAsync(MembershipReplica replica, Request request, AnswerWriter writer, CancellationToken token)
+    {
+        if (writer.Error is not { Code: Code.StateFull or Code.UnknownCommand or Code.InvalidArgument, Field: null, Detail: null } error) return;
+        if (request.Command is not MutationCommand command) return;
+        var (state, needed) = (replica.Engine.Store.Summary, command.Mutation.SinceVersion());
+        if (error.Code != Code.StateFull && needed <= state.Version) return;
+
+        var reports = await replica.Engine.Tolerance.ReadReportsAsync(token).ConfigureAwait(false);
+        writer.WriteError(error.Code == Code.StateFull
+            ? error with { Detail = StateWarnings.OfLimit(state.Limit.BytesMax, ReplicaReport.LimitsOf(reports)) }
+            : error with { Field = AnswerNames.StateVersion, Detail = OfVersion(needed, state.Version, reports) });
+    }
+
+    private static string OfVersion(uint needed, uint present, IEnumerable<ReplicaReport> reports) =>
+        $"the change needs state version {needed}, but "
+        + (reports.Where(report => report.IsVoter && report.HeldStateVersion < needed).Select(report => report.Address.Id).ToList() is [_, ..] holders
+            ? $"HoldStateVersion (--hold-state-version) of {StateWarnings.NameVoters(holders)} holds the cluster at {present}"
+            : $"the cluster stays at {present} until every voter answers, runs a release with that version, and has no hold");
+}

@@ -1,0 +1,53 @@
+using Membership.Protocol.Requests;
+using Membership.Protocol.Tokens;
+using Membership.Queries;
+using Membership.Registry.Throttling;
+using Membership.Replication;
+using Membership.Replication.Telemetry;
+using Membership.State;
+using Microsoft.Extensions.Logging;
+
+namespace Membership.Registry.Telemetry;
+
+/// <summary>Tells the operator why a join key was refused. The caller does not learn it, because the reason would help to guess keys.</summary>
+/// <remarks>The reason comes from the present state. Thread-safe.</remarks>
+internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret secret, TimeProvider time, ILogger logger)
+{
+    private readonly LogThrottle _lines = new(LogThrottle.ConnectionPause, time);
+
+    // Anyone can make up keys, and each line about such a key costs a search in the audit trail.
+    private readonly Budget _missingKeys = new(perSecond: 0.2, burst: 20, time);
+
+    /// <summary>Logs the refusal of a command, if it has shown a join key.</summary>
+    public void Note(MutationCommand command)
+    {
+        if (command.ShownKey is not { } shown || !logger.IsEnabled(LogLevel.Information)) return;
+        var reason = replica.Read((Log: this, shown, command.Mutation), static (state, of) => of.Log.FindFault(state, of.shown, of.Mutation));
+        if (reason is null && _missingKeys.Take(default) > TimeSpan.Zero) return;
+        if (!_lines.IsDue($"{shown} {reason}"))
+        {
+            if (reason is null) _missingKeys.Charge(default, -1);
+            return;
+        }
+
+        var machine = command.Mutation is JoinWithKey join ? $"node {join.Node}" : $"the public key {command.RegisteredKey}";
+        logger.JoinKeyRefused(shown.Id, shown.Network, machine, reason ?? ExplainAbsence(replica.State, shown));
+    }
+
+    private static string ExplainAbsence(MembershipState state, JoinKeyText shown)
+    {
+        var (admin, removals) = (new Viewer(state, Actor.Admin()), new AuditFilter { Network = shown.Network, Action = "join_key.removed" });
+        if (!admin.GetNetwork(shown.Network).IsOk) return "the network does not exist";
+        return admin.GetLatestAudit(removals, limit: 1, selects: record => record.Attributes["key_id"] is ulong id && id == shown.Id).Answer?.Items is [var removal]
+            ? $"the key was removed with the cause {removal.Attributes["cause"]}"
+            : "the network has no such key, and the latest audit records do not name it";
+    }
+
+    // Returns null for a key that the state does not have.
+    private string? FindFault(MembershipState state, JoinKeyText shown, Mutation mutation) =>
+        !state.Tables.Joins.Keys.TryGetValue(new(shown.Network, shown.Id), out var key) ? null
+        : secret.MakeKeyProof(shown, key.Verifier) != key.Verifier.Mac ? "its secret is wrong, or the cluster's secret was replaced"
+        : !state.Tables.IsLive(shown.Network, key, Math.Max(state.ClusterTime, replica.ClockMs)) ? "the key or the member that created it has expired"
+        : mutation is EnrolNode && !key.Enrols ? "the key was created without 'enrols', so it admits only registered nodes, by join_with_key"
+        : "the key has admitted this machine before, and its membership has ended. The machine needs a new key";
+}
