@@ -55,6 +55,9 @@ public sealed class JoinTests(RunningCluster cluster)
 
         Assert.Equal(("member", "no"), (first.Value("role"), first.Value("existing")));
         Assert.Equal((first.Value("node_id"), true), ($"{again.GetProperty("node_id")}", again.GetProperty("existing").GetBoolean()));
+
+        var wrong = await Tool.RunAsync([.. enrol[..3], cluster.Write($"mjk_{network}_7_{0:x32}"), .. enrol[4..], "--key", file]);
+        Assert.StartsWith("warning: the join key has not taken effect", wrong.Error, StringComparison.Ordinal);
     }
 
     [Theory]

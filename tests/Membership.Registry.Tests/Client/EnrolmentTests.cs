@@ -4,6 +4,7 @@ using Membership.Client;
 using Membership.Protocol.Signing;
 using Membership.Registry.Tests.Handlers;
 using Membership.Testing;
+using Microsoft.Extensions.Logging;
 using TestNode = Membership.Registry.Tests.Handlers.TestNode;
 
 namespace Membership.Registry.Tests.Client;
@@ -152,15 +153,114 @@ public sealed class EnrolmentTests
         foreach (var replica in replicas) Assert.True((await replica.Client.EnrolNodeAsync(winner, key)).Require().Existing);
     }
 
-    [Fact]
-    public async Task A_held_cluster_neither_enrols_nor_creates_such_a_key()
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_held_cluster_neither_enrols_nor_creates_such_a_key_and_names_the_hold(Way way)
     {
-        await using var at = await ClosedRegistry.StartAsync(Way.Embedded, heldAt: 9);
+        await using var at = await ClosedRegistry.StartAsync(way, heldAt: 9);
         using var machine = TestNode.NewKey();
         var plain = await at.CreateKeyAsync(new());
 
-        Assert.Equal(Code.UnknownCommand, (await at.Admin.EnrolNodeAsync(machine, plain.Key)).Code);
-        Assert.False((await at.Admin.CreateJoinKeyAsync(plain.Network, new() { Enrols = true })).IsDone);
+        NamesHold(await at.Admin.EnrolNodeAsync(machine, plain.Key), Code.UnknownCommand);
+        NamesHold(await at.Admin.CreateJoinKeyAsync(plain.Network, new() { Enrols = true }), Code.InvalidArgument);
+        NamesHold(await at.Admin.DeclareValueAsync(new("at") { Readers = ValueAccess.Peers }), Code.InvalidArgument);
+
+        void NamesHold<T>(ClientOutcome<T> outcome, Code code)
+        {
+            var rejected = Assert.IsType<Rejected<T>>(outcome);
+            Assert.Equal((code, "state_version"), (rejected.Code, rejected.Field));
+            Assert.Equal(
+                $"the change needs state version 10, but HoldStateVersion (--hold-state-version) of voter {at.Host.Replica.Status.ReplicaId} holds the cluster at 9",
+                rejected.Detail);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task A_proof_is_valid_near_its_time_and_a_repetition_outlasts_it(Way way)
+    {
+        await using var at = await ClosedRegistry.StartAsync(way);
+        using var machine = TestNode.NewKey();
+        var (key, now, once) = ((await at.CreateKeyAsync(new() { Enrols = true })).Key, at.Host.Time.GetUtcNow(), at.Admin.WithIdempotencyKey("boot"));
+        var proof = At(0);
+
+        Assert.True(await at.Admin.RunTransactionAsync(WithAddress(At(-121))) is Rejected<TransactionResult> { Code: Code.RequestExpired, Step: 0 });
+        Assert.Equal(Code.RequestExpired, (await at.Admin.DryRunAsync(WithAddress(At(-121)))).Code);
+        Assert.Equal(Code.RequestFromFuture, (await at.Admin.RunTransactionAsync(WithAddress(At(600)))).Code);
+        var signature = At(-600).Proof.Split(':')[1];
+        foreach (var forged in new[] { $"{now.ToUnixTimeSeconds()}:{signature}", signature, $":{signature}", $"{new string('9', 30)}:{signature}" })
+            Assert.Equal(Code.SignatureInvalid, (await at.Admin.RunTransactionAsync(WithAddress(proof with { Proof = forged }))).Code);
+
+        var first = await once.RunTransactionAsync(WithAddress(proof));
+        at.Host.Time.Advance(TimeSpan.FromMinutes(3));
+
+        Assert.Equal((Code.Ok, first.Revision), (first.Code, (await once.RunTransactionAsync(WithAddress(proof))).Revision));
+        Assert.Equal(Code.RequestExpired, (await at.Admin.RunTransactionAsync(WithAddress(proof))).Code);
+
+        Enrolment At(int seconds) => Enrolment.Create(machine, key, ReplicaHost.ClusterId, now.AddSeconds(seconds));
+    }
+
+    [Theory]
+    [InlineData(true, Code.Ok)]
+    [InlineData(false, Code.LegacyDisabled)]
+    public async Task A_proof_without_a_time_enrols_unless_it_is_turned_off(bool isAllowed, Code code)
+    {
+        await using var at = await ClosedRegistry.StartAsync(Way.Remote, allowsLegacy: isAllowed);
+        using var machine = TestNode.NewKey();
+        var key = (await at.CreateKeyAsync(new() { Enrols = true })).Key;
+        var legacy = new Enrolment(machine.PublicKey, key, machine.SignText($"enrol_node:{ReplicaHost.ClusterId}:{machine.PublicKey}:{key}"));
+
+        Assert.Equal(code, (await at.Admin.RunTransactionAsync(WithAddress(legacy))).Code);
+        Assert.Equal(Code.Ok, (await at.Admin.EnrolNodeAsync(machine, key)).Code);
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task The_answer_says_whether_a_second_key_has_taken_effect(Way way)
+    {
+        await using var at = await ClosedRegistry.StartAsync(way);
+        await Wait.UntilAsync(() => at.Host.Replica.Status is var status && status.StateVersion == status.NewestStateVersion, "the state version");
+        using var machine = TestNode.NewKey();
+        var (ephemeral, permanent) = (await at.CreateKeyAsync(new() { Enrols = true, NodeLifetime = TimeSpan.FromHours(1) }), await at.CreateKeyAsync(new() { Enrols = true }));
+
+        Assert.True((await at.Admin.EnrolNodeAsync(machine, ephemeral.Key)).Require() is { KeyNotApplied: false, ExpiresAt: not null });
+        Assert.True((await at.Admin.EnrolNodeAsync(machine, permanent.Key)).Require() is { KeyNotApplied: false, Existing: true, ExpiresAt: null });
+        var former = await at.Admin.RunTransactionAsync(WithAddress(Enrolment.Create(machine, ephemeral.Key, ReplicaHost.ClusterId)));
+        Assert.True(former.Require().Steps[0] is EnrolledNode { KeyNotApplied: true, ExpiresAt: null });
+    }
+
+    [Fact]
+    public async Task The_log_says_why_a_key_was_refused_and_the_answer_does_not()
+    {
+        await using var at = await ClosedRegistry.StartAsync(Way.Remote);
+        using NodeKey machine = TestNode.NewKey(), other = TestNode.NewKey();
+        var (plain, single, revoked, fleet) = (
+            await at.CreateKeyAsync(new()), await at.CreateKeyAsync(new() { Enrols = true, Uses = 1 }), await at.CreateKeyAsync(new() { Enrols = true }),
+            await at.CreateKeyAsync(new() { Enrols = true }));
+        (await at.Admin.EnrolNodeAsync(other, single.Key)).Require();
+        (await at.Admin.RevokeJoinKeyAsync(at.Network, revoked.KeyId)).Require();
+        var node = (await at.Admin.EnrolNodeAsync(machine, fleet.Key)).Require().Node;
+        (await at.Admin.KickMemberAsync(at.Network, node)).Require();
+        (string Key, string Reason)[] cases =
+        [
+            (plain.Key[..^32] + new string('0', 32), "its secret is wrong"), (plain.Key, "the key was created without 'enrols'"),
+            (single.Key, "the key was removed with the cause used_up"), (revoked.Key, "the key was removed with the cause revoked"),
+            (fleet.Key, "the key has admitted this machine before"), ($"mjk_1_7_{0:x32}", "the network has no such key"),
+            ($"mjk_9_7_{0:x32}", "the network does not exist"),
+        ];
+
+        foreach (var (key, reason) in cases)
+        {
+            Assert.True(await at.Admin.EnrolNodeAsync(machine, key) is Rejected<EnrolledNode> { Code: Code.JoinTokenInvalid, Detail: null });
+            var parts = key.Split('_');
+            Assert.Contains($"key {parts[2]} of network {parts[1]} for the public key {machine.PublicKey}: {reason}", at.Host.Log.Text, StringComparison.Ordinal);
+            Assert.DoesNotContain(parts[3], at.Host.Log.Text, StringComparison.Ordinal);
+        }
+
+        await at.Admin.RunTransactionAsync(new Transaction().RenewNode(node).JoinWithKey(node, $"mjk_1_8_{0:x32}"));
+        Assert.Contains($"key 8 of network 1 for node {node}: ", at.Host.Log.Text, StringComparison.Ordinal);
+        for (var i = 0; i < 40; i++) await at.Admin.EnrolNodeAsync(machine, fleet.Key);
+        Assert.Equal(2, at.Host.Log.Text.Split($"key {fleet.KeyId} of").Length);
     }
 
     private static Transaction WithAddress(Enrolment enrolment, string name = "address")
@@ -173,10 +273,11 @@ public sealed class EnrolmentTests
     /// <summary>A replica with the default options, and a network by invite with its owner.</summary>
     private sealed record ClosedRegistry(ReplicaHost Host, ServedReplica Served, IMembership Admin, NetworkId Network) : IAsyncDisposable
     {
-        public static async Task<ClosedRegistry> StartAsync(Way way, uint? heldAt = null)
+        public static async Task<ClosedRegistry> StartAsync(Way way, uint? heldAt = null, bool allowsLegacy = true)
         {
             var host = await ReplicaHost.StartAsync(configure: options => options.HoldStateVersion = heldAt);
-            var handlers = new RegistryHandlers(host.Replica, new() { AdminTokens = { RegistryClient.AdminToken } }, host.Secret, host.Time);
+            var options = new RegistryOptions { AdminTokens = { RegistryClient.AdminToken }, LegacyEnrolments = allowsLegacy };
+            var handlers = new RegistryHandlers(host.Replica, options, host.Secret, host.Time, host.Log.CreateLogger<RegistryHandlers>());
             var served = await ServedReplica.StartAsync(handlers, ReplicaHost.ClusterId, host.Time, RegistryClient.AdminToken, certificate: null);
             var created = await served.Admin.CreateNetworkAsync(
                 new() { Creator = (await served.RegisterAsync()).Id, Name = "ops", Enterprise = true, JoinRule = JoinRule.Invite });

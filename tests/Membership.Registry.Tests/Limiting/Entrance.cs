@@ -7,6 +7,7 @@ using Membership.Registry.Tests.Web;
 using Membership.Registry.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -18,6 +19,7 @@ internal sealed class Entrance : IAsyncDisposable
     public const string Tcp = nameof(RegistryServer);
     public const string Api = nameof(MembershipApiEndpoints.MapMembershipApi);
     public const string Page = nameof(MembershipPageEndpoints.MapMembershipPage);
+    public const string Enrolment = nameof(MembershipEnrolmentEndpoints.MapMembershipEnrolment);
 
     private Entrance(string name, ServedApplication application) => (Name, Application) = (name, application);
 
@@ -38,6 +40,7 @@ internal sealed class Entrance : IAsyncDisposable
             {
                 web.MapMembershipApi();
                 web.MapMembershipPage();
+                web.MapMembershipEnrolment("/enrol", async machine => TypedResults.Text($"{await machine.EnrolAsync()}"));
             },
             wire: limits,
             add: services => services.AddSingleton<TimeProvider>(host.StoppedClock()).Configure<KestrelServerOptions>(
@@ -56,6 +59,15 @@ internal sealed class Entrance : IAsyncDisposable
 
     /// <summary>Returns a request for <c>status</c> of about the given size.</summary>
     public byte[] Padded(int bytes, string? token) => Command("status", $$"""{"padding":"{{new string('x', bytes)}}"}""", token);
+
+    /// <summary>Returns the request with which a machine enrols.</summary>
+    public byte[] Enrol(RegistryClient signer, TestNode machine, string joinKey)
+    {
+        if (Name != Enrolment)
+            return Command("enrol_node", RegistryClient.Sign(machine, signer.Payload(machine, "enrol_node", ("public_key", machine.PublicKey), ("key", joinKey))), null);
+        var body = System.Text.Json.JsonSerializer.Serialize(Membership.Client.Enrolment.Create(machine.Key, joinKey, ReplicaHost.ClusterId, Time.GetUtcNow()));
+        return Encoding.UTF8.GetBytes($"POST /enrol HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: {body.Length}\r\n\r\n{body}");
+    }
 
     public byte[] Command(string command, string fields, string? token) => Command(Name != Tcp, command, fields, token);
 

@@ -30,7 +30,10 @@ public sealed class LimitTableTests(SharedReplica shared)
     [
         Entrance.Tcp,
         .. typeof(MembershipApiEndpoints).Assembly.GetExportedTypes().SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static))
-            .Select(method => method.Name).Where(name => name.StartsWith("Map", StringComparison.Ordinal)).Distinct(),
+            .Select(method => method.Name).Where(name => name.StartsWith("Map", StringComparison.Ordinal)).Distinct()
+
+            // This route takes only enrolments, so it has the tests of enrolments below, and EnrolmentRouteTests.
+            .Where(name => name != Entrance.Enrolment),
     ];
 
     public static TheoryData<string, string> Table()
@@ -155,20 +158,33 @@ public sealed class LimitTableTests(SharedReplica shared)
     [Theory]
     [InlineData(Entrance.Tcp)]
     [InlineData(Entrance.Api)]
-    public Task Enrolments_have_the_limits_of_guesses_and_of_mutations(string entrance) => TryAsync(
-        entrance, Usual with { FailedCredentialsPerMinute = 2, NodeMutationsPerSecond = 1, NodeMutationsBurst = 5 }, async at =>
+    [InlineData(Entrance.Enrolment)]
+    public Task An_address_has_a_rate_of_enrolments_that_its_wrong_keys_do_not_use_up(string entrance) => TryAsync(
+        entrance, Usual with { FailedCredentialsPerMinute = 2, NodeMutationsPerSecond = 1, NodeMutationsBurst = 1 }, async at =>
     {
-        var network = await _client.CreateAsync(await _client.RegisterAsync());
-        var key = Ok(await _client.AdminAsync("create_join_key", ("network_id", network), ("enrols", true))).Fields.GetProperty("key").GetString()!;
-        var machine = new TestNode(NodeId.Nobody, TestNode.NewKey());
+        var key = await CreateEnrollingKeyAsync();
         using var client = await at.ConnectAsync();
-        for (var i = 0; i < 4; i++) Assert.Equal(Code.JoinTokenInvalid, await EnrolAsync($"{key[..^32]}{i:x32}"));
+        for (var i = 0; i < 6; i++) Assert.Equal(Code.JoinTokenInvalid, await EnrolAsync($"{key[..^32]}{i:x32}"));
         Assert.False(at.Server.Services.Limits.Sources.MayCheckAtOnce(IPAddress.Loopback));
-        Assert.Equal(Code.Ok, await EnrolAsync(key));
+        for (var i = 0; i < 4; i++) Assert.Equal(Code.Ok, await EnrolAsync(key));
         Assert.Equal(Code.RateLimited, await EnrolAsync(key));
+        at.Time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(Code.Ok, await EnrolAsync(key));
 
-        Task<Code?> EnrolAsync(string joinKey) => client.AskAsync(
-            at.Command("enrol_node", Sign(machine, _client.Payload(machine, "enrol_node", ("public_key", machine.PublicKey), ("key", joinKey))), null));
+        Task<Code?> EnrolAsync(string joinKey) => client.AskAsync(at.Enrol(_client, new(NodeId.Nobody, TestNode.NewKey()), joinKey));
+    });
+
+    [Theory]
+    [InlineData(Entrance.Tcp)]
+    [InlineData(Entrance.Api)]
+    [InlineData(Entrance.Enrolment)]
+    public Task A_machine_that_enrols_without_pause_leaves_the_rate_of_its_address_to_others(string entrance) => TryAsync(
+        entrance, Usual with { NodeMutationsPerSecond = 1, NodeMutationsBurst = 3 }, async at =>
+    {
+        var (key, busy) = (await CreateEnrollingKeyAsync(), new TestNode(NodeId.Nobody, TestNode.NewKey()));
+        using var client = await at.ConnectAsync();
+        for (var i = 0; i < 15; i++) Assert.Equal(i < 11 ? Code.Ok : Code.RateLimited, await client.AskAsync(at.Enrol(_client, busy, key)));
+        Assert.Equal(Code.Ok, await client.AskAsync(at.Enrol(_client, new(NodeId.Nobody, TestNode.NewKey()), key)));
     });
 
     [Fact]
@@ -293,6 +309,12 @@ public sealed class LimitTableTests(SharedReplica shared)
         },
         code => code == Code.Ok,
         "an admin to be served");
+
+    private async Task<string> CreateEnrollingKeyAsync()
+    {
+        var network = await _client.CreateAsync(await _client.RegisterAsync());
+        return Ok(await _client.AdminAsync("create_join_key", ("network_id", network), ("enrols", true))).Text("key")!;
+    }
 
     private async Task NodeIsSlowedAsync(Entrance at)
     {

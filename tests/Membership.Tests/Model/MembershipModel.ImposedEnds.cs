@@ -50,7 +50,7 @@ internal sealed partial class MembershipModel
     private long? RefusesFrom(ushort network, ModelJoinKey key, PublicKey pair, ModelNode? node)
     {
         if (node?.UsedKeys.FindAll(used => (used.Network, used.Id) == (network, key.Made.KeyId)) is [var own])
-            return Version < 11 || (key.Made.Enrols && key.Made.Uses != 1) ? 0 : own.End;
+            return Version < 11 ? 0 : key.Used == 0 ? null : key.Made.Enrols ? 0 : own.End;
         return key.RemovedPairs.Where(removed => removed.Key == pair || node?.FormerKeys.Contains(removed.Key) is true)
             .Min(removed => (long?)removed.Value.End);
     }
@@ -64,7 +64,7 @@ internal sealed partial class MembershipModel
         if (node.UsedKeys.FindAll(used => used.Network == network.Id && !used.Enrols) is { Count: > 8 } plain) node.UsedKeys = node.UsedKeys.Remove(plain[0]);
     }
 
-    private static long? EndFor(ModelJoinKey? key, bool isRemoved, long? date) => key is null ? null : isRemoved ? 0 : key.Made.Uses == 1 ? null : date;
+    private static long? EndFor(ModelJoinKey? key, bool isRemoved, long? date) => key is null or { Used: 0 } ? null : isRemoved ? 0 : date;
 
     private void RememberEnd(ModelNetwork network, ModelNode node, bool isRemoved) => node.UsedKeys = node.UsedKeys.ConvertAll(used =>
         Version < 11 || used.Network != network.Id
@@ -75,7 +75,7 @@ internal sealed partial class MembershipModel
     {
         foreach (var used in node.UsedKeys)
         {
-            if (Version < 11 || Network(new(used.Network)) is not { } network || !network.Keys.TryGetValue(used.Id, out var key)) continue;
+            if (Version < 11 || Network(new(used.Network)) is not { } network || network.Keys.GetValueOrDefault(used.Id) is not { Used: > 0 } key) continue;
             var (end, pairs) = (new[] { used.End, EndFor(key, isRemoved, node.FixedEnd) }.Min(), key.RemovedPairs);
             foreach (var pair in node.FormerKeys.Append(node.Key)) pairs = end is null ? pairs.Remove(pair) : pairs.SetItem(pair, (end.Value, Revision));
             network.Keys = network.Keys.SetItem(used.Id, key with { RemovedPairs = pairs });

@@ -86,7 +86,10 @@ internal sealed partial class MembershipModel
         var isMember = node is not null && network?.Member(node.Id) is not null;
         var key = ShownKey(m.Network, m.KeyId, m.Proof, m.PublicKey, node) is { Made.Enrols: true } shown ? shown : null;
         if (key is null && !(isMember && node!.UsedKeys.Exists(used => used.Enrols && used.Network == network!.Id))) return Code.JoinTokenInvalid;
-        if (key is not null && isMember) Remember(network!, key, node!);
+        var isApplied = key is not null || (node!.UsedKeys.FindLast(used => used.Enrols && used.Network == network!.Id) is var last
+            && last.Id == m.KeyId && !(last.End <= Time));
+        if (key is not null && isMember && Version < 11) Remember(network!, key, node!);
+        else if (key is not null && isMember) isApplied = TakeEffect(network!, key, node!);
         if (key is not null && !isMember)
         {
             if (network!.IsFull) return Code.NetworkFull;
@@ -100,12 +103,44 @@ internal sealed partial class MembershipModel
             }
 
             Spend(network, key, node);
+            isApplied = !MustKeepLifetime(network, key, node);
+            if (isApplied && Version >= 11) GiveLifetime(key, node);
         }
 
         RenewLease(node!);
         var member = network!.Member(node!.Id)!;
         _results = new(Node: new(node.Id), Role: member.Role, Number: DateOf(EndOf(node.Id, member.End)), Flag: isMember);
+        if (!isApplied && Version >= 11) _results = _results with { Network = m.Network };
         return Code.Ok;
+    }
+
+    private bool TakeEffect(ModelNetwork network, ModelJoinKey key, ModelNode node)
+    {
+        var member = network.Member(node.Id)!;
+        var end = new[] { EndIn(key.Made.MemberLifetimeS * 1000L), RefusesFrom(network.Id, key, node.Key, node), ImposedEnd(network, key.Creator) }.Min();
+        if (MustKeepLifetime(network, key, node) || (member.Role != Role.Member && end != member.End)) return false;
+
+        GiveLifetime(key, node);
+        if (!member.Tags.SequenceEqual(key.Tags)) Own("member_tags.changed", ("network_id", network.Id), ("target_node_id", node.Id), ("tags", key.Tags));
+        (member.Tags, member.HasChosenEnd) = (key.Tags, false);
+        if (member.End != end) GiveEnd(network, member, end);
+        RevokeTokensOf(node.Id);
+        CountUse(network, key, node);
+        return true;
+    }
+
+    private static bool HasLifetimeOf(ModelJoinKey key, ModelNode node) => (node.LifetimeS, node.LifetimeMaxS) == (key.Made.NodeLifetimeS, key.Made.NodeLifetimeS);
+
+    private bool MustKeepLifetime(ModelNetwork network, ModelJoinKey key, ModelNode node) =>
+        !HasLifetimeOf(key, node) && (network.Member(node.Id)!.Role != Role.Member || MembershipsOf(node.Id) > 1);
+
+    private void GiveLifetime(ModelJoinKey key, ModelNode node)
+    {
+        if (HasLifetimeOf(key, node)) return;
+        if (node.LifetimeS != key.Made.NodeLifetimeS) Own("node.ephemeral_set", ("node_id", node.Id), ("lifetime_s", key.Made.NodeLifetimeS));
+        node.LifetimeS = node.LifetimeMaxS = key.Made.NodeLifetimeS;
+        RenewLease(node);
+        RevokeTokensOf(node.Id);
     }
 
     private void Spend(ModelNetwork network, ModelJoinKey key, ModelNode node)
@@ -116,8 +151,12 @@ internal sealed partial class MembershipModel
         if (key.Tags.Count > 0) Own("member_tags.changed", ("network_id", network.Id), ("target_node_id", node.Id), ("tags", key.Tags));
         Inherit(network, member, key.Creator, EndIn(key.Made.MemberLifetimeS * 1000L), RefusesFrom(network.Id, key, node.Key, node));
         _results = new(Role: member.Role, Number: DateOf(member.End));
+        if (network.Keys.ContainsKey(id)) CountUse(network, key, node);
+    }
 
-        if (!network.Keys.ContainsKey(id)) return;
+    private void CountUse(ModelNetwork network, ModelJoinKey key, ModelNode node)
+    {
+        var id = key.Made.KeyId;
         network.Keys = network.Keys.SetItem(id, key with { Used = key.Used + 1 });
         if (key.Used + 1 == key.Made.Uses) DropKey(network, id, "used_up");
         if (key.Made.Enrols || (Version >= 11 && network.Keys.ContainsKey(id))) Remember(network, key, node);

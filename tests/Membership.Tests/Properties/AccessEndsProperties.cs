@@ -22,6 +22,14 @@ public sealed class AccessEndsProperties(ITestOutputHelper output) : SeededPrope
             var machine = new RestartingMachine(play.Setting);
             Verify(() => machine.Play(play.Moves), () => machine.HardCases);
         });
+
+    [SeededProperty(300)]
+    public Property A_join_key_takes_effect_once_or_the_answer_says_that_it_did_not() =>
+        Prop.ForAll(Plays.Of(MachineWithKeys.Settings, MachineWithKeys.Moves, 30), play =>
+        {
+            var machine = new MachineWithKeys(play.Setting);
+            Verify(() => machine.Play(play.Moves), () => machine.HardCases);
+        });
 }
 
 /// <summary>A start and the moves that follow it.</summary>

@@ -61,7 +61,7 @@ public sealed class JoinProperties(ITestOutputHelper output) : LifetimePropertie
                     Assert.True(admitted[(join.Network, id)]?.Add(join.Node) ?? step.Mutation is not EnrolNode, $"Key {id} must not admit node {join.Node}.");
                 }
 
-                if (step is { Mutation: EnrolNode, Applied.Outcomes: [{ IsOk: false } or { Results.Flag: true }] })
+                if (step is { Mutation: EnrolNode, Applied.Outcomes: [{ IsOk: false } or { Results: { Flag: true, Network.IsBackbone: false } }] })
                     Assert.DoesNotContain(step.Applied.Events, applied => applied is { RequestId: not null, Event: not RequestRecorded });
             }
         },

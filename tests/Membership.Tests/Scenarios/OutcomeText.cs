@@ -82,7 +82,8 @@ internal sealed class OutcomeText(ScenarioNames names)
         MutationKind.SetMember => $" role={r.Role.ToText()} existing={(r.Flag ? "true" : "false")}",
         MutationKind.SetMemberExpiry or MutationKind.SetNodeExpiry or MutationKind.SetNodeEphemeral or MutationKind.RenewNode => $" expires_at={End(r.Number)}",
         MutationKind.JoinWithKey => $" role={r.Role.ToText()} expires_at={End(r.Number)}",
-        MutationKind.EnrolNode => $" node_id={names.TextOf(r.Node)} role={r.Role.ToText()} existing={(r.Flag ? "true" : "false")} expires_at={End(r.Number)}",
+        MutationKind.EnrolNode => $" node_id={names.TextOf(r.Node)} role={r.Role.ToText()} existing={(r.Flag ? "true" : "false")} expires_at={End(r.Number)}"
+            + (r.Network.IsBackbone ? "" : " key_not_applied=true"),
         MutationKind.CreateJoinKey or MutationKind.RotateSigningKey => string.Create(CultureInfo.InvariantCulture, $" key_id={r.Number}"),
         _ => r == default ? "" : $" {r}",
     };

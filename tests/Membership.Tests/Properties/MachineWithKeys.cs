@@ -1,0 +1,115 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Membership.State;
+using Xunit;
+
+namespace Membership.Tests.Properties;
+
+/// <summary>A machine that has several join keys, and shows them in any order while an admin changes its membership.</summary>
+internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
+{
+    private const int KeyCount = 4;
+    private const string Replaced = "a key changes a member";
+    private const string Declined = "a valid key is not applied";
+    private const string AdmittedLater = "a key that was not applied admits the machine later";
+    private const string KeptOut = "a used key refuses a kicked machine";
+
+    private static readonly NetworkId Net = new(1);
+    private static readonly NetworkId Other = new(2);
+
+    private readonly LocalState _local = new();
+    private readonly Dictionary<string, int> _reached = new() { [Replaced] = 0, [Declined] = 0, [AdmittedLater] = 0, [KeptOut] = 0 };
+    private readonly HashSet<uint> _used = [];
+    private readonly HashSet<(NodeId, uint)> _usedByNode = [];
+    private readonly HashSet<uint> _declined = [];
+    private readonly HashSet<uint> _barred = [];
+
+    public enum Act { Show, Wait, Kick, Leave, Promote, JoinOther, LeaveOther, MemberDate, Tag, Snapshot }
+
+    public static Gen<Setting> Settings { get; } = (
+        from uses in Gen.Elements(0u, 1u, 2u)
+        from tag in Gen.Elements("", "ci", "prod")
+        from lifetime in Gen.Elements(0u, 0u, 50u, 3_600u)
+        from lease in Gen.Elements(0u, 0u, 60u)
+        select new Key(uses, tag, lifetime, lease)).ArrayOf(KeyCount).Select(keys => new Setting(keys));
+
+    public static Gen<(Act, uint)> Moves { get; } =
+        Gen.Frequency((1, Gen.Constant(Act.Show)), (2, Gen.Elements(Enum.GetValues<Act>()))).Zip(Gen.Choose(1, KeyCount).Select(id => (uint)id));
+
+    public IEnumerable<(string, int)> HardCases => _reached.Select(pair => (pair.Key, pair.Value));
+
+    private Tables Tables => _local.State.Tables;
+
+    private NodeId Node => Tables.KeyHolders.TryGetValue(Plays.Pair(2), out var holder) ? holder.Node : new(1000);
+
+    private Terms? Present => Tables.TryGetMember(Net, Node, out var member)
+        ? new(string.Join(',', member.Tags), Tables.Ends.OwnEndOf(Net, Node), Lease)
+        : null;
+
+    private uint Lease => Tables.Ends.Nodes.TryGetValue(Node, out var end) ? end.LifetimeS : 0;
+
+    public void Play((Act Act, uint Key)[] moves)
+    {
+        _local.Register(1);
+        _local.Change(new CreateNetwork { Creator = new(1), Name = "net", Enterprise = true }, new CreateNetwork { Creator = new(1), Name = "other" });
+        _local.Change(setting.Keys.Select((key, i) => new CreateJoinKey(Net, (uint)i + 1, Plays.Secret(i + 1))
+        {
+            Enrols = true, Uses = key.Uses, Tags = key.Tag == "" ? [] : [key.Tag], MemberLifetimeS = key.LifetimeS, NodeLifetimeS = key.LeaseS,
+        }));
+        foreach (var (act, key) in moves)
+        {
+            if (act == Act.Show) Show(key);
+            if (act == Act.Wait) _local.Pass(20_000);
+            if (act == Act.Kick && _local.Send(new KickMember(Net, Node)).IsOk) _barred.UnionWith(_used.Where(id => _usedByNode.Contains((Node, id))));
+            if (act == Act.Leave) _local.Send(new LeaveNetwork(Node, Net), Actor.ForNode(Node, 0));
+            if (act == Act.Promote) _local.Send(new PromoteMember(Net, Node));
+            if (act == Act.JoinOther) _local.Send(new JoinNetwork(Node, Other));
+            if (act == Act.LeaveOther) _local.Send(new LeaveNetwork(Node, Other));
+            if (act == Act.MemberDate) _local.Send(new SetMemberExpiry(Net, Node, TimeSpan.FromSeconds(70)));
+            if (act == Act.Tag) _local.Send(new AddMemberTags(Net, Node, ["db"]));
+            if (act == Act.Snapshot) _local.Restart();
+        }
+
+        Assert.Empty(Invariants.Check(_local.State));
+    }
+
+    private void Show(uint id)
+    {
+        var (key, before, lease, uses) = (setting.Keys[id - 1], Present, Lease, UsesOf(id));
+        var (isManager, hasOther) = (Tables.TryGetMember(Net, Node, out var member) && member.Role != Role.Member, Tables.HasMember(Other, Node));
+        var outcome = _local.Send(new EnrolNode(Plays.Pair(2), Net, id, Plays.Secret((int)id).Mac), Actor.ForKey(Plays.Pair(2)));
+        var (isNew, isApplied, isSpent) = (!_used.Contains(id), outcome.Results.Network.IsBackbone, UsesOf(id) != uses);
+
+        if (isNew) Assert.True(outcome.IsOk, "A key that has not admitted the machine refuses it.");
+        if (_barred.Contains(id)) Assert.False(isSpent, "A key undoes a kick.");
+        if (_barred.Contains(id) && !outcome.IsOk) _reached[KeptOut]++;
+        if (!outcome.IsOk) return;
+        if (hasOther) Assert.Equal(lease, Lease);
+        if (isManager) Assert.Equal((before!.End, lease), (Present!.End, Lease));
+        if (!isSpent) Assert.Equal(before, Present);
+        if (before is not null && isSpent) Assert.True(isApplied, "A key that was not applied has lost a use.");
+        if (isNew && isApplied)
+        {
+            Assert.True(isSpent, "A key has taken effect without a use.");
+            Assert.Equal(new(key.Tag, key.LifetimeS == 0 ? EndTables.Never : _local.Clock + (key.LifetimeS * 1000L), key.LeaseS), Present);
+        }
+
+        if (isNew && !isApplied) Assert.True(isManager || hasOther, "A new key is not applied to a plain member of one network.");
+        if (isSpent) Assert.True(_usedByNode.Add((Node, id)), "A key takes effect twice for one node.");
+        if (isSpent) _used.Add(id);
+        if (isSpent && before is not null && before != Present) _reached[Replaced]++;
+        if (isSpent && before is null && _declined.Contains(id)) _reached[AdmittedLater]++;
+        if (isNew && !isSpent && _declined.Add(id)) _reached[Declined]++;
+    }
+
+    private uint? UsesOf(uint id) => Tables.Joins.Keys.TryGetValue(new(Net, id), out var key) ? key.Used : null;
+
+    public sealed record Key(uint Uses, string Tag, uint LifetimeS, uint LeaseS);
+
+    public sealed record Setting(Key[] Keys)
+    {
+        public override string ToString() => string.Join<Key>('\n', Keys);
+    }
+
+    private sealed record Terms(string Tags, long End, uint LeaseS);
+}
