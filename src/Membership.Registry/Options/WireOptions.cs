@@ -68,7 +68,7 @@ public sealed record WireOptions
 
     /// <summary>
     /// The largest number of unanswered requests from one source, 1 or more. A request counts until its answer is sent. The answer to a further request is
-    /// <see cref="Code.Overloaded"/>.
+    /// <see cref="Code.Overloaded"/>. A stream over HTTP does not count.
     /// </summary>
     public int InFlightPerSourceMax { get; init; }
 
@@ -80,6 +80,7 @@ public sealed record WireOptions
 
     /// <summary>
     /// The largest number of unanswered requests of one connection, 1 or more. At this number, the endpoint reads no further request until an answer is sent.
+    /// A stream over HTTP does not count.
     /// </summary>
     public int InFlightMax { get; init; } = 64;
 
