@@ -193,7 +193,7 @@ public sealed class EventDeliveryTests : IDisposable
         await ReadAsync(1, new());
 
         // The node is a member of network 7.
-        Happen(new TaskExecChanged(new(3), true));
+        Happen(new TaskExecChanged(new(3), false, true));
         Assert.InRange(await ofNodes.WaitAsync(Long), 1UL, 2UL);
         Assert.False(ofNetwork.IsCompleted || ofItself.IsCompleted);
         Happen(new NetworkJoined(new(5), new(8), Role.Member));

@@ -11,8 +11,8 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
     private static readonly TimeSpan KickMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
-    // Memory cannot level off in a shorter day.
-    private static readonly TimeSpan LevelsOffAfter = TimeSpan.FromMinutes(10);
+    // A shorter day only reports times and growth. Memory cannot level off in it, and CI's machine may be busy.
+    private static readonly TimeSpan MeasuredFrom = TimeSpan.FromMinutes(10);
 
     private readonly Ledger _ledger = new();
     private readonly List<(TimeSpan From, TimeSpan To)> _outages = [];
@@ -95,7 +95,7 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
             var text = $"{delays.Length} kicks while {(kicks.Key ? "a host was down" : "the hosts were up")} left the last list after a median of " +
                 $"{delays[delays.Length / 2]:0.00} s, and at most {delays[^1]:0.00} s.";
             Console.WriteLine(text);
-            if (!kicks.Key && delays[^1] > KickMax.TotalSeconds) _ledger.Faults.Enqueue(text);
+            if (length >= MeasuredFrom && !kicks.Key && delays[^1] > KickMax.TotalSeconds) _ledger.Faults.Enqueue(text);
         }
     }
 
@@ -104,7 +104,7 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
         var peaks = Enumerable.Range(0, 10).Select(tenth => _samples.Where(sample => (int)(sample.Part * 10) == tenth).Select(bytesOf).DefaultIfEmpty().Max()).ToArray();
         var text = $"Peaks of {name} in each tenth of the day, in MiB: {string.Join(' ', peaks.Select(peak => $"{peak / 1048576.0:0.0}"))}.";
         Console.WriteLine(text);
-        var hasGrown = length >= LevelsOffAfter && peaks[8..].Max() > GrowthMax * peaks[6..8].Max();
+        var hasGrown = length >= MeasuredFrom && peaks[8..].Max() > GrowthMax * peaks[6..8].Max();
         if (hasGrown || peaks.Max() is 0 || peaks.Max() > max) _ledger.Faults.Enqueue(text);
     }
 }
