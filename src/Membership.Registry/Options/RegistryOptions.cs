@@ -12,7 +12,10 @@ public sealed class RegistryOptions
     /// <summary>The default of <see cref="RegistrationsPerMinute"/>.</summary>
     public const int RegistrationsPerMinuteMax = 10;
 
-    /// <summary>Determines who may see a network that is not open.</summary>
+    /// <summary>
+    /// Determines who may see a network that is not open. With <c>Members</c>, these are its members, its admin token and registry admins. With <c>Open</c>,
+    /// every caller sees it.
+    /// </summary>
     public DirectoryAccess DirectoryAccess { get; set; } = DirectoryAccess.Members;
 
     /// <summary>True to accept the signatures of stock clients. These signatures contain no time, so an attacker can repeat them.</summary>
@@ -21,7 +24,10 @@ public sealed class RegistryOptions
     /// <summary>True to accept the proofs of enrolment of version 0.6. These proofs contain no time, so an attacker can repeat them.</summary>
     public bool LegacyEnrolments { get; set; } = true;
 
-    /// <summary>Determines who may register a node.</summary>
+    /// <summary>
+    /// Determines who may register a node. With <c>Admin</c>, only registry admins may. With <c>Proof</c>, every client may register a key that it signs with.
+    /// A join key that enrols works in both modes.
+    /// </summary>
     public RegistrationMode Registration { get; set; } = RegistrationMode.Admin;
 
     /// <summary>
@@ -35,7 +41,9 @@ public sealed class RegistryOptions
     /// </summary>
     public bool NetworkAdminCountsAsOwner { get; set; }
 
-    /// <summary>True to accept the commands that only stock clients send, such as <c>register</c>.</summary>
+    /// <summary>
+    /// True to accept the commands that only clients of the Pilot registry (stock clients) send, such as <c>register</c>.
+    /// </summary>
     public bool StockWords { get; set; }
 
     /// <summary>True to accept credentials from other machines without TLS.</summary>

@@ -54,9 +54,9 @@ public sealed record WireOptions
     internal bool HasTls => Certificate is not null || CertificateFiles is not null;
 
     /// <summary>
-    /// The largest number of connections, 1 or more. A further client takes the place of the oldest connection without a credential or beyond its caller's
-    /// share. The old connection must be older than <see cref="StallTimeout"/>, or come from a busier source. Otherwise the client receives
-    /// <see cref="Code.Overloaded"/> and is disconnected.
+    /// The largest number of connections, 1 or more. At this number, the replica makes room for a new client: it closes the oldest connection that has shown no
+    /// credential, or that exceeds its caller's share. It does so only if that connection is older than <see cref="StallTimeout"/>, or if its source has more
+    /// connections than the source of the new client. Otherwise the new client receives <see cref="Code.Overloaded"/> and is disconnected.
     /// </summary>
     public int ConnectionsMax { get; init; }
 
@@ -104,15 +104,16 @@ public sealed record WireOptions
     public int NodeMutationsBurst { get; init; } = UsualMutationsBurst;
 
     /// <summary>
-    /// The average work that a node or a network's admin token may cause in a second, over all replicas, 1 or more. A unit is one step, one changed record or
-    /// 1 KiB. Rejected transactions and dry runs count, too. If you raise <see cref="NodeMutationsPerSecond"/> above 60, the work rises by four units for each
-    /// further mutation.
+    /// The average units of work that a node or a network's admin token may cause in a second, over all replicas, 1 or more. A unit is one step, one changed
+    /// record or 1 KiB. Rejected transactions and dry runs count, too. If you raise <see cref="NodeMutationsPerSecond"/> above its default, this limit rises by
+    /// four times the difference.
     /// </summary>
     public int CallerWorkPerSecond { get; init; } = 125;
 
     /// <summary>
-    /// The work that a node or a network's admin token may cause at once after a pause, 1 or more. If you raise <see cref="NodeMutationsBurst"/> above
-    /// 600, the work rises by four units for each further mutation. Above 40 000, the caller's share of the audit trail rises in proportion.
+    /// The units of work that a node or a network's admin token may cause at once after a pause, 1 or more. If you raise <see cref="NodeMutationsBurst"/> above
+    /// its default, this limit rises by four times the difference. Above 40 000, the number of audit records that the caller may add at once rises in
+    /// proportion.
     /// </summary>
     public int CallerWorkBurst { get; init; } = UsualWorkBurst;
 
