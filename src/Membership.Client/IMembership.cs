@@ -7,8 +7,17 @@ namespace Membership.Client;
 
 /// <summary>The commands and queries of a registry. The same code works on a replica in the process and on remote replicas.</summary>
 /// <remarks>
-/// <c>AddMembership</c> provides an instance for the replica in the process. <see cref="MembershipClient"/> is the instance for remote replicas, and describes
-/// the outcomes and exceptions of both. <see cref="ClientOutcome"/> creates the outcomes of a fake. Thread-safe.
+/// <para>
+/// <c>AddMembership</c> provides an instance for the replica in the process. It has the rights of a registry admin, and <see cref="As"/> returns an instance
+/// with the rights of one node. Concurrent calls of these instances take effect in any order. <see cref="MembershipClient"/> is the instance for remote
+/// replicas, and describes the exceptions of both. Thread-safe.
+/// </para>
+/// <para>
+/// A call returns <see cref="Done{T}"/>, <see cref="Rejected{T}"/> or <see cref="Unknown{T}"/>, and does not throw for a rejection.
+/// <see cref="ClientOutcome{T}.Require"/> returns the answer or throws. Methods without an outcome, such as those that enumerate, throw a
+/// <see cref="MembershipRequestException"/> instead. Queries are linearizable, unless their <see cref="QueryOptions"/> allow a stale read.
+/// <see cref="ClientOutcome"/> creates the outcomes of a fake.
+/// </para>
 /// </remarks>
 public partial interface IMembership
 {

@@ -6,7 +6,10 @@ namespace Membership.Client;
 public sealed partial class MembershipClient
 {
     /// <summary>Sets, moves or removes the expiry of a membership. Allowed for the network's owner and registry admins.</summary>
-    /// <remarks>The network's admins may do so for plain members.</remarks>
+    /// <remarks>
+    /// The network's admins may do so for plain members. A member whose own expiry or lease was set by another caller cannot extend any membership beyond that
+    /// time. An expiry does not ban the node: it can join again if the join rule allows it.
+    /// </remarks>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>expiry_invalid</c>.</returns>
     public Task<ClientOutcome<MemberExpiry>> SetMemberExpiryAsync(NetworkId network, NodeId target, Expiry expiry, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.SetMemberExpiry.With((network, target, expiry)), cancel);
@@ -16,14 +19,22 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<NodeExpiry>> SetNodeExpiryAsync(NodeId node, Expiry expiry, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.SetNodeExpiry.With((node, expiry)), cancel);
 
-    /// <summary>Lets a node expire unless it renews itself within each lifetime. Allowed for the node itself and registry admins.</summary>
-    /// <remarks>The lifetime is 30 s or more. Null makes the node permanent.</remarks>
-    /// <returns>Rejected: <c>not_authorized</c>, <c>expiry_invalid</c>, <c>node_not_found</c>.</returns>
+    /// <summary>
+    /// Makes a node ephemeral: it gets a lease, and expires unless it renews the lease in time. Allowed for the node itself and registry admins.
+    /// </summary>
+    /// <remarks>
+    /// The lifetime is the TTL of the lease, 30 s or more. Null removes the lease. A node cannot remove or lengthen a lifetime that an admin has set. An
+    /// ephemeral node has at most 100 memberships.
+    /// </remarks>
+    /// <returns>Rejected: <c>not_authorized</c>, <c>expiry_invalid</c>, <c>node_not_found</c>, <c>too_many_memberships</c>.</returns>
     public Task<ClientOutcome<NodeExpiry>> SetNodeEphemeralAsync(NodeId node, TimeSpan? lifetime, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.SetNodeEphemeral.With((node, Seconds(lifetime))), cancel);
 
-    /// <summary>Keeps an ephemeral node for another lifetime. Allowed for the node itself and registry admins.</summary>
-    /// <remarks>Call the method after each third of the lifetime. A renewal yields no event, and changes nothing for other nodes.</remarks>
+    /// <summary>Extends the lease of an ephemeral node to one lifetime from now. Allowed for the node itself and registry admins.</summary>
+    /// <remarks>
+    /// Renew three times in each lifetime, so that one lost renewal does no harm. A renewal yields no event. For a node without a lease, the call succeeds and
+    /// changes nothing.
+    /// </remarks>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>.</returns>
     public Task<ClientOutcome<NodeExpiry>> RenewNodeAsync(NodeId node, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.RenewNode.With(node), cancel);

@@ -8,7 +8,7 @@ namespace Membership.Client;
 public sealed partial class MembershipClient
 {
     /// <summary>Generates a key that admits nodes, under any join rule. Allowed for the network's owner and admins, and registry admins.</summary>
-    /// <remarks>Only this answer shows the key, and the answer to a repetition of this request.</remarks>
+    /// <remarks>Store the text of the key, because no query shows it. Only a repetition of this request returns it again.</remarks>
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>admin_required</c>, <c>expiry_invalid</c>, <c>too_many_tags</c>,
     /// <c>tag_invalid</c>, <c>too_many_join_keys</c>.
@@ -16,7 +16,7 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<CreatedJoinKey>> CreateJoinKeyAsync(NetworkId network, NewJoinKey key, CancellationToken cancel = default) =>
         MutateAsync(JoinCommands.CreateJoinKey.With((network, Copy(key))), cancel);
 
-    /// <summary>Removes a join key. Its members stay. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <summary>Removes a join key. The members that it has admitted stay. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>join_key_not_found</c>.</returns>
     public Task<ClientOutcome<uint>> RevokeJoinKeyAsync(NetworkId network, uint keyId, CancellationToken cancel = default) =>
         MutateAsync(JoinCommands.RevokeJoinKey.With((network, keyId)), cancel);
@@ -29,8 +29,9 @@ public sealed partial class MembershipClient
 
     /// <summary>Registers a machine, and adds it to the network of a join key. The key pair signs the request, so the client needs no credential.</summary>
     /// <remarks>
-    /// An enrolled member can repeat the call, also when the join key is gone. This renews an ephemeral node, and does not count as a use. A join key
-    /// admits each node only once, and no key pair that was removed. A new join key replaces the lifetimes and tags of a member, unless the answer has
+    /// An enrolled member can repeat the call, even when the join key no longer exists. This renews the lease of an ephemeral node, and does not count as a
+    /// use. A join key admits each node only once, and refuses a machine that it has admitted and that was then removed. With another join key, the call
+    /// replaces the member's tags, its expiry and the lifetime of its node, unless the answer has
     /// <see cref="EnrolledNode.KeyNotApplied"/>. <see cref="Transaction.EnrolNode"/> lets a host enrol a machine together with other changes.
     /// </remarks>
     /// <param name="key">The key pair of the machine.</param>
@@ -59,7 +60,7 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<NetworkId>> WithdrawJoinRequestAsync(NodeId node, NetworkId network, CancellationToken cancel = default) =>
         MutateAsync(JoinCommands.WithdrawJoinRequest.With((node, network)), cancel);
 
-    /// <summary>Lists the live join keys of a network, the oldest first. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <summary>Lists the valid join keys of a network, the oldest first. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>.</returns>
     public Task<ClientOutcome<ImmutableArray<JoinKeyInfo>>> ListJoinKeysAsync(
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>

@@ -5,7 +5,7 @@ namespace Membership.Client;
 
 public sealed partial class MembershipClient
 {
-    /// <summary>Creates a network. Registry admins only.</summary>
+    /// <summary>Creates a network. With the defaults, every registered node can see and join it. Registry admins only.</summary>
     /// <returns>
     /// Rejected: <c>admin_required</c>, <c>rules_invalid</c>, <c>expr_policy_invalid</c>, <c>name_invalid</c>, <c>name_reserved</c>,
     /// <c>join_rule_invalid</c>, <c>token_required</c>, <c>enterprise_required</c>, <c>node_not_found</c>, <c>name_taken</c>,
@@ -29,7 +29,7 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<NetworkName>> RenameNetworkAsync(NetworkId network, string name, CancellationToken cancel = default) =>
         MutateAsync(NetworkCommands.RenameNetwork.With((network, Required(name))), cancel);
 
-    /// <summary>Sets the enterprise flag of a network. Registry admins only.</summary>
+    /// <summary>Sets the enterprise flag, which allows invites, approval, kicks, changes of roles and a policy. Registry admins only.</summary>
     /// <returns>Rejected: <c>admin_required</c>, <c>network_not_found</c>, <c>cannot_disable</c>.</returns>
     public Task<ClientOutcome<NetworkEnterprise>> SetNetworkEnterpriseAsync(NetworkId network, bool enterprise, CancellationToken cancel = default) =>
         MutateAsync(NetworkCommands.SetNetworkEnterprise.With((network, enterprise)), cancel);

@@ -20,7 +20,9 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<NodeRegistration>> RegisterNodeAsync(PublicKey key, string? externalId = null, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.RegisterNode.With((key, externalId, false)), cancel);
 
-    /// <summary>Deletes a node and removes it from every network. Allowed for the node itself and registry admins.</summary>
+    /// <summary>
+    /// Deletes a node and removes it from every network. Where it was the owner, another member takes over. Allowed for the node itself and registry admins.
+    /// </summary>
     /// <returns>
     /// The request succeeds even if the node does not exist. Rejected: <c>not_authorized</c>. If the node itself repeats a successful request, the outcome is
     /// unknown, because its key is no longer valid.

@@ -82,8 +82,8 @@ public sealed partial class MembershipClient
         MutateAsync(ClusterCommands.CorrectClusterTime.With(false), cancel);
 
     /// <summary>
-    /// <c>correct_cluster_time</c> with <c>confirm</c>: confirms that the replicas' clocks are right. The cluster then removes the expired records that it has
-    /// held since a long outage. They cannot return afterwards.
+    /// Confirms that the replicas' clocks are right. After a long outage, the cluster holds expired records, because a clock may be wrong. This call ends the
+    /// hold, so the cluster removes them for good. Registry admins only.
     /// </summary>
     /// <inheritdoc cref="CorrectClusterTimeAsync"/>
     public Task<ClientOutcome<TimeSpan>> ConfirmClusterTimeAsync(CancellationToken cancel = default) => MutateAsync(ClusterCommands.CorrectClusterTime.With(true), cancel);

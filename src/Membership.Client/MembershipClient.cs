@@ -29,7 +29,8 @@ namespace Membership.Client;
 /// The documentation of each method lists the codes with which the registry can reject the request. In addition, the registry rejects every request with an
 /// invalid field (<c>invalid_argument</c>) or an invalid credential. The codes for credentials are <c>signature_required</c>, <c>signature_invalid</c>,
 /// <c>unknown_signer</c>, <c>wrong_cluster</c>, <c>stale_credential</c>, <c>admin_token_invalid</c>, <c>admin_disabled</c> and <c>tls_required</c>. A
-/// mutation of network 0, the backbone, is always rejected with <c>backbone</c>.
+/// mutation of network 0, the backbone, is always rejected with <c>backbone</c>. A mutation can also get <c>state_full</c> when the state has no room for it,
+/// and <c>read_only</c> with a read-only token.
 /// </para>
 /// <para>
 /// Every method throws an <see cref="ArgumentException"/> for a request of more than 4 MiB, and an <see cref="InvalidDataException"/> for an invalid
@@ -113,8 +114,9 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     }
 
     /// <summary>
-    /// Returns a client for one change that must not happen twice. For 24 hours, the same change under the same key returns the first outcome, from any
-    /// process and any replica. Another change under the key is rejected with <c>request_id_reused</c>.
+    /// Returns a client for one change that must not happen twice. The same change under the same key returns the first outcome, from any process and any
+    /// replica. Another change under the key is rejected with <c>request_id_reused</c>. The cluster remembers a key for 24 hours if it has room, and always for
+    /// four minutes.
     /// </summary>
     /// <param name="key">Any text of 1 to 256 UTF-8 bytes, such as a UUID. Each caller has its own keys.</param>
     /// <exception cref="ArgumentException">The key is empty or too long.</exception>

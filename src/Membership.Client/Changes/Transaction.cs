@@ -45,7 +45,7 @@ public sealed class Transaction
     /// <inheritdoc cref="RegisterNode" path="/returns"/>
     public NodeId RegisterNewNode(PublicKey key, string? externalId = null) => AddNode(NodeCommands.RegisterNode.With((key, externalId, true)));
 
-    /// <summary>Enrols a machine in its name. Allowed for registry admins. A wrong proof gives <c>signature_invalid</c>.</summary>
+    /// <summary>Enrols a machine with the request that it has signed. Allowed for registry admins. A wrong proof gives <c>signature_invalid</c>.</summary>
     /// <remarks>
     /// The later steps also run for a member that has enrolled in this network before, even if its join key is not valid. A proof that is two minutes old
     /// gives <c>request_expired</c>, and one that is a minute ahead gives <c>request_from_future</c>.
@@ -151,10 +151,10 @@ public sealed class Transaction
     /// <summary>Sets, moves or removes the fixed expiry of a node.</summary>
     public Transaction SetNodeExpiry(NodeId node, Expiry expiry) => Add(NodeCommands.SetNodeExpiry.With((node, expiry)));
 
-    /// <summary>Lets a node expire unless it renews itself within each lifetime. Null makes it permanent.</summary>
+    /// <summary>Gives a node a lease with this lifetime (TTL), so that it expires unless it renews the lease. Null removes the lease.</summary>
     public Transaction SetNodeEphemeral(NodeId node, TimeSpan? lifetime) => Add(NodeCommands.SetNodeEphemeral.With((node, Seconds(lifetime))));
 
-    /// <summary>Keeps an ephemeral node for another lifetime.</summary>
+    /// <summary>Extends the lease of an ephemeral node to one lifetime from now.</summary>
     public Transaction RenewNode(NodeId node) => Add(NodeCommands.RenewNode.With(node));
 
     /// <summary>Generates a join key. The answer of the step shows it.</summary>

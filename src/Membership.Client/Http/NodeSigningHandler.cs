@@ -25,7 +25,7 @@ public sealed class NodeSigningHandler : DelegatingHandler
     public NodeSigningHandler(NodeKey key, HttpMessageHandler innerHandler)
         : this(key) => InnerHandler = innerHandler;
 
-    /// <summary>Returns the node's present <see cref="IssuedCertificate.Token"/> for a request to a gateway; null for requests without one.</summary>
+    /// <summary>Returns the node's current <see cref="IssuedCertificate.Token"/> for a request to a gateway; null for requests without one.</summary>
     public Func<string>? Certificate { get; init; }
 
     /// <summary>The clock for the time of each signature.</summary>

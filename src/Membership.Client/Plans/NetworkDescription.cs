@@ -1,6 +1,6 @@
 namespace Membership.Client;
 
-/// <summary>A network as it should be. A property that is null leaves the present value unchanged.</summary>
+/// <summary>A network as it should be. A property that is null leaves the current value unchanged.</summary>
 /// <param name="Name">The name, which identifies the network.</param>
 public sealed record NetworkDescription(string Name)
 {
@@ -38,7 +38,7 @@ public sealed record NetworkDescription(string Name)
     public IReadOnlyList<MemberDescription>? Members { get; init; }
 }
 
-/// <summary>A member as it should be. A property that is null leaves the present value unchanged.</summary>
+/// <summary>A member as it should be. A property that is null leaves the current value unchanged.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Role">The role. A new member without one becomes a plain member.</param>
 /// <param name="Tags">All tags.</param>

@@ -18,7 +18,8 @@ public sealed class Plan
     }
 
     /// <summary>
-    /// A hash of the cluster id, of the changes, and of the present content of the described and the deleted networks. An equal id shows that nothing has changed.
+    /// A hash of the cluster id, of the changes, and of the current content of the described and the deleted networks. An equal id shows that nothing has
+    /// changed.
     /// </summary>
     public string Id { get; }
 

@@ -22,8 +22,8 @@ public abstract class ClientOutcome<T>
     public ulong Revision => this is Done<T> done ? done.Revision : 0;
 
     /// <summary>
-    /// The age of the state from which a reader answered a stale query: the answer contains every change that was acknowledged longer ago than this. Null for
-    /// all other outcomes.
+    /// The age of the state from which a reader (a non-voting replica) answered a stale query. With an age of 2 s, the answer contains every change that was
+    /// acknowledged more than 2 s ago. Null for all other outcomes.
     /// </summary>
     public TimeSpan? Age { get; internal init; }
 

@@ -2,7 +2,7 @@ namespace Membership.Client;
 
 /// <summary>A certificate of membership, as the registry issues it.</summary>
 /// <param name="Token">The JWT.</param>
-/// <param name="ExpiresAt">The end of the certificate.</param>
+/// <param name="ExpiresAt">The expiry of the certificate.</param>
 public sealed record IssuedCertificate(string Token, DateTimeOffset ExpiresAt);
 
 /// <summary>A key that verifies certificates of membership.</summary>

@@ -8,7 +8,7 @@ public sealed record SentInvite(NetworkId Network, NodeId Target, bool AlreadyIn
 
 /// <summary>The result of accepting or declining an invite.</summary>
 /// <param name="Network">The network.</param>
-/// <param name="Admission">The information for the new member; null when the invite was declined.</param>
+/// <param name="Admission">The new membership; null when the invite was declined.</param>
 public sealed record InviteResponse(NetworkId Network, Admission? Admission);
 
 /// <summary>A pending invite in a node's inbox.</summary>

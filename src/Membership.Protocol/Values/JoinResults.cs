@@ -23,7 +23,9 @@ public sealed record NewJoinKey
     /// <summary>True when the key also registers nodes, even where registration is closed. Only registry admins can create such a key.</summary>
     public bool Enrols { get; init; }
 
-    /// <summary>Makes the nodes that enrol with the key ephemeral, with this lifetime; null for permanent nodes. It needs <see cref="Enrols"/>.</summary>
+    /// <summary>
+    /// The TTL of the lease that each enrolled node gets, which makes the node ephemeral; null for permanent nodes. It needs <see cref="Enrols"/>.
+    /// </summary>
     public TimeSpan? NodeLifetime { get; init; }
 }
 
@@ -31,12 +33,12 @@ public sealed record NewJoinKey
 /// <param name="Network">The network.</param>
 /// <param name="KeyId">The id, by which the key is listed and revoked.</param>
 /// <param name="Key">The text that a node needs to join.
-/// It is empty in the answer to a dry run, and to a repetition with a replaced key or an old signature.</param>
+/// It is empty in a dry run, and when a node repeats the request with a replaced key or an old signature.</param>
 public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
 {
     /// <summary>
-    /// The expiry, to the second; null for none. It is also null when the date is unknown: for a lifetime in a dry run or of a key that no longer exists, and
-    /// from replicas before version 0.5.0.
+    /// The expiry of the key, to the second; null for none. For an expiry that was given as a duration, it is also null in a dry run, and in a repetition after
+    /// the key was removed. Replicas before version 0.5.0 do not report it.
     /// </summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
@@ -49,7 +51,7 @@ public sealed record CreatedJoinKey(NetworkId Network, uint KeyId, string Key)
     /// <summary>True when the key also registers nodes.</summary>
     public bool Enrols { get; init; }
 
-    /// <summary>The lifetime of the nodes that the key registers; null for permanent nodes.</summary>
+    /// <summary>The TTL of the lease that each enrolled node gets; null for permanent nodes.</summary>
     public TimeSpan? NodeLifetime { get; init; }
 
     /// <summary>Returns a text without the secret.</summary>
@@ -73,7 +75,7 @@ public sealed record JoinKeyInfo(
     /// <summary>True when the key also registers nodes.</summary>
     public bool Enrols { get; init; }
 
-    /// <summary>The lifetime of the nodes that the key registers; null for permanent nodes.</summary>
+    /// <summary>The TTL of the lease that each enrolled node gets; null for permanent nodes.</summary>
     public TimeSpan? NodeLifetime { get; init; }
 }
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Membership.Client;
 
-/// <summary>The information that a new member receives.</summary>
+/// <summary>The result of joining a network.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Address">The node's address in the network.</param>
 /// <param name="Role">The node's role in the network.</param>
@@ -14,11 +14,11 @@ namespace Membership.Client;
 /// </param>
 public sealed record Admission(NetworkId Network, NodeAddress Address, Role Role, RuleSet? Rules, string? ExprPolicy)
 {
-    /// <summary>The expiry that the membership got when it began, to the second; null for none.</summary>
+    /// <summary>The time at which the new membership expires, to the second; null when it has no expiry of its own.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 }
 
-/// <summary>A node in a network.</summary>
+/// <summary>The network and the node that a change was about.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The node.</param>
 public sealed record TargetOfNetwork(NetworkId Network, NodeId Target);

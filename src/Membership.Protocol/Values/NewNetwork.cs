@@ -6,10 +6,10 @@ public sealed record NewNetwork
     /// <summary>The node that owns the network.</summary>
     public required NodeId Creator { get; init; }
 
-    /// <summary>1 to 63 characters of <c>a-z 0-9 -</c>, not starting or ending with <c>-</c>.</summary>
+    /// <summary>A name that no other network has: 1 to 63 characters of <c>a-z 0-9 -</c>, not starting or ending with <c>-</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The join rule, default <see cref="JoinRule.Open"/>.</summary>
+    /// <summary>The join rule. With the default, <see cref="JoinRule.Open"/>, every registered node can see and join the network.</summary>
     public JoinRule JoinRule { get; init; } = JoinRule.Open;
 
     /// <summary>The join token for <see cref="JoinRule.Token"/>, 1 to 256 UTF-8 bytes. With an open network, it is refused as <c>invalid_argument</c>.</summary>
@@ -18,7 +18,7 @@ public sealed record NewNetwork
     /// <summary>The network's admin token, 1 to 256 UTF-8 bytes; null for none.</summary>
     public string? AdminToken { get; init; }
 
-    /// <summary>Whether the network has roles, kicks, invites and policies (the enterprise flag). Default false.</summary>
+    /// <summary>True for an enterprise network, which allows invites, approval, kicks, changes of roles and a policy. Default false.</summary>
     public bool Enterprise { get; init; }
 
     /// <summary>The rules of a managed network; null for an unmanaged one. The client sends the original text of a duration, such as <c>24h</c>.</summary>
@@ -37,9 +37,9 @@ public sealed record PolicyChange
     /// <summary>The maximum number of members, 0 to 10000; 0 for no limit.</summary>
     public uint? MaxMembers { get; init; }
 
-    /// <summary>Up to 100 ports, each 1 to 65535.</summary>
+    /// <summary>Up to 100 ports, each 1 to 65535. The registry stores them for the nodes, and does not enforce them.</summary>
     public IReadOnlyList<uint>? AllowedPorts { get; init; }
 
-    /// <summary>Up to 256 UTF-8 bytes without control characters.</summary>
+    /// <summary>A description of the network: up to 256 UTF-8 bytes without control characters.</summary>
     public string? Description { get; init; }
 }

@@ -42,14 +42,14 @@ public sealed record NodeInfo(
     /// <summary>For admins: the former keys that the registry keeps, the newest first. Empty for other callers.</summary>
     public ImmutableArray<PublicKey> FormerKeys { get; init; } = [];
 
-    /// <summary>The time at which the node expires, to the second; null when it has no expiry.</summary>
+    /// <summary>The time at which the node expires, to the second: the earlier of its fixed expiry and that of its lease. Null when it has neither.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>The time for which a renewal keeps an ephemeral node; null for other nodes.</summary>
+    /// <summary>The TTL of an ephemeral node's lease; null for other nodes.</summary>
     public TimeSpan? Lifetime { get; init; }
 }
 
 /// <summary>The expiry of a node.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="ExpiresAt">The expiry, to the second; null for none.</param>
+/// <param name="ExpiresAt">The expiry, to the second; null for none. After a renewal, it is the earlier of the fixed expiry and that of the lease.</param>
 public sealed record NodeExpiry(NodeId Node, DateTimeOffset? ExpiresAt);

@@ -5,10 +5,10 @@ namespace Membership.Client;
 /// <summary>The consistency that a query requires. The default is linearizable.</summary>
 public record QueryOptions
 {
-    /// <summary>Reads the state of the replica as it is. Such a read needs no leader.</summary>
+    /// <summary>A stale read: it uses the replica's state as it is, which may lack recent changes. Such a read needs no leader.</summary>
     public static QueryOptions Stale { get; } = new() { Consistency = Consistency.Stale };
 
-    /// <summary>Reads the state of the replica, if the state has at most this age.</summary>
+    /// <summary>A stale read with a limit: it is rejected with <c>unavailable</c> if the state is older than this age.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The age is negative, or above 49 days.</exception>
     public static QueryOptions NotOlderThan(TimeSpan age)
     {

@@ -1,9 +1,9 @@
 namespace Membership.Events;
 
-/// <summary>The end of a membership was set or removed.</summary>
+/// <summary>The expiry of a membership was set or removed.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
-/// <param name="ExpiresAt">The end in Unix seconds; 0 for none.</param>
+/// <param name="ExpiresAt">The expiry in Unix seconds; 0 for none.</param>
 public sealed record MemberExpirySet(NetworkId Network, NodeId Target, uint ExpiresAt) : Event
 {
     /// <inheritdoc/>
@@ -20,9 +20,9 @@ public sealed record MemberExpirySet(NetworkId Network, NodeId Target, uint Expi
     }
 }
 
-/// <summary>The fixed end of a node was set or removed.</summary>
+/// <summary>The fixed expiry of a node was set or removed.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="ExpiresAt">The end in Unix seconds; 0 for none.</param>
+/// <param name="ExpiresAt">The expiry in Unix seconds; 0 for none.</param>
 public sealed record NodeExpirySet(NodeId Node, uint ExpiresAt) : Event
 {
     /// <inheritdoc/>
@@ -59,6 +59,6 @@ public sealed record NodeEphemeralSet(NodeId Node, uint LifetimeS) : Event
 /// <summary>The reasons for which a membership or a node ends without a request.</summary>
 public static class DepartureCause
 {
-    /// <summary>Its end has come.</summary>
+    /// <summary>It has expired.</summary>
     public const string Expired = "expired";
 }

@@ -6,10 +6,10 @@ namespace Membership.Events;
 /// <param name="Network">The network.</param>
 /// <param name="KeyId">The id of the key.</param>
 /// <param name="Label">The label.</param>
-/// <param name="ExpiresAt">The end in Unix seconds; 0 for none.</param>
+/// <param name="ExpiresAt">The expiry in Unix seconds; 0 for none.</param>
 /// <param name="Uses">The number of nodes that the key admits; 0 for any number.</param>
 /// <param name="Tags">The tags of the new members.</param>
-/// <param name="MemberLifetimeS">The seconds after which each new membership ends; 0 for no end.</param>
+/// <param name="MemberLifetimeS">The seconds after which each new membership expires; 0 for no expiry.</param>
 public sealed record JoinKeyCreated(
     NetworkId Network, uint KeyId, string Label, uint ExpiresAt, uint Uses, ImmutableArray<string> Tags, uint MemberLifetimeS) : Event
 {
@@ -40,7 +40,7 @@ public sealed record JoinKeyCreated(
     }
 }
 
-/// <summary>A join key has ended. Keys that end with their network yield no such event.</summary>
+/// <summary>A join key was removed. The keys of a deleted network yield no such event.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="KeyId">The id of the key.</param>
 /// <param name="Cause">The reason; see <see cref="JoinKeyCause"/>.</param>
@@ -78,7 +78,7 @@ public sealed record JoinRequestCreated(NetworkId Network, NodeId Node) : Event
     }
 }
 
-/// <summary>A join request has ended.</summary>
+/// <summary>A join request was removed.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Node">The node.</param>
 /// <param name="Cause">The reason; see <see cref="JoinRequestCause"/>.</param>
@@ -98,7 +98,7 @@ public sealed record JoinRequestRemoved(NetworkId Network, NodeId Node, string C
     }
 }
 
-/// <summary>The reasons for which a join key ends.</summary>
+/// <summary>The reasons for which a join key is removed.</summary>
 public static class JoinKeyCause
 {
     /// <summary>A request revoked the key.</summary>
@@ -107,7 +107,7 @@ public static class JoinKeyCause
     /// <summary>The key has admitted its last node.</summary>
     public const string UsedUp = "used_up";
 
-    /// <summary>The end of the key has come.</summary>
+    /// <summary>The key has expired.</summary>
     public const string Expired = "expired";
 
     /// <summary>The member that created the key is no longer a member.</summary>
@@ -117,7 +117,7 @@ public static class JoinKeyCause
     public const string CreatorDemoted = "creator_demoted";
 }
 
-/// <summary>The reasons for which a join request ends.</summary>
+/// <summary>The reasons for which a join request is removed.</summary>
 public static class JoinRequestCause
 {
     /// <summary>The request was approved.</summary>

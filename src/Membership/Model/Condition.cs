@@ -42,7 +42,7 @@ public sealed record Condition
 
     /// <summary>Requires that a node, network or member exists and has not changed. With a name, requires this of a value.</summary>
     /// <param name="revision">The revision that a query returned.</param>
-    /// <param name="scope">A node (its key, external id and flag), a network (its settings, not its members), or a member (its role and tags).</param>
+    /// <param name="scope">A node (not its renewals), a network (its settings, not its members), or a member (its role, tags and expiry).</param>
     /// <param name="name">The name of a value; null for the scope itself.</param>
     public static Condition UnchangedSince(ulong revision, Scope scope, string? name = null) => new(ConditionKind.Unchanged, scope, name, revision);
 

@@ -79,7 +79,7 @@ public sealed record Limits
     /// <summary>The maximum number of expired memberships and nodes that the sweep of one entry removes.</summary>
     public int ExpiredMax { get; init; } = 256;
 
-    /// <summary>The longest time until the end of a membership, a node or a join key, in seconds: ten years.</summary>
+    /// <summary>The longest time until the expiry of a membership, a node or a join key, in seconds: ten years.</summary>
     public uint LifetimeMaxS { get; init; } = 3_653 * 24 * 3600;
 
     /// <summary>The shortest lifetime of an ephemeral node, in seconds. An outage uses up at most a third of it.</summary>

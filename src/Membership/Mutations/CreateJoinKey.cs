@@ -16,7 +16,7 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
     /// <summary>A text for people: up to 256 UTF-8 bytes without control characters.</summary>
     public string Label { get; init; } = "";
 
-    /// <summary>The end of the key, within the next ten years.</summary>
+    /// <summary>The expiry of the key, within the next ten years.</summary>
     public Expiry Expiry { get; init; }
 
     /// <summary>The number of nodes that the key admits; 0 for any number.</summary>
@@ -25,7 +25,7 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
     /// <summary>The tags of the new members.</summary>
     public ImmutableArray<string> Tags { get; init; } = [];
 
-    /// <summary>The seconds after which each new membership ends; 0 for no end.</summary>
+    /// <summary>The seconds after which each new membership expires; 0 for no expiry.</summary>
     public uint MemberLifetimeS { get; init; }
 
     /// <summary>True when the key also allows <see cref="EnrolNode"/>. Only an admin can create such a key.</summary>

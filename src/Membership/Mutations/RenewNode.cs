@@ -4,7 +4,7 @@ using Membership.State;
 
 namespace Membership;
 
-/// <summary><c>renew_node</c>: keeps an ephemeral node for another lifetime. It yields no event, and changes nothing for other nodes.</summary>
+/// <summary><c>renew_node</c>: extends the lease of an ephemeral node to one lifetime from now. It yields no event.</summary>
 /// <param name="Node">The node.</param>
 public sealed record RenewNode(NodeId Node) : Mutation
 {

@@ -5,11 +5,11 @@ using Membership.State;
 
 namespace Membership;
 
-/// <summary><c>set_member_expiry</c>: sets, moves or removes the end of a membership. An admin of the network can do so only for plain members.</summary>
+/// <summary><c>set_member_expiry</c>: sets, moves or removes the expiry of a membership. An admin of the network can do so only for plain members.</summary>
 /// <remarks>A member with an expiry or a lease that another caller has set cannot extend any expiry beyond it, including its own.</remarks>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
-/// <param name="Expiry">The end, within the next ten years.</param>
+/// <param name="Expiry">The expiry, within the next ten years.</param>
 /// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
 public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Expiry, NodeId? Node = null) : Mutation
 {

@@ -4,10 +4,10 @@ using Membership.Serialization;
 
 namespace Membership;
 
-/// <summary><c>set_node_ephemeral</c>: lets a node end unless it renews itself in time. The command also counts as a renewal.</summary>
+/// <summary><c>set_node_ephemeral</c>: gives a node a lease, so that it expires unless it renews the lease. The command also counts as a renewal.</summary>
 /// <remarks>A node cannot exceed or remove a lifetime that an admin has set.</remarks>
 /// <param name="Node">The node.</param>
-/// <param name="LifetimeS">The seconds for which a renewal keeps the node: 30 to ten years, or 0 for a permanent node.</param>
+/// <param name="LifetimeS">The TTL of the lease in seconds: 30 s to ten years, or 0 for a permanent node.</param>
 public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
 {
     /// <inheritdoc/>

@@ -4,9 +4,9 @@ using Membership.Serialization;
 
 namespace Membership;
 
-/// <summary><c>set_node_expiry</c>: sets, moves or removes the fixed end of a node. Only admins may send it. A renewal does not move this end.</summary>
+/// <summary><c>set_node_expiry</c>: sets, moves or removes the fixed expiry of a node. Only admins may send it. A renewal does not move this expiry.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Expiry">The end, within the next ten years.</param>
+/// <param name="Expiry">The expiry, within the next ten years.</param>
 public sealed record SetNodeExpiry(NodeId Node, Expiry Expiry) : Mutation
 {
     /// <inheritdoc/>

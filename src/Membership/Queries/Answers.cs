@@ -40,10 +40,10 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
     /// <summary>The external id of the node, empty when it has none; null unless the query has a <see cref="NodeSelection"/>.</summary>
     public string? ExternalId { get; init; }
 
-    /// <summary>The time at which the membership or its node ends, in Unix ms; null when neither has an end.</summary>
+    /// <summary>The time at which the membership or its node expires, in Unix ms; null when neither has an expiry.</summary>
     public long? ExpiresAt { get; init; }
 
-    /// <summary>True when the membership has an end of its own.</summary>
+    /// <summary>True when the membership has an expiry of its own.</summary>
     public bool IsTemporary { get; init; }
 
     /// <summary>The expiry of the membership itself, in Unix ms; null for none. Its node may expire earlier.</summary>
@@ -84,7 +84,7 @@ public sealed record NodeAnswer(
     /// <summary>For admins: the former keys that the state keeps, the newest first. Empty for other callers.</summary>
     public ImmutableArray<PublicKey> FormerKeys { get; init; } = [];
 
-    /// <summary>The time at which the node ends, in Unix ms; null when it has no end.</summary>
+    /// <summary>The time at which the node expires, in Unix ms; null when it has no expiry.</summary>
     public long? ExpiresAt { get; init; }
 
     /// <summary>The seconds for which a renewal keeps an ephemeral node; 0 for other nodes.</summary>

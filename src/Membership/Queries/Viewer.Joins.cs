@@ -8,11 +8,11 @@ namespace Membership.Queries;
 /// <param name="Label">The label.</param>
 /// <param name="Creator">The member that created the key; null when a token did.</param>
 /// <param name="CreatedAt">The time of creation, in Unix ms.</param>
-/// <param name="ExpiresAt">The end, in Unix ms; null for none.</param>
+/// <param name="ExpiresAt">The expiry, in Unix ms; null for none.</param>
 /// <param name="Uses">The number of nodes that the key admits in all; 0 for any number.</param>
 /// <param name="Used">The number of nodes that the key has admitted.</param>
 /// <param name="Tags">The tags of the new members.</param>
-/// <param name="MemberLifetimeS">The seconds after which each new membership ends; 0 for no end.</param>
+/// <param name="MemberLifetimeS">The seconds after which each new membership expires; 0 for no expiry.</param>
 public sealed record JoinKeyAnswer(
     uint Id, string Label, NodeId? Creator, long CreatedAt, long? ExpiresAt, uint Uses, uint Used, ImmutableArray<string> Tags, uint MemberLifetimeS)
 {

@@ -38,7 +38,7 @@ public sealed partial class Viewer
     }
 
     /// <summary>Returns a viewer that also hides the records whose fixed expiry has passed by this clock. Use it for a state that may be stale.</summary>
-    /// <param name="clockMs">The present time, in Unix ms.</param>
+    /// <param name="clockMs">The current time, in Unix ms.</param>
     public Viewer At(long clockMs) => _state.AsOf(clockMs) is var later && later != _state ? new(later, _requester, _access) : this;
 
     /// <summary>The revision of the state, which applies to every answer.</summary>
