@@ -21,7 +21,7 @@ public sealed partial class MembershipClient
         MutateAsync(NodeCommands.RegisterNode.With((key, externalId, false)), cancel);
 
     /// <summary>
-    /// Deletes a node and removes it from every network. Where it was the owner, another member takes over. Allowed for the node itself and registry admins.
+    /// Deletes a node and removes it from every network. Another member takes over each network that it owned. Allowed for the node itself and registry admins.
     /// </summary>
     /// <returns>
     /// The request succeeds even if the node does not exist. Rejected: <c>not_authorized</c>. If the node itself repeats a successful request, the outcome is

@@ -46,8 +46,8 @@ public sealed record EnrolledNode(NodeId Node, NetworkId Network, NodeAddress Ad
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>
-    /// True when the join key has not taken effect. An existing member then keeps its tags, its expiry and its lease, and the key loses no use. A node that has
-    /// just joined keeps its own lifetime instead of the key's <see cref="NewJoinKey.NodeLifetime"/>. Always false before state version 11, where no key
+    /// True when the join key has not taken effect. An existing member then keeps its tags, its expiry and its lease, and the key keeps its use. A node that
+    /// has just joined keeps its own lifetime instead of the key's <see cref="NewJoinKey.NodeLifetime"/>. Always false before state version 11, where no key
     /// changes an existing node.
     /// </summary>
     public bool KeyNotApplied { get; init; }
