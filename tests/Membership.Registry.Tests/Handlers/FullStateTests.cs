@@ -23,7 +23,7 @@ public sealed class FullStateTests
             outcome => outcome is Rejected<NodeRegistration> { Code: Code.StateFull, Detail: { } detail }
                 && detail.Contains($"StateBytesMax (--state-bytes) of voter {lowest},", StringComparison.Ordinal),
             "the name of the voter");
-        Assert.Equal([1 << 20, 8 << 20, 8 << 20], (await cluster.Client.GetClusterStatusAsync()).Require().Select(replica => replica.OwnStateBytesMax).Order());
+        Assert.Equal([1 << 20, 8 << 20, 8 << 20], (await cluster.Leader.Replica.ClusterStatusAsync()).Select(replica => replica.OwnStateBytesMax).Order());
     }
 
     [Fact]
