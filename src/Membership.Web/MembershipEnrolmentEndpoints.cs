@@ -22,7 +22,7 @@ public static class MembershipEnrolmentEndpoints
     /// </code></example>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="pattern">The path of the route.</param>
-    /// <param name="answer">Calls <see cref="EnrolmentContext.EnrolAsync"/>, and returns the answer. Until that call returns, the join key may be wrong.</param>
+    /// <param name="answer">Calls <see cref="EnrolmentContext.EnrolAsync"/>, and returns the answer. Only that call checks the join key.</param>
     /// <returns>The route, so that the application can add conventions to it.</returns>
     /// <exception cref="InvalidOperationException">The application has no registry.</exception>
     public static IEndpointConventionBuilder MapMembershipEnrolment(

@@ -113,8 +113,9 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
         if (replicas.Where(replica => replica.StateBytesMax is not null).MaxBy(replica => replica.Progress?.AppliedIndex) is { } newest)
         {
             // These are advice, because they must not hold up the restarts that give the voters more memory.
-            var limits = replicas.Where(replica => replica.IsVoter).Select(voter => new VoterLimit(voter.Replica, voter.OwnStateBytesMax, voter.Progress is null));
-            yield return new("state_has_room", Cluster, StateWarnings.OfSize(newest.StateBytes ?? 0, newest.StateBytesMax ?? 0, [.. limits])) { IsAdvice = true };
+            var limits = replicas.Where(one => one.IsVoter).Select(one => new VoterLimit(one.Replica, one.OwnStateBytesMax, one.Progress is null)).ToList();
+            var size = StateWarnings.OfSize(newest.StateBytes ?? 0, newest.StateBytesMax ?? 0, limits);
+            yield return new("state_has_room", Cluster, size) { IsAdvice = true };
             yield return new("leases_expire", Cluster, StateWarnings.OfLeaseGrace(newest.LeaseGraceMs ?? 0)) { IsAdvice = true };
             yield return new("expired_are_removed", Cluster, StateWarnings.OfExpiryHold(newest.ExpiryHoldMs ?? 0)) { IsAdvice = true };
         }

@@ -95,7 +95,7 @@ internal static class JoinKeyCommands
             });
         if ((await enrolling).Require() is not { KeyNotApplied: true, Existing: var wasMember }) return;
         context.Terminal.WriteError(wasMember
-            ? "warning: the join key has not taken effect, because it is not valid, or it would change an end of an owner, an admin or a node with other networks"
+            ? "warning: the join key has not taken effect and the member is unchanged, see the replica's log for the reason"
             : "warning: the node keeps its own lifetime, because it is an owner or an admin, or has other networks");
     }
 

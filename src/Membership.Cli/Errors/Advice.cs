@@ -9,7 +9,7 @@ internal static class Advice
     private const string SeeMembers = "see 'membership member list'";
 
     /// <summary>Returns the advice for a refused request.</summary>
-    public static string For(MembershipRequestException refused) =>
+    public static string ForRequest(MembershipRequestException refused) =>
         refused.Field == AnswerNames.StateVersion ? "complete the upgrade: see 'membership health'" : For(refused.Code);
 
     /// <summary>Returns the advice for an error code of the registry.</summary>

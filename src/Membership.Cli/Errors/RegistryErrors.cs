@@ -33,7 +33,7 @@ internal static class RegistryErrors
         var detail = refused.Detail?.TrimEnd('.') ?? refused.Field ?? (refused.Failures.Count > 0 ? string.Join("; ", refused.Failures) : null);
         if (detail is not null) message += $" ({detail})";
         if (place is not null) message = $"{place}: {message}";
-        return new(refused.MayRetry ? ExitCode.Unavailable : ExitCode.Refused, code, $"{message}, {Advice.For(refused)}");
+        return new(refused.MayRetry ? ExitCode.Unavailable : ExitCode.Refused, code, $"{message}, {Advice.ForRequest(refused)}");
     }
 
     /// <summary>Returns the error for the case that no replica can be used.</summary>

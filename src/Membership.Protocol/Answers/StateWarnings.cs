@@ -38,9 +38,8 @@ public static class StateWarnings
     internal static string OfLimit(long bytesMax, IReadOnlyList<VoterLimit> voters)
     {
         var limiting = voters.Where(voter => !(voter.BytesMax > bytesMax)).Select(voter => voter.IsSilent ? $"{voter.Id} (no answer)" : voter.Id).ToList();
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"delete records, or raise the limit of {bytesMax >> 20} MiB by StateBytesMax (--state-bytes) of {NameVoters(limiting)}, by default a fifth of the heap");
+        return string.Create(CultureInfo.InvariantCulture, $"delete records, or raise the limit of {bytesMax >> 20} MiB ")
+            + $"by StateBytesMax (--state-bytes) of {NameVoters(limiting)}, by default a fifth of the heap";
     }
 
     /// <summary>Returns words such as <c>voter a</c>. An empty list stands for all voters.</summary>

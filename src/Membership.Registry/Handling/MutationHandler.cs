@@ -5,6 +5,7 @@ using Membership.Protocol.Tokens;
 using Membership.Queries;
 using Membership.Registry.Authentication;
 using Membership.Registry.Requests;
+using Membership.Registry.Telemetry;
 using Membership.Registry.Throttling;
 using Membership.Replication;
 
@@ -14,7 +15,7 @@ namespace Membership.Registry.Handling;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class MutationHandler(
     MembershipReplica replica, RegistryOptions options, ClusterSecret secret, Authenticator authenticator, QueryHandler queries, Gate gate,
-    EnrolmentProofs proofs, TimeProvider time)
+    EnrolmentProofs proofs, RefusedKeyLog refusedKeys, TimeProvider time)
 {
     private readonly OutcomeAnswers _answers = new(replica, options, time);
     private readonly Func<CredentialRecords> _credentials = () => replica.Credentials;
@@ -76,6 +77,7 @@ internal sealed class MutationHandler(
             && await FindRefusalOfEnrolmentAsync(change, actor, token).ConfigureAwait(false) is { } refusal)
         {
             permit.End(refusal);
+            refusedKeys.Note(command, refusal);
             await _answers.WriteAsync(change, refusal, actor, writer, token).ConfigureAwait(false);
             return identity;
         }
@@ -101,6 +103,7 @@ internal sealed class MutationHandler(
         }
 
         permit.End(outcome);
+        if (command.ShowsJoinToken) refusedKeys.Note(command, outcome);
         source.History?.RecordChange(outcome.Revision);
         var isRejected = outcome is { Code: Code.Overloaded or Code.Unavailable or Code.OutcomeUnknown, Revision: 0 };
         if (hasOrder && isRejected) source.History?.StartRejecting();

@@ -40,7 +40,6 @@ public sealed partial class RegistryHandlers
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly LogThrottle _refusals;
-    private readonly RefusedKeyLog _refusedKeys;
 
     /// <summary>Creates the handlers of a replica.</summary>
     /// <param name="replica">
@@ -65,7 +64,6 @@ public sealed partial class RegistryHandlers
         _time = time ??= TimeProvider.System;
         _instruments = new(replica, time);
         _refusals = new(LogThrottle.ConnectionPause, time);
-        _refusedKeys = new(replica, secret, time, _logger);
         _issuer = new(replica.ClusterId, secret, options.MemberCertificateLifetime, time);
         _lacksVote = () => replica.WaitsForVote;
         Parser = new(options.StockWords);
@@ -75,7 +73,7 @@ public sealed partial class RegistryHandlers
         _queries = new(replica, options, _authenticator, time);
         Gate = new(replica, options, time);
         Proofs = new(replica, options, time);
-        _mutations = new(replica, options, secret, _authenticator, _queries, Gate, Proofs, time);
+        _mutations = new(replica, options, secret, _authenticator, _queries, Gate, Proofs, new(replica, secret, time, _logger), time);
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
         _peers = new(replica, _queries, _authenticator, time);
@@ -206,8 +204,6 @@ public sealed partial class RegistryHandlers
         else if (writer.Code == Code.JoinTokenInvalid) LogRefusal(request, source, Identity.Refused(Code.JoinTokenInvalid));
         else if (identity.HasInvalidToken) LogRefusal(request, source, Identity.Refused(Code.AdminTokenInvalid));
         else if (source.History is { } history && IsByToken(identity)) history.ValidToken = request.AdminToken;
-        if (writer.Error is { Code: Code.JoinTokenInvalid } error && request.Command is MutationCommand refused)
-            _refusedKeys.Note(error.Step is { } step ? refused.Steps[step] : refused);
         if (writer.Code == Code.Ok && request.Command.Network is { } network) _instruments.Count(network);
         writer.Caller = identity.Actor;
     }

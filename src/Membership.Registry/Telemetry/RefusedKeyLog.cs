@@ -18,11 +18,22 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
     // Anyone can make up keys, and each line about such a key costs a search in the audit trail.
     private readonly Budget _missingKeys = new(perSecond: 0.2, burst: 20, time);
 
-    /// <summary>Logs the refusal of a command, if it has shown a join key.</summary>
-    public void Note(MutationCommand command)
+    /// <summary>Logs the join keys of a command that were refused, or have not taken effect for a member.</summary>
+    public void Note(MutationCommand command, in Outcome outcome)
     {
-        if (command.ShownKey is not { } shown || !logger.IsEnabled(LogLevel.Information)) return;
-        var reason = replica.Read((Log: this, shown, command.Mutation), static (state, of) => of.Log.FindFault(state, of.shown, of.Mutation));
+        if (outcome.Repeated || !logger.IsEnabled(LogLevel.Information)) return;
+        if (outcome.Code == Code.JoinTokenInvalid) Note(command.FindRejected(outcome), isMember: false);
+        if (!outcome.IsOk) return;
+        foreach (var (step, results) in outcome.Transaction is { } all ? command.Steps.Zip(all.Steps) : [(command, outcome.Results)])
+        {
+            if (step.Mutation is EnrolNode && results is { Flag: true, Network.IsBackbone: false }) Note(step, isMember: true);
+        }
+    }
+
+    private void Note(MutationCommand command, bool isMember)
+    {
+        if (command.ShownKey is not { } shown) return;
+        var reason = replica.Read(0, (state, _) => FindFault(state, shown, command.Mutation, isMember));
         if (reason is null && _missingKeys.Take(default) > TimeSpan.Zero) return;
         if (!_lines.IsDue($"{shown} {reason}"))
         {
@@ -38,16 +49,18 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
     {
         var (admin, removals) = (new Viewer(state, Actor.Admin()), new AuditFilter { Network = shown.Network, Action = "join_key.removed" });
         if (!admin.GetNetwork(shown.Network).IsOk) return "the network does not exist";
-        return admin.GetLatestAudit(removals, limit: 1, selects: record => record.Attributes["key_id"] is ulong id && id == shown.Id).Answer?.Items is [var removal]
+        var found = admin.GetLatestAudit(removals, limit: 1, selects: record => record.Attributes["key_id"] is ulong id && id == shown.Id);
+        return found.Answer?.Items is [var removal]
             ? $"the key was removed with the cause {removal.Attributes["cause"]}"
             : "the network has no such key, and the latest audit records do not name it";
     }
 
     // Returns null for a key that the state does not have.
-    private string? FindFault(MembershipState state, JoinKeyText shown, Mutation mutation) =>
+    private string? FindFault(MembershipState state, JoinKeyText shown, Mutation mutation, bool isMember) =>
         !state.Tables.Joins.Keys.TryGetValue(new(shown.Network, shown.Id), out var key) ? null
         : secret.MakeKeyProof(shown, key.Verifier) != key.Verifier.Mac ? "its secret is wrong, or the cluster's secret was replaced"
         : !state.Tables.IsLive(shown.Network, key, Math.Max(state.ClusterTime, replica.ClockMs)) ? "the key or the member that created it has expired"
         : mutation is EnrolNode && !key.Enrols ? "the key was created without 'enrols', so it admits only registered nodes, by join_with_key"
+        : isMember ? "the member has used the key before, or the key would change an end of an owner, an admin or a node with other networks"
         : "the key has admitted this machine before, and its membership has ended. The machine needs a new key";
 }

@@ -50,7 +50,7 @@ internal static partial class RegistryLog
     [LoggerMessage(307, LogLevel.Information, "No TLS with the client at {Address}: {Reason}.")]
     public static partial void TlsFailed(this ILogger logger, IPAddress? address, string reason);
 
-    /// <summary>A join key was refused.</summary>
+    /// <summary>A join key was refused, or has not taken effect for a member.</summary>
     [OperatorAction("Give the machine another key, if it is yours. The same key and reason are logged once a minute, and unknown keys at most every 5 s.")]
     [LoggerMessage(308, LogLevel.Information, "Refused the join key {KeyId} of network {Network} for {Machine}: {Reason}.")]
     public static partial void JoinKeyRefused(this ILogger logger, uint keyId, NetworkId network, string machine, string reason);

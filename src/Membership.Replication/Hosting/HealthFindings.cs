@@ -170,6 +170,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
         var tolerance = await engine.Tolerance.ReadAsync(cancellationToken).ConfigureAwait(false);
         var (status, state) = (replica.Status, engine.Store.Summary);
         var window = engine.Store.Read(0, static (state, _) => state.AuditWindow);
+        var limits = ReplicaReport.LimitsOf(engine.Tolerance.LastReports);
         HealthFinding[] findings =
         [
             HealthFindings.NotStopped(status.Fault),
@@ -184,7 +185,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.CaughtUp(status, engine.CommitIndexAtStart),
             HealthFindings.Lag(engine.Lag, replica.ReadyLagMax),
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
-            new("state_has_room", StateWarnings.OfSize(state.Bytes, state.Limit.BytesMax, ReplicaReport.LimitsOf(engine.Tolerance.LastReports)), IsServed: true),
+            new("state_has_room", StateWarnings.OfSize(state.Bytes, state.Limit.BytesMax, limits), IsServed: true),
             new("audit_window", StateWarnings.OfAuditWindow(window), IsServed: true),
             new("leases_expire", StateWarnings.OfLeaseGrace(state.LeaseGraceMs), IsServed: true),
             new("expired_are_removed", StateWarnings.OfExpiryHold(state.ExpiryHoldMs), IsServed: true),

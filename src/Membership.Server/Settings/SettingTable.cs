@@ -22,6 +22,7 @@ internal static class SettingTable
         new("wire-tls-certificate", "FILE", "the certificate (PEM) for clients, who then use TLS", "Registry:Certificate:CertificateFile"),
         new("wire-tls-key", "FILE", "the private key of this certificate (PEM)", "Registry:Certificate:KeyFile") { IsPrivate = true },
         new("insecure-plaintext", null, "accepts credentials from other machines without TLS", "Registry:InsecurePlaintext"),
+        new("legacy-enrolments", "BOOL", "false refuses the proofs of enrolment of 0.6, which never expire (default true)", "Registry:LegacyEnrolments"),
         new("registration", "WHO", "who registers nodes: admin (default), or proof for every client that proves its key", "Registry:Registration"),
         new(
             "registrations-per-minute", "N", "the number of nodes that the clients of one address may register in a minute by proof (default 10)",

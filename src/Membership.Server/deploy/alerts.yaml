@@ -74,7 +74,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The state of replica {{ $labels.otel_scope_membership_replica_id }} has {{ $value | humanizePercentage }} of its limit.
-          description: Delete records, or raise the limit at the voters that 'membership health' names. From 87.5 % on, nodes cannot add records, and from 100 % on, admins cannot.
+          description: Delete records, or raise the lowest limit of the voters. From 87.5 % on, nodes cannot add records, and from 100 % on, admins cannot.
 
       - alert: MembershipExpiryDelayed
         expr: membership_expiry_hold_seconds + membership_lease_grace_seconds > 0

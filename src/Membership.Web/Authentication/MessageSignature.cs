@@ -43,7 +43,8 @@ internal sealed record MessageSignature(FieldItem Input, byte[] Bytes)
         {
             if (item.Parameters.Count > 0) return $"The component {item} is not supported, because it has a parameter.";
             if (item.Value != $"\"{name.ToLowerInvariant()}\"") return $"The component {item} must be a string in lower case.";
-            if (ValueOf(name, request) is null) return name is ['@', ..] ? $"The component {item} is not supported." : $"The request lacks the signed header {item}.";
+            if (ValueOf(name, request) is null)
+                return name is ['@', ..] ? $"The component {item} is not supported." : $"The request lacks the signed header {item}.";
         }
 
         if (Components.CountBy(name => name).FirstOrDefault(group => group.Value > 1).Key is { } repeated) return $"The signature covers {repeated} twice.";

@@ -83,7 +83,8 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
         var fit = signatures.FindAll(signature => signature.FindFault(Request) is null);
         if (fit is []) return Invalid(string.Join(' ', signatures.Take(SignaturesMax).Select(signature => signature.FindFault(Request)).Distinct()));
         if (fit.Count > SignaturesMax) return Invalid($"More than {SignaturesMax} signatures by Ed25519 keys are not supported.");
-        if (!SignedTarget.IsFor(Request, Options.Hosts)) return Invalid($"The host is not in the option Hosts of this service. {SignedTarget.Describe(Request)}");
+        if (!SignedTarget.IsFor(Request, Options.Hosts))
+            return Invalid($"The host is not in the option Hosts of this service. {SignedTarget.Describe(Request)}");
 
         Refusal? refusal = null;
         foreach (var signature in fit)

@@ -24,7 +24,9 @@ internal static class SignedTarget
         // The base can also have a part that the proxy has kept, as after UsePathBase.
         var (known, received) = (pathBase + request.Path.Value, PathString.FromUriComponent(raw).Value!);
         var removed = known.Length - received.Length;
-        return removed <= pathBase.Length && known.EndsWith(received, StringComparison.Ordinal) ? new PathString(pathBase[..removed]).ToUriComponent() + raw : raw;
+        return removed <= pathBase.Length && known.EndsWith(received, StringComparison.Ordinal)
+            ? new PathString(pathBase[..removed]).ToUriComponent() + raw
+            : raw;
     }
 
     /// <summary>Returns true when the request is for one of the hosts. An empty list stands for the names of loopback.</summary>

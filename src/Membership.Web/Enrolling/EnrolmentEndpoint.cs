@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Membership.Web.Enrolling;
 
-/// <summary>Serves the host's route for enrolment. The host sends the transaction as an admin, but the machine pays for it as for its own <c>enrol_node</c>.</summary>
+/// <summary>Serves the route for enrolment. The host sends the transaction as an admin, but the machine pays as for its own <c>enrol_node</c>.</summary>
 /// <param name="services">The application's services. They contain the registry.</param>
 /// <param name="answer">The host's part of the route.</param>
 /// <remarks>Thread-safe.</remarks>

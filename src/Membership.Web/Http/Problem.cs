@@ -1,7 +1,9 @@
+using System.Text.Json.Serialization;
 using Membership.Client;
 using Membership.Protocol.Answers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Membership.Web.Http;
 
@@ -26,11 +28,22 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
         var details = new ProblemDetails { Status = status, Detail = detail };
         foreach (var (name, value) in Members.Prepend(("code", code)).Where(member => member.Item2 is not null)) details.Extensions[name] = value;
         HttpAdmission.SetRetryAfter(httpContext.Response, status, RetryAfter);
-        return TypedResults.Problem(details).ExecuteAsync(httpContext);
+        var result = TypedResults.Problem(details);
+        if (httpContext.RequestServices.GetService<IProblemDetailsService>() is not null) return result.ExecuteAsync(httpContext);
+
+        // Without that service, the JSON options of a native program do not know the type.
+        httpContext.Response.StatusCode = status;
+        return httpContext.Response.WriteAsJsonAsync(result.ProblemDetails, ProblemJson.Default.ProblemDetails, result.ContentType);
     }
 
     // Other details can be about the host's own steps, or about the machines of the cluster.
-    private static string TextOf(MembershipRequestException e) => e is { Code: { } known, Detail: { } cause } && (known == Code.StateFull || e.Field == AnswerNames.StateVersion)
-        ? $"{known.ToText()}: {cause}"
-        : e.Code?.ToText() ?? "rejected";
+    private static string TextOf(MembershipRequestException e) =>
+        e is { Code: { } known, Detail: { } cause } && (known == Code.StateFull || e.Field == AnswerNames.StateVersion)
+            ? $"{known.ToText()}: {cause}"
+            : e.Code?.ToText() ?? "rejected";
 }
+
+/// <summary>Writes problem details without reflection.</summary>
+[JsonSerializable(typeof(ProblemDetails))]
+[JsonSerializable(typeof(int))]
+internal sealed partial class ProblemJson : JsonSerializerContext;

@@ -32,7 +32,8 @@ internal static class RequestOrigin
     /// because some programs use HTTP/1.0 and send none.
     /// </summary>
     public static bool NamesLoopback(HttpRequest request) =>
-        HostOf(request) is not { HasValue: true, Host: var name } || name == "localhost" || (IPAddress.TryParse(name, out var address) && IPAddress.IsLoopback(address));
+        HostOf(request) is not { HasValue: true, Host: var name } || name == "localhost"
+        || (IPAddress.TryParse(name, out var address) && IPAddress.IsLoopback(address));
 
     /// <summary>Returns the host of a request. Unlike <see cref="HttpRequest.Host"/>, it does not throw for invalid Punycode.</summary>
     public static HostString HostOf(HttpRequest request)

@@ -169,8 +169,9 @@ public sealed class EnrolmentTests
         {
             var rejected = Assert.IsType<Rejected<T>>(outcome);
             Assert.Equal((code, "state_version"), (rejected.Code, rejected.Field));
+            var voter = at.Host.Replica.Status.ReplicaId;
             Assert.Equal(
-                $"the change needs state version 10, but HoldStateVersion (--hold-state-version) of voter {at.Host.Replica.Status.ReplicaId} holds the cluster at 9",
+                $"the change needs state version 10, but HoldStateVersion (--hold-state-version) of voter {voter} holds the cluster at 9",
                 rejected.Detail);
         }
     }
@@ -219,9 +220,9 @@ public sealed class EnrolmentTests
     public async Task The_answer_says_whether_a_second_key_has_taken_effect(Way way)
     {
         await using var at = await ClosedRegistry.StartAsync(way);
-        await Wait.UntilAsync(() => at.Host.Replica.Status is var status && status.StateVersion == status.NewestStateVersion, "the state version");
         using var machine = TestNode.NewKey();
-        var (ephemeral, permanent) = (await at.CreateKeyAsync(new() { Enrols = true, NodeLifetime = TimeSpan.FromHours(1) }), await at.CreateKeyAsync(new() { Enrols = true }));
+        var ephemeral = await at.CreateKeyAsync(new() { Enrols = true, NodeLifetime = TimeSpan.FromHours(1) });
+        var permanent = await at.CreateKeyAsync(new() { Enrols = true });
 
         Assert.True((await at.Admin.EnrolNodeAsync(machine, ephemeral.Key)).Require() is { KeyNotApplied: false, ExpiresAt: not null });
         Assert.True((await at.Admin.EnrolNodeAsync(machine, permanent.Key)).Require() is { KeyNotApplied: false, Existing: true, ExpiresAt: null });
@@ -253,10 +254,14 @@ public sealed class EnrolmentTests
         {
             Assert.True(await at.Admin.EnrolNodeAsync(machine, key) is Rejected<EnrolledNode> { Code: Code.JoinTokenInvalid, Detail: null });
             var parts = key.Split('_');
-            Assert.Contains($"key {parts[2]} of network {parts[1]} for the public key {machine.PublicKey}: {reason}", at.Host.Log.Text, StringComparison.Ordinal);
+            var line = $"key {parts[2]} of network {parts[1]} for the public key {machine.PublicKey}: {reason}";
+            Assert.Contains(line, at.Host.Log.Text, StringComparison.Ordinal);
             Assert.DoesNotContain(parts[3], at.Host.Log.Text, StringComparison.Ordinal);
         }
 
+        var shown = await at.CreateKeyAsync(new());
+        (await at.Admin.RunTransactionAsync(WithAddress(Enrolment.Create(other, shown.Key, ReplicaHost.ClusterId)))).Require();
+        Assert.Contains($"{other.PublicKey}: the key was created without 'enrols'", at.Host.Log.Text, StringComparison.Ordinal);
         await at.Admin.RunTransactionAsync(new Transaction().RenewNode(node).JoinWithKey(node, $"mjk_1_8_{0:x32}"));
         Assert.Contains($"key 8 of network 1 for node {node}: ", at.Host.Log.Text, StringComparison.Ordinal);
         for (var i = 0; i < 40; i++) await at.Admin.EnrolNodeAsync(machine, fleet.Key);
@@ -276,6 +281,7 @@ public sealed class EnrolmentTests
         public static async Task<ClosedRegistry> StartAsync(Way way, uint? heldAt = null, bool allowsLegacy = true)
         {
             var host = await ReplicaHost.StartAsync(configure: options => options.HoldStateVersion = heldAt);
+            await Wait.UntilAsync(() => host.Replica.Status is var status && status.StateVersion == (heldAt ?? status.NewestStateVersion), "the state version");
             var options = new RegistryOptions { AdminTokens = { RegistryClient.AdminToken }, LegacyEnrolments = allowsLegacy };
             var handlers = new RegistryHandlers(host.Replica, options, host.Secret, host.Time, host.Log.CreateLogger<RegistryHandlers>());
             var served = await ServedReplica.StartAsync(handlers, ReplicaHost.ClusterId, host.Time, RegistryClient.AdminToken, certificate: null);

@@ -55,7 +55,8 @@ public sealed class PeerListTests
         var (random, lists) = (new Random(Seed.Value), new List<PeerHistory> { PeerHistory.Empty });
         for (var i = 0; i < 400; i++)
         {
-            var ids = Enumerable.Range(1, 400).Select(id => (uint)id).Shuffle().Take(random.Next(20) == 0 ? 300 : random.Next(4)).Order().ToLookup(_ => random.Next(3) > 0);
+            var count = random.Next(20) == 0 ? 400 : random.Next(4);
+            var ids = Enumerable.Range(0, count).Select(_ => (uint)random.Next(1, 500)).Distinct().Order().ToLookup(_ => random.Next(3) > 0);
             ImmutableArray<Peer> peers = [.. ids[true].Select(id => PeerOf(id, $"t{random.Next(2)}"))];
             var update = new PeerUpdate(0, IsReset: random.Next(60) == 0, peers, [.. ids[false].Select(id => new NodeId(id))], "");
             var (earlier, now) = (lists[^random.Next(1, Math.Min(lists.Count, 30) + 1)], lists[^1].After(update));
@@ -155,7 +156,8 @@ public sealed class PeerListTests
             PeerSelection selection, string? cursor = null, [EnumeratorCancellation] CancellationToken cancel = default)
         {
             Cursors.Add(cursor);
-            await foreach (var item in _script.Reader.ReadAllAsync(cancel)) yield return item as PeerUpdate ?? ClientOutcome.Rejected<PeerUpdate>((Code)item).Require();
+            await foreach (var item in _script.Reader.ReadAllAsync(cancel))
+                yield return item as PeerUpdate ?? ClientOutcome.Rejected<PeerUpdate>((Code)item).Require();
         }
 
         protected override IMembership Wrap(IMembership other) => this;

@@ -63,10 +63,11 @@ internal sealed class Entrance : IAsyncDisposable
     /// <summary>Returns the request with which a machine enrols.</summary>
     public byte[] Enrol(RegistryClient signer, TestNode machine, string joinKey)
     {
-        if (Name != Enrolment)
-            return Command("enrol_node", RegistryClient.Sign(machine, signer.Payload(machine, "enrol_node", ("public_key", machine.PublicKey), ("key", joinKey))), null);
+        var payload = signer.Payload(machine, "enrol_node", ("public_key", machine.PublicKey), ("key", joinKey));
+        if (Name != Enrolment) return Command("enrol_node", RegistryClient.Sign(machine, payload), null);
         var body = System.Text.Json.JsonSerializer.Serialize(Membership.Client.Enrolment.Create(machine.Key, joinKey, ReplicaHost.ClusterId, Time.GetUtcNow()));
-        return Encoding.UTF8.GetBytes($"POST /enrol HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: {body.Length}\r\n\r\n{body}");
+        return Encoding.UTF8.GetBytes(
+            $"POST /enrol HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: {body.Length}\r\n\r\n{body}");
     }
 
     public byte[] Command(string command, string fields, string? token) => Command(Name != Tcp, command, fields, token);

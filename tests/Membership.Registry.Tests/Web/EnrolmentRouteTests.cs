@@ -2,9 +2,11 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Membership.Client;
 using Membership.Protocol.Signing;
 using Membership.Registry.Tests.Handlers;
+using Membership.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -23,20 +25,11 @@ public sealed class EnrolmentRouteTests(SharedReplica shared) : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _app = await ServedApplication.StartAsync(shared.Host, web => web.MapMembershipEnrolment("/enrol", async machine =>
-        {
-            try
-            {
-                return TypedResults.Text(await EnrolAsync("first"));
-            }
-            catch (MembershipRequestException e) when (e.Code == Code.ValueTaken)
-            {
-                return TypedResults.Text(await EnrolAsync("second"));
-            }
-
-            async Task<string> EnrolAsync(string address) =>
-                $"{address} {(await machine.EnrolAsync((change, node, _) => change.SetValue(node, _name, address))).Existing}";
-        }));
+        // As in a native program, the application's JSON options know no type.
+        _app = await ServedApplication.StartAsync(
+            shared.Host,
+            web => web.MapMembershipEnrolment("/enrol", AnswerAsync),
+            add: services => services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolver = JsonTypeInfoResolver.Combine()));
         var owner = (await Admin.RegisterNodeAsync(TestNode.NewKey().PublicKey)).Require().Node;
         var network = (await Admin.CreateNetworkAsync(new() { Creator = owner, Name = _name })).Require().Network;
         (await Admin.DeclareValueAsync(new(_name) { Unique = true })).Require();
@@ -65,7 +58,8 @@ public sealed class EnrolmentRouteTests(SharedReplica shared) : IAsyncLifetime
         var machine = TestNode.NewKey();
         using var refused = await _app.Http.PostAsJsonAsync("/enrol", Create(machine, shared.Host.Time.GetUtcNow().AddMinutes(minutes)));
 
-        Assert.Equal((HttpStatusCode.Unauthorized, code), (refused.StatusCode, (await refused.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("code").GetString()));
+        var problem = await refused.Content.ReadFromJsonAsync<JsonElement>();
+        Assert.Equal((HttpStatusCode.Unauthorized, code), (refused.StatusCode, problem.GetProperty("code").GetString()));
         Assert.Equal("first False", await AskAsync(JsonContent.Create(Create(machine, refused.Headers.Date))));
     }
 
@@ -111,7 +105,23 @@ public sealed class EnrolmentRouteTests(SharedReplica shared) : IAsyncLifetime
 
     private static StringContent Json(string text) => new(text, Encoding.UTF8, "application/json");
 
-    private Enrolment Create(NodeKey key, DateTimeOffset? now = null) => Enrolment.Create(key, _joinKey, ReplicaHost.ClusterId, now ?? shared.Host.Time.GetUtcNow());
+    private async Task<IResult> AnswerAsync(EnrolmentContext machine)
+    {
+        try
+        {
+            return TypedResults.Text(await EnrolAsync("first"));
+        }
+        catch (MembershipRequestException e) when (e.Code == Code.ValueTaken)
+        {
+            return TypedResults.Text(await EnrolAsync("second"));
+        }
+
+        async Task<string> EnrolAsync(string address) =>
+            $"{address} {(await machine.EnrolAsync((change, node, _) => change.SetValue(node, _name, address))).Existing}";
+    }
+
+    private Enrolment Create(NodeKey key, DateTimeOffset? now = null) =>
+        Enrolment.Create(key, _joinKey, ReplicaHost.ClusterId, now ?? shared.Host.Time.GetUtcNow());
 
     private async Task<string> AskAsync(HttpContent body)
     {

@@ -32,9 +32,8 @@ public sealed class ProxyTests : IDisposable
     {
         string[] buffers = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
         var paths = string.Concat(buffers.Select(name => $"{name}_temp_path {_folder[name]};"));
-        File.WriteAllText(
-            _folder["nginx.conf"],
-            $$"""daemon off; master_process off; pid {{_folder["pid"]}}; events { worker_connections 768; } http { access_log off; {{paths}} {{Block("nginx")}} }""");
+        var process = $"daemon off; master_process off; pid {_folder["pid"]};";
+        File.WriteAllText(_folder["nginx.conf"], $$"""{{process}} events { worker_connections 768; } http { access_log off; {{paths}} {{Block("nginx")}} }""");
         return TryAsync(["nginx", "-e", "stderr", "-c", _folder["nginx.conf"]], "HTTP/1.1");
     }
 
@@ -71,16 +70,19 @@ public sealed class ProxyTests : IDisposable
         var (node, peer) = (await cluster.AddNodeAsync(), await cluster.AddNodeAsync());
         var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = node, Name = "ops" })).Require().Network;
         await using var web = await StartHostAsync(cluster);
-        await using var proxy = ChildProcess.Start(command, new Dictionary<string, string> { ["XDG_DATA_HOME"] = _folder.Path, ["XDG_CONFIG_HOME"] = _folder.Path });
+        var folders = new Dictionary<string, string> { ["XDG_DATA_HOME"] = _folder.Path, ["XDG_CONFIG_HOME"] = _folder.Path };
+        await using var proxy = ChildProcess.Start(command, folders);
         using var signed = ClientOf(new NodeSigningHandler(node.Key, NewConnections()));
         using var admin = ClientOf(NewConnections());
         admin.DefaultRequestHeaders.Authorization = new("Bearer", MembershipTestCluster.AdminToken);
-        await Wait.UntilAcceptedAsync(() => signed.GetStringAsync("echo"), e => e is HttpRequestException { StatusCode: null } && !proxy.HasExited, "the proxy");
+        await Wait.UntilAcceptedAsync(
+            () => signed.GetStringAsync("echo"), e => e is HttpRequestException { StatusCode: null } && !proxy.HasExited, "the proxy");
 
         List<StreamReader> streams = [];
         for (var i = 0; i < Streams; i++)
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, "v1/watch_peers") { Version = HttpVersion.Version20, VersionPolicy = admin.DefaultVersionPolicy };
+            using var request = new HttpRequestMessage(HttpMethod.Post, "v1/watch_peers");
+            (request.Version, request.VersionPolicy) = (admin.DefaultRequestVersion, admin.DefaultVersionPolicy);
             request.Content = JsonContent.Create(new { node_id = node.Id.Value, follow = true });
             var answer = (await admin.SendAsync(request, HttpCompletionOption.ResponseHeadersRead)).EnsureSuccessStatusCode();
             streams.Add(new(await answer.Content.ReadAsStreamAsync()));

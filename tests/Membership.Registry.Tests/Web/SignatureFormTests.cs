@@ -166,7 +166,9 @@ public sealed class SignatureFormTests
     {
         digest ??= $"sha-256=:{Hash}:";
         var input = $"({components});created={time.GetUtcNow().ToUnixTimeSeconds()};keyid=\"{key.PublicKey}\";nonce=\"{Guid.NewGuid()}\"{parameters}";
-        var signature = key.SignText($"\"@method\": POST\n\"@authority\": {Host}\n\"@path\": /echo\n\"content-digest\": {digest}\n\"@signature-params\": {input}");
-        return new(HttpMethod.Post, "/echo", new() { ["Host"] = Host, ["Content-Digest"] = digest, ["Signature-Input"] = $"a={input}", ["Signature"] = $"a=:{signature}:" }, "hi");
+        var signature = key.SignText(
+            $"\"@method\": POST\n\"@authority\": {Host}\n\"@path\": /echo\n\"content-digest\": {digest}\n\"@signature-params\": {input}");
+        return new Recorded(HttpMethod.Post, "/echo", new() { ["Host"] = Host, ["Content-Digest"] = digest }, "hi")
+            .With("Signature-Input", $"a={input}").With("Signature", $"a=:{signature}:");
     }
 }

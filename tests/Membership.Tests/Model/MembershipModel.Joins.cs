@@ -129,7 +129,8 @@ internal sealed partial class MembershipModel
         return true;
     }
 
-    private static bool HasLifetimeOf(ModelJoinKey key, ModelNode node) => (node.LifetimeS, node.LifetimeMaxS) == (key.Made.NodeLifetimeS, key.Made.NodeLifetimeS);
+    private static bool HasLifetimeOf(ModelJoinKey key, ModelNode node) =>
+        (node.LifetimeS, node.LifetimeMaxS) == (key.Made.NodeLifetimeS, key.Made.NodeLifetimeS);
 
     private bool MustKeepLifetime(ModelNetwork network, ModelJoinKey key, ModelNode node) =>
         !HasLifetimeOf(key, node) && (network.Member(node.Id)!.Role != Role.Member || MembershipsOf(node.Id) > 1);
