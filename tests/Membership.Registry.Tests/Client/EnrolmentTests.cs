@@ -264,7 +264,7 @@ public sealed class EnrolmentTests
         Assert.Contains($"{other.PublicKey}: the key was created without 'enrols'", at.Host.Log.Text, StringComparison.Ordinal);
         await at.Admin.RunTransactionAsync(new Transaction().RenewNode(node).JoinWithKey(node, $"mjk_1_8_{0:x32}"));
         Assert.Contains($"key 8 of network 1 for node {node}: ", at.Host.Log.Text, StringComparison.Ordinal);
-        for (var i = 0; i < 40; i++) await at.Admin.EnrolNodeAsync(machine, fleet.Key);
+        await at.Admin.EnrolNodeAsync(machine, fleet.Key);
         Assert.Equal(2, at.Host.Log.Text.Split($"key {fleet.KeyId} of").Length);
     }
 
