@@ -17,7 +17,7 @@ internal sealed class ProposalChecks(MembershipStore store, ReadBarrier reads, T
     // The state has at least this version.
     private volatile uint _version;
 
-    /// <summary>The state version at which this voter holds the cluster; null for none. A wait for a later version would be in vain.</summary>
+    /// <summary>The state version at which this voter holds the cluster; null for none. A proposal does not wait for a later version.</summary>
     public uint? Hold { get; init; }
 
     /// <summary>Gives proposals their fingerprints.</summary>

@@ -6,7 +6,7 @@ using Membership.Protocol.Tokens;
 
 namespace Membership.Web.Enrolling;
 
-/// <summary>Reads the JSON of an <see cref="Enrolment"/>, without reflection and whatever the naming policy of the sender is.</summary>
+/// <summary>Reads the JSON of an <see cref="Enrolment"/> without reflection. Names can be in camel case, Pascal case or snake case.</summary>
 internal static class EnrolmentBody
 {
     /// <summary>The greatest size of a body. An enrolment has about 250 bytes.</summary>

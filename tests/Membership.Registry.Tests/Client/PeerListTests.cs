@@ -8,7 +8,7 @@ using Membership.Registry.Tests.Handlers;
 
 namespace Membership.Registry.Tests.Client;
 
-/// <summary>What a list of peers does after each failure, and the differences that it reports.</summary>
+/// <summary>The reaction of a list of peers to each failure, and the differences that it reports.</summary>
 public sealed class PeerListTests
 {
     private static readonly Code[] EndsOfAccess = [Code.NodeNotFound, Code.UnknownSigner, Code.NotAMember, Code.NetworkNotFound, Code.StaleCredential];
