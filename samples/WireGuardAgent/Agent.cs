@@ -30,12 +30,14 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
     private static readonly TimeSpan RenewalPause = TimeSpan.FromSeconds(10);
 
     private Mesh? _mesh;
-    private bool _isEnrolled;
+    private volatile Enrolled? _me;
+    private bool _hasShownKey;
 
     public async Task RunAsync(CancellationToken stop)
     {
-        // A machine that starts during an outage has its tunnels at once.
+        // A machine that starts during an outage has its tunnels at once. A member then needs no enrolment to follow its peers.
         if ((_mesh = machine.Load()) is not null) machine.Apply(_mesh);
+        _me = _mesh?.Cursor is null ? null : _mesh.Me;
         await await Task.WhenAny(RepeatAsync(FollowAsync, stop), RepeatAsync(RenewAsync, stop));
     }
 
@@ -59,13 +61,15 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
     {
         try
         {
-            if (!_isEnrolled) await EnrolAsync(stop);
+            if (_me is null) await EnrolAsync(stop);
+            if (_me != _mesh?.Me) machine.Apply(_mesh = new(_me!, Cursor: null, []));
 
             // A new list replaces the peers only when it is complete.
             var peers = _mesh!.Peers;
             await foreach (var page in service.FollowAsync(_mesh.Me.Network, _mesh.Cursor, stop))
             {
                 backOff.Reset();
+                if (_me != _mesh.Me) return;
                 if (page.Reset) peers = [];
                 foreach (var node in page.Removed) peers.Remove(node);
                 foreach (var (node, config) in page.Peers) peers[node] = config;
@@ -78,28 +82,19 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
         catch (RefusedException e) when (e.EndsAccess)
         {
             // The lease may have ended during a long absence, so the machine shows its join key again. The registry refuses a machine that an admin has removed.
-            _isEnrolled = false;
+            _me = null;
             if (_mesh is { Cursor: not null }) machine.Apply(_mesh = new(_mesh.Me, Cursor: null, []));
             throw;
         }
     }
 
-    // A machine shows its key at each start, so that a new key takes effect.
+    // If the service refuses the tunnel, the machine still follows its peers, and the renewals try again.
     private async Task EnrolAsync(CancellationToken stop)
     {
-        try
-        {
-            var me = await service.EnrolAsync(cluster, joinKey, stop);
-            if (me != _mesh?.Me) machine.Apply(_mesh = new(me, Cursor: null, []));
-        }
-        catch (RefusedException e) when (e.IsLasting && _mesh is { Cursor: not null })
-        {
-            // A wrong join key must not stop a member. The stream shows whether the machine still is one.
-            machine.Report(e.Message);
-        }
-
-        // If the service refuses the tunnel, the machine still follows its peers, and the renewals try again.
-        _isEnrolled = true;
+        var (me, isKeyApplied) = await service.EnrolAsync(cluster, joinKey, stop);
+        _hasShownKey = true;
+        _me = me;
+        if (!isKeyApplied) machine.Report("The join key has not taken effect. The machine keeps its tags and lifetimes.");
         await service.PublishAsync(machine.Tunnel, stop);
     }
 
@@ -107,7 +102,18 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
     {
         while (true)
         {
-            if (_isEnrolled) await (machine.Tunnel == service.Published ? service.RenewAsync(stop) : service.PublishAsync(machine.Tunnel, stop));
+            if (_me is not null) await (machine.Tunnel == service.Published ? service.RenewAsync(stop) : service.PublishAsync(machine.Tunnel, stop));
+            try
+            {
+                // A member shows its join key once after each start, so that a new key takes effect.
+                if (_me is not null && !_hasShownKey) await EnrolAsync(stop);
+            }
+            catch (RefusedException e) when (e.IsLasting)
+            {
+                _hasShownKey = true;
+                throw;
+            }
+
             backOff.Reset();
             await Task.Delay(BackOff.Spread(RenewalPause), TimeProvider.System, stop);
         }

@@ -37,11 +37,12 @@ internal sealed class Service : IDisposable
     /// <summary>The tunnel that the service has stored.</summary>
     public Tunnel? Published { get; private set; }
 
-    public async Task<Enrolled> EnrolAsync(string cluster, string joinKey, CancellationToken stop)
+    public async Task<(Enrolled Me, bool IsKeyApplied)> EnrolAsync(string cluster, string joinKey, CancellationToken stop)
     {
         Published = null;
         using var answer = await RequireAsync(_http.PostAsJsonAsync("enrol", Enrolment.Create(_key, joinKey, cluster, _clock.GetUtcNow()), stop));
-        return (await answer.Content.ReadFromJsonAsync<Enrolled>(stop))!;
+        var (node, network, address, keyNotApplied) = (await answer.Content.ReadFromJsonAsync<Admission>(stop))!;
+        return (new(node, network, address), !keyNotApplied);
     }
 
     public async Task PublishAsync(Tunnel tunnel, CancellationToken stop)
@@ -87,6 +88,8 @@ internal sealed class Service : IDisposable
             };
         }
     }
+
+    private sealed record Admission(NodeId Node, NetworkId Network, string Address, bool KeyNotApplied);
 
     private sealed record Refusal(string? Code, string? Detail);
 

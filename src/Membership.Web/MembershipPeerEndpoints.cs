@@ -24,13 +24,13 @@ public static class MembershipPeerEndpoints
     /// <param name="values">Up to 16 names of values that <paramref name="render"/> needs. A peer has only those that the node may read.</param>
     /// <param name="render">
     /// Returns the JSON for a peer, which should contain its id. All nodes that see the same peer share the result, so it must depend only on the peer.
-    /// The function must not block.
+    /// The function must not block. If it returns null or throws an exception, the peer counts as removed.
     /// </param>
     /// <returns>The route, so that the application can add conventions to it.</returns>
     /// <exception cref="ArgumentException">A name is invalid, or there are too many.</exception>
     /// <exception cref="InvalidOperationException">The application has no registry.</exception>
     public static IEndpointConventionBuilder MapMembershipPeers(
-        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, IEnumerable<string> values, Func<Peer, JsonNode> render)
+        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, IEnumerable<string> values, Func<Peer, JsonNode?> render)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);

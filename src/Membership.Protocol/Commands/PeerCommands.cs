@@ -66,7 +66,7 @@ internal static class PeerCommands
     {
         if (a.Sent(x => x) is not { } found) return a.List(Field.Peers, Peer, _ => []);
         if (!a.Message.IsWriting) return found.Page.Peers;
-        a.Message.SendJsonItems(Field.Peers, found.Page.Items, item => item.Text ??= found.Rendering?.Invoke(item.Peer) ?? AnswerWriter.ToText(Peer, item.Peer));
+        a.Message.SendJsonItems(Field.Peers, found.Page.Items, item => item.Text ??= AnswerWriter.ToText(Peer, item.Peer));
         return [];
     }
 
@@ -80,11 +80,8 @@ internal static class PeerCommands
     }
 }
 
-/// <summary>Returns a peer as valid JSON. The result may depend only on the peer, because all streams with this function share it.</summary>
+/// <summary>Returns a peer as valid JSON, or no bytes to hide it. All streams with this function share the result.</summary>
 internal delegate byte[] PeerRendering(Peer peer);
 
-/// <summary>A page of a stream of peers.</summary>
-/// <param name="Page">The page.</param>
-/// <param name="IsFollowed">True when the replica sends another page without a request.</param>
-/// <param name="Rendering">The host's JSON for a peer; null for that of the protocol.</param>
-internal sealed record FoundPeers(PeerPage Page, bool IsFollowed, PeerRendering? Rendering);
+/// <summary>A page of a stream of peers, and whether the replica sends another one without a request.</summary>
+internal sealed record FoundPeers(PeerPage Page, bool IsFollowed);

@@ -5,8 +5,10 @@ using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry.Authentication;
+using Membership.Registry.Telemetry;
 using Membership.Replication;
 using Membership.State;
+using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry.Handling;
 
@@ -15,7 +17,7 @@ namespace Membership.Registry.Handling;
 /// Source: command specification, section 6. The replica confirms its state before the first page, and before each empty one. Each page waits for its turn
 /// among all streams. Thread-safe.
 /// </remarks>
-internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler queries, Authenticator authenticator, TimeProvider time)
+internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler queries, Authenticator authenticator, TimeProvider time, ILogger logger)
 {
     // A stream holds its page until the client has taken it, and thousands may receive their lists at once. Further pages cost such a stream no request.
     private const int FollowedListBytes = 48 * 1024;
@@ -70,7 +72,7 @@ internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler q
         var (isDue, since) = (watch.IsFollowed || watch.WaitMs == 0, time.GetTimestamp());
         Func<Event, bool> follows = e => PeerStream.Follows(e) && (e is not ValueEvent value || watch.Selection.Values.Contains(value.Name));
         using var timeout = new PageTimeout(time, token);
-        await replica.Delivery.WaitForTurnAsync().ConfigureAwait(false);
+        await replica.Delivery.WaitForTurnAsync(watch.Selection.Node).ConfigureAwait(false);
         while (true)
         {
             token.ThrowIfCancellationRequested();
@@ -82,8 +84,11 @@ internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler q
             if (read.Page is not { } page) return End(writer, read.Error!, identity);
 
             var (next, isSent, networks, expiry) = (page.Cursor, isDue || !page.IsEmpty, read.Networks, read.NextExpiry);
-            if (isSent && (!PeerCommands.WatchPeers.Write(writer, request, next.NextRevision - 1, new(new(page, send is not null, rendering))) || send is null))
+            if (isSent && (!PeerCommands.WatchPeers.Write(writer, request, next.NextRevision - 1, new(new(Render(page, rendering), send is not null)))
+                || send is null))
+            {
                 return identity;
+            }
 
             // A waiting stream must not keep its peers in memory.
             (read, page) = (null, null);
@@ -100,7 +105,7 @@ internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler q
             cursor = next;
             if (isDue || !next.ListedUntil.IsNobody)
             {
-                await replica.Delivery.WaitForTurnAsync().ConfigureAwait(false);
+                await replica.Delivery.WaitForTurnAsync(watch.Selection.Node).ConfigureAwait(false);
                 continue;
             }
 
@@ -115,6 +120,30 @@ internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler q
             {
                 replica.Meter.WatchConsumers.Add(-1);
             }
+        }
+    }
+
+    // A peer without a form counts as removed. Otherwise one bad value would end all streams of its network, and no later removal would arrive.
+    private PeerPage Render(PeerPage page, PeerRendering? rendering)
+    {
+        if (rendering is null) return page;
+        var hidden = page.Items.Where(item => (item.Text ??= TryRender(item.Peer, rendering)).Length == 0).Select(static item => item.Peer.Node).ToArray();
+        return hidden.Length == 0 ? page : page with
+        {
+            Items = [.. page.Items.Where(static item => item.Text!.Length > 0)], Removed = page.IsReset ? [] : [.. page.Removed.Concat(hidden).Order()],
+        };
+    }
+
+    private byte[] TryRender(Peer peer, PeerRendering rendering)
+    {
+        try
+        {
+            return rendering(peer);
+        }
+        catch (Exception e)
+        {
+            logger.PeerNotRendered(peer.Node, e);
+            return [];
         }
     }
 

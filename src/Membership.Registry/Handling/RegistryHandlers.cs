@@ -76,7 +76,7 @@ public sealed partial class RegistryHandlers
         _mutations = new(replica, options, secret, _authenticator, _queries, Gate, Proofs, new(replica, secret, time, _logger), time);
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
-        _peers = new(replica, _queries, _authenticator, time);
+        _peers = new(replica, _queries, _authenticator, time, _logger);
         _watches = new(replica, options, _queries, _authenticator, time);
     }
 

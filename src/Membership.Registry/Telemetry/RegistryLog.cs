@@ -54,4 +54,9 @@ internal static partial class RegistryLog
     [OperatorAction("Give the machine another key, if it is yours. The same key and reason are logged once a minute, and unknown keys at most every 5 s.")]
     [LoggerMessage(308, LogLevel.Information, "Refused the join key {KeyId} of network {Network} for {Machine}: {Reason}.")]
     public static partial void JoinKeyRefused(this ILogger logger, uint keyId, NetworkId network, string machine, string reason);
+
+    /// <summary>The function of <c>MapMembershipPeers</c> has thrown an exception.</summary>
+    [OperatorAction("Repair the function of the route, or the values of the node.")]
+    [LoggerMessage(309, LogLevel.Error, "The host could not render node {Node}, so its peers see it as removed.")]
+    public static partial void PeerNotRendered(this ILogger logger, NodeId node, Exception exception);
 }

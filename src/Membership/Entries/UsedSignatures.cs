@@ -23,8 +23,8 @@ internal static class UsedSignatures
     public static SessionKey KeyOf(Actor node) => SessionKey.Of(node, RequestId.SignatureClient);
 
     /// <summary>Returns true when the session refuses the signature with this id, or knows it.</summary>
-    public static bool AreDecided(Session session, RequestId id) =>
-        id.SignedAt is { } second && (second < session.MinSequence || session.Signatures.Any(used => (used.Id, used.Second) == (id.Sequence, second)));
+    public static bool AreDecided(Session session, in StateHeader state, RequestId id) => id.SignedAt is { } second
+        && (second < FloorOf(session, state) || session.Signatures.Any(used => (used.Id, used.Second) == (id.Sequence, second)));
 
     /// <summary>Returns the outcome for a signature that is not new; otherwise null. Only the proposal that has used it succeeds again.</summary>
     public static Outcome? Find(MutationContext c, Session session, in ProposalHeader header)
@@ -36,7 +36,7 @@ internal static class UsedSignatures
             if (used with { Attempt = shown.Attempt } == shown) return new(Code.RequestIdReused, c.Revision);
         }
 
-        return shown.Second < session.MinSequence ? new(Code.RequestSettled, c.Revision) : null;
+        return shown.Second < FloorOf(session, c.State.Header) ? new(Code.RequestSettled, c.Revision) : null;
     }
 
     /// <summary>Checks the room for a new signature. An existing session makes room by forgetting earlier seconds, whatever the size of the state.</summary>
@@ -49,11 +49,16 @@ internal static class UsedSignatures
     public static void Store(MutationContext c, in ProposalHeader header, Session session)
     {
         var (all, added, forgotten) = (session.Signatures, Of(header), CountForgotten(c, header, session) ?? 0);
+        session.MinSequence = FloorOf(session, c.State.Header);
         if (forgotten > 0) c.State.RaiseFloor(session, all[forgotten - 1].Second + 1UL);
         var place = all.Length;
         while (place > forgotten && all[place - 1].Second > added.Second) place--;
         c.State.PutSignatures(session, [.. all.AsSpan(forgotten..place), added, .. all.AsSpan(place..)]);
     }
+
+    // When cluster time has gone back, the forgotten seconds can lie in the future. They must not keep the node out until its lease ends.
+    private static ulong FloorOf(Session session, in StateHeader state) =>
+        session.LastUse <= state.SessionFloorTime && session.MinSequence > (ulong)(state.Time / 1000) ? 0 : session.MinSequence;
 
     private static UsedSignature Of(in ProposalHeader header) => new(header.RequestId.Sequence, (uint)header.IssuedAt!.Value, (uint)header.Fingerprint.Low);
 

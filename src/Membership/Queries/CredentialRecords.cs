@@ -124,7 +124,8 @@ public readonly struct SessionRecords
     {
         var key = SessionKey.Of(actor, id.Client);
         return (id.IsOfKey && _state.Tables.KeyedOutcomes.ContainsKey(key))
-            || (id.SignedAt is not null && _state.Tables.Sessions.TryGetValue(UsedSignatures.KeyOf(actor), out var ofNode) && UsedSignatures.AreDecided(ofNode, id))
+            || (id.SignedAt is not null && _state.Tables.Sessions.TryGetValue(UsedSignatures.KeyOf(actor), out var ofNode)
+                && UsedSignatures.AreDecided(ofNode, _state.Header, id))
             || (_state.Tables.Sessions.TryGetValue(key, out var session) && (id.Sequence < session.MinSequence || session.Outcomes.ContainsKey(id.Sequence)));
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Membership.Events;
 using Membership.Replication;
 using Membership.Replication.Watch;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Membership.Cluster.Tests.Watch;
@@ -13,9 +14,16 @@ public sealed class EventDeliveryTests : IDisposable
     private readonly EventRing _ring = new(0, 10_000, long.MaxValue);
     private readonly CancellationTokenSource _stop = new();
     private readonly EventDelivery _delivery;
+
+    // With a clock that stands still, the order of consumers does not depend on the speed of the machine.
+    private readonly EventDelivery _frozen;
     private ulong _revision;
 
-    public EventDeliveryTests() => _delivery = new(_ring, _ => [new(7)], TimeProvider.System, _stop.Token);
+    public EventDeliveryTests()
+    {
+        _delivery = new(_ring, _ => [new(7)], TimeProvider.System, _stop.Token);
+        _frozen = new(_ring, _ => [], new FakeTimeProvider(), _stop.Token);
+    }
 
     public void Dispose() => _stop.Dispose();
 
@@ -197,7 +205,7 @@ public sealed class EventDeliveryTests : IDisposable
         Assert.InRange(await ofNodes.WaitAsync(Long), 1UL, 2UL);
         Assert.False(ofNetwork.IsCompleted || ofItself.IsCompleted);
         Happen(new NetworkJoined(new(5), new(8), Role.Member));
-        Assert.Equal([3UL, 3UL], await Task.WhenAll(ofNetwork, ofItself).WaitAsync(Long));
+        Assert.Equal((3UL, 3UL), (await ofNetwork.WaitAsync(Long), await ofItself.WaitAsync(Long)));
     }
 
     [Fact]
@@ -212,12 +220,43 @@ public sealed class EventDeliveryTests : IDisposable
 
         async Task CountAsync(ushort network)
         {
-            await _delivery.WaitForPeersAsync(1, new(99), [new(network)], _ => true, CancellationToken.None).ConfigureAwait(false);
+            await _frozen.WaitForPeersAsync(1, new(99), [new(network)], _ => true, CancellationToken.None).ConfigureAwait(false);
             if (network == 2) servedBefore = Volatile.Read(ref served);
             else Interlocked.Increment(ref served);
         }
 
-        static AppliedEvent Joined(ushort network) => new(1, 0, Actor.System, "system", null, new NetworkJoined(new(3), new(network), Role.Member));
+        static AppliedEvent Joined(ushort network) => Applied(new NetworkJoined(new(3), new(network), Role.Member));
+    }
+
+    [Fact]
+    public async Task Many_small_topics_get_as_much_time_as_a_large_one()
+    {
+        const int Each = 1_000;
+        var (ofLarge, ofSmall, smallAtEnd) = (0, 0, 0);
+        var waits = Enumerable.Range(0, 2 * Each).Select(i => CountAsync(network: (ushort)(i < Each ? 1 : i))).ToArray();
+        _ring.Append([.. Enumerable.Range(Each, Each).Prepend(1).Select(network => Applied(new NetworkJoined(new(3), new((ushort)network), Role.Member)))], ++_revision);
+        await Task.WhenAll(waits).WaitAsync(Long);
+        Assert.InRange(smallAtEnd, Each / 2, Each);
+
+        async Task CountAsync(ushort network)
+        {
+            await _frozen.WaitForPeersAsync(1, new(99), [new(network)], _ => true, CancellationToken.None).ConfigureAwait(false);
+            if (network > 1) Interlocked.Increment(ref ofSmall);
+            else if (Interlocked.Increment(ref ofLarge) == Each) smallAtEnd = Volatile.Read(ref ofSmall);
+        }
+    }
+
+    [Fact]
+    public void A_node_with_many_lists_gets_one_turn_for_each_turn_of_another_node()
+    {
+        var (lane, batch) = (new DeliveryLane(), new List<Waiter>());
+        foreach (var node in (uint[])[1, 1, 1, 1, 2, 2, 3]) lane.AddInTurn(new PeerWaiter(_delivery, 0, [], _ => false) { Node = new(node) });
+        lane.TakeInto(batch);
+        Assert.Equal([1u, 2, 3, 1, 2, 1, 1], batch.Select(waiter => waiter.Node!.Value.Value));
+
+        // After costly pages, the other lanes wait for only one of them.
+        lane.Charge(took: TimeSpan.FromMilliseconds(140), paced: TimeSpan.FromMilliseconds(2));
+        Assert.Equal((1, TimeSpan.FromMilliseconds(140)), (lane.BatchSize, lane.Used));
     }
 
     // Each consumer waits again with what it has, at a random moment, and sometimes gives up. None may sleep through an event of its networks.
@@ -246,6 +285,8 @@ public sealed class EventDeliveryTests : IDisposable
             }
         }
     }
+
+    private static AppliedEvent Applied(Event happened) => new(1, 0, Actor.System, "system", null, happened);
 
     private Task<ulong> WaitForPeersAsync(ulong from, ushort network, uint node = 99) =>
         _delivery.WaitForPeersAsync(from, new(node), [new(network)], _ => true, CancellationToken.None).AsTask();

@@ -44,6 +44,24 @@ public sealed class PeerRouteTests
         foreach (var stream in streams) await stream.DisposeAsync();
     }
 
+    [Theory]
+    [InlineData("hidden")]
+    [InlineData("bad")]
+    public async Task A_peer_that_the_host_does_not_render_counts_as_removed(string value)
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        await using var service = await StartAsync(cluster);
+        var (_, nodes) = await CreateAsync(cluster, 3);
+        await using var stream = await OpenAsync(service, cluster, nodes[0], "/peers");
+        await stream.NextAsync();
+
+        (await cluster.Client.SetValueAsync(nodes[1].Id, "at", value)).Require();
+
+        Assert.Equal("[2]", (await stream.NextChangeAsync())["removed"]!.ToJsonString());
+        await using var later = await OpenAsync(service, cluster, nodes[0], "/peers");
+        Assert.Equal("""["3 at "]""", (await later.NextAsync())["peers"]!.ToJsonString());
+    }
+
     [Fact]
     public async Task A_long_list_comes_in_pages_and_needs_no_kept_state()
     {
@@ -142,10 +160,10 @@ public sealed class PeerRouteTests
             web.MapMembershipPeers("/peers", ["at"], Render);
         });
 
-    private JsonNode Render(Peer peer)
+    private JsonNode? Render(Peer peer)
     {
         Interlocked.Increment(ref _renderings);
-        return $"{peer.Node} at {peer.ValueOf("at")}";
+        return $"{peer.ValueOf("at")}" switch { "hidden" => null, "bad" => throw new FormatException(), var at => (JsonNode)$"{peer.Node} at {at}" };
     }
 
     private sealed class Events(HttpClient http, HttpResponseMessage answer) : IAsyncDisposable

@@ -100,6 +100,29 @@ public sealed class SignatureProperties
         Assert.Equal((Code.Ok, Code.RequestSettled), (local.Send(Sign(local, node: 1)).Code, local.Send(Copy(first)).Code));
     }
 
+    [Fact]
+    public void A_node_signs_again_as_soon_as_a_clock_that_was_ahead_is_corrected()
+    {
+        var local = new LocalState();
+        local.Register(1);
+        local.Leap(3_600_000);
+        for (var i = 0; i < 15; i++)
+        {
+            Assert.True(local.Send(Sign(local, node: 1)).IsOk);
+            local.Pass(10_000);
+        }
+
+        local.Leap(-3_600_000);
+        local.Change(new CorrectClusterTime());
+        local.Pass(2_000);
+
+        var next = Sign(local, node: 1);
+        Assert.False(new SessionRecords(local.State).IsDecided(next.Actor, next.RequestId));
+        Assert.Equal((Code.Ok, Code.RequestIdReused), (local.Send(next).Code, local.Send(Copy(next)).Code));
+        local.Pass(2_000);
+        Assert.True(local.Send(Sign(local, node: 1)).IsOk);
+    }
+
     private Proposal Sign(LocalState local, int node, int offsetS = 0)
     {
         var (created, id) = ((local.Clock / 1000) + offsetS, new NodeId((uint)node));

@@ -32,19 +32,19 @@ internal sealed class DeliveryPace(TimeProvider time)
     /// <summary>The present time, for <see cref="Charge"/>.</summary>
     public TimeSpan Now => time.GetElapsedTime(_begun);
 
-    /// <summary>Returns the pause that is due after some consumers; zero for none. The time of their own code counts as a part of the pause.</summary>
+    /// <summary>Returns the time that some consumers cost, and the pause that is now due, or zero. The time of their own code counts as a pause.</summary>
     /// <param name="weight">The sum of <see cref="Waiter.Weight"/>.</param>
     /// <param name="begun">The time at which the first of them was served.</param>
     /// <param name="consumers">The number of all consumers.</param>
     /// <param name="isLate">True when the ring may soon drop events that wait for their delivery.</param>
-    public TimeSpan Charge(double weight, TimeSpan begun, int consumers, bool isLate)
+    public (TimeSpan Cost, TimeSpan Pause) Charge(double weight, TimeSpan begun, int consumers, bool isLate)
     {
         var (now, share) = (Now, RoundMax / Math.Max(1, consumers));
         var cost = weight * (share < PauseForEach ? share : PauseForEach);
         if (TryTakeCredit(weight, now)) cost /= CreditTimes;
         if (isLate) cost /= HurryTimes;
         _free = Later(_free, begun - PauseMin) + cost;
-        return _free - now < PauseMin ? TimeSpan.Zero : _free - now;
+        return (cost, _free - now < PauseMin ? TimeSpan.Zero : _free - now);
     }
 
     /// <summary>Notes the end of a pause. A clock that stands still must not make the next pauses longer.</summary>

@@ -15,8 +15,6 @@ namespace Membership.Replication.Watch;
 /// <param name="stop">Cancelled when the replica stops.</param>
 internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkId[]> networksOf, TimeProvider time, CancellationToken stop)
 {
-    private const int ServedAtOnce = 16;
-
     // The consumers are late when more than a third of the events in the ring still wait for delivery.
     private const int LatePart = 3;
 
@@ -88,12 +86,13 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
         var topics = new Topic[networks.Length + 2];
         (topics[^1], topics[^2]) = (new(null, null, IsOfPeers: true), new(null, node, IsOfPeers: true));
         for (var i = 0; i < networks.Length; i++) topics[i] = new(networks[i], null, IsOfPeers: true);
-        return WaitAsync(new(this, from, topics, follows), end);
+        return WaitAsync(new(this, from, topics, follows) { Node = node }, end);
     }
 
     /// <summary>Waits for a turn in the same way, for a stream that has something to read already.</summary>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped or is in quarantine.</exception>
-    public async ValueTask WaitForTurnAsync() => await WaitAsync(new(this, from: 0, [], static _ => false), CancellationToken.None).ConfigureAwait(false);
+    public async ValueTask WaitForTurnAsync(NodeId node) =>
+        await WaitAsync(new(this, from: 0, [], static _ => false) { Node = node }, CancellationToken.None).ConfigureAwait(false);
 
     /// <summary>Ends a wait without an event.</summary>
     public void GiveUp(Waiter waiter)
@@ -180,12 +179,14 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
     {
         try
         {
-            for (var isFirst = true; TakeBatch() is { } isLate; isFirst = false)
+            for (var isFirst = true; TakeBatch() is var (lane, isLate); isFirst = false)
             {
                 if (!isFirst) await default(PoolTurn);
                 var (begun, weight) = (_pace.Now, _batch.Sum(static waiter => waiter.Weight));
                 foreach (var waiter in _batch) waiter.TrySetResult();
-                if (_pace.Charge(weight, begun, Volatile.Read(ref _consumers), isLate) is not { Ticks: > 0 } pause) continue;
+                var (cost, pause) = _pace.Charge(weight, begun, Volatile.Read(ref _consumers), isLate);
+                lock (_sync) lane.Charge(_pace.Now - begun, cost);
+                if (pause == TimeSpan.Zero) continue;
                 await time.PauseAsync(pause, stop).ConfigureAwait(false);
                 _pace.Resume();
             }
@@ -196,15 +197,15 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
         }
     }
 
-    // Returns whether the consumers are late; null when none is due, and the loop ends.
-    private bool? TakeBatch()
+    // Returns the lane of the batch, and whether the consumers are late. Returns null when none is due, and the loop ends.
+    private (DeliveryLane Lane, bool IsLate)? TakeBatch()
     {
         lock (_sync)
         {
             _batch.Clear();
-            _waiting.TakeNext(_batch, ServedAtOnce);
-            var next = ring.NextRevision;
-            return (_isServing = _batch.Count > 0) ? LatePart * (next - Math.Min(next, _waiting.Undelivered)) > next - ring.OldestRevision : null;
+            var (lane, next) = (_waiting.TakeNext(_batch), ring.NextRevision);
+            _isServing = lane is not null;
+            return lane is null ? null : (lane, LatePart * (next - Math.Min(next, _waiting.Undelivered)) > next - ring.OldestRevision);
         }
     }
 

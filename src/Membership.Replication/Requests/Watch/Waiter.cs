@@ -21,6 +21,9 @@ internal abstract class Waiter(EventDelivery delivery, ulong from, Topic[] topic
     /// <summary>After the wait: no event between <see cref="From"/> and this revision concerns the consumer.</summary>
     public ulong Unread { get; set; } = from;
 
+    /// <summary>The node whose peers the consumer follows; null for a watcher.</summary>
+    public NodeId? Node { get; init; }
+
     /// <summary>The part of the usual pause that follows this consumer.</summary>
     public abstract double Weight { get; }
 

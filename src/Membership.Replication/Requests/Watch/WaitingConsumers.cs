@@ -4,8 +4,8 @@ namespace Membership.Replication.Watch;
 
 /// <summary>Assigns new events to the topics under which consumers wait, and decides which consumers are served next.</summary>
 /// <remarks>
-/// A topic is served in rounds, and collects the events for its next round meanwhile. Three lanes take turns: topics with few consumers, topics with many, and
-/// consumers that need no event. So a round of a large network does not delay a small one. Not thread-safe.
+/// A topic is served in rounds, and collects the events for its next round meanwhile. Three lanes share the time: topics with few consumers, topics with
+/// many, and consumers that need no event. So neither a large network nor long lists hold up a small network. Not thread-safe.
 /// </remarks>
 /// <param name="ring">The events.</param>
 /// <param name="networksOf">Returns the present networks of the node that an event names.</param>
@@ -16,7 +16,6 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
 
     private readonly Dictionary<Topic, Waitlist> _topics = [];
     private readonly Lane[] _lanes = [new(), new(), new()];
-    private int _turn;
     private int _topicsOfPeers;
 
     /// <summary>Events before this revision were assigned to their topics.</summary>
@@ -25,8 +24,8 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
     /// <summary>True while any topic needs the next events.</summary>
     public bool HasTopics => _topics.Count > 0;
 
-    /// <summary>The first revision whose events wait in the topics that are being served.</summary>
-    public ulong Undelivered => Math.Min(_lanes[0].Current?.First ?? Sorted, _lanes[1].Current?.First ?? Sorted);
+    /// <summary>About the first revision whose events still wait for their delivery.</summary>
+    public ulong Undelivered => Math.Min(_lanes[0].First ?? Sorted, _lanes[1].First ?? Sorted);
 
     /// <summary>Lets a consumer wait. Returns false when events that it lacks have passed one of its topics already.</summary>
     public bool TryAdd(Waiter waiter)
@@ -66,7 +65,7 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
     }
 
     /// <summary>Gives a turn to a consumer that is in no topic.</summary>
-    public void AddDue(Waiter waiter) => _lanes[2].Round.Enqueue(waiter);
+    public void AddDue(Waiter waiter) => _lanes[2].Due.AddInTurn(waiter);
 
     /// <summary>Assigns the new events. When some are gone, or a repair has set the state back, all consumers continue and read for themselves.</summary>
     public void Sort()
@@ -81,25 +80,43 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
     }
 
     /// <summary>Moves the next consumers of one lane into a batch. The batch stays empty when no consumer is due.</summary>
-    public void TakeNext(List<Waiter> batch, int max)
+    /// <returns>The lane, which the caller charges.</returns>
+    public DeliveryLane? TakeNext(List<Waiter> batch)
     {
-        foreach (var lane in _lanes) EndRound(lane);
-        for (var tried = 0; tried < _lanes.Length && batch.Count == 0; tried++)
+        foreach (var lane in _lanes) EndRounds(lane);
+        while (NextLane() is { } next)
         {
-            var lane = _lanes[_turn = (_turn + 1) % _lanes.Length];
-            while (lane.Round.Count == 0 && lane.Topics.TryDequeue(out var list)) BeginRound(lane, list);
-            while (batch.Count < max && lane.Round.TryDequeue(out var waiter)) batch.Add(waiter);
+            while (next.Due.Count < next.Due.BatchSize && next.Topics.TryDequeue(out var list)) BeginRound(next, list);
+            next.Due.TakeInto(batch);
+            if (batch.Count == 0) continue;
+
+            // A lane saves no time while it is empty.
+            foreach (var lane in _lanes) lane.Due.Used = lane.Due.Used < next.Due.Used ? next.Due.Used : lane.Due.Used;
+            return next.Due;
         }
+
+        return null;
     }
 
     /// <summary>Removes and returns all consumers.</summary>
     public HashSet<Waiter> Clear()
     {
-        HashSet<Waiter> all = [.. _topics.Values.SelectMany(static list => list.Waiting), .. _lanes.SelectMany(static lane => lane.Round)];
+        HashSet<Waiter> all = [.. _topics.Values.SelectMany(static list => list.Waiting), .. _lanes.SelectMany(static lane => lane.Due.All)];
         _topics.Clear();
         _topicsOfPeers = 0;
         for (var i = 0; i < _lanes.Length; i++) _lanes[i] = new();
         return all;
+    }
+
+    private Lane? NextLane()
+    {
+        Lane? next = null;
+        foreach (var lane in _lanes)
+        {
+            if (lane.Due.Count + lane.Topics.Count > 0 && !(next?.Due.Used <= lane.Due.Used)) next = lane;
+        }
+
+        return next;
     }
 
     private void Assign(long position, EventSubjects subjects)
@@ -144,22 +161,28 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
     // The event objects are created only now, because objects that live for long are expensive to collect. The consumer that lacks the most comes first.
     private void BeginRound(Lane lane, Waitlist list)
     {
+        var before = lane.Due.Counts.Added;
         var page = list is { IsIncomplete: false, Waiting.Count: > 0 } && ring.ReadAt(list.Positions) is { } events ? new SharedPage(new(events, Sorted)) : null;
         foreach (var waiter in list.Waiting.Where(waiter => page is null || waiter.TryTake(page)).OrderBy(static waiter => waiter.From))
         {
             TryRemove(waiter);
-            lane.Round.Enqueue(waiter);
+            lane.Due.Add(waiter);
         }
 
         list.Positions.Clear();
-        (list.Since, list.First, list.IsIncomplete, lane.Current) = (Sorted, null, false, list);
-        EndRound(lane);
+        (list.Since, list.First, list.IsIncomplete) = (Sorted, null, false);
+        if (lane.Due.Counts.Added == before) EndRound(list);
+        else lane.Rounds.Enqueue((list, lane.Due.Counts.Added));
     }
 
-    private void EndRound(Lane lane)
+    private void EndRounds(Lane lane)
     {
-        if (lane is not { Round.Count: 0, Current: { } list }) return;
-        (lane.Current, list.IsBusy) = (null, false);
+        while (lane.Rounds.TryPeek(out var round) && round.End <= lane.Due.Counts.Taken) EndRound(lane.Rounds.Dequeue().List);
+    }
+
+    private void EndRound(Waitlist list)
+    {
+        list.IsBusy = false;
         if (list.First is null) RemoveIfUnused(list);
         else Schedule(list);
     }
@@ -193,8 +216,11 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
     {
         public Queue<Waitlist> Topics { get; } = [];
 
-        public Waitlist? Current { get; set; }
+        // The topics whose consumers are in the queue, each with the count at which its last one is taken.
+        public Queue<(Waitlist List, long End)> Rounds { get; } = [];
 
-        public Queue<Waiter> Round { get; } = [];
+        public DeliveryLane Due { get; } = new();
+
+        public ulong? First => Topics.TryPeek(out var next) ? next.First : Rounds.TryPeek(out var round) ? round.List.First : null;
     }
 }
