@@ -197,7 +197,8 @@ public sealed class EventDeliveryTests : IDisposable
         Assert.InRange(await ofNodes.WaitAsync(Long), 1UL, 2UL);
         Assert.False(ofNetwork.IsCompleted || ofItself.IsCompleted);
         Happen(new NetworkJoined(new(5), new(8), Role.Member));
-        Assert.Equal([3UL, 3UL], await Task.WhenAll(ofNetwork, ofItself).WaitAsync(Long));
+        var revisions = await Task.WhenAll(ofNetwork, ofItself).WaitAsync(Long);
+        Assert.Equal([3UL, 3UL], revisions);
     }
 
     [Fact]
