@@ -18,12 +18,16 @@ internal static class RefusalCauses
         var reports = await replica.Engine.Tolerance.ReadReportsAsync(token).ConfigureAwait(false);
         writer.WriteError(error.Code == Code.StateFull
             ? error with { Detail = StateWarnings.OfLimit(state.Limit.BytesMax, ReplicaReport.LimitsOf(reports)) }
-            : error with { Field = AnswerNames.StateVersion, Detail = OfVersion(needed, state.Version, reports) });
+            : error with { Field = AnswerNames.StateVersion, Detail = OfVersion(needed, replica.Status, reports) });
     }
 
-    private static string OfVersion(uint needed, uint present, IEnumerable<ReplicaReport> reports) =>
-        $"the change needs state version {needed}, but "
-        + (reports.Where(report => report.IsVoter && report.HeldStateVersion < needed).Select(report => report.Address.Id).ToList() is [_, ..] holders
-            ? $"HoldStateVersion (--hold-state-version) of {StateWarnings.NameVoters(holders)} holds the cluster at {present}"
-            : $"the cluster stays at {present} until every voter answers, runs a release with that version, and has no hold");
+    // The reports can be missing on a busy machine, but the replica always knows its own hold.
+    private static string OfVersion(uint needed, ReplicaStatus own, IEnumerable<ReplicaReport> reports)
+    {
+        var holders = reports.Where(report => report.IsVoter && report.HeldStateVersion < needed).Select(report => report.Address.Id).ToList();
+        if (holders is [] && own.HeldStateVersion < needed && own.Role != ReplicaRole.Reader) holders.Add(own.ReplicaId);
+        return $"the change needs state version {needed}, but " + (holders is []
+            ? $"the cluster stays at {own.StateVersion} until every voter answers, runs a release with that version, and has no hold"
+            : $"HoldStateVersion (--hold-state-version) of {StateWarnings.NameVoters(holders)} holds the cluster at {own.StateVersion}");
+    }
 }

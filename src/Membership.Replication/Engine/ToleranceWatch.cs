@@ -18,6 +18,9 @@ internal sealed class ToleranceWatch(ClusterReport report, TimeProvider time, Ca
     // Clients can cause any number of refusals that need the reports.
     private static readonly TimeSpan ReuseTime = TimeSpan.FromSeconds(1);
 
+    // A silent replica delays the reports by a second.
+    private static readonly TimeSpan FirstWaitMax = TimeSpan.FromMilliseconds(1_500);
+
     private readonly Lock _sync = new();
     private Task _asking = Task.CompletedTask;
     private (IReadOnlyList<ReplicaReport> Reports, long Time) _last = ([], 0);
@@ -41,10 +44,12 @@ internal sealed class ToleranceWatch(ClusterReport report, TimeProvider time, Ca
         return Last;
     }
 
-    /// <summary>Returns the reports of the last second, or else asks as <see cref="ReadAsync"/> does.</summary>
+    /// <summary>Returns the reports of the last second, or else asks as <see cref="ReadAsync"/> does. Without older reports, it waits longer.</summary>
     public async Task<IReadOnlyList<ReplicaReport>> ReadReportsAsync(CancellationToken token)
     {
-        if (ReportsWithin(ReuseTime).Count == 0) await ReadAsync(token).ConfigureAwait(false);
+        if (ReportsWithin(ReuseTime).Count > 0) return LastReports;
+        var wait = LastReports.Count == 0 ? FirstWaitMax : WaitMax;
+        await RefreshAsync().MayBeAbandoned().WaitAsync(wait, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return LastReports;
     }
 
