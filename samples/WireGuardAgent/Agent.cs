@@ -17,7 +17,7 @@ internal interface IMachine
     void Report(string problem);
 }
 
-/// <summary>All that a machine knows of its network.</summary>
+/// <summary>The knowledge that a machine has of its network.</summary>
 /// <param name="Me">The machine's node.</param>
 /// <param name="Cursor">The position from which the stream continues these peers; null without a list.</param>
 /// <param name="Peers">The configuration of each peer, by node id.</param>

@@ -28,10 +28,14 @@ internal sealed class Service : IDisposable
     private readonly ServiceClock _clock;
     private readonly HttpClient _http;
 
+    // The service does not know the key of a machine that enrols, and would count its signature as a refusal.
+    private readonly HttpClient _unsigned;
+
     public Service(Uri address, NodeKey key, HttpMessageHandler connections, TimeProvider time)
     {
         (_key, _clock) = (key, new(time));
         _http = new(new NodeSigningHandler(key, connections) { Time = _clock }) { BaseAddress = address, Timeout = AnswerMax };
+        _unsigned = new(connections, disposeHandler: false) { BaseAddress = address, Timeout = AnswerMax };
     }
 
     /// <summary>The tunnel that the service has stored.</summary>
@@ -40,7 +44,7 @@ internal sealed class Service : IDisposable
     public async Task<(Enrolled Me, bool IsKeyApplied)> EnrolAsync(string cluster, string joinKey, CancellationToken stop)
     {
         Published = null;
-        using var answer = await RequireAsync(_http.PostAsJsonAsync("enrol", Enrolment.Create(_key, joinKey, cluster, _clock.GetUtcNow()), stop));
+        using var answer = await RequireAsync(_unsigned.PostAsJsonAsync("enrol", Enrolment.Create(_key, joinKey, cluster, _clock.GetUtcNow()), stop));
         var (node, network, address, keyNotApplied) = (await answer.Content.ReadFromJsonAsync<Admission>(stop))!;
         return (new(node, network, address), !keyNotApplied);
     }
@@ -68,7 +72,11 @@ internal sealed class Service : IDisposable
         }
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _unsigned.Dispose();
+        _http.Dispose();
+    }
 
     private async Task<HttpResponseMessage> RequireAsync(Task<HttpResponseMessage> request)
     {

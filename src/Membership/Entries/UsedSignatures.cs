@@ -39,7 +39,7 @@ internal static class UsedSignatures
         return shown.Second < FloorOf(session, c.State.Header) ? new(Code.RequestSettled, c.Revision) : null;
     }
 
-    /// <summary>Checks the room for a new signature. An existing session makes room by forgetting earlier seconds, whatever the size of the state.</summary>
+    /// <summary>Checks the room for a new signature. An existing session makes room by forgetting earlier seconds, also in a full state.</summary>
     public static Code CheckRoom(MutationContext c, in ProposalHeader header, Session? session) =>
         session is null ? (OutcomeRoom.Has(c.State, KeyOf(header.Actor)) ? Code.Ok : Code.Overloaded)
         : CountForgotten(c, header, session) is null ? Code.TooManySessions

@@ -23,7 +23,7 @@ internal sealed class Ledger
 
     /// <summary>Notes that a machine has removed the tunnel to a peer.</summary>
     /// <param name="machine">The node of the machine.</param>
-    /// <param name="startedAt">The last start of its agent. A machine that was off cannot have heard of a kick.</param>
+    /// <param name="startedAt">The last start of its agent. A machine that was off cannot have received a kick.</param>
     /// <param name="peer">The peer.</param>
     public void NoteLoss(uint machine, TimeSpan startedAt, uint peer)
     {
