@@ -118,7 +118,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     /// replica. Another change under the key is rejected with <c>request_id_reused</c>. The cluster remembers a key for 24 hours if it has room, and always for
     /// four minutes.
     /// </summary>
-    /// <param name="key">Any text of 1 to 256 UTF-8 bytes, such as a UUID. Each caller has its own keys.</param>
+    /// <param name="key">Any text of 1 to 256 UTF-8 bytes, such as a UUID. All registry admins share their keys. Other callers have their own.</param>
     /// <exception cref="ArgumentException">The key is empty or too long.</exception>
     public MembershipClient WithIdempotencyKey(string key) => new(this) { KeyedId = RequestId.ForKey(key) };
 

@@ -46,12 +46,13 @@ public sealed partial class MembershipReplica
     }
 
     /// <summary>
-    /// Proposes a change under an idempotency key. A repeated call with the same key returns the first outcome, on any replica and for 24 hours. The same key
-    /// with another change is rejected with <see cref="Code.RequestIdReused"/>. <c>IMembership.WithIdempotencyKey</c> and remote clients have the same keys.
+    /// Proposes a change under an idempotency key. If the change has run, a repeated call with the same key returns its first outcome, on any replica. The
+    /// cluster remembers a key for 24 hours if it has room, and always for four minutes. The same key with another change is rejected with
+    /// <see cref="Code.RequestIdReused"/>. <c>IMembership.WithIdempotencyKey</c> and remote clients have the same keys.
     /// </summary>
     /// <param name="idempotencyKey">Any text of 1 to 256 UTF-8 bytes, such as a UUID.</param>
     /// <param name="mutation">The change.</param>
-    /// <param name="actor">The author of the change, as authenticated by the caller. Each actor has its own keys.</param>
+    /// <param name="actor">The author of the change, as authenticated by the caller. All registry admins share their keys. Other actors have their own.</param>
     /// <param name="token">Ends the wait. The change may still happen.</param>
     /// <exception cref="ArgumentException">The key is empty or too long.</exception>
     public Task<Outcome> ProposeOnceAsync(string idempotencyKey, Mutation mutation, Actor actor, CancellationToken token = default) =>
