@@ -18,7 +18,7 @@ internal static class InviteCommands
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
-            "invite send", "Invites a node to a network with the join rule invite or approval.", [Network, Target, Inviter],
+            "invite send", "Invites a node to a network with the join rule invite or approval. With a token, set --inviter.", [Network, Target, Inviter],
             (context, registry) =>
             {
                 var inviter = context.Get(Inviter) ?? registry.Node ?? throw ToolException.WrongArgument("an invite needs a sender, set --inviter");

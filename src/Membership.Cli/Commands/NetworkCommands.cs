@@ -111,7 +111,8 @@ internal static class NetworkCommands
                 changed => new() { { "network_id", changed.Network }, { "join_rule", changed.JoinRule.ToText() } })),
 
         new ChangeCommand(
-            "network admin-token", "Sets or removes a network's admin token.", [Network, .. NewAdminToken.Options, ClearAdminToken],
+            "network admin-token", "Sets or removes a network's admin token. For its owner and registry admins.",
+            [Network, .. NewAdminToken.Options, ClearAdminToken],
             (context, registry) =>
             {
                 var token = NewAdminToken.ReadNew(context);
@@ -122,7 +123,7 @@ internal static class NetworkCommands
             }),
 
         new ChangeCommand(
-            "network policy", "Shows a network's policy, or changes the given parts of it.",
+            "network policy", "Shows a network's policy, or changes the given parts of it. A change needs an enterprise network.",
             [Network, MaxMembers, AllowedPorts, Description, ConnectionOptions.Consistency],
             PolicyAsync),
 

@@ -80,7 +80,7 @@ internal static partial class ReplicaLog
     public static partial void DirectoryUnreadable(this ILogger logger, string file, string problem);
 
     /// <summary>This replica has no vote.</summary>
-    [OperatorAction("Remove the replica from the cluster, and add it again. To create a new cluster instead, start it with Bootstrap.")]
+    [OperatorAction("Add the replica to the cluster. If it was a voter, remove it first. To create a new cluster instead, start it with Bootstrap.")]
     [LoggerMessage(123, LogLevel.Warning, "The data folder is empty, so this replica has no vote until it is added to the cluster.")]
     public static partial void FolderEmpty(this ILogger logger);
 
