@@ -11,7 +11,7 @@ internal sealed class ChangeCommand(string path, string description, IEnumerable
     /// <summary>Makes a change repeatable.</summary>
     public static Option<string> IdempotencyKey { get; } = new("--idempotency-key")
     {
-        Description = "for 24 hours, the same change with the same key is made only once, and has the same result",
+        Description = "for up to 24 hours, the same change with the same key is made only once, and has the same result",
         HelpName = "TEXT",
         CustomParser = Parsing.Of<string>(word => RequestId.IsIdempotencyKey(word) ? word : null, "a text of 1 to 256 bytes"),
     };

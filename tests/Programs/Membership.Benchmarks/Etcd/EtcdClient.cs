@@ -96,9 +96,9 @@ internal sealed class EtcdClient : IDisposable
         return watching;
     }
 
-    /// <summary>Writes a text to one of the prepared keys, and returns the revision.</summary>
+    /// <summary>Writes a text to one of the prepared keys, and returns the revision; 0 when etcd refuses.</summary>
     public async Task<ulong> PutAsync(int key, string text) =>
-        RevisionOf(await _connection.CallAsync(_put, PutOf(KeyOf('k', (ulong)key), Encoding.UTF8.GetBytes(text)).Written) ?? throw new IOException("etcd refused a put."));
+        RevisionOf(await _connection.CallAsync(_put, PutOf(KeyOf('k', (ulong)key), Encoding.UTF8.GetBytes(text)).Written) ?? []);
 
     /// <summary>Writes 100 bytes to one of the prepared keys.</summary>
     public async Task<string?> PutAsync(int key) =>

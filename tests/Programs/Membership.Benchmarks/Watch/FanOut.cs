@@ -44,10 +44,13 @@ internal sealed class Arrivals
 /// <param name="CpuMs">The processor time of all servers until the last stream has the last change, divided by the number of changes.</param>
 internal sealed record FanOut(Spread Answer, Spread FromAnswer, Spread FromRequest, double CpuMs)
 {
+    /// <summary>The number of changes that were refused. The times leave them out.</summary>
+    public int Refused { get; init; }
+
     /// <summary>Makes changes at a fixed rate, whether or not the earlier ones were acknowledged.</summary>
     /// <param name="perSecond">The rate.</param>
     /// <param name="length">The length of the run.</param>
-    /// <param name="change">Makes a change, and returns its revision and the streams that must receive it.</param>
+    /// <param name="change">Makes a change, and returns its revision and the streams that must receive it. The revision of a refused change is 0.</param>
     /// <param name="cpuSeconds">Returns the processor time of the servers.</param>
     public static async Task<FanOut> MeasureAsync(
         int perSecond, TimeSpan length, Func<Task<(ulong Revision, IEnumerable<Arrivals> Streams)>> change, Func<double> cpuSeconds)
@@ -64,7 +67,7 @@ internal sealed record FanOut(Spread Answer, Spread FromAnswer, Spread FromReque
                 }
             },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        var changes = await Task.WhenAll(sent);
+        var changes = Array.FindAll(await Task.WhenAll(sent), one => one.Revision > 0);
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         await LastArrivalAsync(changes.MaxBy(one => one.Revision)!);
         cpu = cpuSeconds() - cpu;
@@ -72,7 +75,10 @@ internal sealed record FanOut(Spread Answer, Spread FromAnswer, Spread FromReque
         foreach (var one in changes) arrivals.Add(await LastArrivalAsync(one));
         return new(
             new(changes.Select(one => Between(one.SentAt, one.At))), new(changes.Zip(arrivals, (one, last) => Between(one.At, last))),
-            new(changes.Zip(arrivals, (one, last) => Between(one.SentAt, last))), 1000 * cpu / changes.Length);
+            new(changes.Zip(arrivals, (one, last) => Between(one.SentAt, last))), 1000 * cpu / sent.Count)
+        {
+            Refused = sent.Count - changes.Length,
+        };
 
         static double Between(long from, long to) => Stopwatch.GetElapsedTime(from, to).TotalMilliseconds;
 

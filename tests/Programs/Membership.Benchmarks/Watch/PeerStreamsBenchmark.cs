@@ -123,6 +123,7 @@ internal static class PeerStreamsBenchmark
         {
             new Figure($"{name}_p99", "ms").Print(new Spread(rounds.Select(one => one.FromRequest.Percentile(99))));
             new Figure($"{name}_acknowledgement", "ms").Print(new Spread(rounds.Select(one => one.Answer.Median)));
+            new Figure($"{name}_refused", "changes").Print(rounds.Sum(one => one.Refused));
             new Figure($"{name}_cpu", "ms").Print(new Spread(rounds.Select(one => one.CpuMs)));
         }
     }
