@@ -12,8 +12,6 @@ namespace Membership.Replication.Engine;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class ClientEndPoints(ReplicaDirectory directory)
 {
-    public static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
-
     private readonly ConcurrentDictionary<string, string> _others = [];
 
     /// <summary>The address at which this replica serves clients, as <c>host:port</c>; null when it serves none.</summary>
@@ -22,17 +20,14 @@ internal sealed class ClientEndPoints(ReplicaDirectory directory)
     /// <summary>The addresses of the other replicas. A replica that does not answer keeps its address, because it may return.</summary>
     public IEnumerable<string> OfOthers => _others.Where(other => !directory.IsFormer(other.Key)).Select(other => other.Value);
 
-    /// <inheritdoc cref="StatusCheck"/>
-    public async Task CheckAsync(Lazy<Task<IReadOnlyList<PeerStatus>>> statuses, CancellationToken stop)
+    /// <summary>Called with the statuses of each exchange. A replica without a vote does not serve clients.</summary>
+    public void Check(IEnumerable<PeerStatus> statuses)
     {
-        foreach (var status in await statuses.Value.ConfigureAwait(false)) Update(status);
-    }
-
-    // A replica without a vote does not serve clients.
-    private void Update(PeerStatus status)
-    {
-        if (status is { IsVoter: true, ClientAddress: { } address }) _others[status.ReplicaId] = address;
-        else _others.TryRemove(status.ReplicaId, out _);
+        foreach (var status in statuses)
+        {
+            if (status is { IsVoter: true, ClientAddress: { } address }) _others[status.ReplicaId] = address;
+            else _others.TryRemove(status.ReplicaId, out _);
+        }
     }
 }
 

@@ -52,7 +52,11 @@ internal sealed class LeaderCalls(CommonParts common)
 
     /// <summary>Stores a part of a large entry. The leader sends the parts before its Raft request for the entry.</summary>
     /// <inheritdoc cref="DurableLog.AddEntryPart"/>
-    public int TakeEntryPart(EntryId id, int length, int offset, ReadOnlyMemory<byte> part) => _storage.Log.AddEntryPart(id, length, offset, part);
+    public int TakeEntryPart(EntryId id, int length, int offset, ReadOnlyMemory<byte> part)
+    {
+        if (!part.IsEmpty) common.Raft.Progress.OnMoved();
+        return _storage.Log.AddEntryPart(id, length, offset, part);
+    }
 
     /// <summary>Fetches a snapshot before the leader requests its installation. Ignores a leader that the replica would not answer.</summary>
     /// <returns>Whether the leader can send that request.</returns>

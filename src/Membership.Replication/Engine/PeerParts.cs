@@ -10,8 +10,6 @@ namespace Membership.Replication.Engine;
 /// <summary>The connections to and from other replicas. They exist before the storage, so that other replicas learn that this one is starting.</summary>
 internal sealed class PeerParts
 {
-    private const int PollMsMax = 1_000;
-
     private readonly ReplicaContext _context;
 
     /// <summary>Starts listening.</summary>
@@ -28,7 +26,7 @@ internal sealed class PeerParts
         Readers = new(store, Directory);
         Channels = new(Directory, options.Tls, Self, options.Peers, time, context.Loggers) { Readers = Readers };
         lifetime.OnClose(Channels.DisposeAsync);
-        Poller = new(Channels, Directory, TimeSpan.FromMilliseconds(int.Min(options.ElectionTimeoutMaxMs, PollMsMax)), time);
+        Exchange = new(Channels, options, time);
         Clients = new(Directory);
         Handshake = new(Self, options.Tls, Directory.FindIdByRaftEndPoint, time);
         Service = new(Self, time);
@@ -54,7 +52,7 @@ internal sealed class PeerParts
     /// <summary>The peer channels to the other replicas.</summary>
     public PeerSet Channels { get; }
 
-    public StatusPoller Poller { get; }
+    public PeerExchange Exchange { get; }
 
     /// <summary>The addresses at which the replicas serve clients.</summary>
     public ClientEndPoints Clients { get; }

@@ -34,8 +34,9 @@ internal sealed class PeerService : IPeerService
                 _engine?.Reads.TryConfirmWith(caller.ReplicaId, term) is { } confirmed ? new(confirmed) : ConfirmReadIndexAsync(token))
             .On(PeerCalls.NoteCommit, NoteCommit)
             .On(PeerCalls.GetStatus, (_, token) => GetStatusAsync(token))
-            .OnCaller(PeerCalls.GetClock, (caller, _, _) => Called(caller, time.GetUtcNow().ToUnixTimeMilliseconds()))
-            .OnCaller(PeerCalls.GetVitals, (caller, _, _) => Called(caller, Voter?.Fitness.Own))
+            .OnCaller(PeerCalls.Exchange, ExchangeAsync)
+            .On(PeerCalls.GetClock, _ => time.GetUtcNow().ToUnixTimeMilliseconds())
+            .On(PeerCalls.GetVitals, _ => Vitals)
             .OnCaller(PeerCalls.OfferVoters, (caller, offer, _) => new(Voter?.CatchUp.OnOffered(caller.ReplicaId, offer.Voters, offer.Index, offer.FoundingId) is true))
             .On(PeerCalls.HasSnapshot, hash => HasSnapshot(new(hash)))
             .On(PeerCalls.ReadSnapshotChunk, (chunk, token) => ReadSnapshotChunkAsync(new(chunk.Hash), chunk.Offset, chunk.Length, token))
@@ -60,6 +61,13 @@ internal sealed class PeerService : IPeerService
 
     // The parts for calls that concern Raft; null on a reader.
     private VoterParts? Voter => _engine?.Voter;
+
+    private Vitals? Vitals => _engine is { IsReader: false } engine ? engine.Progress.Own : null;
+
+    private PeerStatus Closed => new() { ReplicaId = _self.ReplicaId, Incarnation = _self.Incarnation, IsClosed = true };
+
+    /// <inheritdoc/>
+    public void OnHeard(string replicaId) => _engine?.Progress.OnHeard(replicaId);
 
     /// <inheritdoc/>
     public bool IsMember(string replicaId) => _engine?.IsMember(replicaId) ?? true;
@@ -125,15 +133,18 @@ internal sealed class PeerService : IPeerService
     }
 
     /// <summary>Returns the status of this replica.</summary>
-    public ValueTask<PeerStatus> GetStatusAsync(CancellationToken cancellationToken) =>
-        _reported?.GetPeerStatusAsync(cancellationToken)
-        ?? new(new PeerStatus { ReplicaId = _self.ReplicaId, Incarnation = _self.Incarnation, IsClosed = true });
+    public ValueTask<PeerStatus> GetStatusAsync(CancellationToken cancellationToken) => _reported?.GetPeerStatusAsync(cancellationToken) ?? new(Closed);
 
-    // Each voter asks for the vitals several times a second. A voter of an earlier release asks only for the clock.
-    private ValueTask<T> Called<T>(PeerCallHandler caller, T answer)
+    // The parts of the answer have the same restrictions as the single calls of earlier releases.
+    private async ValueTask<PeerReport> ExchangeAsync(PeerCallHandler caller, PeerQuestion question, CancellationToken token)
     {
-        Voter?.Watch.OnCalled(caller.ReplicaId);
-        return new(answer);
+        _engine?.Progress.OnReported(caller.ReplicaId, question.StalledInTerm);
+        var replicas = question.Replicas is { } known ? Voter?.Calls.ExchangeReplicas(caller.IsMember ? known : []) : null;
+        var checkpoints = question.CheckpointsAfter is { } after && caller.IsServed(isForReaders: true)
+            ? _engine?.Checkpoints.Own.Where(checkpoint => checkpoint.Index > after).Select(PeerCheckpoint.Of).ToArray()
+            : null;
+        var status = _reported is { } engine ? await engine.GetShortStatusAsync(token).ConfigureAwait(false) : Closed;
+        return new(status, _time.GetUtcNow().ToUnixTimeMilliseconds(), Vitals, replicas ?? [], checkpoints ?? []);
     }
 
     private ValueTask<bool> FetchSnapshotAsync(long term, SnapshotPointer pointer) => Voter?.Calls.FetchSnapshotAsync(term, pointer) ?? new(false);

@@ -25,13 +25,15 @@ internal sealed class RaftParts
         Cluster = new(options, log, storage.VoteGate, to => Connect(context, to), time.Running(), PackageLogger);
         lifetime.OnClose(Cluster.DisposeAsync);
         storage.Sender.FollowerAdvanced += Cluster.StartRound;
-        Watch = new(Cluster, peers.Channels, OtherVoters, options);
-        Fitness = new(Cluster, log, Watch, options);
-        Elections = new(Cluster, log, () => Fitness.Defers, options, logger);
+        Progress = new(Cluster, log, peers.Channels, peers.Directory, () => storage.Installer.IsFetching);
+        storage.Sender.FollowerAdvanced += Progress.OnMoved;
+        storage.EntryTransfer.PartDelivered += Progress.OnMoved;
+        Elections = new(Cluster, log, options, logger);
+        Watch = new(Cluster, Progress, peers.Exchange, Elections, new(Cluster, log, Progress, options, logger), OtherVoters, logger);
         Eligibility = new(Elections);
         Cluster.IsEligible = () => Eligibility.IsEligible;
         DiskWatch = new(log, () => Cluster.Stretch, Eligibility, options, lifetime.Fault, time, logger);
-        Clocks = new(Cluster, peers.Channels, IsVoter, Eligibility, options, time, logger);
+        Clocks = new(Cluster, peers.Channels, peers.Exchange, IsVoter, Eligibility, options, time, logger);
         CatchUp = new(Cluster, storage.Configuration, storage.VoteGate, peers.Directory, peers.Channels, logger);
     }
 
@@ -39,9 +41,9 @@ internal sealed class RaftParts
 
     public ReplicaCluster Cluster { get; }
 
-    public VoterWatch Watch { get; }
+    public ProgressWatch Watch { get; }
 
-    public Fitness Fitness { get; }
+    public Progress Progress { get; }
 
     public Elections Elections { get; }
 

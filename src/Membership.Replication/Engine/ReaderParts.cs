@@ -6,10 +6,14 @@ namespace Membership.Replication.Engine;
 /// <summary>The parts of a reader. A reader copies the log from another replica instead of taking part in Raft.</summary>
 internal sealed class ReaderParts : IRoleParts
 {
+    // A hundred readers ask the same voters, so each asks the followers only after this pause.
+    private static readonly TimeSpan FollowerPause = TimeSpan.FromSeconds(10);
+
     private readonly CommonParts _common;
     private readonly Freshness _freshness;
     private readonly LogCopy _copy;
     private readonly LogPuller _puller;
+    private readonly Dictionary<string, Deadline> _pauses = [];
 
     public ReaderParts(CommonParts common)
     {
@@ -58,11 +62,17 @@ internal sealed class ReaderParts : IRoleParts
     {
         var (lifetime, peers) = (_common.Lifetime, _common.Peers);
 
-        // A hundred readers ask the same voters, so each asks less often than a voter does.
-        peers.Poller.Add(5 * ClientEndPoints.Period, peers.Clients.CheckAsync);
-        lifetime.Run(peers.Poller.RunAsync);
+        lifetime.Run(stop => peers.Exchange.RunAsync(QuestionFor, stop));
+        lifetime.Run(stop => _common.Raft.Watch.RunAsync(() => LeaderId, stop));
         lifetime.Run(_ => CopyAsync(_puller.RunAsync));
         lifetime.Run(_ => CopyAsync(_puller.ProbeAsync));
+    }
+
+    private PeerQuestion? QuestionFor(string replicaId)
+    {
+        if (replicaId != LeaderId && (_common.Peers.Directory.IsFormer(replicaId) || !_pauses.GetValueOrDefault(replicaId).IsOver)) return null;
+        _pauses[replicaId] = Deadline.After(FollowerPause, _common.Context.Time.Running());
+        return new();
     }
 
     // The loops of a reader end at a fault, too.

@@ -47,6 +47,8 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     public EventDelivery Delivery => _common.Storage.Views.Delivery;
     public ReplicaCluster Cluster => _common.Raft.Cluster;
     public ClockAgreement Clocks => _common.Raft.Clocks;
+    public Progress Progress => _common.Raft.Progress;
+
     public LeadershipLoop Leadership => _role.Requests.Leadership;
     public ClusterChanges Changes => _role.Requests.Changes;
     public ChangeRouter ChangeRouter => _role.Requests.ChangeRouter;
@@ -132,6 +134,9 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     /// <summary>Returns the status for other replicas.</summary>
     public ValueTask<PeerStatus> GetPeerStatusAsync(CancellationToken token) => _status.ReadForPeersAsync(Accepted, token);
 
+    /// <summary>Returns that status without the credentials, whose summary needs a pass over the state.</summary>
+    public ValueTask<PeerStatus> GetShortStatusAsync(CancellationToken token) => _status.ReadForPeersAsync(null, token);
+
     /// <inheritdoc cref="StorageParts.OfferSnapshotAsync"/>
     public ValueTask<SnapshotPointer?> OfferSnapshotAsync(long index, CancellationToken token) => _common.Storage.OfferSnapshotAsync(index, token);
 
@@ -182,19 +187,24 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     {
         var (context, lifetime, files, peers, storage, raft) = _common;
         var (time, logger) = (context.Time, context.Logger);
-        peers.Poller.Add(VersionUpgrade.Period, _role.Requests.Upgrade.CheckAsync);
-        peers.Poller.Add(ClientEndPoints.Period, _role.Requests.Limit.CheckAsync);
-        peers.Poller.Add(SnapshotStallDetector.Period, new SnapshotStallDetector(Cluster, Log, raft.IsVoter, time, logger).CheckAsync);
+        peers.Exchange.Add(CheckStatusesAsync);
         var rebuild = new StateRebuild(
             Store, Log, Snapshots, Scheduler, storage.Transfer, peers.Channels, Quarantine, storage.Views.ReplaceState, files.Folder.EvidencePath, Fault, logger);
-        lifetime.Run(new DivergenceWatch(Cluster, peers.Channels, Quarantine, Checkpoints, rebuild, raft.Eligibility, raft.IsVoter, time).RunAsync);
+        lifetime.Run(new DivergenceWatch(Cluster, peers.Channels, peers.Exchange, Quarantine, Checkpoints, rebuild, raft.Eligibility, raft.IsVoter, time).RunAsync);
         lifetime.Run(storage.Repair.RunAsync);
-        lifetime.Run(new ReplicaGossip(Cluster, storage.Configuration, peers.Directory, peers.Channels, time).RunAsync);
         lifetime.Run(new LogWatch(Log, Fault).RunAsync);
         lifetime.Run(raft.DiskWatch.WatchAsync);
-        lifetime.Run(raft.DiskWatch.KeepFromLeadingAsync);
         lifetime.Run(context.Certificates.RunAsync);
         lifetime.Run(StopAtFaultAsync);
+    }
+
+    private Task CheckStatusesAsync(IReadOnlyList<PeerReport> reports, CancellationToken stop)
+    {
+        var statuses = reports.Select(report => report.Status).ToList();
+        Clients.Check(statuses);
+        _role.Requests.Limit.Check(statuses);
+        _role.Requests.Upgrade.Check(statuses);
+        return Task.CompletedTask;
     }
 
     // After a fault the replica leaves the cluster at once. The folder stays locked until the owner disposes the replica.

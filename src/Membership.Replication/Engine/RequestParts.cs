@@ -42,7 +42,7 @@ internal sealed class RequestParts
         Proposals = new(Leadership, forwarder, Leader, files.Quarantine, options.Limits, options.RequestLimit, time, stopped) { Checks = new(store, Reads, time) };
         lifetime.OnClose(Proposals.Dispose);
 
-        var transfer = new LeadershipTransfer(cluster, raft.Elections, raft.Fitness, log, Leadership, channels, directory, options, time, logger);
+        var transfer = new LeadershipTransfer(cluster, raft.Elections, log, Leadership, channels, directory, options, time, logger);
         var readers = new ReaderChanges(cluster, store, directory, own, Reads, options.Limits, time, logger);
         Changes = new(
             cluster, storage.Configuration, directory, channels, log, transfer, readers, (options.SecretId, options.OtherSecretId), RequireOwnEntry,
@@ -78,7 +78,7 @@ internal sealed class RequestParts
         Leader.Refresh();
 
         // A new leader asks the voters at once, so that a new cluster does not stay at the first state version.
-        if (Leadership.Current is not null) _common.Peers.Poller.Hurry();
+        if (Leadership.Current is not null) _common.Peers.Exchange.Hurry();
     }
 
     private async ValueTask<long?> AskTermAsync(string replica, CancellationToken token) =>

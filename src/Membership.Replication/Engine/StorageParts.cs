@@ -2,6 +2,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using Membership.Replication.Maintenance;
 using Membership.Replication.Raft;
 using Membership.Replication.Storage;
+using Membership.Replication.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Engine;
@@ -40,7 +41,8 @@ internal sealed class StorageParts
         Configuration = new(folder.ConfigurationFile, peers.Directory);
         lifetime.OnClose(Configuration.Dispose);
         VoteGate = new(Configuration, folder.AdmissionFile, isFounder: folder.Meta!.Founders is not null);
-        Sender = new(options.RequestTimeout, new(to => peers.Channels.Find(peers.Directory.FindIdByRaftEndPoint(to)), () => Term, time), time);
+        EntryTransfer = new(to => peers.Channels.Find(peers.Directory.FindIdByRaftEndPoint(to)), () => Term, time);
+        Sender = new(options.RequestTimeout, EntryTransfer, time);
         var callbacks = new LogCallbacks
         {
             Sender = Sender,
@@ -72,6 +74,8 @@ internal sealed class StorageParts
     public ConfigurationStorage Configuration { get; }
 
     public VoteGate VoteGate { get; }
+
+    public FollowerTransfer EntryTransfer { get; }
 
     public FollowerSender Sender { get; }
 

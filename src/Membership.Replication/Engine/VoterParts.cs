@@ -33,10 +33,6 @@ internal sealed class VoterParts : IRoleParts
 
     public ConfigurationCatchUp CatchUp => _common.Raft.CatchUp;
 
-    public VoterWatch Watch => _common.Raft.Watch;
-
-    public Fitness Fitness => _common.Raft.Fitness;
-
     public LeaderCalls Calls { get; }
 
     /// <inheritdoc/>
@@ -77,24 +73,23 @@ internal sealed class VoterParts : IRoleParts
         _cluster.Join();
         lifetime.Run(Elections.RunAsync);
         lifetime.Run(new Heartbeats(_cluster, Elections, context.Options, context.Logger).RunAsync);
-        lifetime.Run(new StretchWatch(_cluster, peers.Channels, raft.IsVoter, Fitness, context.Options, context.Time, context.Logger).RunAsync);
+        lifetime.Run(stop => raft.Watch.RunAsync(() => LeaderId, stop));
 
         // The clocks are compared once before the first leadership, so that a leader with a wrong clock proposes nothing.
         await raft.Clocks.CompareAsync(token).ConfigureAwait(false);
-        lifetime.Run(raft.Clocks.RunAsync);
         lifetime.Run(Requests.Leadership.RunAsync);
     }
 
     /// <inheritdoc/>
     public void StartAsking()
     {
-        var (context, lifetime, _, peers, _, raft) = _common;
+        var (context, lifetime, _, peers, storage, raft) = _common;
         if (!_cluster.IsVoter && Moved is { } moved) context.Logger.HasMoved(moved.Message);
-        peers.Poller.Add(TimeSpan.FromMilliseconds(context.Options.ElectionTimeoutMaxMs), raft.CatchUp.CheckAsync);
-        peers.Poller.Add(ClientEndPoints.Period, peers.Clients.CheckAsync);
-        lifetime.Run(peers.Poller.RunAsync);
+        peers.Exchange.Add((_, stop) => raft.Clocks.CheckAsync(stop));
+        peers.Exchange.Add(new ReplicaGossip(_cluster, storage.Configuration, peers.Directory, peers.Channels).CheckAsync);
+        peers.Exchange.Add(raft.CatchUp.CheckAsync);
+        lifetime.Run(stop => peers.Exchange.RunAsync(QuestionFor, stop));
         lifetime.Run(_firstVote.RunAsync);
-        lifetime.Run(new FitnessWatch(_cluster, Watch, Fitness, () => LeaderId, GiveWayAsync, context.Logger).RunAsync);
     }
 
     /// <summary>
@@ -105,27 +100,19 @@ internal sealed class VoterParts : IRoleParts
     {
         var context = _common.Context;
         if (!_cluster.IsLeading || _cluster.Members.Count == 1 || context.Options.HandOverLimit == TimeSpan.Zero) return;
-        if (await TryTransferAsync(null, context.Options.HandOverLimit, token).ConfigureAwait(false) is { } problem) context.Logger.StopsWithoutSuccessor(problem);
-    }
-
-    // A transfer waits for the open proposals, which a leader that applies nothing never decides.
-    private async Task GiveWayAsync(string? successor, CancellationToken token)
-    {
-        if (successor is null || await TryTransferAsync(successor, _cluster.LongestTimeout, token).ConfigureAwait(false) is not null) await Elections.StepDownAsync(token).ConfigureAwait(false);
-    }
-
-    // Returns the reason for a failure; null when the successor leads.
-    private async Task<string?> TryTransferAsync(string? successor, TimeSpan timeMax, CancellationToken token)
-    {
-        using var limit = new TimeLimit(timeMax, _cluster.Clock, token);
+        using var limit = new TimeLimit(context.Options.HandOverLimit, _cluster.Clock, token);
         try
         {
-            await Requests.Changes.RunAsync(ClusterChange.Transfer(successor), limit.Token).ConfigureAwait(false);
-            return null;
+            await Requests.Changes.RunAsync(ClusterChange.Transfer(null), limit.Token).ConfigureAwait(false);
         }
         catch (Exception e)
         {
-            return e is OperationCanceledException ? "no other replica took over in time." : e.Message;
+            context.Logger.StopsWithoutSuccessor(e is OperationCanceledException ? "no other replica took over in time." : e.Message);
         }
     }
+
+    // Only the leader asks removed replicas, because it must tell them of their removal.
+    private PeerQuestion? QuestionFor(string replicaId) => _cluster.IsLeading
+        ? new(Replicas: _common.Peers.Directory.ToReport())
+        : _common.Peers.Directory.IsFormer(replicaId) ? null : new(_common.Raft.Progress.StalledInTerm);
 }

@@ -47,14 +47,14 @@ internal static class HealthFindings
         ? "No leader is known: wait for an election. If it lasts, check that a majority of the replicas runs and can reach one another."
         : null, IsServed: status.Role == ReplicaRole.Reader);
 
-    public static HealthFinding CallsLeader(string? leader, bool canCall) => new("calls_leader", canCall
+    public static HealthFinding CallsLeader(ReplicaStatus status, bool canCall) => new("calls_leader", canCall || status.Leader is null
         ? null
-        : $"The leader '{leader}' sends heartbeats, but does not answer this replica's calls: send clients to another replica, and check firewalls and routes "
-            + "towards the leader's peer address.");
+        : $"Calls or large changes of this replica do not reach the leader '{status.Leader}', or its answers do not arrive: send clients to another replica, "
+            + "and check firewalls, routes and the MTU towards the leader's peer address.", IsServed: status.Role == ReplicaRole.Reader);
 
-    public static HealthFinding Applies(bool standsStill) => new("applies", standsStill
-        ? "Committed entries wait, but this replica applies none of them: send clients to another replica. If it lasts, check the disk and the link from the leader."
-        : null);
+    public static HealthFinding Applies(ReplicaStatus status, bool standsStill) => new("applies", standsStill
+        ? "Entries wait, but this replica applies none of them: send clients to another replica. If it lasts, check the disk and the links from the leader."
+        : null, IsServed: status.Role == ReplicaRole.Reader);
 
     public static HealthFinding ReaderHasState(bool waits) => new("reader_has_state", waits
         ? "The reader has not copied the state yet: add it with 'membership cluster add-reader', and check that it reaches a voter."
@@ -189,10 +189,10 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             new("leases_expire", StateWarnings.OfLeaseGrace(state.LeaseGraceMs), IsServed: true),
             new("expired_are_removed", StateWarnings.OfExpiryHold(state.ExpiryHoldMs), IsServed: true),
             HealthFindings.DiskWritable(await engine.Disk.FindProblemAsync(cancellationToken).ConfigureAwait(false)),
+            HealthFindings.CallsLeader(status, engine.Progress.CallsLeader),
+            HealthFindings.Applies(status, engine.Progress.StandsStill),
         ];
-        findings = engine.Voter is { } voter
-            ? [.. findings, HealthFindings.CallsLeader(status.Leader, voter.Watch.CanCall(status.Leader)), HealthFindings.Applies(voter.Fitness.StandsStill)]
-            : [.. findings, HealthFindings.ReaderHasState(engine.WaitsForState), HealthFindings.ReaderIsFresh(status.StateAge)];
+        if (engine.IsReader) findings = [.. findings, HealthFindings.ReaderHasState(engine.WaitsForState), HealthFindings.ReaderIsFresh(status.StateAge)];
         var figures = FiguresOf(status).Concat(FiguresOf(tolerance)).ToDictionary();
         figures["thread_pool_delay_ms"] = (long)ThreadPoolWatch.Shared.Delay.TotalMilliseconds;
         if (window is { } kept) figures["audit_window_s"] = (long)kept.TotalSeconds;

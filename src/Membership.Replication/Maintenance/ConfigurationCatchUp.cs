@@ -58,14 +58,14 @@ internal sealed class ConfigurationCatchUp(
         return true;
     }
 
-    /// <inheritdoc cref="StatusCheck"/>
-    public async Task CheckAsync(Lazy<Task<IReadOnlyList<PeerStatus>>> statuses, CancellationToken stop)
+    /// <inheritdoc cref="ReportCheck"/>
+    public async Task CheckAsync(IReadOnlyList<PeerReport> reports, CancellationToken stop)
     {
         var offer = Interlocked.Exchange(ref _offer, null);
         if (cluster.LeaderEndPoint is not null) return;
 
         // While this replica was away, replicas that it knows as removed may have replaced the voters. They are asked only if the voters lack a majority.
-        var answers = await statuses.Value.ConfigureAwait(false);
+        IReadOnlyList<PeerStatus> answers = [.. reports.Select(report => report.Status).Where(status => !directory.IsFormer(status.ReplicaId))];
         await OfferAsync(answers, stop).ConfigureAwait(false);
         if (2 * (answers.Count + 1) <= cluster.Members.Count)
         {

@@ -11,8 +11,8 @@ namespace Membership.Replication.Maintenance;
 /// replica serves.
 /// </summary>
 internal sealed class DivergenceWatch(
-    ReplicaCluster cluster, PeerSet peers, StateQuarantine quarantine, Checkpoints checkpoints, StateRebuild rebuild, ElectionEligibility eligibility,
-    Func<string, bool> isVoter, TimeProvider time)
+    ReplicaCluster cluster, PeerSet peers, PeerExchange exchange, StateQuarantine quarantine, Checkpoints checkpoints, StateRebuild rebuild,
+    ElectionEligibility eligibility, Func<string, bool> isVoter, TimeProvider time)
 {
     private static readonly TimeSpan Period = Ticker.Tenth;
 
@@ -51,7 +51,8 @@ internal sealed class DivergenceWatch(
     {
         var suspected = quarantine.Current;
         var own = checkpoints.Own.Where(checkpoint => checkpoint.Index > _agreedIndex).ToArray();
-        var answers = await peers.AskAllAsync(isVoter, (peer, t) => peer.GetCheckpointsAsync(t), stop).ConfigureAwait(false);
+        var reports = await exchange.AskForCheckpointsAsync(_agreedIndex, stop).ConfigureAwait(false);
+        var answers = reports.Where(report => isVoter(report.Status.ReplicaId)).Select(report => report.Checkpoints).ToList();
         for (var i = own.Length - 1; i >= 0; i--)
         {
             if (Conclude(own[i], Count(own[i], answers), suspected)) return;
@@ -60,7 +61,7 @@ internal sealed class DivergenceWatch(
         if (quarantine.IsActive) await RequestAsync(stop).ConfigureAwait(false);
     }
 
-    private DigestVote Count(StateCheckpoint own, IReadOnlyList<PeerCheckpoint[]> answers)
+    private DigestVote Count(StateCheckpoint own, List<PeerCheckpoint[]> answers)
     {
         var others = answers.Select(answer => answer.FirstOrDefault(checkpoint => checkpoint.Index == own.Index)?.ToDigest());
         return DigestVote.Count(own.Digest, cluster.IsVoter, [.. others.OfType<StateDigest>()], cluster.Members.Count);

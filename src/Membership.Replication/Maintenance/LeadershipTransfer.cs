@@ -13,7 +13,7 @@ namespace Membership.Replication.Maintenance;
 /// </summary>
 /// <remarks>Source: Raft dissertation, 3.10. The Raft package has no such request, so the peer channel carries it.</remarks>
 internal sealed class LeadershipTransfer(
-    ReplicaCluster cluster, Elections elections, Fitness fitness, DurableLog log, LeadershipLoop leadership, PeerSet peers, ReplicaDirectory directory,
+    ReplicaCluster cluster, Elections elections, DurableLog log, LeadershipLoop leadership, PeerSet peers, ReplicaDirectory directory,
     MembershipReplicaOptions options, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
@@ -46,7 +46,6 @@ internal sealed class LeadershipTransfer(
         var voters = OtherVoters();
         if (successor is not null && !voters.Contains(successor))
             throw new ClusterChangeException(Code.ReplicaNotFound, $"'{successor}' has no vote, so it cannot lead.");
-        if (successor is null && voters.Any(fitness.IsFit)) voters.RemoveWhere(fitness.IsUnfit);
         var committed = log.LastCommittedEntryIndex;
         var statuses = await peers.AskAllAsync(
             id => successor is null ? voters.Contains(id) : id == successor,
@@ -103,6 +102,7 @@ internal sealed class LeadershipTransfer(
         var notice = new HandOverNotice(cluster.AuditTrail.Term, log.LastEntryIndex, name);
         await TellVotersAsync(notice).ConfigureAwait(false);
         if (!await elections.StepDownAsync(CancellationToken.None).ConfigureAwait(false)) throw new ReplicaUnavailableException("Leadership was lost before the hand-over.");
+        elections.OnTransferred();
         using var limit = new CancellationTokenSource(WaitMax, cluster.Clock);
         try
         {

@@ -33,7 +33,7 @@ internal sealed class SlowDiskWatch(
     {
         var ticker = new Ticker(_period, time);
         var looksMax = Math.Max(PauseLooks, TimeSpan.FromMilliseconds(options.DiskWaitLimitMs) / _period);
-        var (write, looks) = (default(long?), 0);
+        var (write, looks, refusing) = (default(long?), 0, Task.CompletedTask);
         while (await ticker.NextAsync(stop).ConfigureAwait(false))
         {
             var before = write;
@@ -41,30 +41,19 @@ internal sealed class SlowDiskWatch(
             if (write is null || write != before)
             {
                 if (Pause is { TotalSeconds: var seconds }) logger.DiskAnswers(seconds);
+                eligibility.Allow(IneligibilityReason.Disk);
                 _pausedLooks = looks = 0;
                 continue;
             }
 
             if (++looks < Math.Min(looksMax, stretch() * PauseLooks) && Pause is null) continue;
             if (Interlocked.Exchange(ref _pausedLooks, looks) == 0) logger.DiskPauses(Pause!.Value.TotalSeconds, options.DiskWaitLimitMs / 1_000.0);
+
+            // Stepping down can block while the Raft package waits for the disk.
+            if (refusing.IsCompleted) refusing = eligibility.RefuseAsync(IneligibilityReason.Disk, CancellationToken.None);
             if (looks < looksMax) continue;
             fault.Raise(new(ReplicaFaultKind.DiskSlow, $"The disk has not responded for {Pause!.Value.TotalSeconds:0.0} s."));
             return;
-        }
-    }
-
-    /// <summary>Keeps the replica from leading during each pause, until the token is cancelled.</summary>
-    /// <remarks>This loop is separate from <see cref="WatchAsync"/>, because stepping down can block while the Raft package waits for the disk.</remarks>
-    public async Task KeepFromLeadingAsync(CancellationToken stop)
-    {
-        var ticker = new Ticker(_period, time);
-        var isBarred = false;
-        while (await ticker.NextAsync(stop).ConfigureAwait(false))
-        {
-            var isPaused = Pause is not null;
-            if (isPaused) await eligibility.RefuseAsync(IneligibilityReason.Disk, stop).ConfigureAwait(false);
-            else if (isBarred) eligibility.Allow(IneligibilityReason.Disk);
-            isBarred = isPaused;
         }
     }
 }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Membership.Replication.Raft;
 
 /// <summary>
-/// Compares this replica's clock with those of the others once a second. A replica whose clock differs too much from a majority's does not lead and
+/// Compares this replica's clock with those of the others in each exchange. A replica whose clock differs too much from a majority's does not lead and
 /// does not stand for election. So one wrong clock cannot move cluster time.
 /// </summary>
 /// <remarks>
@@ -14,18 +14,15 @@ namespace Membership.Replication.Raft;
 /// agrees with that clock.
 /// </remarks>
 internal sealed class ClockAgreement(
-    ReplicaCluster cluster, PeerSet peers, Func<string, bool> isVoter, ElectionEligibility eligibility, MembershipReplicaOptions options, TimeProvider time,
-    ILogger logger)
+    ReplicaCluster cluster, PeerSet peers, PeerExchange exchange, Func<string, bool> isVoter, ElectionEligibility eligibility, MembershipReplicaOptions options,
+    TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
-
-    // The number of comparisons in a row that must show a difference. A clock that is wrong only for a moment has no effect.
-    private const int LooksMin = 3;
+    // A clock that is wrong for a shorter time has no effect.
+    private static readonly TimeSpan LastingMin = TimeSpan.FromSeconds(2);
 
     private volatile EpochClock? _leading;
-    private int _looks;
+    private Deadline? _followAt;
     private volatile bool _hasSkew;
-    private volatile bool _agrees;
 
     /// <summary>True when this clock is known to differ too much from those of a majority.</summary>
     public bool HasSkew => _hasSkew;
@@ -47,28 +44,30 @@ internal sealed class ClockAgreement(
     /// <summary>Compares the wall clock once.</summary>
     public Task CompareAsync(CancellationToken token) => CompareAsync(() => time.GetUtcNow().ToUnixTimeMilliseconds(), token);
 
-    /// <summary>Compares until the token is cancelled, and keeps a replica with a wrong clock from leading.</summary>
-    public async Task RunAsync(CancellationToken stop)
+    /// <summary>Compares the clocks of the latest answers, and keeps a replica with a wrong clock from leading.</summary>
+    public async Task CheckAsync(CancellationToken stop)
     {
-        var ticker = new Ticker(Period, time);
-        while (await ticker.NextAsync(stop).ConfigureAwait(false))
-        {
-            await CompareAsync(stop).ConfigureAwait(false);
-            if (_hasSkew) await eligibility.RefuseAsync(IneligibilityReason.Clock, stop).ConfigureAwait(false);
-            else if (_agrees) eligibility.Allow(IneligibilityReason.Clock);
-            FollowWallClock();
-        }
+        // An answer says nothing about this replica's clock if that clock has jumped since.
+        var answers = exchange.Latest.Where(answer => isVoter(answer.Status.ReplicaId) && Math.Abs(answer.OwnClock.WallClockLeadMs) <= options.ClockSkewMaxMs);
+        var agrees = Conclude([.. answers.Select(answer => answer.ClockDifferenceMs)]);
+        FollowWallClock(agrees);
+        if (_hasSkew) await eligibility.RefuseAsync(IneligibilityReason.Clock, stop).ConfigureAwait(false);
+        else if (agrees) eligibility.Allow(IneligibilityReason.Clock);
     }
+
+    /// <summary>Returns the smallest possible difference between two clocks. The peer has read its clock at an unknown moment of the round trip.</summary>
+    public static double DifferenceMs(long ours, long theirs, TimeSpan roundTrip) =>
+        Math.Max(0, Math.Abs(ours - roundTrip.TotalMilliseconds / 2 - theirs) - roundTrip.TotalMilliseconds / 2);
 
     // Sets the leader's time to that of its wall clock when the two have differed too much in several checks in a row. This also applies to a sole voter,
     // which has no other clock to compare with.
-    private void FollowWallClock()
+    private void FollowWallClock(bool agrees)
     {
-        if (!_agrees || _leading is not { WallClockLeadMs: var lead } clock || Math.Abs(lead) <= options.ClockSkewMaxMs) _looks = 0;
-        else if (++_looks == LooksMin)
+        if (!agrees || _leading is not { WallClockLeadMs: var lead } clock || Math.Abs(lead) <= options.ClockSkewMaxMs) _followAt = null;
+        else if ((_followAt ??= Deadline.After(LastingMin, cluster.Clock)).IsOver)
         {
             clock.FollowWallClock();
-            _looks = 0;
+            _followAt = null;
         }
     }
 
@@ -85,7 +84,12 @@ internal sealed class ClockAgreement(
             },
             token,
             isEnough: Agree,
-            StretchWatch.AnswerMax).ConfigureAwait(false);
+            options.Peers.CallTimeout).ConfigureAwait(false);
+        return Conclude(differences);
+    }
+
+    private bool Conclude(IReadOnlyList<double> differences)
+    {
         var agrees = Agree(differences);
 
         // Missing answers do not show whether the clock is right. So a clock that was wrong counts as wrong until a majority agrees with it again.
@@ -94,7 +98,6 @@ internal sealed class ClockAgreement(
         var hasSkew = !agrees && (tooLarge.Count > 0 || hadSkew);
         if (hasSkew && !hadSkew) logger.ClockIsOff(tooLarge.Min());
         if (!hasSkew && hadSkew) logger.ClockAgrees();
-        _agrees = agrees;
         _hasSkew = hasSkew;
         return agrees;
     }
@@ -103,11 +106,4 @@ internal sealed class ClockAgreement(
     // for a new leader.
     private bool Agree(IReadOnlyList<double> differences) =>
         1 + differences.Count(difference => difference <= options.ClockSkewMaxMs) > cluster.Members.Count / 2;
-
-    // The peer read its clock at some moment of the round trip. The exact moment is unknown, so the smallest possible difference counts.
-    private static double DifferenceMs(long ours, long theirs, TimeSpan roundTrip)
-    {
-        var between = Math.Abs(ours - roundTrip.TotalMilliseconds / 2 - theirs);
-        return Math.Max(0, between - roundTrip.TotalMilliseconds / 2);
-    }
 }

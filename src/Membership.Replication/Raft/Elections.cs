@@ -13,20 +13,35 @@ namespace Membership.Replication.Raft;
 /// <remarks>Source: Raft dissertation, 3.4, 3.10 and 9.6. The Raft package still compares terms and logs, and counts the votes. Thread-safe.</remarks>
 /// <param name="cluster">The Raft package's cluster.</param>
 /// <param name="log">The log.</param>
-/// <param name="defers">Returns whether another voter would be a better leader.</param>
 /// <param name="options">The timeouts.</param>
 /// <param name="logger">The logger.</param>
-internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Func<bool> defers, MembershipReplicaOptions options, ILogger logger)
+internal sealed class Elections(ReplicaCluster cluster, DurableLog log, MembershipReplicaOptions options, ILogger logger)
 {
-    // A replica that defers waits this many longest timeouts more. It still stands in the end, because it may be the only voter that can win.
+    // A replica that has lost its leadership waits this many longest timeouts more, because the cause may last. It still stands in the end, because it may be
+    // the only voter that can win.
     private const int DeferredTimeouts = 3;
+
+    // That wait falls to zero within this many timeouts. So of several former leaders, the last one waits longest.
+    private const int RestTimeouts = 20;
 
     private readonly Channel<Event> _events = Channel.CreateUnbounded<Event>(new() { SingleReader = true });
     private readonly LogThrottle _lines = new(LogThrottle.AbsencePause, cluster.Clock);
 
+    private long _ledAt = long.MinValue;
+
     // Only the loop uses these fields.
     private Attempt? _attempt;
     private TimeSpan _timeout;
+
+    private TimeSpan Deferral => Volatile.Read(ref _ledAt) is var at and not long.MinValue
+        ? double.Max(0, 1 - cluster.Clock.GetElapsedTime(at) / (RestTimeouts * cluster.LongestTimeout)) * DeferredTimeouts * cluster.LongestTimeout
+        : TimeSpan.Zero;
+
+    /// <summary>Called at each heartbeat of this replica.</summary>
+    public void OnLeading() => Volatile.Write(ref _ledAt, cluster.Clock.GetTimestamp());
+
+    /// <summary>Called when this replica has stepped down for a transfer, which is no reason to defer to the others.</summary>
+    public void OnTransferred() => Volatile.Write(ref _ledAt, long.MinValue);
 
     /// <summary>Handles events until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -122,7 +137,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Func<boo
         if (left <= TimeSpan.Zero)
         {
             if (cluster.IsVoter) cluster.Contact.Lose();
-            if (defers()) left += DeferredTimeouts * cluster.LongestTimeout;
+            left += Deferral;
         }
 
         if (left > TimeSpan.Zero) return left < _timeout ? TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)) : _timeout;

@@ -43,6 +43,7 @@ internal sealed class Heartbeats(ReplicaCluster cluster, Elections elections, Me
     {
         if (!cluster.IsElected) return _interval;
         cluster.Contact.RestartWait();
+        elections.OnLeading();
         var idle = cluster.Members.Where(voter => voter.IsRemote).Select(voter => voter.SinceAsked).DefaultIfEmpty(_interval).Max();
         if (idle < 0.9 * _interval) return TimeSpan.FromMilliseconds(Math.Ceiling((_interval - idle).TotalMilliseconds));
         cluster.StartRound();

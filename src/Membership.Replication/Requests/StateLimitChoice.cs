@@ -12,8 +12,8 @@ internal sealed class StateLimitChoice(ReplicaCluster cluster, MembershipStore s
     /// <summary>The limits that the state should have. Before the voters have answered, these are the present limits, or else this replica's own.</summary>
     public StateLimit Wanted => _chosen?.Item1 ?? (store.Summary.Limit is { BytesMax: > 0 } present ? present : own);
 
-    /// <inheritdoc cref="StatusCheck"/>
-    public async Task CheckAsync(Lazy<Task<IReadOnlyList<PeerStatus>>> statuses, CancellationToken stop)
+    /// <summary>Called with the statuses of each exchange.</summary>
+    public void Check(IEnumerable<PeerStatus> statuses)
     {
         if (!cluster.IsLeading)
         {
@@ -22,7 +22,7 @@ internal sealed class StateLimitChoice(ReplicaCluster cluster, MembershipStore s
         }
 
         List<StateLimit> limits =
-            [own, .. (await statuses.Value.ConfigureAwait(false)).Where(status => isVoter(status.ReplicaId)).Select(status => new StateLimit(status.OwnBytesMax, status.OwnCallerBytesMax))];
+            [own, .. statuses.Where(status => isVoter(status.ReplicaId)).Select(status => new StateLimit(status.OwnBytesMax, status.OwnCallerBytesMax))];
         if (limits.Count < cluster.Members.Count) limits.Add(store.Summary.Limit);
         limits.RemoveAll(limit => limit.BytesMax == 0);
         _chosen = new(new(limits.Min(limit => limit.BytesMax), limits.Min(limit => limit.CallerBytesMax)));

@@ -17,7 +17,6 @@ namespace Membership.Replication.Requests;
 internal sealed class VersionUpgrade(
     ReplicaCluster cluster, MembershipStore store, uint newest, StateLimitChoice limit, Func<string, bool> isVoter, string? peerKeyId, ILogger logger)
 {
-    public static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private readonly HashSet<string> _withOtherKey = [];
     private volatile TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -39,18 +38,11 @@ internal sealed class VersionUpgrade(
         else EntryFormat.WriteSettings(output, version, state.FoundingId == 0 ? NewFoundingId() : state.FoundingId, limit.Wanted);
     }
 
-    /// <inheritdoc cref="StatusCheck"/>
-    public async Task CheckAsync(Lazy<Task<IReadOnlyList<PeerStatus>>> statuses, CancellationToken stop)
+    /// <summary>Called with the statuses of each exchange, after <see cref="StateLimitChoice.Check"/>.</summary>
+    public void Check(IEnumerable<PeerStatus> statuses)
     {
-        // Usually this replica itself supports no newer version. In that case it has no reason to ask the others.
-        if (!cluster.IsLeading || store.Summary.Version >= newest)
-        {
-            _target = 0;
-            return;
-        }
-
-        await limit.CheckAsync(statuses, stop).ConfigureAwait(false);
-        FindTarget([.. (await statuses.Value.ConfigureAwait(false)).Where(status => isVoter(status.ReplicaId))]);
+        if (!cluster.IsLeading || store.Summary.Version >= newest) _target = 0;
+        else FindTarget([.. statuses.Where(status => isVoter(status.ReplicaId))]);
     }
 
     // The highest bit keeps the id from being 0, and gives all ids the same length.

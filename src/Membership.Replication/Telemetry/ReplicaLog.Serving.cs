@@ -14,18 +14,18 @@ internal static partial class ReplicaLog
     [LoggerMessage(203, LogLevel.Information, "No leader sends requests in term {Term}. This replica asks for pre-votes.")]
     public static partial void AsksForPreVotes(this ILogger logger, long term);
 
-    /// <summary>Another voter takes over. This replica lets the others stand for election first while the cause lasts.</summary>
-    [OperatorAction("Remove the cause that the message names. The cluster serves meanwhile.")]
+    /// <summary>Changes make no progress through this leader. It lets the others stand for election first.</summary>
+    [OperatorAction("Check the link or the disk that the message names. A healthy, connected majority serves meanwhile.")]
     [LoggerMessage(204, LogLevel.Warning, "This replica gives up leadership, because {Cause}.")]
     public static partial void GivesWay(this ILogger logger, string cause);
 
     /// <summary>This replica can neither forward changes nor confirm reads, and is not ready.</summary>
-    [OperatorAction("Check firewalls and routes from this replica to the leader's peer address.")]
-    [LoggerMessage(205, LogLevel.Warning, "The leader {Leader} sends heartbeats, but does not answer the calls of this replica.")]
+    [OperatorAction("Check firewalls, routes and the MTU from this replica to the leader's peer address.")]
+    [LoggerMessage(205, LogLevel.Warning, "The leader {Leader} does not answer the calls or the large changes of this replica.")]
     public static partial void CannotCallLeader(this ILogger logger, string leader);
 
     /// <summary>This replica answers no linearizable reads, and is not ready.</summary>
-    [OperatorAction("If it lasts, check the disk and the link from the leader. A replica that fetches a large snapshot continues by itself.")]
-    [LoggerMessage(206, LogLevel.Warning, "Committed entries wait, but this replica has stopped applying at index {Index}.")]
+    [OperatorAction("If it lasts, check the disk and the links from the leader. A replica that fetches a large snapshot continues by itself.")]
+    [LoggerMessage(206, LogLevel.Warning, "Entries wait, but this replica has stopped applying at index {Index}.")]
     public static partial void ApplyingStandsStill(this ILogger logger, long index);
 }

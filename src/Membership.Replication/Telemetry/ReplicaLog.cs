@@ -125,9 +125,9 @@ internal static partial class ReplicaLog
     [LoggerMessage(135, LogLevel.Information, "Installed the snapshot at index {Index}, revision {Revision}.")]
     public static partial void InstalledSnapshot(this ILogger logger, long index, ulong revision);
 
-    /// <summary>A follower needs a snapshot and makes no progress.</summary>
+    /// <summary>A follower reports to the leader that entries or its changes make no progress.</summary>
     [OperatorAction("If this continues, check that replica's disk, network and log.")]
-    [LoggerMessage(136, LogLevel.Warning, "{Replica} is behind and makes no progress at index {Index}.")]
+    [LoggerMessage(136, LogLevel.Warning, "{Replica} makes no progress at index {Index}.")]
     public static partial void StandsStill(this ILogger logger, string replica, long index);
 
     /// <summary>No snapshot could be read, so this replica gave up its vote.</summary>

@@ -25,9 +25,12 @@ internal readonly record struct Link(string From, string To, Traffic Traffic, bo
 /// <param name="time">The clock of all delays and rates; null for the system clock.</param>
 internal sealed class LinkFaults(TimeProvider? time = null)
 {
+    private const int LargeBytesMin = 1_400;
+
     private readonly Lock _sync = new();
     private readonly ConcurrentDictionary<string, (Rate In, Rate Out)> _rates = [];
-    private volatile Func<Link, bool>[] _cuts = [];
+    private readonly ConcurrentDictionary<(string From, string To), Rate> _linkRates = [];
+    private volatile (Func<Link, bool> Applies, int BytesMin)[] _cuts = [];
     private volatile (Func<Link, bool> Applies, TimeSpan Time)[] _delays = [];
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -59,16 +62,21 @@ internal sealed class LinkFaults(TimeProvider? time = null)
     public void Block(string caller, string callee, Traffic traffic = Traffic.All) =>
         Cut(link => (link.IsAnswer ? link.Back : link) is var call && call.From == caller && call.To == callee && traffic.HasFlag(link.Traffic));
 
+    /// <summary>Holds the large packets of one direction back, as a wrong MTU does. The later bytes of the same connection wait behind them.</summary>
+    public void LoseLargePackets(string from, string to, Traffic traffic = Traffic.All) =>
+        Cut(link => link.From == from && link.To == to && traffic.HasFlag(link.Traffic), LargeBytesMin);
+
     /// <summary>Cuts all links between one replica and the others.</summary>
     public void Isolate(string replica, Traffic traffic = Traffic.All) =>
         Cut(link => (link.From == replica || link.To == replica) && traffic.HasFlag(link.Traffic));
 
-    /// <summary>Ends all cuts. The bytes that were held back arrive first.</summary>
+    /// <summary>Ends all cuts, and the limits of single directions. The bytes that were held back arrive first.</summary>
     public void Mend()
     {
         lock (_sync)
         {
             _cuts = [];
+            _linkRates.Clear();
             WakeWaiters();
         }
     }
@@ -82,11 +90,15 @@ internal sealed class LinkFaults(TimeProvider? time = null)
     /// <summary>Limits the connections that a replica has accepted. They share this rate in each direction.</summary>
     public void Throttle(string replica, long bytesPerSecond) => _rates[replica] = (new(bytesPerSecond, Time), new(bytesPerSecond, Time));
 
-    public bool IsCut(Link link)
+    /// <summary>Limits one direction between two replicas. All their connections share this rate.</summary>
+    public void Throttle(string from, string to, long bytesPerSecond) => _linkRates[(from, to)] = new(bytesPerSecond, Time);
+
+    /// <summary>Returns whether a link holds back a packet of this size.</summary>
+    public bool IsCut(Link link, int bytes = 0)
     {
-        foreach (var cut in _cuts)
+        foreach (var (applies, bytesMin) in _cuts)
         {
-            if (cut(link)) return true;
+            if (bytes >= bytesMin && applies(link)) return true;
         }
 
         return false;
@@ -105,17 +117,18 @@ internal sealed class LinkFaults(TimeProvider? time = null)
     }
 
     /// <summary>Returns the rate of a link on a connection that a replica has accepted; null for no limit.</summary>
-    public Rate? RateOf(Link link, string acceptor) => _rates.TryGetValue(acceptor, out var rates) ? link.To == acceptor ? rates.In : rates.Out : null;
+    public Rate? RateOf(Link link, string acceptor) =>
+        _rates.TryGetValue(acceptor, out var rates) ? link.To == acceptor ? rates.In : rates.Out : _linkRates.GetValueOrDefault((link.From, link.To));
 
     /// <summary>Returns true when the link is not cut, and false at once when it is broken.</summary>
-    public async ValueTask<bool> PassAsync(Link link, CancellationToken token)
+    public async ValueTask<bool> PassAsync(Link link, int bytes, CancellationToken token)
     {
         while (_cuts.Length > 0)
         {
             Task changed;
             lock (_sync)
             {
-                if (!IsCut(link)) return true;
+                if (!IsCut(link, bytes)) return true;
                 if (CutsBreak) return false;
                 changed = _changed.Task;
             }
@@ -132,9 +145,9 @@ internal sealed class LinkFaults(TimeProvider? time = null)
         _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    private void Cut(Func<Link, bool> applies)
+    private void Cut(Func<Link, bool> applies, int bytesMin = 0)
     {
-        lock (_sync) _cuts = [.. _cuts, applies];
+        lock (_sync) _cuts = [.. _cuts, (applies, bytesMin)];
     }
 
     /// <summary>Lets the bytes of several connections pass one after another.</summary>

@@ -110,7 +110,7 @@ internal sealed class MemoryConnection : Stream, INetworkConnection
 
     private bool HasBytesNow() =>
         !_closed.IsCancellationRequested && (!_arriving.Bytes.IsEmpty || _in.Reader.TryRead(out _arriving))
-        && TimeToArrival <= TimeSpan.Zero && !_faults.IsCut(_sending.Back);
+        && TimeToArrival <= TimeSpan.Zero && !_faults.IsCut(_sending.Back, _arriving.Bytes.Length);
 
     private async ValueTask<int> WaitAndReadAsync(Memory<byte> buffer, CancellationToken token)
     {
@@ -120,7 +120,7 @@ internal sealed class MemoryConnection : Stream, INetworkConnection
             // At the end of the stream, the packet stays empty.
             if (_arriving.Bytes.IsEmpty && await _in.Reader.WaitToReadAsync(end.Token).ConfigureAwait(false)) _in.Reader.TryRead(out _arriving);
             if (TimeToArrival is { Ticks: > 0 } left) await Task.Delay(left, Time, end.Token).ConfigureAwait(false);
-            if (!await _faults.PassAsync(_sending.Back, end.Token).ConfigureAwait(false)) throw Reset();
+            if (!await _faults.PassAsync(_sending.Back, _arriving.Bytes.Length, end.Token).ConfigureAwait(false)) throw Reset();
         }
         catch (OperationCanceledException)
         {

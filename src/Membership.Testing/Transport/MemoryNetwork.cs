@@ -39,7 +39,7 @@ internal sealed class MemoryNetwork(TimeProvider? time = null)
             foreach (var direction in new[] { link, link.Back })
             {
                 if (!network.Links.ConnectsAtOnce) await Task.Delay(network.Links.DelayOf(direction), network.Links.Time, token).ConfigureAwait(false);
-                if (!await network.Links.PassAsync(direction, token).ConfigureAwait(false)) throw Refused();
+                if (!await network.Links.PassAsync(direction, bytes: 0, token).ConfigureAwait(false)) throw Refused();
             }
 
             var (near, far) = MemoryConnection.Pair(link, network.Links);

@@ -14,6 +14,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
     public const string Switch = "Membership.PlantedFault";
 
     private const string Log = "Membership.Replication/Storage/Log/";
+    private const string Peers = "Membership.Replication/Transport/Peers/";
     private const string Raft = "Membership.Replication/Raft/";
     private const string Readers = "Membership.Replication/Readers/";
     private const string Requests = "Membership.Replication/Requests/";
@@ -42,10 +43,28 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("voters do not protect a living leader", Raft + "Package/ReplicaCluster.Voting.cs", "if (HasLivingLeader)", "if (!ON && HasLivingLeader)"),
         new("the successor of a transfer never stands", Raft + "Elections.cs", "await SucceedAsync(notice.Term, token)", "ON || ..."),
         new("a refused pre-vote teaches no term", Raft + "Elections.cs", "verdict.Term > attempt.Term", "!ON && ..."),
-        new("a leader that no majority can call stays", Raft + "Fitness.cs", "!watch.IsCalledByMajority", "!ON && ..."),
-        new("a leader that applies nothing stays", Raft + "Fitness.cs", "if (StandsStill", "if (!ON && StandsStill"),
-        new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "rule.LookAtDisks(Period, flush);", "if (!ON) ..."),
-        new("a follower that cannot call the leader is ready", "Membership.Replication/Hosting/HealthFindings.cs", "voter.Watch.CanCall(status.Leader)", "ON || ..."),
+        new("a leader that no majority can call stays", Raft + "Progress.cs", "caller.SilentLooks * Period > Patience", "!ON && ..."),
+        new("a leader stays although nothing is committed", Raft + "Progress.cs", "_looksWithoutProgress * Period > Patience", "!ON && ..."),
+        new(
+            "a leader counts two different majorities", Raft + "Progress.cs", "problems.Count <=",
+            "(ON ? problems.CountBy(problem => problem[0]).Select(kind => kind.Value).DefaultIfEmpty().Max() : problems.Count) <="),
+        new("a follower counts without answering Raft requests", Raft + "Progress.cs", "voter.Silence > cluster.LongestTimeout", "!ON && ..."),
+        new("a leader ignores the reports of its followers", Raft + "Progress.cs", "return IsStalled(caller) ?", "return !ON && IsStalled(caller) ?"),
+        new("a leader with a slow disk stays", Raft + "Progress.cs", "write > cluster.RequestTimeout", "!ON && ..."),
+        new("only whole calls count as calls", Peers + "MessageReader.cs", "onBytes?.Invoke();", "if (!ON || _end - _start < BufferLength) ..."),
+        new("the parts of an entry are no progress", Raft + "Progress.cs", "_hasMoved = true", "_hasMoved = !ON"),
+        new("a lost batch is forgotten", Peers + "LostBatch.cs", "_loss is { Until.IsOver: false }", "!ON && ..."),
+        new("a former leader does not defer", Raft + "Elections.cs", "left += Deferral;", "if (!ON) ..."),
+        new("a candidate does not wait for its rival", Raft + "Package/ReplicaCluster.Voting.cs", "verdict.IsWon && HasRival", "!ON && ..."),
+        new("a blocked voter grants pre-votes", Raft + "Package/ReplicaCluster.Voting.cs", "_log.Flushes.Writing < RequestTimeout", "ON || ..."),
+        new("a leader without answers stays", Raft + "Heartbeats.cs", "silentBeats >= SilentBeatsMax", "!ON && ..."),
+        new("a blocked replica leads", "Membership.Replication/Maintenance/SlowDiskWatch.cs", "if (refusing.IsCompleted)", "if (!ON && refusing.IsCompleted)"),
+        new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
+        new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "_rule.LookAtDisks(", "if (!ON) ..."),
+        new("an idle disk is not measured again", Raft + "StretchWatch.cs", "log.Flushes.IsOutdated", "!ON && ..."),
+        new("a starting voter counts as an answer", Raft + "PeerExchange.cs", "report.Status.IsClosed", "!ON && ..."),
+        new("a follower that cannot call the leader is ready", "Membership.Replication/Hosting/HealthFindings.cs", "engine.Progress.CallsLeader", "ON || ..."),
+        new("a snapshot keeps a log that conflicts with it", Log + "DurableLog.cs", "out var term) && term == snapshot.Term)", "out var term) && (ON || term == snapshot.Term))"),
         new("a former leader goes on delivering", "Membership.Replication/Jobs/DeliveryLease.cs", "!IsValid;", "!ON && ..."),
     ];
 

@@ -71,6 +71,13 @@ internal sealed partial class DurableLog : IPersistentState
         CommitReported();
     }
 
+    /// <summary>Begins a write of the slower kind that changes nothing, so that <see cref="Flushes"/> learns the disk's present speed.</summary>
+    public void MeasureDisk()
+    {
+        if (Flushes.IsVoteSlowest) _ = ChangeVoteAsync(static vote => vote, CancellationToken.None).AsTask().MayBeAbandoned();
+        else lock (_sync) WriteCommitNote(evenIfNoted: true);
+    }
+
     private void CommitReported()
     {
         LogEntry? entry;
@@ -112,9 +119,9 @@ internal sealed partial class DurableLog : IPersistentState
 
     // Writes a frame that has no entries, only the commit index. A replica that starts without a leader reads from it which entries were committed. No caller
     // waits for this write.
-    private void WriteCommitNote()
+    private void WriteCommitNote(bool evenIfNoted = false)
     {
-        if (_isClosed || _notedCommit >= _apply.Committed || _writer.Failed.IsFaulted) return;
+        if (_isClosed || (_notedCommit >= _apply.Committed && !evenIfNoted) || _writer.Failed.IsFaulted) return;
         try
         {
             _writer.Append(_entries.LastIndex + 1, [], _notedCommit = _apply.Committed);

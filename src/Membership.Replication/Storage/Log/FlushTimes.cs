@@ -7,13 +7,13 @@ internal sealed class FlushTimes(TimeProvider clock)
 {
     private const int SamplesMax = 4;
 
-    // An idle replica does not write, so it cannot notice that its disk has recovered.
-    private static readonly TimeSpan SampleLife = TimeSpan.FromMinutes(1);
+    // The disk may have recovered during a pause of this length.
+    private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(1);
 
     private readonly Lock _sync = new();
-    private readonly Queue<Sample> _samples = new(SamplesMax);
+    private readonly List<TimeSpan> _samples = new(SamplesMax);
     private readonly List<long> _begun = new(2);
-    private Sample? _vote;
+    private TimeSpan _vote;
     private long _endedAt = clock.GetTimestamp();
 
     /// <summary>The time for which the oldest write in progress has run; zero when there is none.</summary>
@@ -44,10 +44,21 @@ internal sealed class FlushTimes(TimeProvider clock)
         {
             lock (_sync)
             {
-                var times = _samples.Where(IsRecent).Select(sample => sample.Took).ToList();
-                var log = times.Count < 2 ? times.FirstOrDefault() : times.Append(Writing).OrderDescending().ElementAt(1);
-                return _vote is { } vote && IsRecent(vote) && vote.Took > log ? vote.Took : log;
+                var log = _samples.Count < 2 ? _samples.FirstOrDefault() : _samples.Append(Writing).OrderDescending().ElementAt(1);
+                return _vote > log ? _vote : log;
             }
+        }
+    }
+
+    /// <summary>True when the last write is so long ago that the disk may have another speed now.</summary>
+    public bool IsOutdated => Idle >= PauseMin;
+
+    /// <summary>True when <see cref="Usual"/> is the time of a vote.</summary>
+    public bool IsVoteSlowest
+    {
+        get
+        {
+            lock (_sync) return _vote >= Usual;
         }
     }
 
@@ -61,14 +72,16 @@ internal sealed class FlushTimes(TimeProvider clock)
         }
     }
 
-    /// <summary>Ends the measurement of a write of the log.</summary>
+    /// <summary>Ends the measurement of a write of the log. After a pause, the write replaces all slower ones.</summary>
     public void EndLogWrite(long begun)
     {
         lock (_sync)
         {
-            if (_samples.Count == SamplesMax) _samples.Dequeue();
-            _samples.Enqueue(End(begun));
-            _vote = null;
+            var (pause, took) = (clock.GetElapsedTime(_endedAt, begun), End(begun));
+            if (pause >= PauseMin) _samples.RemoveAll(sample => sample > took);
+            if (_samples.Count == SamplesMax) _samples.RemoveAt(0);
+            _samples.Add(took);
+            _vote = TimeSpan.Zero;
         }
     }
 
@@ -78,14 +91,10 @@ internal sealed class FlushTimes(TimeProvider clock)
         lock (_sync) _vote = End(begun);
     }
 
-    private Sample End(long begun)
+    private TimeSpan End(long begun)
     {
         _begun.Remove(begun);
         _endedAt = clock.GetTimestamp();
-        return new(_endedAt, clock.GetElapsedTime(begun, _endedAt));
+        return clock.GetElapsedTime(begun, _endedAt);
     }
-
-    private bool IsRecent(Sample sample) => clock.GetElapsedTime(sample.EndedAt) < SampleLife;
-
-    private readonly record struct Sample(long EndedAt, TimeSpan Took);
 }

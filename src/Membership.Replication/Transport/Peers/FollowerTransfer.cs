@@ -31,6 +31,9 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
 {
     private readonly ConcurrentDictionary<EndPoint, Transfer> _transfers = [];
 
+    /// <summary>Raised when a follower has received a further part of an entry.</summary>
+    public event Action? PartDelivered;
+
     /// <summary>Starts or continues sending an entry to a follower. Waits for at most the link's <see cref="FollowerLink.WaitMax"/>.</summary>
     public async ValueTask<TransferStatus> SendAsync(FollowerLink to, LogEntry entry)
     {
@@ -84,6 +87,7 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
                 pending = 0;
                 if (received <= arrived) return TransferStatus.InProgress;
                 arrived = received;
+                PartDelivered?.Invoke();
             }
 
             return TransferStatus.Completed;

@@ -3,7 +3,9 @@ using System.Buffers.Binary;
 namespace Membership.Replication.Transport;
 
 /// <summary>Reads messages. The length of each message, in four bytes, comes before the message. Not thread-safe.</summary>
-internal sealed class MessageReader(Stream stream)
+/// <param name="stream">The connection.</param>
+/// <param name="onBytes">Called whenever bytes arrive.</param>
+internal sealed class MessageReader(Stream stream, Action? onBytes = null)
 {
     /// <summary>The maximum size of a message in bytes: the largest proposal, with room for the rest of the message.</summary>
     public static readonly int MessageBytesMax = Limits.Production.MutationBytesMax + 16 * 1024;
@@ -43,6 +45,7 @@ internal sealed class MessageReader(Stream stream)
             if (read == 0) return _end == _start ? false : throw new EndOfStreamException("the connection ended within a message");
             _end += read;
             Received += read;
+            onBytes?.Invoke();
         }
 
         return true;

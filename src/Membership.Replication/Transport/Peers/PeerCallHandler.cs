@@ -24,6 +24,9 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
     /// <summary>True when the peer is a member of the cluster. Each call asks again, because the connections of a removed replica stay open.</summary>
     public bool IsMember => service.IsMember(peer.ReplicaId);
 
+    /// <inheritdoc cref="IPeerService.OnHeard"/>
+    public void OnHeard() => service.OnHeard(peer.ReplicaId);
+
     /// <summary>Runs a call from the peer.</summary>
     /// <param name="method">The name of the call.</param>
     /// <param name="arguments">The arguments. They are read before the method first waits.</param>

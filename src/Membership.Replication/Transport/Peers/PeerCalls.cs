@@ -54,6 +54,9 @@ internal abstract class PeerCalls(PeerAddress address)
     /// <summary>Reports to the peer that an entry is committed. The caller uses <see cref="PeerClient.NotifyAsync"/>. The first releases do not have this call.</summary>
     public static readonly PeerCall<(long Index, long Term), ValueTuple> NoteCommit = new("NoteCommitAsync", Arguments(I64, I64), NoResult);
 
+    /// <summary>The periodic exchange. The caller uses <see cref="PeerReport.AskAsync"/>. Releases before 0.7.0 do not have this call.</summary>
+    public static readonly PeerCall<PeerQuestion, PeerReport> Exchange = new("ExchangeAsync", PeerQuestion.Format, PeerReport.Format) { IsOpen = true };
+
     public static readonly PeerCall<ValueTuple, PeerStatus> GetStatus = new("GetStatusAsync", NoArguments, PeerStatus.Format) { IsOpen = true };
 
     /// <summary>Returns the status of the peer.</summary>
@@ -64,10 +67,8 @@ internal abstract class PeerCalls(PeerAddress address)
     /// <summary>Returns the peer's wall clock in Unix milliseconds.</summary>
     public Task<long> GetClockAsync(CancellationToken token = default) => CallAsync(GetClock, default, token);
 
+    /// <summary>Returns what the peer measures about itself; null unless it takes part in Raft. Only the releases 0.5 and 0.6 need this call.</summary>
     public static readonly PeerCall<ValueTuple, Vitals?> GetVitals = new("GetVitalsAsync", NoArguments, Optional(Vitals.Format)) { IsOpen = true };
-
-    /// <summary>Returns what the peer measures about itself; null unless it takes part in Raft. Releases before 0.5.0 do not have this call.</summary>
-    public Task<Vitals?> GetVitalsAsync(CancellationToken token = default) => CallAsync(GetVitals, default, token);
 
     public static readonly PeerCall<(string[] Voters, long Index, ulong FoundingId), bool> OfferVoters =
         new("OfferVotersAsync", Arguments(ArrayOf(Text), I64, U64), Flag) { IsOpen = true };

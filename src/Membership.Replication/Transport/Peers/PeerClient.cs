@@ -46,6 +46,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         _time = time ?? TimeProvider.System;
         _logger = logger ?? NullLogger.Instance;
         _calls = new(_options.CallsMax);
+        LostBatch = new(_time.Running());
     }
 
     /// <summary>The identity that the peer sent on the last connection; null before the first connection.</summary>
@@ -59,6 +60,9 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
 
     /// <summary>The bytes of forwarded proposals that wait for their answers on the open connection. Other calls queue behind them.</summary>
     public long BatchBytes => OpenConnection?.BatchBytes ?? 0;
+
+    /// <summary>The last forwarded batch that has not reached the peer.</summary>
+    public LostBatch LostBatch { get; }
 
     string ISnapshotSource.Name => Address.ToString();
 
@@ -168,19 +172,21 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         TimeSpan deadline,
         CancellationToken cancellationToken)
     {
-        var batch = ProposalBatch.Write(proposals);
+        var (batch, earlier) = (ProposalBatch.Write(proposals), connection.Calls.Made);
         connection.BeginBatch(batch.Length);
         try
         {
             var answer = await SendBatchAsync(connection, batch, groups, (int)deadline.TotalMilliseconds)
                 .MayBeAbandoned().WaitAsync(deadline + _options.ForwardGrace, _time, cancellationToken).ConfigureAwait(false);
             OnAnswer();
+            LostBatch.OnArrived(proposals);
             return ForwardResultFormat.Read(answer, proposals.Count);
         }
         catch (Exception e)
         {
             // After any error, the peer may still have received the batch and proposed it.
             if (e is TimeoutException) connection.Dispose();
+            if (e is not OperationCanceledException && connection.Calls.Arrived <= earlier) LostBatch.OnLost(proposals);
             return ForwardResult.Unknown($"{Address}: {e.Message}");
         }
         finally

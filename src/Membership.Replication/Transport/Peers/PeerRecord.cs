@@ -9,7 +9,7 @@ namespace Membership.Replication.Transport;
 /// <param name="empty">A record with the default value of each member.</param>
 internal sealed class PeerRecord<T>(T empty)
 {
-    private readonly List<(string Name, PeerValue<T>.Writer Write, MemberReader Read)> _members = [];
+    private readonly List<Member> _members = [];
 
     private delegate T MemberReader(ref MessagePackReader reader, T record);
 
@@ -20,24 +20,31 @@ internal sealed class PeerRecord<T>(T empty)
     /// <param name="set">Returns a copy of the record with the given value.</param>
     public PeerRecord<T> With<TMember>(string name, PeerValue<TMember> format, Func<T, TMember> get, Func<T, TMember, T> set)
     {
-        _members.Add((name, (ref w, record) => format.Write(ref w, get(record)), (ref r, record) => set(record, format.Read(ref r))));
+        _members.Add(new(
+            name, (ref w, record) => format.Write(ref w, get(record)), (ref r, record) => set(record, format.Read(ref r)),
+            record => EqualityComparer<TMember>.Default.Equals(get(record), get(empty))));
         return this;
     }
 
     /// <summary>Returns the format.</summary>
     /// <param name="findProblem">Returns the reason why a record that was read is invalid, or null.</param>
-    public PeerValue<T> Build(Func<T, string?>? findProblem = null) =>
-        new(Write, (ref r) => Read(ref r) is var record && findProblem?.Invoke(record) is { } problem ? throw new InvalidDataException(problem) : record);
+    /// <param name="omitsDefaults">Whether members with their default values are left out.</param>
+    public PeerValue<T> Build(Func<T, string?>? findProblem = null, bool omitsDefaults = false) => new(
+        (ref w, record) => Write(ref w, record, omitsDefaults),
+        (ref r) => Read(ref r) is var record && findProblem?.Invoke(record) is { } problem ? throw new InvalidDataException(problem) : record);
 
-    private void Write(ref MessagePackWriter w, T record)
+    private void Write(ref MessagePackWriter w, T record, bool omitsDefaults)
     {
-        w.WriteMapHeader(_members.Count);
-        foreach (var member in _members)
+        var members = omitsDefaults ? Written(record) : _members;
+        w.WriteMapHeader(members.Count);
+        foreach (var member in members)
         {
             w.Write(member.Name);
             member.Write(ref w, record);
         }
     }
+
+    private List<Member> Written(T record) => _members.FindAll(member => !member.IsDefault(record));
 
     private T Read(ref MessagePackReader r)
     {
@@ -55,4 +62,6 @@ internal sealed class PeerRecord<T>(T empty)
 
         return PeerValues.Skip;
     }
+
+    private sealed record Member(string Name, PeerValue<T>.Writer Write, MemberReader Read, Func<T, bool> IsDefault);
 }

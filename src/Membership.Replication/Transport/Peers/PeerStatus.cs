@@ -5,7 +5,7 @@ namespace Membership.Replication.Transport;
 
 /// <summary>
 /// The status that a replica sends to its peers. The wire format names each member, so that later releases can add members. A property is
-/// "not reported" when the peer's release does not have it. Each property needs a line in <see cref="Format"/>.
+/// "not reported" when the peer's release does not have it. Each property needs a line in <see cref="Members"/>.
 /// </summary>
 internal sealed record PeerStatus
 {
@@ -149,8 +149,7 @@ internal sealed record PeerStatus
     /// <inheritdoc cref="State.StateSummary.ExpiryHoldMs"/>
     public long ExpiryHoldMs { get; init; }
 
-    /// <summary>The wire format.</summary>
-    public static readonly PeerValue<PeerStatus> Format = new PeerRecord<PeerStatus>(new() { ReplicaId = "", Incarnation = 0 })
+    private static readonly PeerRecord<PeerStatus> Members = new PeerRecord<PeerStatus>(new() { ReplicaId = "", Incarnation = 0 })
         .With("ReplicaId", OptionalText, s => s.ReplicaId, (s, value) => s with { ReplicaId = value ?? "" })
         .With("Incarnation", U64, s => s.Incarnation, (s, value) => s with { Incarnation = value })
         .With("IsLeader", Flag, s => s.IsLeader, (s, value) => s with { IsLeader = value })
@@ -196,8 +195,15 @@ internal sealed record PeerStatus
         .With("LeaseGraceMs", I64, s => s.LeaseGraceMs, (s, value) => s with { LeaseGraceMs = value })
         .With("ExpiryHoldMs", I64, s => s.ExpiryHoldMs, (s, value) => s with { ExpiryHoldMs = value })
         .With("HasUnusableCertificate", Flag, s => s.HasUnusableCertificate, (s, value) => s with { HasUnusableCertificate = value })
-        .With("OtherSecretId", OptionalText, s => s.OtherSecretId, (s, value) => s with { OtherSecretId = value })
-        .Build(s => s.ReplicaId.Length > 0 ? null : "a status without a replica id");
+        .With("OtherSecretId", OptionalText, s => s.OtherSecretId, (s, value) => s with { OtherSecretId = value });
+
+    /// <summary>The wire format.</summary>
+    public static readonly PeerValue<PeerStatus> Format = Members.Build(FindProblem);
+
+    /// <summary>The wire format without the members that have their default values.</summary>
+    public static readonly PeerValue<PeerStatus> ShortFormat = Members.Build(FindProblem, omitsDefaults: true);
+
+    private static string? FindProblem(PeerStatus status) => status.ReplicaId.Length > 0 ? null : "a status without a replica id";
 }
 
 /// <summary>The reason why a running replica has no vote, for operators.</summary>

@@ -30,6 +30,12 @@ internal sealed class RpcClient : IDisposable
     /// <inheritdoc cref="MessageReader.Received"/>
     public long Received => _messages.Received;
 
+    /// <summary>The number of calls so far.</summary>
+    public long Made => Interlocked.Read(ref _lastId);
+
+    /// <summary>The number of the newest call that was answered. All earlier calls have arrived at the other end.</summary>
+    public long Arrived { get; private set; }
+
     /// <summary>Makes a call.</summary>
     /// <param name="declared">The declaration of the call.</param>
     /// <param name="arguments">The arguments.</param>
@@ -63,6 +69,7 @@ internal sealed class RpcClient : IDisposable
             while (await _messages.ReadAsync().ConfigureAwait(false) is { } bytes)
             {
                 var answer = RpcMessage.Read(bytes);
+                Arrived = long.Max(Arrived, answer.Id ?? 0);
                 if (answer.Id is { } id && _calls.TryRemove(id, out var call)) call.End(answer);
             }
         }

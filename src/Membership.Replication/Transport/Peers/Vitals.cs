@@ -2,7 +2,7 @@ using static Membership.Replication.Transport.PeerValues;
 
 namespace Membership.Replication.Transport;
 
-/// <summary>The measurements of a voter about itself. Unlike a <see cref="PeerStatus"/>, the answer waits neither for the disk nor for the state.</summary>
+/// <summary>The measurements of a voter about itself. This release uses the times of writes, and the releases 0.5 and 0.6 use all members.</summary>
 /// <param name="IsFit">Whether the voter could serve as the leader.</param>
 /// <param name="CommitIndex">The last index that it knows to be committed.</param>
 /// <param name="AppliedIndex">The last index that it has applied.</param>

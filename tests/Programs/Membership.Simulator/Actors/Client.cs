@@ -74,7 +74,8 @@ internal sealed class Client(SimulatedCluster cluster, int number, Keys keys)
         return new(mayHaveHappened ? ReplyKind.Unknown : ReplyKind.NothingHappened, "no outcome", $"{proposal.RequestId}");
     }
 
-    private static bool IsDecided(Outcome outcome) => outcome.Code is not (Code.OutcomeUnknown or Code.Unavailable or Code.NotLeader or Code.Overloaded);
+    /// <summary>Returns whether the state machine has decided a change.</summary>
+    public static bool IsDecided(Outcome outcome) => outcome.Code is not (Code.OutcomeUnknown or Code.Unavailable or Code.NotLeader or Code.Overloaded);
 
     private static bool IsChained(Machine reader) => reader.Source is { } source && reader.Life is { Serves: true } life && life.Replica.Status.Source == source.Id;
 

@@ -11,7 +11,7 @@ internal sealed class LastingFaults
     private readonly Chance _chance;
     private readonly Machine[] _voters;
     private readonly Machine[] _minority;
-    private readonly List<Action> _cuts = [];
+    private readonly LastingLinks _links;
     private readonly TaskCompletionSource _ended = new();
 
     /// <summary>Chooses the core. The cluster must have a leader.</summary>
@@ -20,12 +20,14 @@ internal sealed class LastingFaults
         (_cluster, _chance) = (cluster, cluster.Chance);
         _voters = [.. cluster.Machines.Where(machine => machine.IsInUse)];
         _chance.Shuffle(_voters);
+        _links = new(cluster);
 
         // Most faults matter more at the leader.
         var leaderFirst = _chance.OneIn(2);
         _minority = [.. _voters.OrderBy(machine => (machine == cluster.Leader) != leaderFirst).Take(_voters.Length / 2)];
         Core = [.. _voters.Except(_minority)];
-        SparesLeader = !(leaderFirst && _minority.Length > 0) && cluster.Setting.SlowDisksMs == 0 && _chance.OneIn(2);
+        SparesLeader = cluster.Setting.HasLargestChanges || (!(leaderFirst && _minority.Length > 0) && cluster.Setting.SlowDisksMs == 0 && _chance.OneIn(2));
+        HasSlowPeriod = !SparesLeader && cluster.Setting.SlowDisksMs == 0 && _chance.OneIn(10);
     }
 
     public IReadOnlyList<Machine> Core { get; }
@@ -33,13 +35,27 @@ internal sealed class LastingFaults
     /// <summary>True when the leader belongs to the core, and no fault touches the core at any time.</summary>
     public bool SparesLeader { get; }
 
+    /// <summary>True when all disks or all processors are very slow at first, and then recover.</summary>
+    public bool HasSlowPeriod { get; }
+
+    /// <summary>The voters with a slow link, disk or processor. They may serve, but slowly.</summary>
+    public HashSet<Machine> Slowed { get; } = [];
+
     private LinkFaults Links => _cluster.Network.Links;
 
     /// <summary>Returns when the core is healthy and connected for good.</summary>
     public async Task BeginAsync()
     {
         Say($"the core is {string.Join(' ', Core)}");
+        if (_cluster.Setting.HasLargestChanges)
+        {
+            _cluster.Trace.Count("largest changes on slow links");
+            _links.ThrottleAll(_voters);
+            return;
+        }
+
         if (_cluster.Setting.SlowDisksMs > 0) SlowAllDisks();
+        if (HasSlowPeriod) await SlowAllForAWhileAsync();
         if (_minority.Length == 0) return;
         if (_chance.OneIn(8))
         {
@@ -49,7 +65,13 @@ internal sealed class LastingFaults
 
         // A voter that grants pre-votes, but stores its votes too late, lets a candidate raise its term again and again.
         var isInterrupted = !SparesLeader && (Core.Contains(_cluster.Leader) || _chance.OneIn(4));
-        foreach (var machine in _minority) Afflict(machine, isInterrupted && _chance.OneIn(2) ? [("slow votes", SlowVotes)] : AllKinds());
+        foreach (var machine in _minority)
+        {
+            var hasLinkFaults = _chance.OneIn(2);
+            if (hasLinkFaults && _links.Draw(machine, _voters)) Slowed.UnionWith(_voters);
+            if (!hasLinkFaults || _chance.OneIn(4)) Afflict(machine, isInterrupted && _chance.OneIn(2) ? [("slow votes", SlowVotes)] : AllKinds());
+        }
+
         if (isInterrupted) await InterruptCoreAsync();
     }
 
@@ -72,13 +94,10 @@ internal sealed class LastingFaults
     [
         ("deaths", machine => machine.Crash()),
         ("freezes", machine => machine.Life!.Process.Pause()),
-        ("partitions", machine => Cut(machine, (other, traffic) => Separate(machine, other, traffic))),
-        ("one-way cuts", machine => Cut(machine, _chance.OneIn(2) ? (other, traffic) => Links.Cut(machine.Id, other.Id, traffic) : (other, traffic) => Links.Cut(other.Id, machine.Id, traffic))),
-        ("inbound firewalls", machine => Cut(machine, (other, traffic) => Links.Block(other.Id, machine.Id, traffic))),
-        ("outbound firewalls", machine => Cut(machine, (other, traffic) => Links.Block(machine.Id, other.Id, traffic))),
         ("hanging disks", machine => Writes(machine).ForEach(writes => writes.Hangs = true)),
-        ("slow disks", machine => Slow(Writes(machine), _chance.Ms(100, 3_000))),
+        ("slow disks", SlowDisk),
         ("stuck applying", machine => machine.Life!.Disk.Applying = _ended.Task),
+        .. _cluster.Setting.HasPatientClients ? [("slow processors", SlowProcessor)] : Array.Empty<(string, Action<Machine>)>(),
     ];
 
     private void Afflict(Machine machine, (string Name, Action<Machine> Begin)[] kinds)
@@ -87,22 +106,6 @@ internal sealed class LastingFaults
         Say($"{machine}: {name}");
         _cluster.Trace.Count($"lasting {name}");
         begin(machine);
-    }
-
-    // The cut concerns all other voters or some of them, and all connections or those to one of the two addresses.
-    private void Cut(Machine machine, Action<Machine, Traffic> cut)
-    {
-        var (isPartial, traffic) = (_chance.OneIn(2), _chance.Pick(Traffic.All, Traffic.All, Traffic.Peers, Traffic.Raft));
-        var others = _voters.Where(other => other != machine && !(isPartial && _chance.OneIn(2))).ToList();
-        Say($"{machine}: {traffic} with {string.Join(' ', others)}");
-        _cuts.Add(() => others.ForEach(other => cut(other, traffic)));
-        _cuts[^1]();
-    }
-
-    private void Separate(Machine one, Machine other, Traffic traffic)
-    {
-        Links.Cut(one.Id, other.Id, traffic);
-        Links.Cut(other.Id, one.Id, traffic);
     }
 
     private List<WriteSpeed> Writes(Machine machine) => [.. Writes(machine, _chance.Next(4))];
@@ -114,6 +117,33 @@ internal sealed class LastingFaults
     {
         Say($"{writes.Count} kinds of writes take {delay.TotalMilliseconds:F0} ms");
         writes.ForEach(kind => kind.Delay = delay);
+    }
+
+    private void SlowDisk(Machine machine)
+    {
+        Slowed.Add(machine);
+        Slow(Writes(machine), _chance.Ms(100, 3_000));
+    }
+
+    private void SlowProcessor(Machine machine)
+    {
+        Slowed.Add(machine);
+        Say($"{machine} runs only now and then");
+        _ = machine.ThrottleAsync(_chance.Ms(50, 1_500), _ended.Task);
+    }
+
+    // The timeouts grow meanwhile, and the leader may be lost.
+    private async Task SlowAllForAWhileAsync()
+    {
+        var (isDisk, over) = (_chance.OneIn(2), _cluster.WaitAsync(5_000, 15_000));
+        _cluster.Trace.Count(isDisk ? "slow periods of all disks" : "slow periods of all processors");
+        Say($"all {(isDisk ? "disks" : "processors")} are slow for a while");
+        var delay = isDisk ? _chance.Ms(1_000, 7_000) : _chance.Ms(200, 1_000);
+        if (isDisk) Array.ForEach(_voters, machine => machine.SlowDiskBy(delay * (0.8 + 0.4 * _chance.NextDouble())));
+        await (isDisk ? over : Task.WhenAll(_voters.Select(machine => machine.ThrottleAsync(delay, over))));
+        foreach (var machine in _voters) machine.SlowDiskBy(TimeSpan.Zero);
+        while (_voters.Any(machine => machine.Life!.Engine!.Log.Flushes.Writing > TimeSpan.FromMilliseconds(100))) await _cluster.WaitAsync(50, 100);
+        Say("all are fast again");
     }
 
     private void SlowVotes(Machine machine) => Slow([machine.VoteWrites], _chance.Ms(150, 300));
@@ -133,7 +163,7 @@ internal sealed class LastingFaults
         foreach (var machine in _minority)
         {
             machine.Life!.Process.Pause();
-            foreach (var other in Core) Separate(machine, other, Traffic.All);
+            foreach (var other in Core) _links.Separate(machine, other);
         }
 
         await _cluster.WaitAsync(1_000, 2_500);
@@ -157,7 +187,7 @@ internal sealed class LastingFaults
 
         Say($"{machine} is back");
         Links.Mend();
-        _cuts.ForEach(cut => cut());
+        _links.Restore();
     }
 
     private void Say(string text) => _cluster.Trace.Write("LASTING", text);

@@ -6,29 +6,41 @@ namespace Membership.Simulator.Actors;
 /// <summary>Changes and reads at one replica again and again, to show whether that replica serves.</summary>
 /// <param name="machine">The machine of the replica.</param>
 /// <param name="session">A session that no other client uses.</param>
-internal sealed class Probe(Machine machine, ulong session)
+/// <param name="bytesMax">The size of the largest change; 0 for small changes only.</param>
+internal sealed class Probe(Machine machine, ulong session, int bytesMax)
 {
+    private const int LargeBytesMin = 2_000;
+
     // This change succeeds in every state version. The version does not rise while a voter is missing.
     private static readonly DeregisterNode Change = new(new(4_000_000));
 
     private readonly SimulatedCluster _cluster = machine.Cluster;
     private TimeSpan _changedAt;
     private TimeSpan _readAt;
+    private TimeSpan _largeAt;
+    private ulong _sequence;
 
     public Machine Machine => machine;
 
     /// <summary>Returns whether a change and a read that both began after a time have succeeded.</summary>
     public bool HasServedSince(TimeSpan time) => _changedAt >= time && _readAt >= time;
 
+    /// <summary>Returns whether a large change that began after a time was committed, or whether this probe sends none.</summary>
+    public bool HasCommittedLargeSince(TimeSpan time) => bytesMax == 0 || _largeAt >= time;
+
+    /// <summary>Returns a change of this size. Its network does not exist, so it is refused, but only after a majority has stored it.</summary>
+    public static RunTransaction Ballast(int bytes) =>
+        new([.. new byte[bytes].Chunk(60_000).Select(part => new TransactionStep(new SetValue(new NetworkId(60_000), "b", ValueContent.FromBytes(part))))]);
+
     /// <summary>Runs until a task has completed.</summary>
     /// <exception cref="ViolationException">A read has missed an acknowledged change.</exception>
-    public Task RunAsync(Task until) => Task.WhenAll(ChangeAsync(until), ReadAsync(until));
+    public Task RunAsync(Task until) => Task.WhenAll(ChangeAsync(until), ReadAsync(until), SendLargeAsync(until));
 
     private async Task ChangeAsync(Task until)
     {
-        for (var sequence = 1UL; !until.IsCompleted; sequence++)
+        while (!until.IsCompleted)
         {
-            var (begun, proposal) = (_cluster.Time.Now, new Proposal(new(session, sequence), default, Actor.Admin(), Change));
+            var (begun, proposal) = (_cluster.Time.Now, new Proposal(new(session, ++_sequence), default, Actor.Admin(), Change));
             if (await machine.CallAsync<Outcome?>(async replica => await replica.ProposeAsync(proposal)) is { IsOk: true } outcome)
             {
                 _changedAt = begun;
@@ -36,6 +48,20 @@ internal sealed class Probe(Machine machine, ulong session)
             }
 
             await _cluster.WaitAsync(100, 1_500);
+        }
+    }
+
+    // Half of the sizes are near the largest one. The others are spread evenly over the orders of magnitude.
+    private async Task SendLargeAsync(Task until)
+    {
+        while (bytesMax > 0 && !until.IsCompleted)
+        {
+            await _cluster.WaitAsync(0, 1_000);
+            var share = _cluster.Chance.NextDouble();
+            var bytes = (int)(_cluster.Chance.OneIn(2) ? bytesMax * (1 - share / 10) : LargeBytesMin * Math.Pow((double)bytesMax / LargeBytesMin, share));
+            var (begun, proposal) = (_cluster.Time.Now, new Proposal(new(session, ++_sequence), default, Actor.Admin(), Ballast(bytes)));
+            if (await machine.CallAsync<Outcome?>(async replica => await replica.ProposeAsync(proposal)) is { } outcome && Client.IsDecided(outcome)) _largeAt = begun;
+            await _cluster.WaitAsync(500, 1_000);
         }
     }
 

@@ -53,6 +53,18 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
     /// <summary>Sets the time that each write of the log or of a vote takes in addition.</summary>
     public void SlowDiskBy(TimeSpan delay) => LogWrites.Delay = VoteWrites.Delay = delay;
 
+    /// <summary>Lets the replica run only for moments, as on a throttled processor, until a task has completed.</summary>
+    public async Task ThrottleAsync(TimeSpan pause, Task until)
+    {
+        while (!until.IsCompleted && Life?.Process is { } process)
+        {
+            process.Pause();
+            await Task.WhenAny(cluster.WaitAsync(pause * (0.5 + cluster.Chance.NextDouble())), until);
+            process.Resume(cluster.Chance);
+            await cluster.WaitAsync(20, 100);
+        }
+    }
+
     /// <summary>Starts a replica on an empty folder. An earlier replica crashes, and its folder is lost.</summary>
     public void Install(IEnumerable<Machine> replicas, bool bootstrap)
     {
@@ -81,7 +93,7 @@ internal sealed class Machine(SimulatedCluster cluster, int number)
             DataFolder = Folder,
             Bootstrap = _bootstrap,
             Reader = IsReader,
-            SegmentBytes = 128 << 10,
+            SegmentBytes = cluster.Setting.HasLargestChanges ? 8 << 20 : 128 << 10,
             SnapshotBytes = cluster.Setting.SnapshotBytes,
             CheckpointEntries = cluster.Setting.CheckpointEntries,
             RequestLimitMs = cluster.Setting.RequestLimitMs,

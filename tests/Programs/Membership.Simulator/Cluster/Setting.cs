@@ -5,6 +5,8 @@ namespace Membership.Simulator.Cluster;
 /// <summary>The conditions of one run. Each seed has its own mix, because a fault that needs one condition often hides under another.</summary>
 internal sealed record Setting
 {
+    private const int PatientLimitMs = 10_000;
+
     public Setting(Chance chance, bool hasReaders)
     {
         Founders = chance.Pick(1, 3, 3, 3, 5, 5, 5);
@@ -13,7 +15,9 @@ internal sealed record Setting
         SnapshotBytes = chance.Pick(64 << 10, 64 << 10, 256 << 10, 64 << 20);
         CheckpointEntries = chance.Pick(16, 1_024);
         SlowDisksMs = chance.OneIn(6) ? chance.Next(100, 1_001) : 0;
-        RequestLimitMs = SlowDisksMs > 0 ? 10_000 : chance.Pick(500, 2_000);
+        HasLargestChanges = Founders == 3 && SlowDisksMs == 0 && chance.OneIn(20);
+        if (HasLargestChanges) (NetworkMsMax, SnapshotBytes) = (1, 64 << 20);
+        RequestLimitMs = SlowDisksMs > 0 || HasLargestChanges ? PatientLimitMs : chance.Pick(500, 2_000, PatientLimitMs);
         HasLargeEntries = chance.OneIn(3);
         ChangesVoters = Founders == 1 || chance.OneIn(2);
         Readers = hasReaders ? chance.Pick(1, 2, 2, 3) : 0;
@@ -37,6 +41,12 @@ internal sealed record Setting
     public int SlowDisksMs { get; }
 
     public int RequestLimitMs { get; }
+
+    /// <summary>Whether clients wait as long as by default. Only then can a leader serve them over slow links, or with a slow processor.</summary>
+    public bool HasPatientClients => RequestLimitMs == PatientLimitMs;
+
+    /// <summary>Whether the lasting faults are replaced by the largest changes, on links of the slowest documented speed.</summary>
+    public bool HasLargestChanges { get; }
 
     /// <summary>Whether a client writes entries that fill a Raft request or exceed it.</summary>
     public bool HasLargeEntries { get; }

@@ -1,6 +1,7 @@
 using Membership.Replication;
 using Membership.Simulator.Actors;
 using Membership.Simulator.Cluster;
+using Membership.Simulator.Schedules;
 using Membership.Simulator.World;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -12,6 +13,9 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
     /// <summary>The number of election timeouts after which a healthy, connected majority must serve steadily.</summary>
     public const int TimeoutsMax = 20;
 
+    /// <summary>The number of further election timeouts that the core may need after a slow period of all voters.</summary>
+    public const int RecoveryTimeoutsMax = 10;
+
     // On slow disks, the election timeout grows to about this many writes.
     private const double WritesPerTimeout = 7.2;
 
@@ -19,6 +23,9 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
 
     // The time for which the core must serve under one leader. It is long enough for a replica to notice that it cannot serve.
     private static readonly TimeSpan SteadyMin = TimeSpan.FromSeconds(3);
+
+    // Each probe waits for its own change and for those of the others, once to begin a new change and once to complete it.
+    private static readonly TimeSpan LargestChangesMax = TimeSpan.FromSeconds(40);
 
     private TimeSpan Now => cluster.Time.Now;
 
@@ -54,15 +61,16 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
     {
         var leader = await WaitForLeaderAsync();
         var faults = new LastingFaults(cluster);
-        var keptTerm = faults.SparesLeader && leader.Life!.Engine!.Voter!.Fitness.FindHindrance() is null ? TermOf(faults.Core) : default(long?);
-        var (probes, ended) = (Voters.Select((machine, index) => new Probe(machine, FirstSession + (ulong)index)).ToList(), new TaskCompletionSource());
+        var keptTerm = faults.SparesLeader && leader.Life!.Engine!.Progress.FindHindrance() is null ? TermOf(faults.Core) : default(long?);
+        var bytesMax = cluster.Setting.HasLargestChanges ? Limits.Production.MutationBytesMax - 4_000 : cluster.Chance.Pick(0, 0, 8_000, 80_000);
+        var (probes, ended) = (Voters.Select((machine, index) => new Probe(machine, FirstSession + (ulong)index, bytesMax)).ToList(), new TaskCompletionSource());
 
         // While no changes flow, a voter that is cut off from the leader has a complete log. Only the protection of the leader keeps it from winning.
         var probing = ProbeAsync(pause: keptTerm is null ? TimeSpan.Zero : cluster.Chance.Ms(0, 1_500));
         await faults.BeginAsync();
-        var steady = await WaitForSteadyServiceAsync(faults.Core, probes);
-        if (TermOf(faults.Core) > keptTerm) throw new ViolationException($"A minority has deposed {leader}, which led in term {keptTerm}.");
-        await Task.WhenAll(probes.Where(probe => !probe.HasServedSince(steady)).Select(probe => RequireNotReadyAsync(probe, steady)));
+        var steady = await WaitForSteadyServiceAsync(faults, probes);
+        if (TermOf(faults.Core) > keptTerm) throw new ViolationException($"{leader} was deposed in term {keptTerm}, although it had a healthy majority.");
+        await Task.WhenAll(probes.Where(probe => !probe.HasServedSince(steady) && !faults.Slowed.Contains(probe.Machine)).Select(probe => RequireNotReadyAsync(probe, steady)));
         faults.End();
         ended.SetResult();
         await probing;
@@ -86,28 +94,37 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
         }
     }
 
-    // Returns the beginning of a period without a new term in which the core has served. A leader outside the core may reach only some of its members.
-    private async Task<TimeSpan> WaitForSteadyServiceAsync(IReadOnlyList<Machine> core, List<Probe> probes)
+    // Returns the beginning of a period without a new term in which a majority has served. Under a leader of the core, that majority is the core.
+    private async Task<TimeSpan> WaitForSteadyServiceAsync(LastingFaults faults, List<Probe> probes)
     {
-        var write = TimeSpan.FromMilliseconds(cluster.Setting.SlowDisksMs);
-        var timeout = core.Select(machine => machine.Life!.Engine!.Cluster.LongestTimeout).Append(WritesPerTimeout * write).Max();
+        var (core, write) = (faults.Core, TimeSpan.FromMilliseconds(cluster.Setting.SlowDisksMs));
+        var timeouts = core.Select(machine => faults.HasSlowPeriod ? Stage.ElectionTimeout : machine.Life!.Engine!.Cluster.LongestTimeout);
+        var (timeout, timeoutsMax) = (timeouts.Append(WritesPerTimeout * write).Max(), TimeoutsMax + (faults.HasSlowPeriod ? RecoveryTimeoutsMax : 0));
         var (begun, since, term) = (Now, Now, TermOf(core));
         var length = SteadyMin + 10 * write;
         while (true)
         {
             await cluster.WaitAsync(50, 150);
-            var served = probes.Count(probe => core.Contains(probe.Machine) && probe.HasServedSince(since + length / 3));
+            var (isLedByCore, from) = (core.Contains(cluster.Leader), since + length / 3);
+            var served = probes.Count(probe => (!isLedByCore || core.Contains(probe.Machine)) && probe.HasServedSince(from) && probe.HasCommittedLargeSince(from));
             if (TermOf(core) != term) (since, term) = (Now, TermOf(core));
             else if (Now - since < length) continue;
-            else if (served >= (core.Contains(cluster.Leader) ? core.Count : 1)) break;
+            else if (served >= core.Count) break;
+            else if (Now - since < length + FindTransferTime(faults, isLedByCore)) continue;
             else since += timeout / 2;
-            if (since - begun > TimeoutsMax * timeout)
-                throw new ViolationException($"The healthy, connected voters {string.Join(' ', core)} do not serve steadily after {TimeoutsMax} election timeouts.");
+
+            if (since - begun > timeoutsMax * timeout)
+                throw new ViolationException($"The voters {string.Join(' ', core)} are healthy and connected, but no majority serves steadily after {timeoutsMax} election timeouts.");
         }
 
         cluster.Trace.Count($"lasting faults overcome within {(int)Math.Ceiling((since - begun) / timeout / 5) * 5:D2} timeouts");
         return since;
     }
+
+    // A leader may stay while bytes move. Requests then need more time, but must still end within the limit of their clients.
+    private TimeSpan FindTransferTime(LastingFaults faults, bool isLedByCore) =>
+        cluster.Setting.HasLargestChanges ? LargestChangesMax
+        : !isLedByCore && faults.Slowed.Count > 0 ? TimeSpan.FromMilliseconds(cluster.Setting.RequestLimitMs) : TimeSpan.Zero;
 
     // A replica whose own disk is slow serves too slowly for a probe, and one with stretched timeouts needs longer to notice a fault.
     private async Task RequireNotReadyAsync(Probe probe, TimeSpan since)

@@ -1,5 +1,6 @@
 using Membership.Replication;
 using Membership.Simulator.Cluster;
+using Membership.Simulator.World;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using static Membership.Simulator.Schedules.Stage;
 
@@ -16,6 +17,9 @@ internal static class DiskSchedules
         new("3 voters that block at once recover", stage => BlockAllAsync(stage, 3)),
         new("a blocked vote counts as a pause", BlockVoteAsync),
         new("a replica that is blocked beyond the limit stops", ExceedLimitAsync),
+        new("a blocked voter grants no pre-vote, so the term stays", RefusePreVotesAsync),
+        new("the timeouts shrink soon after slow ones have recovered", stage => RecoverAsync(stage, machine => [machine.LogWrites, machine.VoteWrites])),
+        new("the timeouts shrink soon after slow votes have recovered", stage => RecoverAsync(stage, machine => [machine.VoteWrites])),
     ];
 
     private static async Task BlockLeaderAsync(Stage stage)
@@ -84,6 +88,31 @@ internal static class DiskSchedules
         _ = stage.ProposeAsync(sole, "pending");
         await stage.KeepAsync(() => FaultOf(sole) is null, "the replica waits until the limit", LimitTimeouts);
         await stage.UntilAsync(() => FaultOf(sole) == ReplicaFaultKind.DiskSlow, "the replica stops", timeouts: 1);
+    }
+
+    private static async Task RefusePreVotesAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        var term = TermOf(leader);
+        followers[0].LogWrites.Hangs = true;
+        await stage.ChangeAsync(leader);
+        await stage.UntilAsync(() => StatusOf(followers[0]).DiskPause is not null, "the disk is seen to block");
+        leader.Crash();
+        await stage.KeepAsync(() => TermOf(followers) == term, "the term stays", timeouts: 10);
+    }
+
+    // Without a leader no replica has a reason to write, so only a measurement can show the recovery.
+    private static async Task RecoverAsync(Stage stage, Func<Machine, WriteSpeed[]> slowed)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        var writes = followers.SelectMany(slowed).ToList();
+        writes.ForEach(kind => kind.Delay = TimeSpan.FromSeconds(6));
+        leader.Crash();
+        await stage.UntilAsync(() => followers.All(machine => machine.Life!.Engine!.Cluster.Stretch > 32), "the timeouts grow", timeouts: 100);
+        writes.ForEach(kind => kind.Delay = TimeSpan.Zero);
+        await stage.UntilAsync(() => followers.All(machine => machine.Life!.Engine!.Cluster.Stretch <= 16), "the timeouts shrink", timeouts: 30);
+        await stage.UntilAsync(() => followers.Any(Leads), "a voter leads", timeouts: 20);
+        await stage.ServeAsync(followers);
     }
 
     private static async Task RequireUnreadyAsync(Stage stage, Machine machine)

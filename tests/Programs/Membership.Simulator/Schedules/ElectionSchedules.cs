@@ -1,5 +1,6 @@
 using Membership.Simulator.Cluster;
 using static Membership.Simulator.Schedules.Stage;
+using EmptyLogEntry = DotNext.Net.Cluster.Consensus.Raft.EmptyLogEntry;
 
 namespace Membership.Simulator.Schedules;
 
@@ -18,6 +19,8 @@ internal static class ElectionSchedules
         new("two outdated logs of 5 do not win", stage => RefuseOutdatedAsync(stage, 5)),
         new("a leader overwrites an uncommitted entry of an older term", OverwriteOlderAsync),
         new("a leader overwrites an uncommitted entry of a newer term", OverwriteNewerAsync),
+        new("a snapshot replaces a log that conflicts with it", ReplaceConflictingAsync),
+        new("of two simultaneous candidates one waits, so one term is enough", WaitForRivalAsync),
     ];
 
     private static async Task NeedMajorityAsync(Stage stage, int count)
@@ -192,5 +195,39 @@ internal static class ElectionSchedules
         _ = stage.ProposeAsync(leader, name);
         await stage.UntilAsync(() => StatusOf(leader).LastIndex > last, "the leader appends the change");
         await stage.Cluster.WaitAsync(ElectionTimeout / 6);
+    }
+
+    // The entries of the cut-off leader reach beyond the snapshot. With them, its log would look newer than it is.
+    private static async Task ReplaceConflictingAsync(Stage stage)
+    {
+        stage.RemoveJitter();
+        stage.Cluster.Configure = options => (options.SnapshotBytes, options.CheckpointEntries) = (64 << 10, 1_024);
+        var (leader, followers) = await stage.FoundAsync(3);
+        var (log, term) = (leader.Life!.Engine!.Log, TermOf(leader));
+        stage.Separate(leader);
+        for (var i = 0; i < 200; i++) await log.AppendAsync(new EmptyLogEntry { Term = term });
+
+        var next = await stage.ServeAsync(followers);
+        var conflictAt = log.LastCommittedEntryIndex + 1;
+        while (followers.Any(machine => machine.Life!.Engine!.Log.Find(conflictAt + 1) is not null)) await LinkSchedules.ProposeBallastAsync(next, 30_000);
+        Require(StatusOf(next).LastIndex < log.LastEntryIndex, "the snapshot lies among the uncommitted entries");
+
+        stage.Mend();
+        await stage.UntilAsync(() => log.LastAppliedIndex > conflictAt, "the snapshot is installed");
+        Require(log.ReadLastEntry().Term > term, "no entry of the former leader follows the snapshot");
+        await stage.ServeAsync(stage.Voters);
+    }
+
+    private static async Task WaitForRivalAsync(Stage stage)
+    {
+        stage.RemoveJitter();
+        var (leader, followers) = await stage.FoundAsync(3);
+        await stage.KeepLeaderAsync(leader, TermOf(leader));
+        var term = TermOf(leader);
+        leader.Crash();
+        await stage.Cluster.WaitAsync(10, 20);
+        foreach (var machine in followers) machine.Life!.Engine!.Cluster.Contact.EndElectionTimeout();
+        await Task.WhenAll(followers.Select(machine => machine.Life!.Engine!.Voter!.Elections.StandAsync(CancellationToken.None)));
+        Require(TermOf(await stage.AgreeAsync(followers)) == term + 1, "the first vote has a winner");
     }
 }

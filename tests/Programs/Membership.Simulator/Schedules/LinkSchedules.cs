@@ -1,6 +1,7 @@
 using Membership.Replication;
 using Membership.Replication.Peers;
 using Membership.Replication.Transport;
+using Membership.Simulator.Actors;
 using Membership.Simulator.Cluster;
 using Membership.Testing.Transport;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -136,7 +137,7 @@ internal static class LinkSchedules
         foreach (var follower in followers) stage.Links.Block(follower.Id, leader.Id, blocked);
         await stage.UntilAsync(() => followers.Any(Leads), "another voter leads", timeouts: 20);
         await stage.ServeAsync(followers);
-        Require(stage.HasLogged(leader, GivesWay) && stage.HasLogged(leader, "no majority of the voters can call it"), "the leader names the cause");
+        Require(stage.HasLogged(leader, GivesWay) && stage.HasLogged(leader, $"'{followers[0]}'"), "the leader names the cause");
     }
 
     private static async Task BlockFollowerAsync(Stage stage)
@@ -193,7 +194,7 @@ internal static class LinkSchedules
     }
 
     // An entry that is larger than a log file would have to wait for a new file.
-    private static Task<(Machine Leader, Machine[] Followers)> FoundWithLargeFilesAsync(
+    public static Task<(Machine Leader, Machine[] Followers)> FoundWithLargeFilesAsync(
         Stage stage, Action<MembershipReplicaOptions>? configure = null, int voters = 3)
     {
         stage.RemoveJitter();
@@ -205,11 +206,9 @@ internal static class LinkSchedules
         return stage.FoundAsync(voters);
     }
 
-    // The network does not exist, so the change is refused, but only after a majority has stored it.
-    private static async Task ProposeBallastAsync(Machine machine, int bytes)
+    public static async Task ProposeBallastAsync(Machine machine, int bytes)
     {
-        var steps = new byte[bytes].Chunk(60_000).Select(part => new TransactionStep(new SetValue(new NetworkId(60_000), "b", ValueContent.FromBytes(part))));
-        var outcome = await machine.Life!.Replica.ProposeAsync(new RunTransaction([.. steps]), Actor.Admin());
+        var outcome = await machine.Life!.Replica.ProposeAsync(Probe.Ballast(bytes), Actor.Admin());
         Require(outcome.Code == Code.NetworkNotFound, $"a change of {bytes} bytes at {machine} is committed, and does not end with {outcome.Code}");
     }
 }

@@ -17,6 +17,7 @@ internal sealed record Schedule(string Name, Func<Stage, Task> Play)
         .. Group("disk", DiskSchedules.All), .. Group("link", LinkSchedules.All), .. Group("clock", ClockSchedules.All),
         .. Group("voters", VoterSchedules.All), .. Group("founding", FoundingSchedules.All), .. Group("address", AddressSchedules.All),
         .. Group("version", VersionSchedules.All), .. Group("batch", BatchSchedules.All), .. Group("subscription", SubscriptionSchedules.All),
+        .. Group("progress", ProgressSchedules.All),
     ];
 
     /// <summary>True when the schedule founds a second cluster. The safety rules describe one cluster, so they are not checked.</summary>

@@ -160,7 +160,8 @@ internal sealed class Stage(SimulatedCluster cluster)
     }
 
     /// <summary>Requires that a leader keeps its leadership and its term, and that no voter has a higher term.</summary>
-    public Task KeepLeaderAsync(Machine leader, long term) => KeepAsync(() => Leads(leader) && TermOf(Voters) == term, $"{leader} leads in term {term}");
+    public Task KeepLeaderAsync(Machine leader, long term, int timeouts = TimeoutsToKeep) =>
+        KeepAsync(() => Leads(leader) && TermOf(Voters) == term, $"{leader} leads in term {term}", timeouts);
 
     /// <summary>Continues after the first step that meets a condition, before any further message arrives.</summary>
     public async Task UntilAsync(Func<bool> isMet, string expectation, int? timeouts = null) =>

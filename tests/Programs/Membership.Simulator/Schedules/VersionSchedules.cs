@@ -4,10 +4,10 @@ using static Membership.Simulator.Schedules.Stage;
 
 namespace Membership.Simulator.Schedules;
 
-/// <summary>The state version rises only when each voter has said that it allows the new one.</summary>
+/// <summary>The state version rises only when each voter has said that it allows the new one. The same holds for the state's limit.</summary>
 internal static class VersionSchedules
 {
-    // A leader asks once per second. This number of election timeouts includes several questions.
+    // A leader asks once in each election timeout.
     private const int Questions = 6;
     private const uint Former = 8;
 
@@ -16,7 +16,27 @@ internal static class VersionSchedules
         new("one voter of an earlier release keeps it, also while it is down", stage =>
             KeepAsync(stage, options => options.Limits = Limits.Production with { NewestStateVersion = Former })),
         new("one voter holds it, also while it is down", stage => KeepAsync(stage, options => options.HoldStateVersion = Former)),
+        new("the state's limit stays while the smallest voter starts", KeepLimitAsync),
     ];
+
+    // A replica is starting until it has applied its log.
+    private static async Task KeepLimitAsync(Stage stage)
+    {
+        const long Small = 8 << 20;
+        var (other, smallest) = (stage.Cluster.Machines[0], stage.Cluster.Machines[2]);
+        stage.Cluster.Configure = options => options.StateBytesMax = options.ReplicaId == smallest.Id ? Small : 8 * Small;
+        await stage.FoundAsync(3);
+        await stage.TransferAsync(other);
+        await stage.UntilAsync(HasSmallLimit, "the smallest limit counts");
+
+        smallest.Crash();
+        stage.Cluster.Starting += life => life.Disk.Applying = new TaskCompletionSource().Task;
+        smallest.Start();
+        await stage.KeepAsync(HasSmallLimit, "the limit stays", Questions);
+        Require(!smallest.Life!.Started.IsCompleted, "the voter is still starting");
+
+        bool HasSmallLimit() => other.Life!.Engine!.Store.Summary.Limit.BytesMax == Small;
+    }
 
     private static async Task KeepAsync(Stage stage, Action<MembershipReplicaOptions> limit)
     {

@@ -1,0 +1,128 @@
+using System.Collections.Concurrent;
+using Membership.Replication.Storage;
+using Membership.Replication.Transport;
+
+namespace Membership.Replication.Raft;
+
+/// <summary>Measures whether changes get through the leader to this replica. On the leader, it also judges whether they do so for a majority.</summary>
+/// <remarks>The class counts looks instead of measuring time, so that a pause of this process does not look like a standstill. Thread-safe.</remarks>
+internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet peers, ReplicaDirectory directory, Func<bool> fetchesSnapshot)
+{
+    /// <summary>The time between two calls of <see cref="Look"/>.</summary>
+    public static readonly TimeSpan Period = Ticker.Tenth;
+
+    private const int TimeoutsMax = 3;
+
+    // A voter may call only once a second, and may wait another second before it connects again.
+    private static readonly TimeSpan PatienceMin = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<string, Caller> _callers = new(StringComparer.Ordinal);
+    private volatile int _looksWithoutAnswer;
+    private volatile int _looksWithoutApplying;
+    private volatile int _looksWithoutProgress;
+    private volatile bool _hasMoved;
+    private volatile PeerClient? _leader;
+    private long _received;
+    private long _applied;
+
+    /// <summary>The time after which silence or a standstill counts as a fault.</summary>
+    public TimeSpan Patience => TimeoutsMax * cluster.LongestTimeout is var time && time > PatienceMin ? time : PatienceMin;
+
+    /// <summary>False when the last known leader sends no answers, or when a large change has got lost on its way there.</summary>
+    public bool CallsLeader => _leader is not { } leader || (_looksWithoutAnswer * Period <= Patience + TransferTime.Of(leader.BatchBytes) && !leader.LostBatch.Counts);
+
+    /// <summary>True when entries wait, and this replica has applied none of them for too long.</summary>
+    public bool StandsStill => _looksWithoutApplying * Period > Patience || IsStuck;
+
+    /// <summary>The term of this replica if its changes make no progress through the leader; otherwise 0.</summary>
+    public long StalledInTerm => IsStuck || !CallsLeader ? cluster.AuditTrail.Term : 0;
+
+    /// <summary>The voters that report a standstill in the present term.</summary>
+    public IEnumerable<string> Stalled => _callers.Where(caller => IsStalled(caller.Value)).Select(caller => caller.Key);
+
+    /// <summary>The vitals of this replica.</summary>
+    public Vitals Own => new(
+        cluster.IsVoter && cluster.IsEligible() && !StandsStill && CallsLeader && log.Flushes.Writing < cluster.RequestTimeout,
+        log.LastCommittedEntryIndex, log.LastAppliedIndex, (long)log.Flushes.Usual.TotalMilliseconds, (long)log.Flushes.Writing.TotalMilliseconds,
+        (long)log.Flushes.Idle.TotalMilliseconds, cluster.AuditTrail.Term, log.LastEntryIndex);
+
+    private bool IsStuck => _looksWithoutProgress * Period > Patience;
+
+    /// <summary>Records that a part of the waiting entries has arrived here, or at a follower of this replica.</summary>
+    public void OnMoved() => _hasMoved = true;
+
+    /// <summary>Records that bytes of another replica's calls have arrived.</summary>
+    public void OnHeard(string replicaId)
+    {
+        if (_callers.TryGetValue(replicaId, out var caller)) caller.SilentLooks = 0;
+    }
+
+    /// <summary>Records the <see cref="StalledInTerm"/> of another replica.</summary>
+    public void OnReported(string replicaId, long stalledInTerm)
+    {
+        if (_callers.TryGetValue(replicaId, out var caller)) Volatile.Write(ref caller.StalledInTerm, stalledInTerm);
+    }
+
+    /// <summary>Updates the measurements. Only one caller at a time may use this method.</summary>
+    /// <param name="leaderId">The id of the leader; null when none is known.</param>
+    /// <param name="voters">The ids of the other voters.</param>
+    /// <param name="answers">Their latest answers.</param>
+    public void Look(string? leaderId, List<string> voters, List<PeerAnswer> answers)
+    {
+        foreach (var id in voters) _callers.GetOrAdd(id, static _ => new()).SilentLooks++;
+        if (_callers.Count > voters.Count) _callers.Keys.Except(voters).ToList().ForEach(former => _callers.TryRemove(former, out _));
+
+        var leader = leaderId is null && !cluster.IsElected ? _leader : peers.Find(leaderId);
+        var received = leader?.Received ?? 0;
+        _looksWithoutAnswer = leader != _leader || (received > 0 && received != _received) ? 0 : _looksWithoutAnswer + 1;
+        (_leader, _received) = (leader, received);
+        leader?.LostBatch.ForgetUnless(cluster.AuditTrail.Term);
+        LookAtEntries(leaderId, answers);
+    }
+
+    /// <summary>On the leader, returns the reason why it must give way; null while a majority gets changes committed through it.</summary>
+    public string? FindHindrance()
+    {
+        var voters = cluster.Members;
+        if (voters.Count == 1) return null;
+        var problems = voters.Where(voter => voter.IsRemote).Select(FindProblem).OfType<string>().Order(StringComparer.Ordinal).ToList();
+        if (voters.Count - problems.Count <= voters.Count / 2) return $"no majority gets changes committed through it: {string.Join(", and ", problems)}";
+        if (log.Flushes.Usual is var write && write > cluster.RequestTimeout) return $"its disk needs {write.TotalMilliseconds:0} ms for a write";
+        if (!IsStuck) return null;
+        var applied = log.LastAppliedIndex;
+        return applied < log.LastCommittedEntryIndex
+            ? $"it has stopped applying entries at index {applied}"
+            : $"its links to the other voters do not deliver entry {applied + 1} to a majority";
+    }
+
+    private void LookAtEntries(string? leaderId, List<PeerAnswer> answers)
+    {
+        var (applied, committed, last, isElected) = (log.LastAppliedIndex, log.LastCommittedEntryIndex, log.LastEntryIndex, cluster.IsElected);
+        var isBehind = applied < committed || answers.Exists(answer => applied < answer.Status.CommitIndex);
+        var waits = isElected ? applied < last : cluster.IsVoter && answers.Exists(answer => answer.Status.ReplicaId == leaderId && last < answer.Status.LastIndex);
+
+        // Arriving bytes do not help a replica that does not apply the entries that it has.
+        var moves = (Interlocked.Exchange(ref _hasMoved, false) && applied >= committed)
+            || fetchesSnapshot() || (isElected && applied >= committed && answers.Exists(answer => answer.Status.IsFetchingSnapshot));
+        _looksWithoutApplying = applied == _applied && isBehind ? _looksWithoutApplying + 1 : 0;
+        _looksWithoutProgress = applied == _applied && (isBehind || waits) && !moves ? _looksWithoutProgress + 1 : 0;
+        _applied = applied;
+    }
+
+    private string? FindProblem(Voter voter)
+    {
+        if (directory.FindIdByRaftEndPoint(voter.EndPoint) is not { } id || !_callers.TryGetValue(id, out var caller)) return null;
+        if (voter.Silence > cluster.LongestTimeout) return $"'{id}' does not answer its Raft requests";
+        if (caller.SilentLooks * Period > Patience) return $"no call of '{id}' arrives";
+        return IsStalled(caller) ? $"'{id}' reports that entries or changes do not pass their link, or that it cannot apply them" : null;
+    }
+
+    private bool IsStalled(Caller caller) => Volatile.Read(ref caller.StalledInTerm) is > 0 and var term && term == cluster.AuditTrail.Term;
+
+    // A reset that races with an increment may be lost. The next reset corrects that.
+    private sealed class Caller
+    {
+        public volatile int SilentLooks;
+        public long StalledInTerm;
+    }
+}

@@ -1,0 +1,150 @@
+using Membership.Simulator.Actors;
+using Membership.Simulator.Cluster;
+using Membership.Simulator.Rules;
+using Membership.Testing.Transport;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using static Membership.Simulator.Schedules.LinkSchedules;
+using static Membership.Simulator.Schedules.Stage;
+
+namespace Membership.Simulator.Schedules;
+
+/// <summary>A leader stays exactly as long as a majority gets changes committed through it, or their bytes move.</summary>
+internal static class ProgressSchedules
+{
+    private const int FollowerStandsStill = 136;
+    private const int GivesWay = 204;
+    private const int CannotCallLeader = 205;
+    private const int LargeBytes = 70_000;
+
+    public static IEnumerable<Schedule> All =>
+    [
+        new("a leader whose links lose large packets gives way", stage => LoseEntryAsync(stage, (from, to) => stage.Links.LoseLargePackets(from, to))),
+        new("a leader that cannot call the peer addresses gives way", stage => LoseEntryAsync(stage, (from, to) => stage.Links.Block(from, to, Traffic.Peers))),
+        new("a leader that large changes do not reach gives way", LoseForwardsAsync),
+        new("a leader with two different majorities gives way", SplitMajoritiesAsync),
+        new("a leader that applies nothing gives way", HoldApplyingAsync),
+        new("a leader with a slow disk gives way", SlowDiskAsync),
+        new("a leader gives way when its only callers get no entries", StarveCallerAsync),
+        new("a leader stays while the largest changes arrive from all followers", ForwardLargestAsync),
+        new("a former leader lets the others stand first", DeferAsync),
+        new("a reader that cannot call the leader reports it", BlockReaderAsync),
+    ];
+
+    private static async Task LoseEntryAsync(Stage stage, Action<string, string> fault)
+    {
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage);
+        var term = TermOf(leader);
+        foreach (var follower in followers) fault(leader.Id, follower.Id);
+        await stage.ChangeAsync(followers[0]);
+        await stage.KeepLeaderAsync(leader, term);
+
+        var large = ProposeBallastAsync(followers[0], LargeBytes);
+        await stage.UntilAsync(() => leader.Life!.Engine!.Progress.StandsStill, "the leader notices the entry");
+        await RequireFindingAsync(leader, "applies", HealthStatus.Unhealthy);
+        await RequireSuccessorAsync(stage, leader, "link");
+        await large;
+    }
+
+    // The followers fail one after the other, and their small changes succeed in between.
+    private static async Task LoseForwardsAsync(Stage stage)
+    {
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage, options => options.RequestLimitMs = 1_000);
+        foreach (var follower in followers) stage.Links.LoseLargePackets(follower.Id, leader.Id);
+        foreach (var follower in followers)
+        {
+            await stage.ChangeAsync(follower);
+            Require(!Actors.Client.IsDecided(await follower.Life!.Replica.ProposeAsync(Probe.Ballast(5_000), Actor.Admin())), "the large change does not arrive");
+            await stage.UntilAsync(() => stage.HasLogged(follower, CannotCallLeader) || !Leads(leader), "the follower warns");
+        }
+
+        await RequireSuccessorAsync(stage, leader, "link");
+        foreach (var follower in followers) await ProposeBallastAsync(follower, 5_000);
+    }
+
+    private static async Task SplitMajoritiesAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        stage.Links.Block(followers[0].Id, leader.Id);
+        stage.Links.Block(leader.Id, followers[1].Id);
+        await RequireSuccessorAsync(stage, leader, $"no call of '{followers[0]}' arrives");
+    }
+
+    private static async Task HoldApplyingAsync(Stage stage)
+    {
+        var (leader, _) = await stage.FoundAsync(3);
+        leader.Life!.Disk.Applying = new TaskCompletionSource().Task;
+        _ = stage.ProposeAsync(leader, "pending");
+        await RequireSuccessorAsync(stage, leader, "it has stopped applying");
+    }
+
+    // The writes are too short for a pause of the disk, but each change would wait for one.
+    private static async Task SlowDiskAsync(Stage stage)
+    {
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage);
+        leader.SlowDiskBy(ElectionTimeout);
+        for (var i = 0; i < 2; i++) await stage.ChangeAsync(followers[0]);
+        await RequireSuccessorAsync(stage, leader, "its disk needs");
+    }
+
+    // The leader commits with the follower that cannot call it. The other one answers heartbeats and calls, but lacks a large entry.
+    private static async Task StarveCallerAsync(Stage stage)
+    {
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage);
+        stage.Links.LoseLargePackets(leader.Id, followers[1].Id, Traffic.Peers);
+        await ProposeBallastAsync(leader, LargeBytes);
+        await stage.UntilAsync(() => stage.HasLogged(leader, FollowerStandsStill), "the leader names the follower");
+        await RequireFindingAsync(followers[1], "applies", HealthStatus.Unhealthy);
+        stage.Links.Block(followers[0].Id, leader.Id);
+        await RequireSuccessorAsync(stage, leader, $"'{followers[1]}' reports");
+    }
+
+    private static async Task ForwardLargestAsync(Stage stage)
+    {
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage);
+        var term = TermOf(leader);
+        new LastingLinks(stage.Cluster).ThrottleAll(stage.Voters);
+        await Task.WhenAll(followers.Select(follower => ProposeBallastAsync(follower, Limits.Production.MutationBytesMax - 4_000)));
+        Require(Leads(leader) && TermOf(stage.Voters) == term, "the leader stays");
+    }
+
+    // The former leader has the longest log, so each of its candidacies would succeed.
+    private static async Task DeferAsync(Stage stage)
+    {
+        var (leader, _) = await stage.FoundAsync(3);
+        for (var i = 0; i < 8; i++)
+        {
+            var former = leader;
+            await stage.KeepLeaderAsync(former, TermOf(former), ProgressRules.TimeoutsMax / 2);
+            await former.Life!.Engine!.Voter!.Elections.StepDownAsync(CancellationToken.None);
+            leader = await stage.AgreeAsync(stage.Voters);
+            Require(leader != former, "another voter leads");
+        }
+    }
+
+    private static async Task BlockReaderAsync(Stage stage)
+    {
+        var (leader, _) = await stage.FoundAsync(3);
+        var reader = await stage.AddReaderAsync(leader);
+        stage.Links.Block(reader.Id, leader.Id);
+        await stage.UntilAsync(() => stage.HasLogged(reader, CannotCallLeader), "the reader warns", ProgressRules.TimeoutsMax);
+        await RequireFindingAsync(reader, "calls_leader", HealthStatus.Degraded);
+        stage.Mend();
+        await stage.RepeatAsync(async () => (await reader.Life!.CheckReadyAsync()).Data["calls_leader"] is "ok", "the finding ends");
+    }
+
+    private static async Task RequireSuccessorAsync(Stage stage, Machine leader, string cause)
+    {
+        Machine[] others = [.. stage.Voters.Except([leader])];
+        await stage.UntilAsync(() => others.Any(Leads), "another voter leads", ProgressRules.TimeoutsMax);
+        await stage.ServeAsync(others);
+        Require(
+            stage.Log.Exists(line => line.Replica == leader.Id && line.Id == GivesWay && line.Message.Contains(cause, StringComparison.Ordinal)),
+            "the leader names the cause");
+    }
+
+    private static async Task RequireFindingAsync(Machine machine, string finding, HealthStatus status)
+    {
+        var health = await machine.Life!.CheckReadyAsync();
+        Require(health.Status == status && health.Data[finding] is not "ok", $"{machine} is {status} because of {finding}");
+    }
+}
