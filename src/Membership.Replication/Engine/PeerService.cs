@@ -35,7 +35,7 @@ internal sealed class PeerService : IPeerService
             .On(PeerCalls.NoteCommit, NoteCommit)
             .On(PeerCalls.GetStatus, (_, token) => GetStatusAsync(token))
             .OnCaller(PeerCalls.Exchange, ExchangeAsync)
-            .On(PeerCalls.GetClock, _ => time.GetUtcNow().ToUnixTimeMilliseconds())
+            .OnCaller(PeerCalls.GetClock, (caller, _, _) => ReadClock(caller))
             .On(PeerCalls.GetVitals, _ => Vitals)
             .OnCaller(PeerCalls.OfferVoters, (caller, offer, _) => new(Voter?.CatchUp.OnOffered(caller.ReplicaId, offer.Voters, offer.Index, offer.FoundingId) is true))
             .On(PeerCalls.HasSnapshot, hash => HasSnapshot(new(hash)))
@@ -67,7 +67,7 @@ internal sealed class PeerService : IPeerService
     private PeerStatus Closed => new() { ReplicaId = _self.ReplicaId, Incarnation = _self.Incarnation, IsClosed = true };
 
     /// <inheritdoc/>
-    public void OnHeard(string replicaId) => _engine?.Progress.OnHeard(replicaId);
+    public void OnBytes(string replicaId, int count) => _engine?.Progress.OnBytes(replicaId, count);
 
     /// <inheritdoc/>
     public bool IsMember(string replicaId) => _engine?.IsMember(replicaId) ?? true;
@@ -134,6 +134,13 @@ internal sealed class PeerService : IPeerService
 
     /// <summary>Returns the status of this replica.</summary>
     public ValueTask<PeerStatus> GetStatusAsync(CancellationToken cancellationToken) => _reported?.GetPeerStatusAsync(cancellationToken) ?? new(Closed);
+
+    // A voter of an earlier release reports nothing, but asks for the clock each second.
+    private ValueTask<long> ReadClock(PeerCallHandler caller)
+    {
+        _engine?.Progress.OnReported(caller.ReplicaId, stalledInTerm: 0);
+        return new(_time.GetUtcNow().ToUnixTimeMilliseconds());
+    }
 
     // The parts of the answer have the same restrictions as the single calls of earlier releases.
     private async ValueTask<PeerReport> ExchangeAsync(PeerCallHandler caller, PeerQuestion question, CancellationToken token)

@@ -47,6 +47,13 @@ internal sealed class Heartbeats(ReplicaCluster cluster, Elections elections, Me
         var idle = cluster.Members.Where(voter => voter.IsRemote).Select(voter => voter.SinceAsked).DefaultIfEmpty(_interval).Max();
         if (idle < 0.9 * _interval) return TimeSpan.FromMilliseconds(Math.Ceiling((_interval - idle).TotalMilliseconds));
         cluster.StartRound();
+
+        // No round begins while the last one waits for a silent voter. The others must not stand for election meanwhile.
+        if (cluster.Members.Any(voter => voter.IsAwaited && voter.SinceAsked > 0.9 * _interval))
+        {
+            foreach (var voter in cluster.Members.Where(voter => !voter.IsAwaited && voter.SinceAsked > 1.5 * _interval)) voter.SendHeartbeat();
+        }
+
         return _interval;
     }
 }

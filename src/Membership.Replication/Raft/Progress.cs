@@ -51,17 +51,11 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     /// <summary>Records that a part of the waiting entries has arrived here, or at a follower of this replica.</summary>
     public void OnMoved() => _hasMoved = true;
 
-    /// <summary>Records that bytes of another replica's calls have arrived.</summary>
-    public void OnHeard(string replicaId)
-    {
-        if (_callers.TryGetValue(replicaId, out var caller)) caller.SilentLooks = 0;
-    }
+    /// <summary>Records that bytes of another replica's calls have arrived. Its next report may wait behind them.</summary>
+    public void OnBytes(string replicaId, int count) => _callers.GetValueOrDefault(replicaId)?.OnBytes(count);
 
     /// <summary>Records the <see cref="StalledInTerm"/> of another replica.</summary>
-    public void OnReported(string replicaId, long stalledInTerm)
-    {
-        if (_callers.TryGetValue(replicaId, out var caller)) Volatile.Write(ref caller.StalledInTerm, stalledInTerm);
-    }
+    public void OnReported(string replicaId, long stalledInTerm) => _callers.GetValueOrDefault(replicaId)?.OnReported(stalledInTerm);
 
     /// <summary>Updates the measurements. Only one caller at a time may use this method.</summary>
     /// <param name="leaderId">The id of the leader; null when none is known.</param>
@@ -69,7 +63,7 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     /// <param name="answers">Their latest answers.</param>
     public void Look(string? leaderId, List<string> voters, List<PeerAnswer> answers)
     {
-        foreach (var id in voters) _callers.GetOrAdd(id, static _ => new()).SilentLooks++;
+        foreach (var id in voters) _callers.GetOrAdd(id, static _ => new()).Look();
         if (_callers.Count > voters.Count) _callers.Keys.Except(voters).ToList().ForEach(former => _callers.TryRemove(former, out _));
 
         var leader = leaderId is null && !cluster.IsElected ? _leader : peers.Find(leaderId);
@@ -87,7 +81,6 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         if (voters.Count == 1) return null;
         var problems = voters.Where(voter => voter.IsRemote).Select(FindProblem).OfType<string>().Order(StringComparer.Ordinal).ToList();
         if (voters.Count - problems.Count <= voters.Count / 2) return $"no majority gets changes committed through it: {string.Join(", and ", problems)}";
-        if (log.Flushes.Usual is var write && write > cluster.RequestTimeout) return $"its disk needs {write.TotalMilliseconds:0} ms for a write";
         if (!IsStuck) return null;
         var applied = log.LastAppliedIndex;
         return applied < log.LastCommittedEntryIndex
@@ -113,16 +106,35 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     {
         if (directory.FindIdByRaftEndPoint(voter.EndPoint) is not { } id || !_callers.TryGetValue(id, out var caller)) return null;
         if (voter.Silence > cluster.LongestTimeout) return $"'{id}' does not answer its Raft requests";
-        if (caller.SilentLooks * Period > Patience) return $"no call of '{id}' arrives";
+        if (caller.Silence > Patience) return $"the calls of '{id}' do not arrive";
         return IsStalled(caller) ? $"'{id}' reports that entries or changes do not pass their link, or that it cannot apply them" : null;
     }
 
-    private bool IsStalled(Caller caller) => Volatile.Read(ref caller.StalledInTerm) is > 0 and var term && term == cluster.AuditTrail.Term;
+    private bool IsStalled(Caller caller) => caller.StalledInTerm is > 0 and var term && term == cluster.AuditTrail.Term;
 
-    // A reset that races with an increment may be lost. The next reset corrects that.
     private sealed class Caller
     {
-        public volatile int SilentLooks;
-        public long StalledInTerm;
+        private long _bytes;
+        private long _stalledInTerm;
+        private bool _hasReported;
+
+        // The time since the last report, without the time that the arrived bytes were allowed to take.
+        public TimeSpan Silence { get; private set; }
+
+        public long StalledInTerm => Volatile.Read(ref _stalledInTerm);
+
+        public void OnBytes(int count) => Interlocked.Add(ref _bytes, count);
+
+        public void OnReported(long stalledInTerm)
+        {
+            Volatile.Write(ref _stalledInTerm, stalledInTerm);
+            Volatile.Write(ref _hasReported, true);
+        }
+
+        public void Look()
+        {
+            var silence = Silence + Period - Interlocked.Exchange(ref _bytes, 0) * TransferTime.PerByte;
+            Silence = Interlocked.Exchange(ref _hasReported, false) || silence < TimeSpan.Zero ? TimeSpan.Zero : silence;
+        }
     }
 }

@@ -32,6 +32,7 @@ internal sealed class ProgressWatch(
             if (leaderId is not null && !progress.CallsLeader && HasLasted("calls")) logger.CannotCallLeader(leaderId);
             if (progress.StandsStill && HasLasted("applying")) logger.ApplyingStandsStill(progress.Own.AppliedIndex);
             if (!cluster.IsElected) continue;
+            if (stretch.OwnSlowWrite is { } write && HasLasted("disk")) logger.LeaderWritesSlowly((long)write.TotalMilliseconds);
             foreach (var (id, index) in answers.Select(answer => (answer.Status.ReplicaId, answer.Status.AppliedIndex)))
             {
                 if (progress.Stalled.Contains(id) && HasLasted($"follower {id}")) logger.StandsStill(id, index);

@@ -11,6 +11,9 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
 {
     private readonly StretchRule _rule = new(options);
 
+    /// <summary>The usual time of this replica's writes if the timeouts are too short for it, because a majority is faster; otherwise null.</summary>
+    public TimeSpan? OwnSlowWrite => log.Flushes.Usual is var write && _rule.NeededFor(write) > cluster.Stretch ? write : null;
+
     /// <summary>Called once in each <see cref="Progress.Period"/> with the latest answers of the other voters.</summary>
     public void Look(List<PeerAnswer> answers)
     {

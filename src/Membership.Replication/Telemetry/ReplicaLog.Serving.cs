@@ -28,4 +28,9 @@ internal static partial class ReplicaLog
     [OperatorAction("If it lasts, check the disk and the links from the leader. A replica that fetches a large snapshot continues by itself.")]
     [LoggerMessage(206, LogLevel.Warning, "Entries wait, but this replica has stopped applying at index {Index}.")]
     public static partial void ApplyingStandsStill(this ILogger logger, long index);
+
+    /// <summary>Each change waits for a write of the leader. The leader stays while changes are committed.</summary>
+    [OperatorAction("Check the disk. Until then, 'membership cluster transfer' makes changes faster.")]
+    [LoggerMessage(207, LogLevel.Warning, "This leader needs {Milliseconds} ms for a write, and a majority of the voters is faster.")]
+    public static partial void LeaderWritesSlowly(this ILogger logger, long milliseconds);
 }

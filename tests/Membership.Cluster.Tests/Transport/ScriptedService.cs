@@ -77,6 +77,10 @@ internal sealed class ScriptedService : IPeerService
         return ForwardResult.Decided(outcomes.MoveToImmutable());
     }
 
+    public void OnBytes(string replicaId, int count)
+    {
+    }
+
     public bool IsMember(string replicaId) => HasMembers;
 
     public bool IsReader(string replicaId) => HasReaders;

@@ -18,6 +18,10 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     private IRaftClusterMember.ReplicationState _state;
     private long _askedAt = cluster.Clock.GetTimestamp();
     private long _answeredAt = cluster.Clock.GetTimestamp();
+    private long _failedInTerm;
+    private volatile bool _isAwaited;
+    private volatile RaftRequest? _last;
+    private volatile Task _heartbeat = Task.CompletedTask;
 
     // The library does not use the package's status of a member.
     event Action<ClusterMemberStatusChangedEventArgs> IClusterMember.MemberStatusChanged
@@ -41,6 +45,9 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     /// <summary>The time since the voter has answered this replica as the leader, or since the leadership began.</summary>
     public TimeSpan Silence => IsRemote ? cluster.Clock.GetElapsedTime(Volatile.Read(ref _answeredAt)) : TimeSpan.Zero;
 
+    /// <summary>True while a round waits for the voter's answer.</summary>
+    public bool IsAwaited => _isAwaited;
+
     bool IClusterMember.IsLeader => cluster.Leader == this;
 
     ClusterMemberStatus IClusterMember.Status => ClusterMemberStatus.Unknown;
@@ -49,6 +56,12 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
 
     /// <summary>Sets <see cref="Silence"/> to zero.</summary>
     public void OnAnswered() => Volatile.Write(ref _answeredAt, cluster.Clock.GetTimestamp());
+
+    /// <summary>Repeats the last request without its entries, outside the rounds. The answer counts for no commit and for no read.</summary>
+    public void SendHeartbeat()
+    {
+        if (_heartbeat.IsCompleted && _last is { } last && last.Term == cluster.AuditTrail.Term) _heartbeat = TryCallAsync(last, CancellationToken.None).AsTask();
+    }
 
     /// <inheritdoc cref="RaftClient.OnHeard"/>
     public void OnHeard() => client?.OnHeard();
@@ -118,19 +131,42 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     /// <inheritdoc/>
     public void Dispose() => _ = client?.DisposeAsync().AsTask();
 
+    // A round without a commit waits for all voters. So after a failed request, the next ones fail at once, until the voter has answered a heartbeat.
     private async ValueTask<RaftAnswer> ReplicateAsync(RaftRequest request, CancellationToken token)
+    {
+        _last = new(RaftRequestKind.Append, request.Sender, request.Term, request.Position);
+        if (Volatile.Read(ref _failedInTerm) == request.Term && cluster.Members.Contains(this))
+        {
+            SendHeartbeat();
+            throw new MemberUnavailableException(this);
+        }
+
+        _isAwaited = true;
+        try
+        {
+            return await TryCallAsync(request, token).ConfigureAwait(false) ?? throw new MemberUnavailableException(this);
+        }
+        finally
+        {
+            _isAwaited = false;
+        }
+    }
+
+    private async ValueTask<RaftAnswer?> TryCallAsync(RaftRequest request, CancellationToken token)
     {
         Volatile.Write(ref _askedAt, cluster.Clock.GetTimestamp());
         try
         {
             var answer = await client!.CallAsync(request, CancellationToken.None, token).ConfigureAwait(false);
             OnAnswered();
+            Volatile.Write(ref _failedInTerm, 0);
             return answer;
         }
-        catch (IOException e)
+        catch (IOException)
         {
             logger.MemberUnavailable(address);
-            throw new MemberUnavailableException(this, innerException: e);
+            Volatile.Write(ref _failedInTerm, request.Term);
+            return null;
         }
     }
 }

@@ -14,7 +14,7 @@ internal interface IPeerService
     PeerHandlers Handlers { get; }
 
     /// <summary>Called whenever bytes of a replica's calls arrive, also in the middle of a large call.</summary>
-    void OnHeard(string replicaId);
+    void OnBytes(string replicaId, int count);
 
     /// <summary>Returns true when a replica is a member of the cluster. <see cref="PeerCalls"/> declares what other replicas may do.</summary>
     bool IsMember(string replicaId);

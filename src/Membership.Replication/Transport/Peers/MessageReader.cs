@@ -4,8 +4,8 @@ namespace Membership.Replication.Transport;
 
 /// <summary>Reads messages. The length of each message, in four bytes, comes before the message. Not thread-safe.</summary>
 /// <param name="stream">The connection.</param>
-/// <param name="onBytes">Called whenever bytes arrive.</param>
-internal sealed class MessageReader(Stream stream, Action? onBytes = null)
+/// <param name="onBytes">Called with the number of bytes whenever some arrive.</param>
+internal sealed class MessageReader(Stream stream, Action<int>? onBytes = null)
 {
     /// <summary>The maximum size of a message in bytes: the largest proposal, with room for the rest of the message.</summary>
     public static readonly int MessageBytesMax = Limits.Production.MutationBytesMax + 16 * 1024;
@@ -45,7 +45,7 @@ internal sealed class MessageReader(Stream stream, Action? onBytes = null)
             if (read == 0) return _end == _start ? false : throw new EndOfStreamException("the connection ended within a message");
             _end += read;
             Received += read;
-            onBytes?.Invoke();
+            onBytes?.Invoke(read);
         }
 
         return true;

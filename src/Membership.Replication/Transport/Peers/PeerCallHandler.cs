@@ -24,8 +24,8 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
     /// <summary>True when the peer is a member of the cluster. Each call asks again, because the connections of a removed replica stay open.</summary>
     public bool IsMember => service.IsMember(peer.ReplicaId);
 
-    /// <inheritdoc cref="IPeerService.OnHeard"/>
-    public void OnHeard() => service.OnHeard(peer.ReplicaId);
+    /// <inheritdoc cref="IPeerService.OnBytes"/>
+    public void OnBytes(int count) => service.OnBytes(peer.ReplicaId, count);
 
     /// <summary>Runs a call from the peer.</summary>
     /// <param name="method">The name of the call.</param>

@@ -22,7 +22,7 @@ internal sealed class RpcServer(Stream stream, PeerCallHandler peer, int callsMa
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            var messages = new MessageReader(stream, peer.OnHeard);
+            var messages = new MessageReader(stream, peer.OnBytes);
             var room = new SemaphoreSlim(callsMax);
             while (await messages.ReadAsync(end.Token).ConfigureAwait(false) is { } bytes)
             {

@@ -14,6 +14,7 @@ internal static class ProgressSchedules
     private const int FollowerStandsStill = 136;
     private const int GivesWay = 204;
     private const int CannotCallLeader = 205;
+    private const int WritesSlowly = 207;
     private const int LargeBytes = 70_000;
 
     public static IEnumerable<Schedule> All =>
@@ -23,7 +24,9 @@ internal static class ProgressSchedules
         new("a leader that large changes do not reach gives way", LoseForwardsAsync),
         new("a leader with two different majorities gives way", SplitMajoritiesAsync),
         new("a leader that applies nothing gives way", HoldApplyingAsync),
-        new("a leader with a slow disk gives way", SlowDiskAsync),
+        new("a leader with a slow disk stays while it commits, and warns", SlowDiskAsync),
+        new("large changes commit beside a frozen follower", stage => CommitBesideSilentAsync(stage, machine => machine.Life!.Process.Pause())),
+        new("large changes commit beside a follower with a slow disk", stage => CommitBesideSilentAsync(stage, machine => machine.SlowDiskBy(ElectionTimeout))),
         new("a leader gives way when its only callers get no entries", StarveCallerAsync),
         new("a leader stays while the largest changes arrive from all followers", ForwardLargestAsync),
         new("a former leader lets the others stand first", DeferAsync),
@@ -66,7 +69,7 @@ internal static class ProgressSchedules
         var (leader, followers) = await stage.FoundAsync(3);
         stage.Links.Block(followers[0].Id, leader.Id);
         stage.Links.Block(leader.Id, followers[1].Id);
-        await RequireSuccessorAsync(stage, leader, $"no call of '{followers[0]}' arrives");
+        await RequireSuccessorAsync(stage, leader, $"the calls of '{followers[0]}' do not arrive");
     }
 
     private static async Task HoldApplyingAsync(Stage stage)
@@ -77,13 +80,32 @@ internal static class ProgressSchedules
         await RequireSuccessorAsync(stage, leader, "it has stopped applying");
     }
 
-    // The writes are too short for a pause of the disk, but each change would wait for one.
     private static async Task SlowDiskAsync(Stage stage)
     {
         var (leader, followers) = await FoundWithLargeFilesAsync(stage);
-        leader.SlowDiskBy(ElectionTimeout);
-        for (var i = 0; i < 2; i++) await stage.ChangeAsync(followers[0]);
-        await RequireSuccessorAsync(stage, leader, "its disk needs");
+        var term = TermOf(leader);
+        leader.SlowDiskBy(ElectionTimeout / 4);
+        for (var i = 0; i < 3; i++) await stage.ChangeAsync(followers[0]);
+        await stage.KeepLeaderAsync(leader, term);
+        Require(stage.HasLogged(leader, WritesSlowly), "the leader names its disk");
+    }
+
+    // A round that carries only a part of an entry commits nothing, so the Raft package would wait for the silent voter's whole backlog.
+    private static async Task CommitBesideSilentAsync(Stage stage, Action<Machine> silence)
+    {
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage);
+        var term = TermOf(leader);
+        stage.Links.Throttle(leader.Id, followers[0].Id, bytesPerSecond: 1_000_000);
+        silence(followers[1]);
+        for (var round = 0; round < 10; round++)
+        {
+            for (var i = 0; i < 20; i++) await stage.ChangeAsync(leader);
+            var large = ProposeBallastAsync(leader, 3 * LargeBytes);
+            await stage.UntilAsync(() => large.IsCompleted, "the large change is committed", timeouts: 3);
+            await large;
+        }
+
+        Require(Leads(leader) && TermOf(leader) == term, "the leader stays");
     }
 
     // The leader commits with the follower that cannot call it. The other one answers heartbeats and calls, but lacks a large entry.
