@@ -23,6 +23,7 @@ public sealed class ScheduleTests
     [InlineData("version")]
     [InlineData("batch")]
     [InlineData("subscription")]
+    [InlineData("progress")]
     public async Task Each_schedule_causes_its_expected_behaviour(string group)
     {
         var (_, lines) = await Run.Value;

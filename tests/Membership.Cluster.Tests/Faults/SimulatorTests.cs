@@ -35,7 +35,8 @@ public sealed class SimulatorTests(ITestOutputHelper output)
             "runs with 3 founders", "runs with 5 founders", "snapshot installs", "wiped replicas", "added voters", "repeated requests", "key races",
             "reads at readers", "reads at chained readers", "changes at readers", "snapshots at readers", "wiped readers", "removed readers",
             "watches ended by a crash", "states in watches", "subscriptions with repeats", "answered invites", "expired memberships", "expired nodes",
-            "transfers without a fault", "lasting inbound firewalls", "lasting slow votes", "lasting stuck applying", "lasting slow disks on all voters",
+            "transfers without a fault", "lasting firewalled links", "lasting slow votes", "lasting stuck applying", "lasting slow disks on all voters",
+            "lasting lossy links", "lasting slow links", "lasting slow processors", "slow periods of all disks", "largest changes on slow links",
         ];
         Assert.All(reached, kind => Assert.Contains(kind, lines[^2], StringComparison.Ordinal));
     }

@@ -28,14 +28,17 @@ public sealed class FlushTimesTests
     }
 
     [Fact]
-    public void Slow_writes_are_forgotten_after_fast_ones_or_after_a_minute()
+    public void Slow_writes_are_forgotten_after_fast_ones_or_after_one_that_follows_a_pause()
     {
         WriteLog(Slow, Slow, Fast, Fast, Fast);
         Assert.Equal(Fast, _flushes.Usual);
 
         WriteLog(Slow, Slow);
-        _time.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal(TimeSpan.Zero, _flushes.Usual);
+        Assert.False(_flushes.IsOutdated);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal((true, Slow), (_flushes.IsOutdated, _flushes.Usual));
+        WriteLog(Fast);
+        Assert.Equal(Fast, _flushes.Usual);
     }
 
     [Fact]
@@ -44,7 +47,7 @@ public sealed class FlushTimesTests
         var begun = _flushes.Begin();
         _time.Advance(Slow);
         _flushes.EndVoteWrite(begun);
-        Assert.Equal(Slow, _flushes.Usual);
+        Assert.Equal((Slow, true), (_flushes.Usual, _flushes.IsVoteSlowest));
 
         WriteLog(Fast);
         Assert.Equal(Fast, _flushes.Usual);
@@ -54,19 +57,22 @@ public sealed class FlushTimesTests
     public void The_timeouts_grow_at_once_and_shrink_after_a_calm_time()
     {
         var rule = new StretchRule(new());
-        rule.LookAtDisks(TimeSpan.Zero, TimeSpan.FromMilliseconds(100));
+        rule.LookAtDisks(TimeSpan.Zero, TimeSpan.FromMilliseconds(100), hasLeader: true);
         Assert.Equal(1, rule.Stretch);
 
-        rule.LookAtDisks(TimeSpan.Zero, Slow);
+        rule.LookAtDisks(TimeSpan.Zero, Slow, hasLeader: true);
         Assert.Equal(12, rule.Stretch);
 
-        rule.LookAtDisks(StretchRule.CalmMin / 2, Fast);
+        rule.LookAtDisks(StretchRule.CalmMin / 2, Fast, hasLeader: true);
         Assert.Equal(12, rule.Stretch);
-        rule.LookAtDisks(StretchRule.CalmMin / 2, Fast);
+        rule.LookAtDisks(StretchRule.CalmMin / 2, Fast, hasLeader: true);
         Assert.Equal(1, rule.Stretch);
 
-        rule.LookAtDisks(TimeSpan.Zero, 100 * Slow);
+        rule.LookAtDisks(TimeSpan.Zero, 100 * Slow, hasLeader: true);
         Assert.Equal(StretchRule.ForDisksMax, rule.Stretch);
+
+        rule.LookAtDisks(TimeSpan.Zero, Fast, hasLeader: false);
+        Assert.Equal(1, rule.Stretch);
     }
 
     private void WriteLog(params TimeSpan[] times)

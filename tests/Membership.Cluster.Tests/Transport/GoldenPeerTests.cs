@@ -52,6 +52,9 @@ public sealed class GoldenPeerTests
         Add(PeerCalls.ConfirmReadIndex, default, new(70_000, 3));
         Add(PeerCalls.ConfirmReadWithTerm, 3, new(null));
         Add(PeerCalls.NoteCommit, (70_000, 3), default);
+        Add(
+            PeerCalls.Exchange, new(3, ["a"], 70_000),
+            new(new() { ReplicaId = "a", Incarnation = 7, Term = 3 }, 1_763_900_000_123, new(true, 1, 2, 3, 4, 5, 6, 7), ["b"], [new(70_001, [1, 2])]));
         Add(PeerCalls.GetStatus, default, Status);
         Add(PeerCalls.GetClock, default, 1_763_900_000_123);
         Add(PeerCalls.GetVitals, default, new(true, 70_003, 70_002, 4, 300, 5, 6, 70_004));

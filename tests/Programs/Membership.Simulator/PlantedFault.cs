@@ -54,6 +54,9 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("heartbeats wait for the round", Raft + "Heartbeats.cs", "voter.SendHeartbeat();", "if (!ON) ..."),
         new("only whole calls count as calls", Peers + "MessageReader.cs", "onBytes?.Invoke(read);", "if (!ON) ..."),
         new("the parts of an entry are no progress", Raft + "Progress.cs", "_hasMoved = true", "_hasMoved = !ON"),
+        new(
+            "a small batch ends a large one", Peers + "PeerClient.cs", "ForwardGrace + TransferTime.Of(connection.BatchBytes)",
+            "ForwardGrace + TransferTime.Of(ON ? 0 : connection.BatchBytes)"),
         new("a lost batch is forgotten", Peers + "LostBatch.cs", "_loss is { Until.IsOver: false }", "!ON && ..."),
         new("a former leader does not defer", Raft + "Elections.cs", "left += Deferral;", "if (!ON) ..."),
         new("a candidate does not wait for its rival", Raft + "Package/ReplicaCluster.Voting.cs", "verdict.IsWon && HasRival", "!ON && ..."),

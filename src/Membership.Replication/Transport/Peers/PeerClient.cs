@@ -173,11 +173,14 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         CancellationToken cancellationToken)
     {
         var (batch, earlier) = (ProposalBatch.Write(proposals), connection.Calls.Made);
+
+        // A timeout closes the connection, so a small batch must not end the transfer of a large one before it.
+        var limit = deadline + _options.ForwardGrace + TransferTime.Of(connection.BatchBytes);
         connection.BeginBatch(batch.Length);
         try
         {
             var answer = await SendBatchAsync(connection, batch, groups, (int)deadline.TotalMilliseconds)
-                .MayBeAbandoned().WaitAsync(deadline + _options.ForwardGrace, _time, cancellationToken).ConfigureAwait(false);
+                .MayBeAbandoned().WaitAsync(limit, _time, cancellationToken).ConfigureAwait(false);
             OnAnswer();
             LostBatch.OnArrived(proposals);
             return ForwardResultFormat.Read(answer, proposals.Count);

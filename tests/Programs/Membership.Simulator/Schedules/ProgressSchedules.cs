@@ -125,7 +125,11 @@ internal static class ProgressSchedules
         var (leader, followers) = await FoundWithLargeFilesAsync(stage);
         var term = TermOf(leader);
         new LastingLinks(stage.Cluster).ThrottleAll(stage.Voters);
-        await Task.WhenAll(followers.Select(follower => ProposeBallastAsync(follower, Limits.Production.MutationBytesMax - 4_000)));
+        var large = Task.WhenAll(followers.Select(follower => ProposeBallastAsync(follower, Limits.Production.MutationBytesMax - 4_000)));
+        await stage.Cluster.WaitAsync(10, 20);
+        foreach (var follower in followers) _ = stage.ProposeAsync(follower, "behind");
+        await large;
+        Require(!stage.HasLogged(leader, "ended within a message"), "no small change ends the transfer of a large one");
         Require(Leads(leader) && TermOf(stage.Voters) == term, "the leader stays");
     }
 
