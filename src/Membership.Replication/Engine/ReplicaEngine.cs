@@ -49,6 +49,8 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     public ClockAgreement Clocks => _common.Raft.Clocks;
     public Progress Progress => _common.Raft.Progress;
 
+    public ProgressWatch Watch => _common.Raft.Watch;
+
     public LeadershipLoop Leadership => _role.Requests.Leadership;
     public ClusterChanges Changes => _role.Requests.Changes;
     public ChangeRouter ChangeRouter => _role.Requests.ChangeRouter;

@@ -14,6 +14,9 @@ internal sealed class ProgressWatch(
     private Dictionary<string, TimeSpan> _problems = [];
     private Dictionary<string, TimeSpan> _earlier = [];
 
+    /// <inheritdoc cref="Progress.FindHindrance"/>
+    public string? FindHindrance() => progress.FindHindrance() ?? (stretch.SlowWriteMs is { } write ? $"its disk delays each change by {write} ms" : null);
+
     /// <summary>Runs until the token is cancelled.</summary>
     /// <param name="leader">Returns the id of the leader; null when none is known.</param>
     /// <param name="stop">Cancelled when the replica stops.</param>
@@ -31,14 +34,14 @@ internal sealed class ProgressWatch(
             _problems.Clear();
             if (leaderId is not null && !progress.CallsLeader && HasLasted("calls")) logger.CannotCallLeader(leaderId);
             if (progress.StandsStill && HasLasted("applying")) logger.ApplyingStandsStill(progress.Own.AppliedIndex);
+            if (stretch.SlowWriteMs is { } write && HasLasted("disk")) logger.WritesSlowly(write);
             if (!cluster.IsElected) continue;
-            if (stretch.OwnSlowWrite is { } write && HasLasted("disk")) logger.LeaderWritesSlowly((long)write.TotalMilliseconds);
             foreach (var (id, index) in answers.Select(answer => (answer.Status.ReplicaId, answer.Status.AppliedIndex)))
             {
                 if (progress.Stalled.Contains(id) && HasLasted($"follower {id}")) logger.StandsStill(id, index);
             }
 
-            if (progress.FindHindrance() is not { } cause || !HasLasted($"term {cluster.AuditTrail.Term}")) continue;
+            if (FindHindrance() is not { } cause || !HasLasted($"term {cluster.AuditTrail.Term}")) continue;
             logger.GivesWay(cause);
 
             // Stepping down can wait for the disk, and the measurements must continue meanwhile.

@@ -9,10 +9,13 @@ namespace Membership.Replication.Raft;
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progress progress, MembershipReplicaOptions options, ILogger logger)
 {
+    // A disk is much slower than those of a majority if its writes take this many times as long. Otherwise commits are about as slow with any leader.
+    private const int SlowerDiskFactor = 4;
+
     private readonly StretchRule _rule = new(options);
 
-    /// <summary>The usual time of this replica's writes if the timeouts are too short for it, because a majority is faster; otherwise null.</summary>
-    public TimeSpan? OwnSlowWrite => log.Flushes.Usual is var write && _rule.NeededFor(write) > cluster.Stretch ? write : null;
+    /// <summary>The usual ms of this replica's writes if they are too slow for the timeouts, and much slower than those of a majority; otherwise null.</summary>
+    public long? SlowWriteMs { get; private set; }
 
     /// <summary>Called once in each <see cref="Progress.Period"/> with the latest answers of the other voters.</summary>
     public void Look(List<PeerAnswer> answers)
@@ -21,10 +24,12 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
 
         // An idle replica would not notice that its disk has recovered.
         var own = progress.Own;
-        if (log.Flushes.IsOutdated && _rule.NeededFor(TimeSpan.FromMilliseconds(own.FlushMs)) > 1) log.MeasureDisk();
+        var (needed, flush) = (_rule.NeededFor(TimeSpan.FromMilliseconds(own.FlushMs)), FindMajorityFlush(own, answers));
+        if (needed > 1 && log.Flushes.IsOutdated) log.MeasureDisk();
+        SlowWriteMs = needed > cluster.Stretch && own.FlushMs >= SlowerDiskFactor * flush.TotalMilliseconds ? own.FlushMs : null;
 
         // A replica that may not stand for election has no use for longer timeouts.
-        var (hasLeader, flush) = (cluster.LeaderEndPoint is not null || !cluster.IsVoter || !cluster.IsEligible(), FindMajorityFlush(own, answers));
+        var hasLeader = cluster.LeaderEndPoint is not null || !cluster.IsVoter || !cluster.IsEligible();
         if (hasLeader) _rule.LookWithLeader(Progress.Period, cluster.Silence);
         else _rule.LookWithoutLeader(Progress.Period, CouldElect(answers));
         _rule.LookAtDisks(Progress.Period, flush, hasLeader);

@@ -29,8 +29,8 @@ internal static partial class ReplicaLog
     [LoggerMessage(206, LogLevel.Warning, "Entries wait, but this replica has stopped applying at index {Index}.")]
     public static partial void ApplyingStandsStill(this ILogger logger, long index);
 
-    /// <summary>Each change waits for a write of the leader. The leader stays while changes are committed.</summary>
-    [OperatorAction("Check the disk. Until then, 'membership cluster transfer' makes changes faster.")]
-    [LoggerMessage(207, LogLevel.Warning, "This leader needs {Milliseconds} ms for a write, and a majority of the voters is faster.")]
-    public static partial void LeaderWritesSlowly(this ILogger logger, long milliseconds);
+    /// <summary>This voter answers late, and gives way as the leader.</summary>
+    [OperatorAction("Check the disk of this replica.")]
+    [LoggerMessage(207, LogLevel.Warning, "This voter needs {Milliseconds} ms for a write, and a majority has much faster disks.")]
+    public static partial void WritesSlowly(this ILogger logger, long milliseconds);
 }

@@ -50,6 +50,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             "(ON ? problems.CountBy(problem => problem[0]).Select(kind => kind.Value).DefaultIfEmpty().Max() : problems.Count) <="),
         new("a follower counts without answering Raft requests", Raft + "Progress.cs", "voter.Silence > cluster.LongestTimeout", "!ON && ..."),
         new("a leader ignores the reports of its followers", Raft + "Progress.cs", "return IsStalled(caller) ?", "return !ON && IsStalled(caller) ?"),
+        new("a leader with a much slower disk stays", Raft + "StretchWatch.cs", "needed > cluster.Stretch", "!ON && ..."),
         new("a round waits for a silent voter", Raft + "Package/Voter.cs", "cluster.Members.Contains(this)", "!ON && ..."),
         new("heartbeats wait for the round", Raft + "Heartbeats.cs", "voter.SendHeartbeat();", "if (!ON) ..."),
         new("only whole calls count as calls", Peers + "MessageReader.cs", "onBytes?.Invoke(read);", "if (!ON) ..."),

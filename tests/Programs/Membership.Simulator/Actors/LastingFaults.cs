@@ -38,7 +38,7 @@ internal sealed class LastingFaults
     /// <summary>True when all disks or all processors are very slow at first, and then recover.</summary>
     public bool HasSlowPeriod { get; }
 
-    /// <summary>The voters with a slow link, disk or processor. They may serve, but slowly.</summary>
+    /// <summary>The voters with a slow link or processor. They may serve, but slowly.</summary>
     public HashSet<Machine> Slowed { get; } = [];
 
     private LinkFaults Links => _cluster.Network.Links;
@@ -95,7 +95,7 @@ internal sealed class LastingFaults
         ("deaths", machine => machine.Crash()),
         ("freezes", machine => machine.Life!.Process.Pause()),
         ("hanging disks", machine => Writes(machine).ForEach(writes => writes.Hangs = true)),
-        ("slow disks", SlowDisk),
+        ("slow disks", machine => Slow(Writes(machine), _chance.Ms(100, 3_000))),
         ("stuck applying", machine => machine.Life!.Disk.Applying = _ended.Task),
         .. _cluster.Setting.HasPatientClients ? [("slow processors", SlowProcessor)] : Array.Empty<(string, Action<Machine>)>(),
     ];
@@ -117,12 +117,6 @@ internal sealed class LastingFaults
     {
         Say($"{writes.Count} kinds of writes take {delay.TotalMilliseconds:F0} ms");
         writes.ForEach(kind => kind.Delay = delay);
-    }
-
-    private void SlowDisk(Machine machine)
-    {
-        Slowed.Add(machine);
-        Slow(Writes(machine), _chance.Ms(100, 3_000));
     }
 
     private void SlowProcessor(Machine machine)

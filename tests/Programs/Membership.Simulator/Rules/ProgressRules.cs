@@ -61,7 +61,7 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
     {
         var leader = await WaitForLeaderAsync();
         var faults = new LastingFaults(cluster);
-        var keptTerm = faults.SparesLeader && leader.Life!.Engine!.Progress.FindHindrance() is null ? TermOf(faults.Core) : default(long?);
+        var keptTerm = faults.SparesLeader && leader.Life!.Engine!.Watch.FindHindrance() is null ? TermOf(faults.Core) : default(long?);
         var bytesMax = cluster.Setting.HasLargestChanges ? Limits.Production.MutationBytesMax - 4_000 : cluster.Chance.Pick(0, 0, 8_000, 80_000);
         var (probes, ended) = (Voters.Select((machine, index) => new Probe(machine, FirstSession + (ulong)index, bytesMax)).ToList(), new TaskCompletionSource());
 

@@ -24,7 +24,7 @@ internal static class ProgressSchedules
         new("a leader that large changes do not reach gives way", LoseForwardsAsync),
         new("a leader with two different majorities gives way", SplitMajoritiesAsync),
         new("a leader that applies nothing gives way", HoldApplyingAsync),
-        new("a leader with a slow disk stays while it commits, and warns", SlowDiskAsync),
+        new("a leader with a much slower disk gives way", SlowDiskAsync),
         new("large changes commit beside a frozen follower", stage => CommitBesideSilentAsync(stage, machine => machine.Life!.Process.Pause())),
         new("large changes commit beside a follower with a slow disk", stage => CommitBesideSilentAsync(stage, machine => machine.SlowDiskBy(ElectionTimeout))),
         new("a leader gives way when its only callers get no entries", StarveCallerAsync),
@@ -80,14 +80,14 @@ internal static class ProgressSchedules
         await RequireSuccessorAsync(stage, leader, "it has stopped applying");
     }
 
+    // The writes are too short for a missed heartbeat, but each change would wait for one.
     private static async Task SlowDiskAsync(Stage stage)
     {
         var (leader, followers) = await FoundWithLargeFilesAsync(stage);
-        var term = TermOf(leader);
         leader.SlowDiskBy(ElectionTimeout / 4);
         for (var i = 0; i < 3; i++) await stage.ChangeAsync(followers[0]);
-        await stage.KeepLeaderAsync(leader, term);
-        Require(stage.HasLogged(leader, WritesSlowly), "the leader names its disk");
+        await RequireSuccessorAsync(stage, leader, "its disk");
+        Require(stage.HasLogged(leader, WritesSlowly), "the voter warns of its disk");
     }
 
     // A round that carries only a part of an entry commits nothing, so the Raft package would wait for the silent voter's whole backlog.
