@@ -48,8 +48,8 @@ internal static partial class ReplicaLog
 
     /// <summary>The other replicas may have elected a leader already.</summary>
     [OperatorAction("Check that the other replicas run and can be reached. If they are a majority, they elect a leader, and clients use it.")]
-    [LoggerMessage(106, LogLevel.Warning, "The leader steps down: no majority has responded for {Limit} ms.")]
-    public static partial void LostMajority(this ILogger logger, int limit);
+    [LoggerMessage(106, LogLevel.Warning, "The leader steps down: no majority has responded within {Limit} ms. The requests to {Addresses} have failed.")]
+    public static partial void LostMajority(this ILogger logger, int limit, string addresses);
 
     // The clock.
 

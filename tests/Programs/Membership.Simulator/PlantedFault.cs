@@ -51,8 +51,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a follower counts without answering Raft requests", Raft + "Progress.cs", "voter.Silence > cluster.LongestTimeout", "!ON && ..."),
         new("a leader ignores the reports of its followers", Raft + "Progress.cs", "return IsStalled(caller) ?", "return !ON && IsStalled(caller) ?"),
         new("a leader with a much slower disk stays", Raft + "StretchWatch.cs", "needed > cluster.Stretch", "!ON && ..."),
-        new("a round waits for a silent voter", Raft + "Package/Voter.cs", "cluster.Members.Contains(this)", "!ON && ..."),
-        new("heartbeats wait for the round", Raft + "Heartbeats.cs", "voter.SendHeartbeat();", "if (!ON) ..."),
+        new("a round waits for a silent voter", Raft + "Package/Voter.cs", "!cluster.Members.Contains(this)", "ON || ..."),
         new("only whole calls count as calls", Peers + "MessageReader.cs", "onBytes?.Invoke(read);", "if (!ON) ..."),
         new("the parts of an entry are no progress", Raft + "Progress.cs", "_hasMoved = true", "_hasMoved = !ON"),
         new(
@@ -62,7 +61,6 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a former leader does not defer", Raft + "Elections.cs", "left += Deferral;", "if (!ON) ..."),
         new("a candidate does not wait for its rival", Raft + "Package/ReplicaCluster.Voting.cs", "verdict.IsWon && HasRival", "!ON && ..."),
         new("a blocked voter grants pre-votes", Raft + "Package/ReplicaCluster.Voting.cs", "_log.Flushes.Writing < RequestTimeout", "ON || ..."),
-        new("a leader without answers stays", Raft + "Heartbeats.cs", "silentBeats >= SilentBeatsMax", "!ON && ..."),
         new("a blocked replica leads", "Membership.Replication/Maintenance/SlowDiskWatch.cs", "if (refusing.IsCompleted)", "if (!ON && refusing.IsCompleted)"),
         new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
         new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "_rule.LookAtDisks(", "if (!ON) ..."),

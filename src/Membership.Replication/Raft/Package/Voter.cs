@@ -18,10 +18,8 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     private IRaftClusterMember.ReplicationState _state;
     private long _askedAt = cluster.Clock.GetTimestamp();
     private long _answeredAt = cluster.Clock.GetTimestamp();
-    private long _failedInTerm;
-    private volatile bool _isAwaited;
-    private volatile RaftRequest? _last;
-    private volatile Task _heartbeat = Task.CompletedTask;
+    private long _failedInTerm = -1;
+    private Task _probe = Task.CompletedTask;
 
     // The library does not use the package's status of a member.
     event Action<ClusterMemberStatusChangedEventArgs> IClusterMember.MemberStatusChanged
@@ -45,9 +43,6 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     /// <summary>The time since the voter has answered this replica as the leader, or since the leadership began.</summary>
     public TimeSpan Silence => IsRemote ? cluster.Clock.GetElapsedTime(Volatile.Read(ref _answeredAt)) : TimeSpan.Zero;
 
-    /// <summary>True while a round waits for the voter's answer.</summary>
-    public bool IsAwaited => _isAwaited;
-
     bool IClusterMember.IsLeader => cluster.Leader == this;
 
     ClusterMemberStatus IClusterMember.Status => ClusterMemberStatus.Unknown;
@@ -57,11 +52,8 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     /// <summary>Sets <see cref="Silence"/> to zero.</summary>
     public void OnAnswered() => Volatile.Write(ref _answeredAt, cluster.Clock.GetTimestamp());
 
-    /// <summary>Repeats the last request without its entries, outside the rounds. The answer counts for no commit and for no read.</summary>
-    public void SendHeartbeat()
-    {
-        if (_heartbeat.IsCompleted && _last is { } last && last.Term == cluster.AuditTrail.Term) _heartbeat = TryCallAsync(last, CancellationToken.None).AsTask();
-    }
+    /// <summary>Returns whether the last request of this replica, as the leader of a term, has failed.</summary>
+    public bool HasFailedIn(long term) => Volatile.Read(ref _failedInTerm) == term;
 
     /// <inheritdoc cref="RaftClient.OnHeard"/>
     public void OnHeard() => client?.OnHeard();
@@ -131,25 +123,14 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     /// <inheritdoc/>
     public void Dispose() => _ = client?.DisposeAsync().AsTask();
 
-    // A round without a commit waits for all voters. So after a failed request, the next ones fail at once, until the voter has answered a heartbeat.
+    // An undecided round waits for all voters, and no heartbeat is sent meanwhile. So after a failed request, the next ones fail at once, until the voter has
+    // answered an empty request outside the rounds. That answer counts for no commit and for no read.
     private async ValueTask<RaftAnswer> ReplicateAsync(RaftRequest request, CancellationToken token)
     {
-        _last = new(RaftRequestKind.Append, request.Sender, request.Term, request.Position);
-        if (Volatile.Read(ref _failedInTerm) == request.Term && cluster.Members.Contains(this))
-        {
-            SendHeartbeat();
-            throw new MemberUnavailableException(this);
-        }
-
-        _isAwaited = true;
-        try
-        {
+        if (!HasFailedIn(request.Term) || !cluster.Members.Contains(this))
             return await TryCallAsync(request, token).ConfigureAwait(false) ?? throw new MemberUnavailableException(this);
-        }
-        finally
-        {
-            _isAwaited = false;
-        }
+        if (_probe.IsCompleted) _probe = TryCallAsync(new(RaftRequestKind.Append, request.Sender, request.Term, request.Position), token).AsTask();
+        throw new MemberUnavailableException(this);
     }
 
     private async ValueTask<RaftAnswer?> TryCallAsync(RaftRequest request, CancellationToken token)
@@ -159,7 +140,7 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
         {
             var answer = await client!.CallAsync(request, CancellationToken.None, token).ConfigureAwait(false);
             OnAnswered();
-            Volatile.Write(ref _failedInTerm, 0);
+            Volatile.Write(ref _failedInTerm, -1);
             return answer;
         }
         catch (IOException)

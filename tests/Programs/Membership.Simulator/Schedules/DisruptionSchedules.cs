@@ -11,6 +11,8 @@ internal static class DisruptionSchedules
     [
         new("an isolated follower keeps its term, and returns without an election", ReturnQuietlyAsync),
         new("a leader of 3 without a follower steps down", stage => StepDownAsync(stage, 3)),
+        new("a leader of 2 without its follower steps down", stage => LoseHalfAsync(stage, 2)),
+        new("a leader of 4 with one follower steps down", stage => LoseHalfAsync(stage, 4)),
         new("a leader of 5 with one follower steps down", stage => StepDownAsync(stage, 5)),
         new("3 voters protect a living leader", stage => ProtectAsync(stage, 3)),
         new("5 voters protect a living leader", stage => ProtectAsync(stage, 5)),
@@ -43,6 +45,16 @@ internal static class DisruptionSchedules
 
         stage.Mend();
         await stage.KeepLeaderAsync(next, TermOf(next));
+        await stage.ServeAsync(stage.Voters);
+    }
+
+    private static async Task LoseHalfAsync(Stage stage, int count)
+    {
+        var (leader, followers) = await stage.FoundAsync(count);
+        stage.Separate(followers[..(count / 2)]);
+        await stage.UntilAsync(() => !Leads(leader), "the leader steps down", timeouts: 2);
+        await stage.UntilAsync(() => stage.HasLogged(leader, "no majority has responded"), "the leader names the cause", timeouts: 1);
+        stage.Mend();
         await stage.ServeAsync(stage.Voters);
     }
 

@@ -221,13 +221,19 @@ internal static class ElectionSchedules
     private static async Task WaitForRivalAsync(Stage stage)
     {
         stage.RemoveJitter();
-        var (leader, followers) = await stage.FoundAsync(3);
-        await stage.KeepLeaderAsync(leader, TermOf(leader));
-        var term = TermOf(leader);
-        leader.Crash();
-        await stage.Cluster.WaitAsync(10, 20);
-        foreach (var machine in followers) machine.Life!.Engine!.Cluster.Contact.EndElectionTimeout();
-        await Task.WhenAll(followers.Select(machine => machine.Life!.Engine!.Voter!.Elections.StandAsync(CancellationToken.None)));
-        Require(TermOf(await stage.AgreeAsync(followers)) == term + 1, "the first vote has a winner");
+        var (leader, _) = await stage.FoundAsync(3);
+        for (var i = 0; i < 8; i++)
+        {
+            var (former, term) = (leader, TermOf(leader));
+            await stage.KeepLeaderAsync(former, term);
+            Machine[] rivals = [.. stage.Voters.Except([former])];
+            former.Crash();
+            await stage.Cluster.WaitAsync(10, 20);
+            foreach (var machine in rivals) machine.Life!.Engine!.Cluster.Contact.EndElectionTimeout();
+            await Task.WhenAll(rivals.Select(machine => machine.Life!.Engine!.Voter!.Elections.StandAsync(CancellationToken.None)));
+            Require(TermOf(await stage.AgreeAsync(rivals)) == term + 1, "the first vote has a winner");
+            await former.StartAsync();
+            leader = await stage.ServeAsync(stage.Voters);
+        }
     }
 }

@@ -25,8 +25,8 @@ internal static class ProgressSchedules
         new("a leader with two different majorities gives way", SplitMajoritiesAsync),
         new("a leader that applies nothing gives way", HoldApplyingAsync),
         new("a leader with a much slower disk gives way", SlowDiskAsync),
-        new("large changes commit beside a frozen follower", stage => CommitBesideSilentAsync(stage, machine => machine.Life!.Process.Pause())),
-        new("large changes commit beside a follower with a slow disk", stage => CommitBesideSilentAsync(stage, machine => machine.SlowDiskBy(ElectionTimeout))),
+        new("large changes commit beside frozen followers", stage => CommitBesideSilentAsync(stage, machine => machine.Life!.Process.Pause())),
+        new("large changes commit beside followers with slow disks", stage => CommitBesideSilentAsync(stage, machine => machine.SlowDiskBy(ElectionTimeout))),
         new("a leader gives way when its only callers get no entries", StarveCallerAsync),
         new("a leader stays while the largest changes arrive from all followers", ForwardLargestAsync),
         new("a former leader lets the others stand first", DeferAsync),
@@ -90,16 +90,17 @@ internal static class ProgressSchedules
         Require(stage.HasLogged(leader, WritesSlowly), "the voter warns of its disk");
     }
 
-    // A round that carries only a part of an entry commits nothing, so the Raft package would wait for the silent voter's whole backlog.
+    // One follower has the entry, and another one only a part. The Raft package would then wait for the whole backlog of the silent voters.
     private static async Task CommitBesideSilentAsync(Stage stage, Action<Machine> silence)
     {
-        var (leader, followers) = await FoundWithLargeFilesAsync(stage);
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage, voters: 5);
         var term = TermOf(leader);
         stage.Links.Throttle(leader.Id, followers[0].Id, bytesPerSecond: 1_000_000);
-        silence(followers[1]);
-        for (var round = 0; round < 10; round++)
+        Array.ForEach(followers[2..], silence);
+        for (var round = 0; round < 12; round++)
         {
-            for (var i = 0; i < 20; i++) await stage.ChangeAsync(leader);
+            await stage.KeepLeaderAsync(leader, term, timeouts: 2);
+            for (var i = 0; i < round; i++) await stage.ChangeAsync(leader);
             var large = ProposeBallastAsync(leader, 3 * LargeBytes);
             await stage.UntilAsync(() => large.IsCompleted, "the large change is committed", timeouts: 3);
             await large;
