@@ -192,7 +192,8 @@ internal sealed class ReplicaEngine : IAsyncDisposable
         peers.Exchange.Add(CheckStatusesAsync);
         var rebuild = new StateRebuild(
             Store, Log, Snapshots, Scheduler, storage.Transfer, peers.Channels, Quarantine, storage.Views.ReplaceState, files.Folder.EvidencePath, Fault, logger);
-        lifetime.Run(new DivergenceWatch(Cluster, peers.Channels, peers.Exchange, Quarantine, Checkpoints, rebuild, raft.Eligibility, raft.IsVoter, time).RunAsync);
+        var divergence = new DivergenceWatch(Cluster, peers.Channels, peers.Exchange, Quarantine, Checkpoints, rebuild, raft.Eligibility, raft.IsVoter, time);
+        lifetime.Run(divergence.RunAsync);
         lifetime.Run(storage.Repair.RunAsync);
         lifetime.Run(new LogWatch(Log, Fault).RunAsync);
         lifetime.Run(raft.DiskWatch.WatchAsync);

@@ -20,9 +20,10 @@ internal sealed class ReplicaGossip(ReplicaCluster cluster, ConfigurationStorage
 
         // A replica without a vote was either removed, or is being added. It was removed if its known addresses are older than the last change of the
         // voters.
-        var gone = directory.All.Where(known => known.Since < version && !voters.Contains(known.Address.RaftEndPoint)).Select(known => known.Address.Id).ToList();
-        foreach (var status in reports.Select(report => report.Status).Where(status => gone.Contains(status.ReplicaId)))
+        var gone = directory.All.Where(known => known.Since < version && !voters.Contains(known.Address.RaftEndPoint)).ToList();
+        foreach (var status in reports.Select(report => report.Status).Where(status => gone.Any(known => known.Address.Id == status.ReplicaId)))
             _ = peers.Find(status.ReplicaId)?.NotifyRemovedAsync(new(status.Incarnation, version), stop).MayBeAbandoned();
-        directory.MergeFromPeer(reports.Where(report => !directory.IsFormer(report.Status.ReplicaId)).SelectMany(report => KnownReplica.ParseAll(report.Replicas)));
+        var trusted = reports.Where(report => !directory.IsFormer(report.Status.ReplicaId));
+        directory.MergeFromPeer(trusted.SelectMany(report => KnownReplica.ParseAll(report.Replicas)));
     }
 }

@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Raft;
 
-/// <summary>Starts a round when a follower has received no request for the heartbeat interval. The package ends a leadership when a round finds no majority.</summary>
+/// <summary>Starts a round when a follower has received no request for the heartbeat interval.</summary>
+/// <remarks>The package ends a leadership when a round finds no majority. This class then logs the silent voters.</remarks>
 internal sealed class Heartbeats(ReplicaCluster cluster, Elections elections, MembershipReplicaOptions options, ILogger logger)
 {
     private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(Math.Max(1, options.HeartbeatThreshold * options.ElectionTimeoutMinMs));

@@ -29,7 +29,8 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     public TimeSpan Patience => TimeoutsMax * cluster.LongestTimeout is var time && time > PatienceMin ? time : PatienceMin;
 
     /// <summary>False when the last known leader sends no answers, or when a large change has got lost on its way there.</summary>
-    public bool CallsLeader => _leader is not { } leader || (_looksWithoutAnswer * Period <= Patience + TransferTime.Of(leader.BatchBytes) && !leader.LostBatch.Counts);
+    public bool CallsLeader =>
+        _leader is not { } leader || (_looksWithoutAnswer * Period <= Patience + TransferTime.Of(leader.BatchBytes) && !leader.LostBatch.Counts);
 
     /// <summary>True when entries wait, and this replica has applied none of them for too long.</summary>
     public bool StandsStill => _looksWithoutApplying * Period > Patience || IsStuck;
@@ -92,7 +93,9 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     {
         var (applied, committed, last, isElected) = (log.LastAppliedIndex, log.LastCommittedEntryIndex, log.LastEntryIndex, cluster.IsElected);
         var isBehind = applied < committed || answers.Exists(answer => applied < answer.Status.CommitIndex);
-        var waits = isElected ? applied < last : cluster.IsVoter && answers.Exists(answer => answer.Status.ReplicaId == leaderId && last < answer.Status.LastIndex);
+        var waits = isElected
+            ? applied < last
+            : cluster.IsVoter && answers.Exists(answer => answer.Status.ReplicaId == leaderId && last < answer.Status.LastIndex);
 
         // Arriving bytes do not help a replica that does not apply the entries that it has.
         var moves = (Interlocked.Exchange(ref _hasMoved, false) && applied >= committed)

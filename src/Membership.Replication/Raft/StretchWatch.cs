@@ -14,7 +14,7 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
 
     private readonly StretchRule _rule = new(options);
 
-    /// <summary>The usual ms of this replica's writes if they are too slow for the timeouts, and much slower than those of a majority; otherwise null.</summary>
+    /// <summary>The usual time of a write if it is too long for the timeouts, and much longer than on a majority; otherwise null.</summary>
     public long? SlowWriteMs { get; private set; }
 
     /// <summary>Called once in each <see cref="Progress.Period"/> with the latest answers of the other voters.</summary>

@@ -51,7 +51,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a follower counts without answering Raft requests", Raft + "Progress.cs", "voter.Silence > cluster.LongestTimeout", "!ON && ..."),
         new("a leader ignores the reports of its followers", Raft + "Progress.cs", "return IsStalled(caller) ?", "return !ON && IsStalled(caller) ?"),
         new("a leader with a much slower disk stays", Raft + "StretchWatch.cs", "needed > cluster.Stretch", "!ON && ..."),
-        new("a round waits for a silent voter", Raft + "Package/Voter.cs", "!cluster.Members.Contains(this)", "ON || ..."),
+        new("a round waits for a silent voter", Raft + "Package/Voter.cs", "cluster.Members.Contains(this)", "!ON && ..."),
         new("only whole calls count as calls", Peers + "MessageReader.cs", "onBytes?.Invoke(read);", "if (!ON) ..."),
         new("the parts of an entry are no progress", Raft + "Progress.cs", "_hasMoved = true", "_hasMoved = !ON"),
         new(
@@ -67,7 +67,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("an idle disk is not measured again", Raft + "StretchWatch.cs", "log.Flushes.IsOutdated", "!ON && ..."),
         new("a starting voter counts as an answer", Raft + "PeerExchange.cs", "report.Status.IsClosed", "!ON && ..."),
         new("a follower that cannot call the leader is ready", "Membership.Replication/Hosting/HealthFindings.cs", "engine.Progress.CallsLeader", "ON || ..."),
-        new("a snapshot keeps a log that conflicts with it", Log + "DurableLog.cs", "out var term) && term == snapshot.Term)", "out var term) && (ON || term == snapshot.Term))"),
+        new("a snapshot keeps a log that conflicts with it", Log + "DurableLog.cs", "term == snapshot.Term", "(ON || ...)"),
         new("a former leader goes on delivering", "Membership.Replication/Jobs/DeliveryLease.cs", "!IsValid;", "!ON && ..."),
     ];
 

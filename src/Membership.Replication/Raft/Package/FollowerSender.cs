@@ -61,7 +61,9 @@ internal sealed class FollowerSender(TimeSpan requestTimeout, FollowerTransfer? 
 
             if (status == TransferStatus.InProgress)
             {
-                // While the transfer is in progress, empty requests keep the follower from starting an election.
+                // While the transfer is in progress, empty requests keep the follower from starting an election. After a failed one, no round
+                // waits for the transfer.
+                link.IsLogMatched = false;
                 var answer = await follower.ReadAsync<LogEntry, LogEntry[]>([], null, token).ConfigureAwait(false);
                 link.IsLogMatched = answer.Value.Result is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm;
                 return CommitGuard.Uncounted(answer);

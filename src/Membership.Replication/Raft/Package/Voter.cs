@@ -127,8 +127,8 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     // answered an empty request outside the rounds. That answer counts for no commit and for no read.
     private async ValueTask<RaftAnswer> ReplicateAsync(RaftRequest request, CancellationToken token)
     {
-        if (!HasFailedIn(request.Term) || !cluster.Members.Contains(this))
-            return await TryCallAsync(request, token).ConfigureAwait(false) ?? throw new MemberUnavailableException(this);
+        var isSilent = HasFailedIn(request.Term) && cluster.Members.Contains(this);
+        if (!isSilent && await TryCallAsync(request, token).ConfigureAwait(false) is { } answer) return answer;
         if (_probe.IsCompleted) _probe = TryCallAsync(new(RaftRequestKind.Append, request.Sender, request.Term, request.Position), token).AsTask();
         throw new MemberUnavailableException(this);
     }

@@ -24,8 +24,10 @@ internal sealed record PeerQuestion(long StalledInTerm = 0, string[]? Replicas =
 /// <param name="Checkpoints">The digests of its state at the wanted checkpoints, oldest first.</param>
 internal sealed record PeerReport(PeerStatus Status, long ClockMs, Vitals? Vitals, string[] Replicas, PeerCheckpoint[] Checkpoints)
 {
+    private static readonly PeerStatus Unknown = new() { ReplicaId = "", Incarnation = 0, IsClosed = true };
+
     /// <summary>The wire format.</summary>
-    public static readonly PeerValue<PeerReport> Format = new PeerRecord<PeerReport>(new(new() { ReplicaId = "", Incarnation = 0, IsClosed = true }, 0, null, [], []))
+    public static readonly PeerValue<PeerReport> Format = new PeerRecord<PeerReport>(new(Unknown, 0, null, [], []))
         .With("Status", PeerStatus.ShortFormat, r => r.Status, (r, value) => r with { Status = value })
         .With("ClockMs", I64, r => r.ClockMs, (r, value) => r with { ClockMs = value })
         .With("Vitals", Optional(Vitals.Format), r => r.Vitals, (r, value) => r with { Vitals = value })

@@ -60,7 +60,8 @@ internal sealed class Probe(Machine machine, ulong session, int bytesMax)
             var share = _cluster.Chance.NextDouble();
             var bytes = (int)(_cluster.Chance.OneIn(2) ? bytesMax * (1 - share / 10) : LargeBytesMin * Math.Pow((double)bytesMax / LargeBytesMin, share));
             var (begun, proposal) = (_cluster.Time.Now, new Proposal(new(session, ++_sequence), default, Actor.Admin(), Ballast(bytes)));
-            if (await machine.CallAsync<Outcome?>(async replica => await replica.ProposeAsync(proposal)) is { } outcome && Client.IsDecided(outcome)) _largeAt = begun;
+            var answer = await machine.CallAsync<Outcome?>(async replica => await replica.ProposeAsync(proposal));
+            if (answer is { } outcome && Client.IsDecided(outcome)) _largeAt = begun;
             await _cluster.WaitAsync(500, 1_000);
         }
     }

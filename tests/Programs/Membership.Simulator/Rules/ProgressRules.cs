@@ -63,14 +63,16 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
         var faults = new LastingFaults(cluster);
         var keptTerm = faults.SparesLeader && leader.Life!.Engine!.Watch.FindHindrance() is null ? TermOf(faults.Core) : default(long?);
         var bytesMax = cluster.Setting.HasLargestChanges ? Limits.Production.MutationBytesMax - 4_000 : cluster.Chance.Pick(0, 0, 8_000, 80_000);
-        var (probes, ended) = (Voters.Select((machine, index) => new Probe(machine, FirstSession + (ulong)index, bytesMax)).ToList(), new TaskCompletionSource());
+        var probes = Voters.Select((machine, index) => new Probe(machine, FirstSession + (ulong)index, bytesMax)).ToList();
+        var ended = new TaskCompletionSource();
 
         // While no changes flow, a voter that is cut off from the leader has a complete log. Only the protection of the leader keeps it from winning.
         var probing = ProbeAsync(pause: keptTerm is null ? TimeSpan.Zero : cluster.Chance.Ms(0, 1_500));
         await faults.BeginAsync();
         var steady = await WaitForSteadyServiceAsync(faults, probes);
         if (TermOf(faults.Core) > keptTerm) throw new ViolationException($"{leader} was deposed in term {keptTerm}, although it had a healthy majority.");
-        await Task.WhenAll(probes.Where(probe => !probe.HasServedSince(steady) && !faults.Slowed.Contains(probe.Machine)).Select(probe => RequireNotReadyAsync(probe, steady)));
+        var failing = probes.Where(probe => !probe.HasServedSince(steady) && !faults.Slowed.Contains(probe.Machine));
+        await Task.WhenAll(failing.Select(probe => RequireNotReadyAsync(probe, steady)));
         faults.End();
         ended.SetResult();
         await probing;
@@ -106,7 +108,8 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
         {
             await cluster.WaitAsync(50, 150);
             var (isLedByCore, from) = (core.Contains(cluster.Leader), since + length / 3);
-            var served = probes.Count(probe => (!isLedByCore || core.Contains(probe.Machine)) && probe.HasServedSince(from) && probe.HasCommittedLargeSince(from));
+            var served = probes.Where(probe => !isLedByCore || core.Contains(probe.Machine))
+                .Count(probe => probe.HasServedSince(from) && probe.HasCommittedLargeSince(from));
             if (TermOf(core) != term) (since, term) = (Now, TermOf(core));
             else if (Now - since < length) continue;
             else if (served >= core.Count) break;
@@ -114,7 +117,7 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
             else since += timeout / 2;
 
             if (since - begun > timeoutsMax * timeout)
-                throw new ViolationException($"The voters {string.Join(' ', core)} are healthy and connected, but no majority serves steadily after {timeoutsMax} election timeouts.");
+                throw new ViolationException($"No majority serves steadily after {timeoutsMax} election timeouts, although {string.Join(' ', core)} could.");
         }
 
         cluster.Trace.Count($"lasting faults overcome within {(int)Math.Ceiling((since - begun) / timeout / 5) * 5:D2} timeouts");

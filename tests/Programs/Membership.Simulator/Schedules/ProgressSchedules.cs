@@ -56,7 +56,8 @@ internal static class ProgressSchedules
         foreach (var follower in followers)
         {
             await stage.ChangeAsync(follower);
-            Require(!Actors.Client.IsDecided(await follower.Life!.Replica.ProposeAsync(Probe.Ballast(5_000), Actor.Admin())), "the large change does not arrive");
+            var outcome = await follower.Life!.Replica.ProposeAsync(Probe.Ballast(5_000), Actor.Admin());
+            Require(outcome.Code == Code.OutcomeUnknown, "the large change does not arrive");
             await stage.UntilAsync(() => stage.HasLogged(follower, CannotCallLeader) || !Leads(leader), "the follower warns");
         }
 
