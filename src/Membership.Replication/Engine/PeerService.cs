@@ -67,7 +67,7 @@ internal sealed class PeerService : IPeerService
     private PeerStatus Closed => new() { ReplicaId = _self.ReplicaId, Incarnation = _self.Incarnation, IsClosed = true };
 
     /// <inheritdoc/>
-    public void OnBytes(string replicaId, int count) => _engine?.Progress.OnBytes(replicaId, count);
+    public void OnBytes(string replicaId, int announced) => _engine?.Progress.OnBytes(replicaId, announced);
 
     /// <inheritdoc/>
     public bool IsMember(string replicaId) => _engine?.IsMember(replicaId) ?? true;

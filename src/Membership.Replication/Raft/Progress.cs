@@ -52,11 +52,19 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     /// <summary>Records that a part of the waiting entries has arrived here, or at a follower of this replica.</summary>
     public void OnMoved() => _hasMoved = true;
 
-    /// <summary>Records that bytes of another replica's calls have arrived. Its next report may wait behind them.</summary>
-    public void OnBytes(string replicaId, int count) => _callers.GetValueOrDefault(replicaId)?.OnBytes(count);
+    /// <inheritdoc cref="IPeerService.OnBytes"/>
+    public void OnBytes(string replicaId, int announced)
+    {
+        if (!_callers.TryGetValue(replicaId, out var caller)) return;
+        caller.LooksWithoutBytes = 0;
+        caller.BytesSinceReport += announced;
+    }
 
     /// <summary>Records the <see cref="StalledInTerm"/> of another replica.</summary>
-    public void OnReported(string replicaId, long stalledInTerm) => _callers.GetValueOrDefault(replicaId)?.OnReported(stalledInTerm);
+    public void OnReported(string replicaId, long stalledInTerm)
+    {
+        if (_callers.TryGetValue(replicaId, out var caller)) (caller.LooksWithoutReport, caller.BytesSinceReport, caller.StalledInTerm) = (0, 0, stalledInTerm);
+    }
 
     /// <summary>Updates the measurements. Only one caller at a time may use this method.</summary>
     /// <param name="leaderId">The id of the leader; null when none is known.</param>
@@ -64,7 +72,8 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     /// <param name="answers">Their latest answers.</param>
     public void Look(string? leaderId, List<string> voters, List<PeerAnswer> answers)
     {
-        foreach (var id in voters) _callers.GetOrAdd(id, static _ => new()).Look();
+        foreach (var caller in voters.Select(id => _callers.GetOrAdd(id, static _ => new())))
+            (caller.LooksWithoutBytes, caller.LooksWithoutReport) = (caller.LooksWithoutBytes + 1, caller.LooksWithoutReport + 1);
         if (_callers.Count > voters.Count) _callers.Keys.Except(voters).ToList().ForEach(former => _callers.TryRemove(former, out _));
 
         var leader = leaderId is null && !cluster.IsElected ? _leader : peers.Find(leaderId);
@@ -109,35 +118,22 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     {
         if (directory.FindIdByRaftEndPoint(voter.EndPoint) is not { } id || !_callers.TryGetValue(id, out var caller)) return null;
         if (voter.Silence > cluster.LongestTimeout) return $"'{id}' does not answer its Raft requests";
-        if (caller.Silence > Patience) return $"the calls of '{id}' do not arrive";
+        if (IsSilent(caller)) return $"the calls of '{id}' do not arrive";
         return IsStalled(caller) ? $"'{id}' reports that entries or changes do not pass their link, or that it cannot apply them" : null;
     }
 
+    // A report may wait behind large changes, as long as their bytes arrive and their own time limit lasts.
+    private bool IsSilent(Caller caller) =>
+        caller.LooksWithoutBytes * Period > Patience || caller.LooksWithoutReport * Period > Patience + TransferTime.Of(caller.BytesSinceReport);
+
     private bool IsStalled(Caller caller) => caller.StalledInTerm is > 0 and var term && term == cluster.AuditTrail.Term;
 
+    // A reset that races with an increment may be lost. The next reset corrects that.
     private sealed class Caller
     {
-        private long _bytes;
-        private long _stalledInTerm;
-        private bool _hasReported;
-
-        // The time since the last report, without the time that the arrived bytes were allowed to take.
-        public TimeSpan Silence { get; private set; }
-
-        public long StalledInTerm => Volatile.Read(ref _stalledInTerm);
-
-        public void OnBytes(int count) => Interlocked.Add(ref _bytes, count);
-
-        public void OnReported(long stalledInTerm)
-        {
-            Volatile.Write(ref _stalledInTerm, stalledInTerm);
-            Volatile.Write(ref _hasReported, true);
-        }
-
-        public void Look()
-        {
-            var silence = Silence + Period - Interlocked.Exchange(ref _bytes, 0) * TransferTime.PerByte;
-            Silence = Interlocked.Exchange(ref _hasReported, false) || silence < TimeSpan.Zero ? TimeSpan.Zero : silence;
-        }
+        public volatile int LooksWithoutBytes;
+        public volatile int LooksWithoutReport;
+        public long BytesSinceReport;
+        public long StalledInTerm;
     }
 }

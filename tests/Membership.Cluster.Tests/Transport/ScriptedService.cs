@@ -77,7 +77,7 @@ internal sealed class ScriptedService : IPeerService
         return ForwardResult.Decided(outcomes.MoveToImmutable());
     }
 
-    public void OnBytes(string replicaId, int count)
+    public void OnBytes(string replicaId, int announced)
     {
     }
 

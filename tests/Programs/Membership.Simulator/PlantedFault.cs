@@ -43,7 +43,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("voters do not protect a living leader", Raft + "Package/ReplicaCluster.Voting.cs", "if (HasLivingLeader)", "if (!ON && HasLivingLeader)"),
         new("the successor of a transfer never stands", Raft + "Elections.cs", "await SucceedAsync(notice.Term, token)", "ON || ..."),
         new("a refused pre-vote teaches no term", Raft + "Elections.cs", "verdict.Term > attempt.Term", "!ON && ..."),
-        new("a leader that no majority can call stays", Raft + "Progress.cs", "caller.Silence > Patience", "!ON && ..."),
+        new("a leader that no majority can call stays", Raft + "Progress.cs", "IsSilent(caller)", "!ON && ..."),
         new("a leader stays although nothing is committed", Raft + "Progress.cs", "_looksWithoutProgress * Period > Patience", "!ON && ..."),
         new(
             "a leader counts two different majorities", Raft + "Progress.cs", "problems.Count <=",
@@ -52,7 +52,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a leader ignores the reports of its followers", Raft + "Progress.cs", "return IsStalled(caller) ?", "return !ON && IsStalled(caller) ?"),
         new("a leader with a much slower disk stays", Raft + "StretchWatch.cs", "needed > cluster.Stretch", "!ON && ..."),
         new("a round waits for a silent voter", Raft + "Package/Voter.cs", "cluster.Members.Contains(this)", "!ON && ..."),
-        new("only whole calls count as calls", Peers + "MessageReader.cs", "onBytes?.Invoke(read);", "if (!ON) ..."),
+        new("only whole calls count as calls", Raft + "Progress.cs", "+= announced", "+= ON ? 0 : announced"),
         new("the parts of an entry are no progress", Raft + "Progress.cs", "_hasMoved = true", "_hasMoved = !ON"),
         new(
             "a small batch ends a large one", Peers + "PeerClient.cs", "ForwardGrace + TransferTime.Of(connection.BatchBytes)",

@@ -14,7 +14,9 @@ internal interface IPeerService
     PeerHandlers Handlers { get; }
 
     /// <summary>Called whenever bytes of a replica's calls arrive, also in the middle of a large call.</summary>
-    void OnBytes(string replicaId, int count);
+    /// <param name="replicaId">The caller.</param>
+    /// <param name="announced">The length of a call that begins; otherwise 0.</param>
+    void OnBytes(string replicaId, int announced);
 
     /// <summary>Returns true when a replica is a member of the cluster. <see cref="PeerCalls"/> declares what other replicas may do.</summary>
     bool IsMember(string replicaId);

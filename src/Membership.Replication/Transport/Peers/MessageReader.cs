@@ -4,7 +4,7 @@ namespace Membership.Replication.Transport;
 
 /// <summary>Reads messages. The length of each message, in four bytes, comes before the message. Not thread-safe.</summary>
 /// <param name="stream">The connection.</param>
-/// <param name="onBytes">Called with the number of bytes whenever some arrive.</param>
+/// <param name="onBytes">Called with the length of each message that begins, and with 0 whenever bytes arrive.</param>
 internal sealed class MessageReader(Stream stream, Action<int>? onBytes = null)
 {
     /// <summary>The maximum size of a message in bytes: the largest proposal, with room for the rest of the message.</summary>
@@ -29,6 +29,7 @@ internal sealed class MessageReader(Stream stream, Action<int>? onBytes = null)
         if (!await FillAsync(HeaderLength, cancellationToken).ConfigureAwait(false)) return null;
         var length = BinaryPrimitives.ReadUInt32BigEndian(_buffer.AsSpan(_start));
         if (length == 0 || length > MessageBytesMax) throw new InvalidDataException($"a message of {length} bytes");
+        onBytes?.Invoke((int)length);
         await FillAsync(HeaderLength + (int)length, cancellationToken).ConfigureAwait(false);
         var message = _buffer.AsMemory(_start + HeaderLength, (int)length);
         _start += HeaderLength + (int)length;
@@ -45,7 +46,7 @@ internal sealed class MessageReader(Stream stream, Action<int>? onBytes = null)
             if (read == 0) return _end == _start ? false : throw new EndOfStreamException("the connection ended within a message");
             _end += read;
             Received += read;
-            onBytes?.Invoke(read);
+            onBytes?.Invoke(0);
         }
 
         return true;

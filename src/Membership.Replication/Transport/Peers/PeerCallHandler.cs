@@ -25,7 +25,7 @@ internal sealed class PeerCallHandler(IPeerService service, PeerIdentity peer, I
     public bool IsMember => service.IsMember(peer.ReplicaId);
 
     /// <inheritdoc cref="IPeerService.OnBytes"/>
-    public void OnBytes(int count) => service.OnBytes(peer.ReplicaId, count);
+    public void OnBytes(int announced) => service.OnBytes(peer.ReplicaId, announced);
 
     /// <summary>Runs a call from the peer.</summary>
     /// <param name="method">The name of the call.</param>

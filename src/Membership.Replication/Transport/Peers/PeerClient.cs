@@ -176,7 +176,6 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
 
         // A timeout closes the connection, so a small batch must not end the transfer of a large one before it.
         var limit = deadline + _options.ForwardGrace + TransferTime.Of(connection.BatchBytes);
-        connection.BeginBatch(batch.Length);
         try
         {
             var answer = await SendBatchAsync(connection, batch, groups, (int)deadline.TotalMilliseconds)
@@ -192,14 +191,12 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
             if (e is not OperationCanceledException && connection.Calls.Arrived <= earlier) LostBatch.OnLost(proposals);
             return ForwardResult.Unknown($"{Address}: {e.Message}");
         }
-        finally
-        {
-            connection.EndBatch(batch.Length);
-        }
     }
 
+    // The bytes stay on the connection even if the caller stops waiting.
     private static async Task<byte[]> SendBatchAsync(PeerConnection connection, byte[] batch, IReadOnlyList<int> groups, int deadlineMs)
     {
+        using var counted = connection.CountBatch(batch.Length);
         foreach (var call in GroupCalls)
         {
             if (connection.Has(call) is false || (call == ForwardGroups && groups.Count == 1)) continue;

@@ -38,14 +38,20 @@ internal sealed class PeerConnection : IDisposable
     /// <summary>Records whether the peer's release has a call.</summary>
     public void SetHas<TArguments, TResult>(PeerCall<TArguments, TResult> call, bool has) => _hasCall[call] = has;
 
-    /// <summary>Called before a batch is sent.</summary>
-    public void BeginBatch(int bytes) => Interlocked.Add(ref _batchBytes, bytes);
-
-    /// <summary>Called when a batch was answered or its caller has stopped waiting.</summary>
-    public void EndBatch(int bytes) => Interlocked.Add(ref _batchBytes, -bytes);
+    /// <summary>Adds a batch to <see cref="BatchBytes"/> until the result is disposed.</summary>
+    public CountedBatch CountBatch(int bytes)
+    {
+        Interlocked.Add(ref _batchBytes, bytes);
+        return new(this, bytes);
+    }
 
     /// <summary>Closes the connection. The calls in progress fail.</summary>
     public void Dispose() => Calls.Dispose();
+
+    internal readonly struct CountedBatch(PeerConnection connection, int bytes) : IDisposable
+    {
+        public void Dispose() => Interlocked.Add(ref connection._batchBytes, -bytes);
+    }
 }
 
 /// <summary>

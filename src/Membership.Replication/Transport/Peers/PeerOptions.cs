@@ -58,12 +58,13 @@ internal sealed record PeerOptions
 /// <summary>Calculates the time that a large change needs in addition to the usual time limits. The limits themselves are meant for small changes.</summary>
 internal static class TransferTime
 {
-    /// <summary>The time for each byte on a link with 1 MB/s. It covers the transfer to the leader, from there to both followers, and a reserve.</summary>
-    public static readonly TimeSpan PerByte = TimeSpan.FromMicroseconds(4);
+    // The additional time for each byte on a link with 1 MB/s. It covers the transfer to the leader, the transfers from there to both followers, and a
+    // reserve.
+    private const double SecondsPerByte = 4e-6;
 
     // Changes up to this size need no additional time.
     private const int SmallBytesMax = 64 << 10;
 
     /// <summary>Returns the additional time for a change of this size; zero for a small change.</summary>
-    public static TimeSpan Of(long bytes) => bytes <= SmallBytesMax ? TimeSpan.Zero : bytes * PerByte;
+    public static TimeSpan Of(long bytes) => bytes <= SmallBytesMax ? TimeSpan.Zero : TimeSpan.FromSeconds(bytes * SecondsPerByte);
 }
