@@ -36,7 +36,7 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     public bool StandsStill => _looksWithoutApplying * Period > Patience || IsStuck;
 
     /// <summary>The term of this replica if its changes make no progress through the leader; otherwise 0.</summary>
-    public long StalledInTerm => IsStuck || !CallsLeader ? cluster.AuditTrail.Term : 0;
+    public long StalledInTerm => IsStuck || _leader is { LostBatch.Counts: true } ? cluster.AuditTrail.Term : 0;
 
     /// <summary>The voters that report a standstill in the present term.</summary>
     public IEnumerable<string> Stalled => _callers.Where(caller => IsStalled(caller.Value)).Select(caller => caller.Key);
@@ -122,9 +122,9 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         return IsStalled(caller) ? $"'{id}' reports that entries or changes do not pass their link, or that it cannot apply them" : null;
     }
 
-    // A report may wait behind large changes, as long as their bytes arrive and their own time limit lasts.
+    // A report may wait behind large changes, as long as their bytes arrive, and until their sender has tried a new connection.
     private bool IsSilent(Caller caller) =>
-        caller.LooksWithoutBytes * Period > Patience || caller.LooksWithoutReport * Period > Patience + TransferTime.Of(caller.BytesSinceReport);
+        caller.LooksWithoutBytes * Period > Patience || caller.LooksWithoutReport * Period > 2 * Patience + TransferTime.Of(caller.BytesSinceReport);
 
     private bool IsStalled(Caller caller) => caller.StalledInTerm is > 0 and var term && term == cluster.AuditTrail.Term;
 

@@ -36,11 +36,7 @@ internal sealed class ProgressWatch(
             if (progress.StandsStill && HasLasted("applying")) logger.ApplyingStandsStill(progress.Own.AppliedIndex);
             if (stretch.SlowWriteMs is { } write && HasLasted("disk")) logger.WritesSlowly(write);
             if (!cluster.IsElected) continue;
-            foreach (var (id, index) in answers.Select(answer => (answer.Status.ReplicaId, answer.Status.AppliedIndex)))
-            {
-                if (progress.Stalled.Contains(id) && HasLasted($"follower {id}")) logger.StandsStill(id, index);
-            }
-
+            foreach (var id in progress.Stalled.Where(id => HasLasted($"follower {id}"))) logger.StandsStill(id, progress.Own.LastIndex);
             if (FindHindrance() is not { } cause || !HasLasted($"term {cluster.AuditTrail.Term}")) continue;
             logger.GivesWay(cause);
 

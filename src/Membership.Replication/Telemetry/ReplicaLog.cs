@@ -127,7 +127,7 @@ internal static partial class ReplicaLog
 
     /// <summary>A follower reports to the leader that entries or its changes make no progress.</summary>
     [OperatorAction("If this continues, check that replica's disk, network and log.")]
-    [LoggerMessage(136, LogLevel.Warning, "{Replica} makes no progress at index {Index}.")]
+    [LoggerMessage(136, LogLevel.Warning, "{Replica} makes no progress towards index {Index}.")]
     public static partial void StandsStill(this ILogger logger, string replica, long index);
 
     /// <summary>No snapshot could be read, so this replica gave up its vote.</summary>

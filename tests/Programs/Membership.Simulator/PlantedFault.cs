@@ -57,7 +57,8 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new(
             "a small batch ends a large one", Peers + "PeerClient.cs", "ForwardGrace + TransferTime.Of(connection.BatchBytes)",
             "ForwardGrace + TransferTime.Of(ON ? 0 : connection.BatchBytes)"),
-        new("a lost batch is forgotten", Peers + "LostBatch.cs", "_loss is { Until.IsOver: false }", "!ON && ..."),
+        new("a stuck connection ends a leadership", Peers + "FollowerTransfer.cs", "peer.Disconnect();", "if (!ON) ..."),
+        new("a lost batch is forgotten", Peers + "LostBatch.cs", "_loss is { IsRepeated: true, Until.IsOver: false }", "!ON && ..."),
         new("a former leader does not defer", Raft + "Elections.cs", "left += Deferral;", "if (!ON) ..."),
         new("a candidate does not wait for its rival", Raft + "Package/ReplicaCluster.Voting.cs", "verdict.IsWon && HasRival", "!ON && ..."),
         new("a blocked voter grants pre-votes", Raft + "Package/ReplicaCluster.Voting.cs", "_log.Flushes.Writing < RequestTimeout", "ON || ..."),

@@ -36,6 +36,9 @@ internal sealed class FollowerLink(EndPoint? endPoint, TimeSpan requestTimeout, 
     /// <summary>The maximum time for which replication to the follower may pause. After that time, the follower needs a heartbeat.</summary>
     public TimeSpan WaitMax => requestTimeout / 4;
 
+    /// <summary>The time limit for a part of an entry. It leaves time for a new connection before the leader must give way.</summary>
+    public TimeSpan PartMax => 6 * requestTimeout;
+
     /// <summary>True when the follower has answered heartbeats for some seconds, but has not answered any call on the peer channel.</summary>
     public bool IsPeerChannelSilent => Volatile.Read(ref _silentSince) is var since and > 0 && time.GetElapsedTime(since) > SilenceMax;
 

@@ -82,7 +82,7 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
                 var part = entry.Payload.Slice(arrived, int.Min(int.Min(to.RequestBytesMax, PeerCallHandler.ChunkBytesMax), length - arrived));
                 pending = part.Length;
                 var sent = time.GetTimestamp();
-                var received = await peer.TakeEntryPartAsync(key.Id, length, arrived, part).ConfigureAwait(false);
+                var received = await peer.TakeEntryPartAsync(key.Id, length, arrived, part).MayBeAbandoned().WaitAsync(to.PartMax, time).ConfigureAwait(false);
                 to.RecordRequest(part.Length, time.GetElapsedTime(sent));
                 pending = 0;
                 if (received <= arrived) return TransferStatus.InProgress;
@@ -92,8 +92,10 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
 
             return TransferStatus.Completed;
         }
-        catch (PeerUnavailableException e)
+        catch (Exception e) when (e is PeerUnavailableException or TimeoutException)
         {
+            if (e is TimeoutException) peer.Disconnect();
+
             // Makes the next part smaller.
             if (pending > 0) to.RecordRequest(pending, TimeSpan.MaxValue);
             return e.InnerException is RpcException { IsUnknownCall: true } ? TransferStatus.NotSupported : TransferStatus.InProgress;

@@ -16,13 +16,15 @@ internal sealed class LostBatch(TimeProvider time)
     private volatile Loss? _loss;
     private long _term;
 
-    /// <summary>True while the last loss is recent, and no equally large proposal has arrived since.</summary>
-    public bool Counts => _loss is { Until.IsOver: false };
+    /// <summary>True after a recent second loss. The first one may have been the fault of a single connection.</summary>
+    public bool Counts => _loss is { IsRepeated: true, Until.IsOver: false };
 
     /// <summary>Records that the peer has answered neither a batch nor any later call.</summary>
-    public void OnLost(IReadOnlyList<ReadOnlyMemory<byte>> proposals)
+    public void OnLost(IReadOnlyList<ReadOnlyMemory<byte>> proposals, PeerConnection connection)
     {
-        if (proposals.Sum(static proposal => proposal.Length) >= BytesMin) _loss = new(Largest(proposals), Deadline.After(Life, time));
+        if (proposals.Sum(static proposal => proposal.Length) < BytesMin) return;
+        var isRepeated = _loss is { } earlier && (earlier.IsRepeated || earlier.Connection != connection);
+        _loss = new(Largest(proposals), Deadline.After(Life, time), isRepeated, connection);
     }
 
     /// <summary>Records that the peer has answered a batch.</summary>
@@ -39,5 +41,5 @@ internal sealed class LostBatch(TimeProvider time)
 
     private static int Largest(IReadOnlyList<ReadOnlyMemory<byte>> proposals) => proposals.Max(static proposal => proposal.Length);
 
-    private sealed record Loss(int Bytes, Deadline Until);
+    private sealed record Loss(int Bytes, Deadline Until, bool IsRepeated, PeerConnection Connection);
 }

@@ -149,6 +149,9 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         }
     }
 
+    /// <summary>Makes the next call use a new connection. The calls in progress fail.</summary>
+    public void Disconnect() => OpenConnection?.Dispose();
+
     /// <summary>Closes the connection. The calls in progress fail.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -188,7 +191,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         {
             // After any error, the peer may still have received the batch and proposed it.
             if (e is TimeoutException) connection.Dispose();
-            if (e is not OperationCanceledException && connection.Calls.Arrived <= earlier) LostBatch.OnLost(proposals);
+            if (e is not OperationCanceledException && connection.Calls.Arrived <= earlier) LostBatch.OnLost(proposals, connection);
             return ForwardResult.Unknown($"{Address}: {e.Message}");
         }
     }

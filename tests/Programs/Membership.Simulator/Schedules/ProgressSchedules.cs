@@ -29,6 +29,7 @@ internal static class ProgressSchedules
         new("large changes commit beside followers with slow disks", stage => CommitBesideSilentAsync(stage, machine => machine.SlowDiskBy(ElectionTimeout))),
         new("a leader gives way when its only callers get no entries", StarveCallerAsync),
         new("a leader stays while the largest changes arrive from all followers", ForwardLargestAsync),
+        new("a leader stays when only its old connections are slow", ReplaceConnectionsAsync),
         new("a former leader lets the others stand first", DeferAsync),
         new("a reader that cannot call the leader reports it", BlockReaderAsync),
     ];
@@ -48,16 +49,16 @@ internal static class ProgressSchedules
         await large;
     }
 
-    // The followers fail one after the other, and their small changes succeed in between.
+    // The followers fail one after the other, and the small changes of the first one succeed again meanwhile.
     private static async Task LoseForwardsAsync(Stage stage)
     {
-        var (leader, followers) = await FoundWithLargeFilesAsync(stage, options => options.RequestLimitMs = 1_000);
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage, options => options.RequestLimitMs = 5_000);
         foreach (var follower in followers) stage.Links.LoseLargePackets(follower.Id, leader.Id);
         foreach (var follower in followers)
         {
             await stage.ChangeAsync(follower);
             var outcome = await follower.Life!.Replica.ProposeAsync(Probe.Ballast(5_000), Actor.Admin());
-            Require(outcome.Code == Code.OutcomeUnknown, "the large change does not arrive");
+            Require(outcome.Code == Code.OutcomeUnknown || !Leads(leader), "the large change does not arrive");
             await stage.UntilAsync(() => stage.HasLogged(follower, CannotCallLeader) || !Leads(leader), "the follower warns");
         }
 
@@ -132,6 +133,18 @@ internal static class ProgressSchedules
         foreach (var follower in followers) _ = stage.ProposeAsync(follower, "behind");
         await large;
         Require(!stage.HasLogged(leader, "ended within a message"), "no small change ends the transfer of a large one");
+        Require(Leads(leader) && TermOf(stage.Voters) == term, "the leader stays");
+    }
+
+    private static async Task ReplaceConnectionsAsync(Stage stage)
+    {
+        var (leader, followers) = await FoundWithLargeFilesAsync(stage);
+        var term = TermOf(leader);
+        await stage.KeepLeaderAsync(leader, term);
+        foreach (var machine in stage.Voters) Array.ForEach(stage.Voters, other => machine.Life!.Network.StallLargeWrites(other.Address.PeerEndPoint));
+
+        await ProposeBallastAsync(leader, LargeBytes);
+        await Task.WhenAll(followers.Select(follower => ProposeBallastAsync(follower, 2 * LargeBytes)).Prepend(ProposeBallastAsync(leader, LargeBytes)));
         Require(Leads(leader) && TermOf(stage.Voters) == term, "the leader stays");
     }
 

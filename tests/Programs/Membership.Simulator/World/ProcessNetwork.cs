@@ -10,6 +10,7 @@ namespace Membership.Simulator.World;
 internal sealed class ProcessNetwork(IReplicaNetwork network, SimulatedProcess process, Func<EndPoint?, ITap> tap) : IReplicaNetwork
 {
     private readonly List<IDisposable> _open = [];
+    private readonly List<(Connection Connection, EndPoint? To)> _connections = [];
 
     public INetworkListener Listen(IPEndPoint endPoint) => new Listener(this, Open(network.Listen(endPoint)));
 
@@ -17,6 +18,9 @@ internal sealed class ProcessNetwork(IReplicaNetwork network, SimulatedProcess p
 
     /// <summary>Closes all listeners and connections, as the operating system does for a killed process.</summary>
     public void CloseAll() => _open.ForEach(open => open.Dispose());
+
+    /// <summary>Lets the open connections to an address send large writes only in a trickle. New connections work.</summary>
+    public void StallLargeWrites(EndPoint to) => _connections.ForEach(open => open.Connection.Stalls |= to.Equals(open.To));
 
     private T Open<T>(T open)
         where T : IDisposable
@@ -30,7 +34,9 @@ internal sealed class ProcessNetwork(IReplicaNetwork network, SimulatedProcess p
     {
         try
         {
-            return new Connection(Open(await opening), process, tap(to));
+            var connection = new Connection(Open(await opening), process, tap(to));
+            _connections.Add((connection, to));
+            return connection;
         }
         finally
         {
@@ -49,7 +55,14 @@ internal sealed class ProcessNetwork(IReplicaNetwork network, SimulatedProcess p
 
     private sealed class Connection(INetworkConnection inner, SimulatedProcess process, ITap tap) : Stream, INetworkConnection
     {
+        private const int StalledBytesMin = 16_000;
+        private const int TrickleBytes = 1_400;
+
+        private static readonly TimeSpan TricklePause = TimeSpan.FromMilliseconds(200);
+
         private readonly Stream _stream = inner.OpenStream();
+
+        public bool Stalls { get; set; }
 
         public IPEndPoint? RemoteEndPoint => inner.RemoteEndPoint;
 
@@ -85,6 +98,14 @@ internal sealed class ProcessNetwork(IReplicaNetwork network, SimulatedProcess p
         public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
         {
             tap.OnSent(buffer.Span);
+
+            // The write ends with an exception when the connection is closed.
+            for (; Stalls && buffer.Length > StalledBytesMin; buffer = buffer[TrickleBytes..])
+            {
+                await _stream.WriteAsync(buffer[..TrickleBytes], cancellationToken);
+                await Task.Delay(TricklePause, process, cancellationToken);
+            }
+
             var writing = _stream.WriteAsync(buffer, cancellationToken).AsTask();
             await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await process.WhenRunning();
