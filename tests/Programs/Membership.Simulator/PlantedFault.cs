@@ -52,7 +52,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a leader ignores the reports of its followers", Raft + "Progress.cs", "return IsStalled(caller) ?", "return !ON && IsStalled(caller) ?"),
         new("a leader with a much slower disk stays", Raft + "StretchWatch.cs", "needed > cluster.Stretch", "!ON && ..."),
         new("a round waits for a silent voter", Raft + "Package/Voter.cs", "cluster.Members.Contains(this)", "!ON && ..."),
-        new("only whole calls count as calls", Raft + "Progress.cs", "+= announced", "+= ON ? 0 : announced"),
+        new("only whole calls count as calls", Raft + "Progress.cs", "caller.LooksWithoutBytes * Period", "(ON ? caller.LooksWithoutReport * Period : ...)"),
         new("the parts of an entry are no progress", Raft + "Progress.cs", "_hasMoved = true", "_hasMoved = !ON"),
         new(
             "a small batch ends a large one", Peers + "PeerClient.cs", "ForwardGrace + TransferTime.Of(connection.BatchBytes)",

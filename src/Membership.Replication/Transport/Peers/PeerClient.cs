@@ -190,8 +190,9 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         catch (Exception e)
         {
             // After any error, the peer may still have received the batch and proposed it.
-            if (e is TimeoutException) connection.Dispose();
-            if (e is not OperationCanceledException && connection.Calls.Arrived <= earlier) LostBatch.OnLost(proposals, connection);
+            var isLost = e is not OperationCanceledException && connection.Calls.Arrived <= earlier;
+            if (isLost && e is TimeoutException) connection.Dispose();
+            if (isLost) LostBatch.OnLost(proposals, connection);
             return ForwardResult.Unknown($"{Address}: {e.Message}");
         }
     }

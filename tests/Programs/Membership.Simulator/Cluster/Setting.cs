@@ -19,7 +19,7 @@ internal sealed record Setting
         if (HasLargestChanges) (NetworkMsMax, SnapshotBytes) = (1, 64 << 20);
         RequestLimitMs = SlowDisksMs > 0 || HasLargestChanges ? PatientLimitMs : chance.Pick(500, 2_000, PatientLimitMs);
         HasLargeEntries = chance.OneIn(3);
-        ChangesVoters = Founders == 1 || chance.OneIn(2);
+        ChangesVoters = (Founders == 1 || chance.OneIn(2)) && !HasLargestChanges;
         Readers = hasReaders ? chance.Pick(1, 2, 2, 3) : 0;
         HasReaderCircle = Readers > 1 && chance.OneIn(4);
     }
@@ -45,7 +45,7 @@ internal sealed record Setting
     /// <summary>Whether clients wait as long as by default. Only then can a leader serve them over slow links, or with a slow processor.</summary>
     public bool HasPatientClients => RequestLimitMs == PatientLimitMs;
 
-    /// <summary>Whether the lasting faults are replaced by the largest changes, on links of the slowest documented speed.</summary>
+    /// <summary>Whether the lasting faults are replaced by the largest changes, on links of the documented speed for three voters.</summary>
     public bool HasLargestChanges { get; }
 
     /// <summary>Whether a client writes entries that fill a Raft request or exceed it.</summary>
