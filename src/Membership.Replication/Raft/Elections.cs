@@ -21,7 +21,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     // the only voter that can win.
     private const int DeferredTimeouts = 3;
 
-    // That wait falls to zero within this many timeouts. So of several former leaders, the last one waits longest.
+    // The delay falls to zero within this many timeouts. So of several former leaders, the last one waits longest.
     private const int RestTimeouts = 20;
 
     private readonly Channel<Event> _events = Channel.CreateUnbounded<Event>(new() { SingleReader = true });
@@ -40,7 +40,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     /// <summary>Called at each heartbeat of this replica.</summary>
     public void OnLeading() => Volatile.Write(ref _ledAt, cluster.Clock.GetTimestamp());
 
-    /// <summary>Called when this replica has stepped down for a transfer, which is no reason to defer to the others.</summary>
+    /// <summary>Called when this replica has stepped down for a transfer. It need not defer to the others then.</summary>
     public void OnTransferred() => Volatile.Write(ref _ledAt, long.MinValue);
 
     /// <summary>Handles events until the token is cancelled.</summary>

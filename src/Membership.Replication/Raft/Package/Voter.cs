@@ -124,7 +124,7 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     public void Dispose() => _ = client?.DisposeAsync().AsTask();
 
     // An undecided round waits for all voters, and no heartbeat is sent meanwhile. So after a failed request, the next ones fail at once, until the voter has
-    // answered an empty request outside the rounds. That answer counts for no commit and for no read.
+    // answered an empty request outside the rounds. Neither a commit nor a read counts that answer.
     private async ValueTask<RaftAnswer> ReplicateAsync(RaftRequest request, CancellationToken token)
     {
         var isSilent = HasFailedIn(request.Term) && cluster.Members.Contains(this);

@@ -10,7 +10,7 @@ internal sealed class LostBatch(TimeProvider time)
     // The periodic exchange tests the link for smaller batches.
     private const int BytesMin = 1_000;
 
-    // Without a limit, the loss would count for ever if no further large change came.
+    // Without a limit, the loss would count forever if no further large change came.
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(20);
 
     private volatile Loss? _loss;
