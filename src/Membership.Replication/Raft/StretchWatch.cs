@@ -28,7 +28,7 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
         if (needed > 1 && log.Flushes.IsOutdated) log.MeasureDisk();
         SlowWriteMs = needed > cluster.Stretch && own.FlushMs >= SlowerDiskFactor * flush.TotalMilliseconds ? own.FlushMs : null;
 
-        // A replica that may not stand for election has no use for longer timeouts.
+        // Longer timeouts do not help a replica that may not stand for election.
         var hasLeader = cluster.LeaderEndPoint is not null || !cluster.IsVoter || !cluster.IsEligible();
         if (hasLeader) _rule.LookWithLeader(Progress.Period, cluster.Silence);
         else _rule.LookWithoutLeader(Progress.Period, CouldElect(answers));
