@@ -18,6 +18,8 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     private IRaftClusterMember.ReplicationState _state;
     private long _askedAt = cluster.Clock.GetTimestamp();
     private long _answeredAt = cluster.Clock.GetTimestamp();
+    private long _failedInTerm = -1;
+    private Task _probe = Task.CompletedTask;
 
     // The library does not use the package's status of a member.
     event Action<ClusterMemberStatusChangedEventArgs> IClusterMember.MemberStatusChanged
@@ -49,6 +51,9 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
 
     /// <summary>Sets <see cref="Silence"/> to zero.</summary>
     public void OnAnswered() => Volatile.Write(ref _answeredAt, cluster.Clock.GetTimestamp());
+
+    /// <summary>Returns whether the last request of this replica, as the leader of a term, has failed.</summary>
+    public bool HasFailedIn(long term) => Volatile.Read(ref _failedInTerm) == term;
 
     /// <inheritdoc cref="RaftClient.OnHeard"/>
     public void OnHeard() => client?.OnHeard();
@@ -118,19 +123,31 @@ internal sealed class Voter(ReplicaCluster cluster, EndPoint address, RaftClient
     /// <inheritdoc/>
     public void Dispose() => _ = client?.DisposeAsync().AsTask();
 
+    // An undecided round waits for all voters, and no heartbeat is sent meanwhile. So after a failed request, the next ones fail at once, until the voter has
+    // answered an empty request outside the rounds. Neither a commit nor a read counts that answer.
     private async ValueTask<RaftAnswer> ReplicateAsync(RaftRequest request, CancellationToken token)
+    {
+        var isSilent = HasFailedIn(request.Term) && cluster.Members.Contains(this);
+        if (!isSilent && await TryCallAsync(request, token).ConfigureAwait(false) is { } answer) return answer;
+        if (_probe.IsCompleted) _probe = TryCallAsync(new(RaftRequestKind.Append, request.Sender, request.Term, request.Position), token).AsTask();
+        throw new MemberUnavailableException(this);
+    }
+
+    private async ValueTask<RaftAnswer?> TryCallAsync(RaftRequest request, CancellationToken token)
     {
         Volatile.Write(ref _askedAt, cluster.Clock.GetTimestamp());
         try
         {
             var answer = await client!.CallAsync(request, CancellationToken.None, token).ConfigureAwait(false);
             OnAnswered();
+            Volatile.Write(ref _failedInTerm, -1);
             return answer;
         }
-        catch (IOException e)
+        catch (IOException)
         {
             logger.MemberUnavailable(address);
-            throw new MemberUnavailableException(this, innerException: e);
+            Volatile.Write(ref _failedInTerm, request.Term);
+            return null;
         }
     }
 }

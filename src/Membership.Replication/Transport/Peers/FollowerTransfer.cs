@@ -31,6 +31,9 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
 {
     private readonly ConcurrentDictionary<EndPoint, Transfer> _transfers = [];
 
+    /// <summary>Raised when a follower has received a further part of an entry.</summary>
+    public event Action? PartDelivered;
+
     /// <summary>Starts or continues sending an entry to a follower. Waits for at most the link's <see cref="FollowerLink.WaitMax"/>.</summary>
     public async ValueTask<TransferStatus> SendAsync(FollowerLink to, LogEntry entry)
     {
@@ -79,17 +82,20 @@ internal sealed class FollowerTransfer(Func<EndPoint, PeerClient?> peerAt, Func<
                 var part = entry.Payload.Slice(arrived, int.Min(int.Min(to.RequestBytesMax, PeerCallHandler.ChunkBytesMax), length - arrived));
                 pending = part.Length;
                 var sent = time.GetTimestamp();
-                var received = await peer.TakeEntryPartAsync(key.Id, length, arrived, part).ConfigureAwait(false);
+                var received = await peer.TakeEntryPartAsync(key.Id, length, arrived, part).MayBeAbandoned().WaitAsync(to.PartMax, time).ConfigureAwait(false);
                 to.RecordRequest(part.Length, time.GetElapsedTime(sent));
                 pending = 0;
                 if (received <= arrived) return TransferStatus.InProgress;
                 arrived = received;
+                PartDelivered?.Invoke();
             }
 
             return TransferStatus.Completed;
         }
-        catch (PeerUnavailableException e)
+        catch (Exception e) when (e is PeerUnavailableException or TimeoutException)
         {
+            if (e is TimeoutException) peer.Disconnect();
+
             // Makes the next part smaller.
             if (pending > 0) to.RecordRequest(pending, TimeSpan.MaxValue);
             return e.InnerException is RpcException { IsUnknownCall: true } ? TransferStatus.NotSupported : TransferStatus.InProgress;

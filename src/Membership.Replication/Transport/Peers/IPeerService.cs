@@ -13,6 +13,11 @@ internal interface IPeerService
     /// <summary>The handlers of the calls.</summary>
     PeerHandlers Handlers { get; }
 
+    /// <summary>Called whenever bytes of a replica's calls arrive, also in the middle of a large call.</summary>
+    /// <param name="replicaId">The caller.</param>
+    /// <param name="announced">The length of a call that begins; otherwise 0.</param>
+    void OnBytes(string replicaId, int announced);
+
     /// <summary>Returns true when a replica is a member of the cluster. <see cref="PeerCalls"/> declares what other replicas may do.</summary>
     bool IsMember(string replicaId);
 

@@ -3,7 +3,9 @@ using System.Buffers.Binary;
 namespace Membership.Replication.Transport;
 
 /// <summary>Reads messages. The length of each message, in four bytes, comes before the message. Not thread-safe.</summary>
-internal sealed class MessageReader(Stream stream)
+/// <param name="stream">The connection.</param>
+/// <param name="onBytes">Called with the length of each message that begins, and with 0 whenever bytes arrive.</param>
+internal sealed class MessageReader(Stream stream, Action<int>? onBytes = null)
 {
     /// <summary>The maximum size of a message in bytes: the largest proposal, with room for the rest of the message.</summary>
     public static readonly int MessageBytesMax = Limits.Production.MutationBytesMax + 16 * 1024;
@@ -27,6 +29,7 @@ internal sealed class MessageReader(Stream stream)
         if (!await FillAsync(HeaderLength, cancellationToken).ConfigureAwait(false)) return null;
         var length = BinaryPrimitives.ReadUInt32BigEndian(_buffer.AsSpan(_start));
         if (length == 0 || length > MessageBytesMax) throw new InvalidDataException($"a message of {length} bytes");
+        onBytes?.Invoke((int)length);
         await FillAsync(HeaderLength + (int)length, cancellationToken).ConfigureAwait(false);
         var message = _buffer.AsMemory(_start + HeaderLength, (int)length);
         _start += HeaderLength + (int)length;
@@ -43,6 +46,7 @@ internal sealed class MessageReader(Stream stream)
             if (read == 0) return _end == _start ? false : throw new EndOfStreamException("the connection ended within a message");
             _end += read;
             Received += read;
+            onBytes?.Invoke(0);
         }
 
         return true;

@@ -46,6 +46,7 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         _time = time ?? TimeProvider.System;
         _logger = logger ?? NullLogger.Instance;
         _calls = new(_options.CallsMax);
+        LostBatch = new(_time.Running());
     }
 
     /// <summary>The identity that the peer sent on the last connection; null before the first connection.</summary>
@@ -59,6 +60,9 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
 
     /// <summary>The bytes of forwarded proposals that wait for their answers on the open connection. Other calls queue behind them.</summary>
     public long BatchBytes => OpenConnection?.BatchBytes ?? 0;
+
+    /// <summary>The last forwarded batch that has not reached the peer.</summary>
+    public LostBatch LostBatch { get; }
 
     string ISnapshotSource.Name => Address.ToString();
 
@@ -145,6 +149,9 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         }
     }
 
+    /// <summary>Makes the next call use a new connection. The calls in progress fail.</summary>
+    public void Disconnect() => OpenConnection?.Dispose();
+
     /// <summary>Closes the connection. The calls in progress fail.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -168,29 +175,32 @@ internal sealed class PeerClient : PeerCalls, ISnapshotSource, IAsyncDisposable
         TimeSpan deadline,
         CancellationToken cancellationToken)
     {
-        var batch = ProposalBatch.Write(proposals);
-        connection.BeginBatch(batch.Length);
+        var (batch, earlier) = (ProposalBatch.Write(proposals), connection.Calls.Made);
+
+        // A timeout closes the connection, so a small batch must not end the transfer of a large one before it.
+        var limit = deadline + _options.ForwardGrace + TransferTime.Of(connection.BatchBytes);
         try
         {
             var answer = await SendBatchAsync(connection, batch, groups, (int)deadline.TotalMilliseconds)
-                .MayBeAbandoned().WaitAsync(deadline + _options.ForwardGrace, _time, cancellationToken).ConfigureAwait(false);
+                .MayBeAbandoned().WaitAsync(limit, _time, cancellationToken).ConfigureAwait(false);
             OnAnswer();
+            LostBatch.OnArrived(proposals);
             return ForwardResultFormat.Read(answer, proposals.Count);
         }
         catch (Exception e)
         {
             // After any error, the peer may still have received the batch and proposed it.
-            if (e is TimeoutException) connection.Dispose();
+            var isLost = e is not OperationCanceledException && connection.Calls.Arrived <= earlier;
+            if (isLost && e is TimeoutException) connection.Dispose();
+            if (isLost) LostBatch.OnLost(proposals, connection);
             return ForwardResult.Unknown($"{Address}: {e.Message}");
-        }
-        finally
-        {
-            connection.EndBatch(batch.Length);
         }
     }
 
+    // The bytes stay on the connection even if the caller stops waiting.
     private static async Task<byte[]> SendBatchAsync(PeerConnection connection, byte[] batch, IReadOnlyList<int> groups, int deadlineMs)
     {
+        using var counted = connection.CountBatch(batch.Length);
         foreach (var call in GroupCalls)
         {
             if (connection.Has(call) is false || (call == ForwardGroups && groups.Count == 1)) continue;
