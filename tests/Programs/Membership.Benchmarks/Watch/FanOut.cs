@@ -69,13 +69,17 @@ internal sealed record FanOut(Spread Answer, Spread FromAnswer, Spread FromReque
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         var changes = Array.FindAll(await Task.WhenAll(sent), one => one.Revision > 0);
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
-        await LastArrivalAsync(changes.MaxBy(one => one.Revision)!);
+
+        // A refused change may still take effect. A further one shows when the servers have caught up, so that the next run finds them idle.
+        var last = changes.Length == sent.Count ? changes.MaxBy(one => one.Revision)! : null;
+        while (last is not { Revision: > 0 }) last = await SendAsync().WaitAsync(limit.Token);
+        await LastArrivalAsync(last);
         cpu = cpuSeconds() - cpu;
         var arrivals = new List<long>();
         foreach (var one in changes) arrivals.Add(await LastArrivalAsync(one));
         return new(
-            new(changes.Select(one => Between(one.SentAt, one.At))), new(changes.Zip(arrivals, (one, last) => Between(one.At, last))),
-            new(changes.Zip(arrivals, (one, last) => Between(one.SentAt, last))), 1000 * cpu / sent.Count)
+            new(changes.Select(one => Between(one.SentAt, one.At))), new(changes.Zip(arrivals, (one, at) => Between(one.At, at))),
+            new(changes.Zip(arrivals, (one, at) => Between(one.SentAt, at))), 1000 * cpu / sent.Count)
         {
             Refused = sent.Count - changes.Length,
         };
@@ -91,14 +95,14 @@ internal sealed record FanOut(Spread Answer, Spread FromAnswer, Spread FromReque
 
         async Task<long> LastArrivalAsync(Change one)
         {
-            var last = one.At;
+            var latest = one.At;
             foreach (var stream in one.Streams)
             {
                 while (stream.Of(one.Revision) is null) await Task.Delay(10, limit.Token);
-                last = Math.Max(last, stream.Of(one.Revision)!.Value);
+                latest = Math.Max(latest, stream.Of(one.Revision)!.Value);
             }
 
-            return last;
+            return latest;
         }
     }
 

@@ -97,6 +97,12 @@ internal static class PeerStreamsBenchmark
         await crowd.OpenAsync();
         new Figure("peer_large_lists", "s").Print(Stopwatch.GetElapsedTime(start).TotalSeconds);
         new Figure("peer_large_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / Streams);
+
+        // The new processes have compiled their code during the first lists.
+        crowd.Close();
+        start = Stopwatch.GetTimestamp();
+        await crowd.OpenAsync();
+        new Figure("peer_large_lists_warm", "s").Print(Stopwatch.GetElapsedTime(start).TotalSeconds);
         new Figure("peer_large_rare_median", "ms").Print((await crowd.ChangeAsync(1, Round, CpuOf(replicas))).FromAnswer.Median);
 
         // The two systems take turns. Both keep their streams open meanwhile.
@@ -109,6 +115,7 @@ internal static class PeerStreamsBenchmark
         {
             own.Add(await crowd.ChangeAsync(Rate, Round, CpuOf(replicas)));
             if (watchers is not null) others.Add(await watchers.ChangeAsync(Rate, Round));
+            Console.WriteLine($"round {round + 1}: ms of CPU for a change: {own[^1].CpuMs:0.0}; etcd: {others.LastOrDefault()?.CpuMs:0.0}");
         }
 
         Print("peer_large", own);
