@@ -102,7 +102,7 @@ internal sealed class LeadershipTransfer(
         var notice = new HandOverNotice(cluster.AuditTrail.Term, log.LastEntryIndex, name);
         await TellVotersAsync(notice).ConfigureAwait(false);
         if (!await elections.StepDownAsync(CancellationToken.None).ConfigureAwait(false)) throw new ReplicaUnavailableException("Leadership was lost before the hand-over.");
-        elections.OnTransferred();
+        elections.OnSucceeded();
         using var limit = new CancellationTokenSource(WaitMax, cluster.Clock);
         try
         {

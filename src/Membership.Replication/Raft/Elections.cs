@@ -28,20 +28,24 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     private readonly LogThrottle _lines = new(LogThrottle.AbsencePause, cluster.Clock);
 
     private long _ledAt = long.MinValue;
+    private long _gaveWayAt = long.MinValue;
 
     // Only the loop uses these fields.
     private Attempt? _attempt;
     private TimeSpan _timeout;
 
-    private TimeSpan Deferral => Volatile.Read(ref _ledAt) is var at and not long.MinValue
+    private TimeSpan Deferral => Math.Max(Volatile.Read(ref _ledAt), Volatile.Read(ref _gaveWayAt)) is var at and not long.MinValue
         ? double.Max(0, 1 - cluster.Clock.GetElapsedTime(at) / (RestTimeouts * cluster.LongestTimeout)) * DeferredTimeouts * cluster.LongestTimeout
         : TimeSpan.Zero;
 
     /// <summary>Called at each heartbeat of this replica.</summary>
     public void OnLeading() => Volatile.Write(ref _ledAt, cluster.Clock.GetTimestamp());
 
-    /// <summary>Called when this replica has stepped down for a transfer. It need not defer to the others then.</summary>
-    public void OnTransferred() => Volatile.Write(ref _ledAt, long.MinValue);
+    /// <summary>Called when this replica gives way for lack of progress. It then defers to the others even after it has followed one of them.</summary>
+    public void OnGivingWay() => Volatile.Write(ref _gaveWayAt, cluster.Clock.GetTimestamp());
+
+    /// <summary>Called when this replica has a successor. A leader that was only cut off must not delay the next failover.</summary>
+    public void OnSucceeded() => Volatile.Write(ref _ledAt, long.MinValue);
 
     /// <summary>Handles events until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
