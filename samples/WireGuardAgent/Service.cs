@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
@@ -22,7 +23,9 @@ internal sealed class Service : IDisposable
 {
     // The service sends an event at least every 10 s. A longer silence means that the connection is broken.
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(25);
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(8);
+
+    // When a whole fleet connects at once, its TLS handshakes queue up. With a shorter limit, the machines would abandon and repeat them without end.
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(20);
 
     private readonly NodeKey _key;
     private readonly ServiceClock _clock;
@@ -34,8 +37,10 @@ internal sealed class Service : IDisposable
     public Service(Uri address, NodeKey key, HttpMessageHandler connections, TimeProvider time)
     {
         (_key, _clock) = (key, new(time));
-        _http = new(new NodeSigningHandler(key, connections) { Time = _clock }) { BaseAddress = address, Timeout = AnswerMax };
-        _unsigned = new(connections, disposeHandler: false) { BaseAddress = address, Timeout = AnswerMax };
+        (_http, _unsigned) = (new(new NodeSigningHandler(key, connections) { Time = _clock }), new(connections, disposeHandler: false));
+
+        // Where the proxy offers HTTP/2, the stream and the renewals share one connection.
+        foreach (var client in (HttpClient[])[_http, _unsigned]) (client.BaseAddress, client.Timeout, client.DefaultRequestVersion) = (address, AnswerMax, HttpVersion.Version20);
     }
 
     /// <summary>The tunnel that the service has stored.</summary>
@@ -59,7 +64,7 @@ internal sealed class Service : IDisposable
 
     public async IAsyncEnumerable<Page> FollowAsync(NetworkId network, string? cursor, [EnumeratorCancellation] CancellationToken stop)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"networks/{network}/wireguard/peers");
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"networks/{network}/wireguard/peers") { Version = _http.DefaultRequestVersion };
         if (cursor is not null) request.Headers.Add("Last-Event-ID", cursor);
         using var silence = new CancellationTokenSource(SilenceMax, TimeProvider.System);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, silence.Token);

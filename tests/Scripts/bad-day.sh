@@ -7,6 +7,9 @@ set -eu -o pipefail
 command -v nginx >/dev/null || cannot "nginx is not installed"
 enter_namespaces "$(realpath "${1:?name the folder}")" "$(realpath "${2:?name the program}")" "${3:-1000}" "${4:-1200}"
 
+# Five new processes share the processors, and profile-guided compilation would take a third of them in the first minutes.
+export DOTNET_TieredPGO=0
+
 ip link set lo up
 ulimit -n "$(ulimit -Hn)"
 umask 077

@@ -33,13 +33,15 @@ internal sealed class Site : IAsyncDisposable
         File.WriteAllText("tokens", Token);
         foreach (var file in Directory.GetFiles(application, "appsettings*.json")) File.Copy(file, Path.GetFileName(file));
         File.WriteAllText("site.pem", $"{_certificate.ExportCertificatePem()}\n{_certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}");
+
+        // Without multi_accept, a busy nginx takes one new connection in each pass over all its streams.
         File.WriteAllText("nginx.conf", """
-            daemon off; master_process off; pid nginx.pid; error_log nginx.log warn; events { worker_connections 16000; }
+            daemon off; master_process off; pid nginx.pid; error_log nginx.log warn; events { worker_connections 16000; multi_accept on; }
             http {
                 access_log off; client_body_temp_path t1; proxy_temp_path t2; fastcgi_temp_path t3; uwsgi_temp_path t4; scgi_temp_path t5;
                 upstream registry { server 127.0.0.1:23100; server 127.0.0.1:23110; server 127.0.0.1:23120; }
                 server {
-                    listen 127.0.0.1:8443 ssl; ssl_certificate site.pem; ssl_certificate_key site.pem;
+                    listen 127.0.0.1:8443 ssl http2 backlog=4096; ssl_certificate site.pem; ssl_certificate_key site.pem;
                     location / { proxy_pass http://registry; proxy_set_header Host $http_host; }
                 }
             }
