@@ -35,7 +35,7 @@ internal sealed class ProgressWatch(
             if (leaderId is not null && !progress.CallsLeader && HasLasted("calls")) logger.CannotCallLeader(leaderId);
             if (progress.StandsStill && HasLasted("applying")) logger.ApplyingStandsStill(progress.Own.AppliedIndex);
             if (stretch.SlowWriteMs is { } write && HasLasted("disk")) logger.WritesSlowly(write);
-            if (!cluster.IsElected && leaderId is not null && voters.Contains(leaderId)) elections.OnSucceeded();
+            if (!cluster.IsElected && cluster.Contact.HeardTerm == cluster.AuditTrail.Term) elections.OnSucceeded();
             if (!cluster.IsElected) continue;
             foreach (var id in progress.Stalled.Where(id => HasLasted($"follower {id}"))) logger.StandsStill(id, progress.Own.LastIndex);
             if (FindHindrance() is not { } cause || !HasLasted($"term {cluster.AuditTrail.Term}")) continue;
