@@ -39,7 +39,7 @@ internal sealed class Service : IDisposable
         (_key, _clock) = (key, new(time));
         (_http, _unsigned) = (new(new NodeSigningHandler(key, connections) { Time = _clock }), new(connections, disposeHandler: false));
 
-        // Where the proxy offers HTTP/2, the stream and the renewals share one connection.
+        // If the proxy offers HTTP/2, the stream and the renewals share one connection.
         foreach (var client in (HttpClient[])[_http, _unsigned]) (client.BaseAddress, client.Timeout, client.DefaultRequestVersion) = (address, AnswerMax, HttpVersion.Version20);
     }
 

@@ -25,6 +25,10 @@ internal sealed class EnrolmentEndpoint(IServiceProvider services, Func<Enrolmen
         if (Cost.OfAnswer(code, request: null, bytes: 0) is > 0 and var units)
             await _admission.Gate.DelayAsync(caller: null, source, units, context.RequestAborted);
         context.Response.Headers.CacheControl = "no-store";
+
+        // The machine signs again with this time. The web server would send the system's, which a host's own TimeProvider need not follow.
+        if (code is Code.RequestExpired or Code.RequestFromFuture)
+            context.Response.Headers.Date = $"{DateTimeOffset.FromUnixTimeMilliseconds(_handlers.Value.Replica.ClockMs):R}";
         await result.ExecuteAsync(context);
     });
 
