@@ -21,7 +21,8 @@ internal static class WireGuard
     {
         // The registry checks the join key, and that the machine has its private key.
         routes.MapMembershipEnrolment("/enrol", EnrolAsync);
-        routes.MapMembershipPeers("/networks/{network}/wireguard/peers", [Key, Endpoint], peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = Render(peer) });
+        routes.MapMembershipPeers("/networks/{network}/wireguard/peers", [Key, Endpoint],
+            peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = Render(peer) });
 
         // Each signed request renews the lease of its node, so the route for renewals has nothing left to do.
         var me = routes.MapGroup("/me").RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
@@ -64,7 +65,8 @@ internal static class WireGuard
         (http.Response.ContentType, http.Response.Headers.CacheControl, http.Response.Headers["X-Accel-Buffering"]) = ("text/event-stream", "no-store", "no");
         try
         {
-            await foreach (var _ in membership.As(http.User.GetActor()).WatchPeersAsync(Select(network, http.User), cancel: ends.Token)) await SendCurrentAsync();
+            await foreach (var _ in membership.As(http.User.GetActor()).WatchPeersAsync(Select(network, http.User), cancel: ends.Token))
+                await SendCurrentAsync();
         }
         catch (MembershipRequestException e) when (e.Code is Code.NotAMember or Code.NodeNotFound or Code.StaleCredential)
         {

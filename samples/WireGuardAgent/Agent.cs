@@ -81,7 +81,8 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
         }
         catch (RefusedException e) when (e.EndsAccess)
         {
-            // The lease may have ended during a long absence, so the machine shows its join key again. The registry refuses a machine that an admin has removed.
+            // The lease may have ended during a long absence, so the machine shows its join key again. The registry refuses a machine that an admin has
+            // removed.
             _me = null;
             if (_mesh is { Cursor: not null }) machine.Apply(_mesh = new(_mesh.Me, Cursor: null, []));
             throw;

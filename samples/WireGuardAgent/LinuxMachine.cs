@@ -8,7 +8,9 @@ using Membership.Protocol.Signing;
 
 namespace WireGuardAgent;
 
-/// <summary>Configures a WireGuard interface with <c>wg</c> and <c>ip</c>. Three files in the working folder keep the keys and the peers over a reboot.</summary>
+/// <summary>
+/// Configures a WireGuard interface with <c>wg</c> and <c>ip</c>. Three files in the working folder keep the keys and the peers over a reboot.
+/// </summary>
 /// <remarks>Leave these files out of machine images. All copies of an image would otherwise be one node.</remarks>
 [SupportedOSPlatform("linux")]
 internal sealed class LinuxMachine(string device, string endpoint) : IMachine
@@ -60,7 +62,10 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
 
     private static void Write(string path, byte[] content, bool isFlushed)
     {
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite };
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        };
         using (var file = new FileStream($"{path}.new", options))
         {
             file.Write(content);

@@ -12,7 +12,10 @@ var machine = new LinuxMachine(device, endpoint);
 using var key = NodeKey.FromSeed(machine.NodeSeed);
 
 // The pings end a connection of HTTP/2 that has silently broken. All further requests would otherwise use it, too.
-var connections = new SocketsHttpHandler { AllowAutoRedirect = false, KeepAlivePingDelay = TimeSpan.FromSeconds(12), KeepAlivePingTimeout = TimeSpan.FromSeconds(10) };
+var connections = new SocketsHttpHandler
+{
+    AllowAutoRedirect = false, KeepAlivePingDelay = TimeSpan.FromSeconds(12), KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
+};
 using var service = new Service(new(url.TrimEnd('/') + '/'), key, connections, TimeProvider.System);
 await new Agent(service, machine, cluster, joinKey).RunAsync(CancellationToken.None);
 return 0;

@@ -40,7 +40,8 @@ internal sealed class Service : IDisposable
         (_http, _unsigned) = (new(new NodeSigningHandler(key, connections) { Time = _clock }), new(connections, disposeHandler: false));
 
         // If the proxy offers HTTP/2, the stream and the renewals share one connection.
-        foreach (var client in (HttpClient[])[_http, _unsigned]) (client.BaseAddress, client.Timeout, client.DefaultRequestVersion) = (address, AnswerMax, HttpVersion.Version20);
+        foreach (var client in (HttpClient[])[_http, _unsigned])
+            (client.BaseAddress, client.Timeout, client.DefaultRequestVersion) = (address, AnswerMax, HttpVersion.Version20);
     }
 
     /// <summary>The tunnel that the service has stored.</summary>
@@ -69,7 +70,8 @@ internal sealed class Service : IDisposable
         using var silence = new CancellationTokenSource(SilenceMax, TimeProvider.System);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, silence.Token);
         using var answer = await RequireAsync(_http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, ends.Token));
-        var events = SseParser.Create(await answer.Content.ReadAsStreamAsync(ends.Token), (_, data) => JsonSerializer.Deserialize<Page>(data, JsonSerializerOptions.Web)!);
+        var events = SseParser.Create(await answer.Content.ReadAsStreamAsync(ends.Token),
+            (_, data) => JsonSerializer.Deserialize<Page>(data, JsonSerializerOptions.Web)!);
         await foreach (var item in events.EnumerateAsync(ends.Token))
         {
             silence.CancelAfter(SilenceMax);

@@ -21,7 +21,8 @@ public sealed partial class MembershipClient
         if (page.Next is null) return new Done<ImmutableArray<Peer>>([.. page.Items], outcome.Revision, sent: null) { Age = outcome.Age };
 
         // A stream cannot follow a quiet value, and replicas of 0.6 refuse a stale one. Only these lists need a kept state, which slows down changes.
-        var streamed = await ListByStreamAsync(selection, new() { Consistency = first.Consistency, MaxLagMs = first.MaxLagMs, MinRevision = first.MinRevision }, cancel)
+        var streamed = await ListByStreamAsync(selection,
+            new() { Consistency = first.Consistency, MaxLagMs = first.MaxLagMs, MinRevision = first.MinRevision }, cancel)
             .ConfigureAwait(false);
         return streamed.Code is Code.InvalidArgument or Code.UnknownCommand
             ? await ListKeptAsync(selection, first with { AtRevision = 0, MinRevision = outcome.Revision }, cancel).ConfigureAwait(false)

@@ -52,7 +52,8 @@ internal static class PeerCommands
             var page = a.Of(x => x.Value.Page);
             var (isReset, isPartial) = (page.IfTrue(Field.Reset, p => p.IsReset), page.IfTrue(Field.Partial, p => p.IsPartial));
             var update = new PeerUpdate(
-                a.Revision(), isReset, SharedPeers(a.Of(x => x.Value)), page.Take(Field.Removed, p => p.Removed), page.Take(Field.Cursor, p => p.Cursor.ToString()));
+                a.Revision(), isReset, SharedPeers(a.Of(x => x.Value)), page.Take(Field.Removed, p => p.Removed),
+                page.Take(Field.Cursor, p => p.Cursor.ToString()));
             a.IfTrue(Field.More, x => x.Value.IsFollowed);
             return update with { IsPartial = isPartial };
         },

@@ -40,7 +40,8 @@ internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler q
         if (watch.Consistency == Consistency.Stale) writer.Age = replica.StateAge;
         try
         {
-            return await StreamAsync(request, new(watch, identity, source.Rendering, watch.IsFollowed ? source.SendPage : null), cursor, writer, token).ConfigureAwait(false);
+            return await StreamAsync(request, new(watch, identity, source.Rendering, watch.IsFollowed ? source.SendPage : null), cursor, writer, token)
+                .ConfigureAwait(false);
         }
         finally
         {

@@ -2,14 +2,18 @@ using System.Collections.Immutable;
 
 namespace Membership.Queries;
 
-/// <summary>The facts about a node that determine what it sees of its peers. Nodes with equal sights have the same list, except that each lacks itself.</summary>
+/// <summary>
+/// The facts about a node that determine what it sees of its peers. Nodes with equal sights have the same list, except that each lacks itself.
+/// </summary>
 /// <param name="Networks">The selected networks of the node.</param>
 /// <param name="Managed">Those of them in which the node's role may show it further values.</param>
 /// <param name="Values">The selected names of values.</param>
 internal readonly record struct PeerSight(ImmutableArray<NetworkId> Networks, ImmutableArray<NetworkId> Managed, ImmutableArray<string> Values)
 {
     public static PeerSight Of(PeerView view) => new(
-        view.Networks, view.Selection.Values.IsEmpty ? [] : view.Networks.RemoveAll(network => view.OwnMember(network).Role < Role.Admin), view.Selection.Values);
+        view.Networks,
+        view.Selection.Values.IsEmpty ? [] : view.Networks.RemoveAll(network => view.OwnMember(network).Role < Role.Admin),
+        view.Selection.Values);
 
     public bool Equals(PeerSight other) =>
         Networks.AsSpan().SequenceEqual(other.Networks.AsSpan()) && Managed.AsSpan().SequenceEqual(other.Managed.AsSpan())

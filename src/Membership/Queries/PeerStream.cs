@@ -30,7 +30,8 @@ internal static class PeerStream
     /// <param name="shared">The work of the streams with the same <see cref="PeerSight"/>; null to share none.</param>
     /// <param name="listBytes">A smaller size for the part of a page that continues a list.</param>
     public static PeerPage Continue(
-        this PeerView view, PeerCursor? cursor, PeerEvents readEvents, int bytes = PeerView.PageBytes, SharedPeers? shared = null, int listBytes = PeerView.PageBytes)
+        this PeerView view, PeerCursor? cursor, PeerEvents readEvents, int bytes = PeerView.PageBytes, SharedPeers? shared = null,
+        int listBytes = PeerView.PageBytes)
     {
         var (state, left) = (view.State, bytes);
         var next = new PeerCursor(state.Revision + 1, BasisOf(view), state.Tables.Ends.Now, state.Tables.Ends.FixedNow, ListedUntil: default);

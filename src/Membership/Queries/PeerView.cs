@@ -71,7 +71,9 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
     /// <summary>Returns the node's own membership of one of its networks.</summary>
     public Member OwnMember(NetworkId network) => state.Tables.TryGetMember(network, selection.Node, out var member) ? member : default;
 
-    /// <summary>Returns true for a member that had expired before the node joined. It has never been a peer, although it may still wait for its removal.</summary>
+    /// <summary>
+    /// Returns true for a member that had expired before the node joined. It has never been a peer, although it may still wait for its removal.
+    /// </summary>
     public bool IsStranger(NetworkId network, NodeId id) =>
         state.Tables.Ends.IsExpired(network, id) && ClusterClock.DateOf(state.Header, state.Tables.Ends.EndOf(network, id)) <= OwnMember(network).JoinedAt;
 

@@ -121,7 +121,9 @@ internal sealed class SharedPeers
     {
         if (_peers.Remove(node, out var former)) _peerBytes -= former.Bytes;
         if (_members is null) return;
-        var isMember = node == view.Selection.Node ? !view.Networks.IsEmpty : view.NetworksWith(node).Any(network => !view.State.Tables.Ends.IsExpired(network, node));
+        var isMember = node == view.Selection.Node
+            ? !view.Networks.IsEmpty
+            : view.NetworksWith(node).Any(network => !view.State.Tables.Ends.IsExpired(network, node));
         var place = _members.BinarySearch(node);
         if (isMember && place < 0) _members.Insert(~place, node);
         else if (!isMember && place >= 0) _members.RemoveAt(place);

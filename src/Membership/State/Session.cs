@@ -44,7 +44,9 @@ internal sealed class Session
     /// <summary>The outcomes by sequence, all of them unsettled.</summary>
     public OrderedMap<ulong, StoredOutcome> Outcomes { get; set; }
 
-    /// <summary>The used signatures of HTTP requests, the oldest second first. <see cref="MinSequence"/> is the first second that the session accepts.</summary>
+    /// <summary>
+    /// The used signatures of HTTP requests, the oldest second first. <see cref="MinSequence"/> is the first second that the session accepts.
+    /// </summary>
     public ImmutableArray<UsedSignature> Signatures { get; set; } = [];
 
     /// <summary>The sum of <see cref="StoredOutcome.Weight"/> over all outcomes.</summary>

@@ -196,7 +196,8 @@ public sealed class EventDeliveryTests : IDisposable
     [Fact]
     public async Task A_stream_of_peers_wakes_for_its_networks_their_nodes_and_itself_and_skips_other_events()
     {
-        Task<ulong> ofNetwork = WaitForPeersAsync(1, network: 8), ofNodes = WaitForPeersAsync(1, network: 7), ofItself = WaitForPeersAsync(1, network: 9, node: 5);
+        Task<ulong> ofNetwork = WaitForPeersAsync(1, network: 8), ofNodes = WaitForPeersAsync(1, network: 7),
+            ofItself = WaitForPeersAsync(1, network: 9, node: 5);
         Happen(new NetworkJoined(new(3), new(6), Role.Member));
         await ReadAsync(1, new());
 
@@ -234,7 +235,8 @@ public sealed class EventDeliveryTests : IDisposable
         const int Each = 1_000;
         var (ofLarge, ofSmall, smallAtEnd) = (0, 0, 0);
         var waits = Enumerable.Range(0, 2 * Each).Select(i => CountAsync(network: (ushort)(i < Each ? 1 : i))).ToArray();
-        _ring.Append([.. Enumerable.Range(Each, Each).Prepend(1).Select(network => Applied(new NetworkJoined(new(3), new((ushort)network), Role.Member)))], ++_revision);
+        _ring.Append([.. Enumerable.Range(Each, Each).Prepend(1).Select(network => Applied(new NetworkJoined(new(3), new((ushort)network), Role.Member)))],
+            ++_revision);
         await Task.WhenAll(waits).WaitAsync(Long);
         Assert.InRange(smallAtEnd, Each / 2, Each);
 
@@ -264,7 +266,8 @@ public sealed class EventDeliveryTests : IDisposable
     public async Task A_stream_of_peers_never_skips_an_event_of_its_networks()
     {
         const int Events = 2_000;
-        var consumers = Enumerable.Range(0, 100).Select(i => Task.Run(() => FollowAsync(new(i), [new((ushort)(1 + (i % 3))), new((ushort)(4 + (i % 2)))]))).ToArray();
+        var consumers = Enumerable.Range(0, 100).Select(i => Task.Run(() => FollowAsync(new(i), [new((ushort)(1 + (i % 3))), new((ushort)(4 + (i % 2)))])))
+            .ToArray();
         for (var revision = 1UL; revision <= Events + 5; revision++)
         {
             Happen(new NetworkJoined(new(3), NetworkAt(revision), Role.Member));

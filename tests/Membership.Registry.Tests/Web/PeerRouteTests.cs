@@ -101,7 +101,8 @@ public sealed class PeerRouteTests
         Assert.Equal((HttpStatusCode.NotFound, "not_a_member"), await RefusalAsync(stranger, $"/{network}/peers"));
         Assert.Equal((HttpStatusCode.BadRequest, "invalid_argument"), await RefusalAsync(nodes[0], "/ops/peers"));
         Assert.Equal((HttpStatusCode.BadRequest, "invalid_argument"), await RefusalAsync(nodes[0], "/peers", cursor: "seven"));
-        Assert.Equal("413 invalid_frame", await service.AskAsync(await SignedService.SignAsync(nodes[0].Key, cluster.Time, "/peers", host: "localhost") with { Body = "x" }));
+        Assert.Equal("413 invalid_frame",
+            await service.AskAsync(await SignedService.SignAsync(nodes[0].Key, cluster.Time, "/peers", host: "localhost") with { Body = "x" }));
         await Assert.ThrowsAsync<ArgumentException>(() => SignedService.StartAsync(
             services => services.UseMembershipTestReplica(cluster.Leader), web => web.MapMembershipPeers("/peers", ["Upper"], _ => 1)));
 
@@ -118,7 +119,8 @@ public sealed class PeerRouteTests
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         var limits = new WireOptions
         {
-            EndPoint = new(IPAddress.Loopback, 0), ConnectionsMax = 32, ConnectionsPerSourceMax = 4, InFlightPerSourceMax = 1, NodeMutationsPerSecond = 1, NodeMutationsBurst = 3,
+            EndPoint = new(IPAddress.Loopback, 0), ConnectionsMax = 32, ConnectionsPerSourceMax = 4, InFlightPerSourceMax = 1, NodeMutationsPerSecond = 1,
+            NodeMutationsBurst = 3,
         };
         await using var server = new RegistryServer(cluster.Leader.Handlers, limits, time: new FakeTimeProvider());
         await using var service = await StartAsync(cluster, server);

@@ -101,7 +101,8 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
 
     private void JudgeGrowth(string name, Func<(double Part, long Memory, long State), long> bytesOf, long max)
     {
-        var peaks = Enumerable.Range(0, 10).Select(tenth => _samples.Where(sample => (int)(sample.Part * 10) == tenth).Select(bytesOf).DefaultIfEmpty().Max()).ToArray();
+        var peaks = Enumerable.Range(0, 10).Select(tenth => _samples.Where(sample => (int)(sample.Part * 10) == tenth).Select(bytesOf).DefaultIfEmpty().Max())
+            .ToArray();
         var text = $"Peaks of {name} in each tenth of the day, in MiB: {string.Join(' ', peaks.Select(peak => $"{peak / 1048576.0:0.0}"))}.";
         Console.WriteLine(text);
         var hasGrown = length >= MeasuredFrom && peaks[8..].Max() > GrowthMax * peaks[6..8].Max();

@@ -23,7 +23,8 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
     {
         using var key = NodeKey.Create(new byte[NodeKey.SeedBytes]);
         var owner = (await site.Admin.RegisterNodeAsync(key.PublicKey)).Require().Node;
-        _network = ((await site.Admin.CreateNetworkAsync(new() { Creator = owner, Name = "fleet", Enterprise = true, JoinRule = JoinRule.Invite })).Require().Network, owner);
+        _network = ((await site.Admin.CreateNetworkAsync(new() { Creator = owner, Name = "fleet", Enterprise = true, JoinRule = JoinRule.Invite })).Require()
+            .Network, owner);
         _keys = (await CreateKeyAsync(lease: null), await CreateKeyAsync(Lease));
         for (var i = 0; i < machines; i++) Add();
     }
@@ -80,7 +81,8 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
 
             // The owner is a peer without a tunnel.
             if (machine.Peers.Count != state.Count) return $"Node {machine.Node} has {machine.Peers.Count} peers instead of {state.Count}.";
-            var wrong = state.FirstOrDefault(peer => peer.Key != machine.Node && machine.Peers.GetValueOrDefault(peer.Key)?.Contains(peer.Value, StringComparison.Ordinal) != true);
+            var wrong = state.FirstOrDefault(peer =>
+                peer.Key != machine.Node && machine.Peers.GetValueOrDefault(peer.Key)?.Contains(peer.Value, StringComparison.Ordinal) != true);
             if (wrong.Key != 0) return $"Node {machine.Node} has another configuration for node {wrong.Key} than the state.";
         }
 

@@ -53,7 +53,8 @@ internal sealed class Site : IAsyncDisposable
     public static Uri Address { get; } = new("https://127.0.0.1:8443/");
 
     public MembershipClient Admin { get; } = new(
-        new() { Cluster = Cluster, Replicas = [new("127.0.0.1", 23101), new("127.0.0.1", 23111), new("127.0.0.1", 23121)], RequestLimit = TimeSpan.FromMinutes(1) },
+        new() { Cluster = Cluster, Replicas = [new("127.0.0.1", 23101), new("127.0.0.1", 23111), new("127.0.0.1", 23121)],
+            RequestLimit = TimeSpan.FromMinutes(1) },
         ClientIdentity.AdminToken(Token));
 
     /// <summary>The lines of all hosts that report a lack of memory or a crash.</summary>
@@ -64,14 +65,16 @@ internal sealed class Site : IAsyncDisposable
     public SocketsHttpHandler Connect() => new()
     {
         UseProxy = false,
-        SslOptions = { CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, CustomTrustStore = { _certificate }, RevocationMode = X509RevocationMode.NoCheck } },
+        SslOptions = { CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, CustomTrustStore = { _certificate },
+            RevocationMode = X509RevocationMode.NoCheck } },
     };
 
     public async Task WaitUntilHealthyAsync()
     {
         for (var (host, clock) = (0, Stopwatch.StartNew()); host < _hosts.Length; await Task.Delay(200))
         {
-            if (clock.Elapsed > TimeSpan.FromMinutes(2) || _hosts[host].HasExited) throw new InvalidOperationException($"Host {host} does not serve:\n{_hosts[host].Log}");
+            if (clock.Elapsed > TimeSpan.FromMinutes(2) || _hosts[host].HasExited)
+                throw new InvalidOperationException($"Host {host} does not serve:\n{_hosts[host].Log}");
             if (await TryGetAsync(host, "health") is not null) host++;
         }
     }
@@ -92,7 +95,8 @@ internal sealed class Site : IAsyncDisposable
     public async Task<(long Memory, long State)> MeasureAsync()
     {
         var lines = (await TryGetAsync(0, "metrics"))?.Split('\n') ?? [];
-        var sizes = lines.Where(line => line.StartsWith("membership_state_size", StringComparison.Ordinal) || line.StartsWith("membership_outcomes_size", StringComparison.Ordinal));
+        var sizes = lines.Where(line => line.StartsWith("membership_state_size", StringComparison.Ordinal)
+            || line.StartsWith("membership_outcomes_size", StringComparison.Ordinal));
         return (_hosts.Max(MemoryOf), sizes.Sum(line => (long)double.Parse(line[(line.LastIndexOf('}') + 2)..].Split(' ')[0], CultureInfo.InvariantCulture)));
     }
 

@@ -50,7 +50,9 @@ internal sealed class DeliveryPace(TimeProvider time)
     /// <summary>Notes the end of a pause. A clock that stands still must not make the next pauses longer.</summary>
     public void Resume() => _free = Now;
 
-    /// <summary>Returns the wait of a consumer that reads old events. Such consumers take turns, so that together they use only a part of one processor.</summary>
+    /// <summary>
+    /// Returns the wait of a consumer that reads old events. Such consumers take turns, so that together they use only a part of one processor.
+    /// </summary>
     public TimeSpan ReserveHistory(ulong events)
     {
         if (events < EventsOfPause) return TimeSpan.Zero;

@@ -162,7 +162,8 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
     private void BeginRound(Lane lane, Waitlist list)
     {
         var before = lane.Due.Counts.Added;
-        var page = list is { IsIncomplete: false, Waiting.Count: > 0 } && ring.ReadAt(list.Positions) is { } events ? new SharedPage(new(events, Sorted)) : null;
+        var page = list is { IsIncomplete: false, Waiting.Count: > 0 } && ring.ReadAt(list.Positions) is { } events
+            ? new SharedPage(new(events, Sorted)) : null;
         foreach (var waiter in list.Waiting.Where(waiter => page is null || waiter.TryTake(page)).OrderBy(static waiter => waiter.From))
         {
             TryRemove(waiter);

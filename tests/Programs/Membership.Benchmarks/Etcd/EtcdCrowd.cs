@@ -26,7 +26,8 @@ internal sealed class EtcdCrowd(EtcdGroup group, EtcdClient writer) : IDisposabl
     public Task<FanOut> ChangeAsync(int perSecond, TimeSpan length) => FanOut.MeasureAsync(
         perSecond,
         length,
-        async () => (await writer.PutAsync(Random.Shared.Next(_watchers.Count), string.Create(CultureInfo.InvariantCulture, $"192.0.2.2:{++_changes}")), _watchers),
+        async () => (await writer.PutAsync(Random.Shared.Next(_watchers.Count), string.Create(CultureInfo.InvariantCulture, $"192.0.2.2:{++_changes}")),
+            _watchers),
         () => group.ProcessIds.Sum(id => ProcessUsage.Of(id).CpuSeconds));
 
     public void Dispose() => _clients.ForEach(client => client.Dispose());
