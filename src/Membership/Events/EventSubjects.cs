@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Membership.State;
 
 namespace Membership.Events;
 
@@ -16,13 +15,6 @@ public readonly record struct EventSubjects(NetworkId? Network, NodeId Node, Nod
     {
         ArgumentNullException.ThrowIfNull(e);
         return e.Subjects;
-    }
-
-    /// <summary>Returns the networks in which <see cref="Node"/> has a membership, even an expired one.</summary>
-    public NetworkId[] NetworksOfNode(MembershipState state)
-    {
-        ArgumentNullException.ThrowIfNull(state);
-        return [.. state.Tables.Members.NetworksOf(Node)];
     }
 
     /// <summary>Returns true when the event names this node.</summary>

@@ -58,6 +58,9 @@ public readonly struct CredentialRecords
     /// <summary>Returns the node whose current key this is; null when there is none.</summary>
     public NodeId? FindNode(PublicKey key) => Read(key, FindNode);
 
+    /// <summary>Returns the networks in which a node has a membership, even an expired one.</summary>
+    public NetworkId[] NetworksOf(NodeId node) => Read(node, static (state, id) => state.Tables.Members.NetworksOf(id).ToArray());
+
     /// <summary>Counts the join tokens, admin tokens and join keys whose verifiers match the predicate.</summary>
     public int CountTokens(Func<TokenVerifier, bool> predicate) => Read(predicate, static (state, isCounted) =>
     {
