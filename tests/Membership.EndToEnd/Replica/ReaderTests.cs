@@ -53,7 +53,10 @@ public sealed class ReaderTests
 
         foreach (var id in Voters) Start(id, Voters);
         await replicas.AgreeAsync();
-        await Tool.RunUntilOkAsync(() => replicas.RunAsync("cluster", "remove", "far", "--yes"));
+
+        // The reader forwards its own removal, and may stop before it answers.
+        string[] through = ["--token-file", replicas.TokenFile, "--endpoints", $"{replicas.PortsOf("far").Wire},{replicas.PortsOf("a").Wire}"];
+        await Tool.RunUntilOkAsync(() => Tool.RunAsync(["cluster", "remove", "far", "--yes", .. through]));
         await replicas.LoggedAsync("far", "The cluster removed this reader");
 
         void StartReader() => Start("far", ["far", "a"], "--reader", "--reader-sources", "b");
