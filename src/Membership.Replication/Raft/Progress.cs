@@ -11,10 +11,10 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     /// <summary>The time between two calls of <see cref="Look"/>.</summary>
     public static readonly TimeSpan Period = Ticker.Tenth;
 
-    private const int TimeoutsMax = 3;
+    /// <summary>The least <see cref="Patience"/>. A voter may call only once a second, and may wait another second before it connects again.</summary>
+    public static readonly TimeSpan PatienceMin = TimeSpan.FromSeconds(2);
 
-    // A voter may call only once a second, and may wait another second before it connects again.
-    private static readonly TimeSpan PatienceMin = TimeSpan.FromSeconds(2);
+    private const int TimeoutsMax = 3;
 
     private readonly ConcurrentDictionary<string, Caller> _callers = new(StringComparer.Ordinal);
     private volatile int _looksWithoutAnswer;

@@ -31,7 +31,7 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
         // Longer timeouts do not help a replica that may not stand for election.
         var hasLeader = cluster.LeaderEndPoint is not null || !cluster.IsVoter || !cluster.IsEligible();
         if (hasLeader) _rule.LookWithLeader(Progress.Period, cluster.Silence);
-        else _rule.LookWithoutLeader(Progress.Period, CouldElect(answers));
+        else _rule.LookWithoutLeader(Progress.Period, cluster.IsFavoured || CouldElect(answers));
         _rule.LookAtDisks(Progress.Period, flush, hasLeader);
 
         if (_rule.Stretch == cluster.Stretch) return;
@@ -48,13 +48,16 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
     private bool CouldElect(List<PeerAnswer> answers) => answers.TrueForAll(answer => !IsRecent(answer) || answer.Status.Leader is null)
         && answers.Count(answer => IsRecent(answer) && answer.Status.Fault is null) >= cluster.Members.Count / 2;
 
-    private bool IsRecent(PeerAnswer answer) => cluster.Clock.GetElapsedTime(answer.ArrivedAt) <= progress.Patience;
+    private bool IsRecent(PeerAnswer answer) => AgeOf(answer) <= progress.Patience;
+
+    private TimeSpan AgeOf(PeerAnswer answer) => cluster.Clock.GetElapsedTime(answer.ArrivedAt);
 
     // Returns the usual time of a write on the slowest disk of the fastest majority. Without a majority, the fastest known disk counts. A disk that hangs
     // still reports the time of its old writes, so it comes last.
     private TimeSpan FindMajorityFlush(Vitals own, List<PeerAnswer> answers)
     {
-        List<Vitals> all = [own, .. answers.Where(IsRecent).Select(answer => answer.Report.Vitals).OfType<Vitals>()];
+        // The limit for the age must not grow with the timeouts. Otherwise an old answer would count in every second look, and lower them again.
+        List<Vitals> all = [own, .. answers.Where(answer => AgeOf(answer) <= Progress.PatienceMin).Select(answer => answer.Report.Vitals).OfType<Vitals>()];
         var majority = cluster.Members.Count / 2 + 1;
         var fastest = all.OrderBy(vitals => long.Max(vitals.FlushMs, vitals.WritingMs)).Take(all.Count < majority ? 1 : majority);
         return TimeSpan.FromMilliseconds(fastest.Max(vitals => vitals.FlushMs));

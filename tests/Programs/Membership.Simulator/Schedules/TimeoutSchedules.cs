@@ -12,6 +12,7 @@ internal static class TimeoutSchedules
     [
         new("they grow until a leader is elected, and shrink when answers are fast again", GrowAndShrinkAsync),
         new("a follower that alone misses the leader keeps them", KeepAloneAsync),
+        new("a candidate that does not know the slow disks of the others does not keep them from a leader", OutrunSlowVotersAsync),
         new("voters with slow peer channels replace a lost leader", ReplaceOverSlowChannelsAsync),
         new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
         new("an isolated leader sends clients elsewhere long before their limit", RefuseEarlyAsync),
@@ -44,6 +45,21 @@ internal static class TimeoutSchedules
         stage.Cut(leader, followers[0], Traffic.Raft);
         await stage.KeepAsync(() => StretchOf(followers[0]) == 1 && Leads(leader) && TermOf(stage.Voters) == term, "timeouts and leader stay", timeouts: 35);
         Require(stage.HasAsked(followers[0]), "the follower has stood");
+    }
+
+    // The candidate stands before the others do. They grant each vote too late for it, and then wait for it again.
+    private static async Task OutrunSlowVotersAsync(Stage stage)
+    {
+        stage.Cluster.Configure = options => options.RequestLimitMs = 10_000;
+        var (leader, followers) = await stage.FoundAsync(3);
+        Machine[] slow = [leader, followers[0]];
+        foreach (var machine in slow) machine.SlowDiskBy(ElectionTimeout);
+        foreach (var machine in slow) stage.Cut(machine, followers[1], Traffic.Peers);
+        stage.TimeoutsToWait = 150;
+        for (var i = 0; i < 3; i++) await stage.ChangeAsync(leader);
+        await stage.KeepLeaderAsync(leader, TermOf(leader));
+        await leader.Life!.Engine!.Voter!.Elections.StepDownAsync(CancellationToken.None);
+        await stage.ServeAsync(slow);
     }
 
     private static async Task ReplaceOverSlowChannelsAsync(Stage stage)
