@@ -25,7 +25,7 @@ internal sealed class RaftParts
         Cluster = new(options, log, storage.VoteGate, to => Connect(context, to), time.Running(), PackageLogger);
         lifetime.OnClose(Cluster.DisposeAsync);
         storage.Sender.FollowerAdvanced += Cluster.StartRound;
-        Progress = new(Cluster, log, peers.Channels, peers.Directory, () => storage.Installer.IsFetching);
+        Progress = new(Cluster, log, peers.Channels, peers.Directory, storage.Installer.TakeProgress);
         storage.Sender.FollowerAdvanced += Progress.OnMoved;
         storage.EntryTransfer.PartDelivered += Progress.OnMoved;
         Elections = new(Cluster, log, options, logger);

@@ -36,6 +36,9 @@ internal sealed class SnapshotInstaller(
     /// <summary>The index of the last snapshot that was received since the start; 0 for none.</summary>
     public long LastFetchedIndex { get; private set; }
 
+    /// <inheritdoc cref="SnapshotTransfer.TakeProgress"/>
+    public bool TakeProgress() => IsFetching && transfer.TakeProgress();
+
     /// <summary>Fetches the snapshot before the leader requests its installation.</summary>
     /// <returns>Whether the leader can send the request to install the snapshot.</returns>
     public async ValueTask<bool> PrepareAsync(SnapshotPointer pointer)

@@ -25,6 +25,11 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
     private readonly ILogger _logger = logger ?? NullLogger.Instance;
     private readonly SemaphoreSlim _fetching = new(1, 1);
     private int _chunkBytes = PeerCallHandler.ChunkBytesMax;
+    private volatile bool _waitsForPeers;
+    private bool _hasReceived;
+
+    /// <summary>Returns whether the running fetch has received a chunk since the last call, or works on the file. Waiting for a peer is no progress.</summary>
+    public bool TakeProgress() => Interlocked.Exchange(ref _hasReceived, false) || !_waitsForPeers;
 
     /// <summary>Fetches the file, or loads it when it is already here.</summary>
     /// <param name="pointer">The file.</param>
@@ -98,6 +103,7 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
         {
             try
             {
+                _waitsForPeers = true;
                 if (await FetchFromAsync(partial, pointer, source, cancellationToken).ConfigureAwait(false)) return true;
             }
             catch (PeerUnavailableException e)
@@ -106,6 +112,10 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
 
                 // The chunk may have been too large for the link.
                 AdaptChunkSize(TimeSpan.MaxValue);
+            }
+            finally
+            {
+                _waitsForPeers = false;
             }
         }
 
@@ -124,6 +134,7 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
             var asked = time.GetTimestamp();
             if (await source.ReadSnapshotChunkAsync(pointer.Hash, offset, length, cancellationToken).ConfigureAwait(false) is not { Length: > 0 } chunk)
                 return false;
+            Volatile.Write(ref _hasReceived, true);
             AdaptChunkSize(time.GetElapsedTime(asked));
             await RandomAccess.WriteAsync(file, chunk, offset, cancellationToken).ConfigureAwait(false);
             offset += chunk.Length;

@@ -27,25 +27,25 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     private readonly Channel<Event> _events = Channel.CreateUnbounded<Event>(new() { SingleReader = true });
     private readonly LogThrottle _lines = new(LogThrottle.AbsencePause, cluster.Clock);
 
-    private long _ledAt = long.MinValue;
-    private long _gaveWayAt = long.MinValue;
+    private volatile Rest? _afterLeading;
+    private volatile Rest? _afterGivingWay;
 
     // Only the loop uses these fields.
     private Attempt? _attempt;
     private TimeSpan _timeout;
 
-    private TimeSpan Deferral => Math.Max(Volatile.Read(ref _ledAt), Volatile.Read(ref _gaveWayAt)) is var at and not long.MinValue
-        ? double.Max(0, 1 - cluster.Clock.GetElapsedTime(at) / (RestTimeouts * cluster.LongestTimeout)) * DeferredTimeouts * cluster.LongestTimeout
+    private TimeSpan Deferral => (_afterLeading ?? _afterGivingWay) is (var since, var timeout)
+        ? double.Max(0, 1 - cluster.Clock.GetElapsedTime(since) / (RestTimeouts * timeout)) * DeferredTimeouts * timeout
         : TimeSpan.Zero;
 
     /// <summary>Called at each heartbeat of this replica.</summary>
-    public void OnLeading() => Volatile.Write(ref _ledAt, cluster.Clock.GetTimestamp());
+    public void OnLeading() => _afterLeading = new(cluster.Clock.GetTimestamp(), cluster.LongestTimeout);
 
     /// <summary>Called when this replica gives way for lack of progress. It then defers to the others even after it has followed one of them.</summary>
-    public void OnGivingWay() => Volatile.Write(ref _gaveWayAt, cluster.Clock.GetTimestamp());
+    public void OnGivingWay() => _afterGivingWay = new(cluster.Clock.GetTimestamp(), cluster.LongestTimeout);
 
     /// <summary>Called when this replica has a successor. A leader that was only cut off must not delay the next failover.</summary>
-    public void OnSucceeded() => Volatile.Write(ref _ledAt, long.MinValue);
+    public void OnSucceeded() => _afterLeading = null;
 
     /// <summary>Handles events until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -188,6 +188,10 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     /// <param name="IsSuccession">Whether the leader has named this replica. The leader has stepped down, so its late requests do not end the attempt.</param>
     /// <param name="IsVoting">False during the pre-vote.</param>
     private sealed record Attempt(long Term, bool IsSuccession, bool IsVoting);
+
+    /// <param name="Since">The timestamp at which the leadership ended.</param>
+    /// <param name="Timeout">The longest timeout at that time. The timeouts can grow while this replica defers, and the delay must not grow with them.</param>
+    private sealed record Rest(long Since, TimeSpan Timeout);
 
     private abstract record Event;
 

@@ -16,13 +16,13 @@ internal sealed record PeerAnswer(PeerReport Report, double ClockDifferenceMs, E
 }
 
 /// <summary>The only periodic question to the other replicas. A replica that is starting or closing counts as silent.</summary>
-/// <remarks>Each peer has at most one open question, so a slow answer counts in a later round. Thread-safe.</remarks>
+/// <remarks>A peer is asked again only after its answer, or with news. So a slow answer counts in a later round. Thread-safe.</remarks>
 internal sealed class PeerExchange(PeerSet peers, MembershipReplicaOptions options, TimeProvider time)
 {
     private const int PeriodMsMax = 1_000;
 
     private readonly List<ReportCheck> _checks = [];
-    private readonly SortedDictionary<string, Task<PeerAnswer?>> _questions = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, (long StalledInTerm, Task<PeerAnswer?> Answer)> _questions = new(StringComparer.Ordinal);
     private volatile PeerAnswer[] _latest = [];
     private volatile Round _next = new();
 
@@ -72,8 +72,12 @@ internal sealed class PeerExchange(PeerSet peers, MembershipReplicaOptions optio
         foreach (var peer in peers.All)
         {
             var id = peer.Address.ReplicaId;
-            if (_questions.ContainsKey(id) || (questionFor(id) ?? (checkpointsAfter is null ? null : new())) is not { } question) continue;
-            yield return _questions[id] = AskAsync(peer, question with { CheckpointsAfter = checkpointsAfter }, stop);
+            if ((questionFor(id) ?? (checkpointsAfter is null ? null : new())) is not { } question) continue;
+
+            // The answer can be stuck behind the very transfer that has stalled, while a new question still arrives.
+            if (_questions.TryGetValue(id, out var open) && open.StalledInTerm >= question.StalledInTerm) continue;
+            _questions[id] = (question.StalledInTerm, AskAsync(peer, question with { CheckpointsAfter = checkpointsAfter }, stop));
+            yield return _questions[id].Answer;
         }
     }
 
@@ -95,9 +99,9 @@ internal sealed class PeerExchange(PeerSet peers, MembershipReplicaOptions optio
 
     private async Task<IReadOnlyList<PeerReport>> CollectAsync()
     {
-        var ended = _questions.Where(question => question.Value.IsCompleted).ToList();
+        var ended = _questions.Where(question => question.Value.Answer.IsCompleted).ToList();
         foreach (var (id, _) in ended) _questions.Remove(id);
-        var answers = (await Task.WhenAll(ended.Select(question => question.Value)).ConfigureAwait(false)).OfType<PeerAnswer>().ToList();
+        var answers = (await Task.WhenAll(ended.Select(question => question.Value.Answer)).ConfigureAwait(false)).OfType<PeerAnswer>().ToList();
         var awaited = _latest.Where(answer => _questions.ContainsKey(answer.Status.ReplicaId));
         _latest = [.. answers.Concat(awaited).OrderBy(answer => answer.Status.ReplicaId, StringComparer.Ordinal)];
         return [.. answers.Select(answer => answer.Report)];

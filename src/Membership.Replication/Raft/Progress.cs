@@ -6,7 +6,7 @@ namespace Membership.Replication.Raft;
 
 /// <summary>Measures whether changes get through the leader to this replica. On the leader, it also judges whether they do so for a majority.</summary>
 /// <remarks>The class counts looks instead of measuring time, so that a pause of this process does not look like a standstill. Thread-safe.</remarks>
-internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet peers, ReplicaDirectory directory, Func<bool> fetchesSnapshot)
+internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet peers, ReplicaDirectory directory, Func<bool> snapshotMoves)
 {
     /// <summary>The time between two calls of <see cref="Look"/>.</summary>
     public static readonly TimeSpan Period = Ticker.Tenth;
@@ -108,7 +108,7 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
 
         // Arriving bytes do not help a replica that does not apply the entries that it has.
         var moves = (Interlocked.Exchange(ref _hasMoved, false) && applied >= committed)
-            || fetchesSnapshot() || (isElected && applied >= committed && answers.Exists(answer => answer.Status.IsFetchingSnapshot));
+            || snapshotMoves() || (isElected && applied >= committed && answers.Exists(answer => answer.Status.IsFetchingSnapshot));
         _looksWithoutApplying = applied == _applied && isBehind ? _looksWithoutApplying + 1 : 0;
         _looksWithoutProgress = applied == _applied && (isBehind || waits) && !moves ? _looksWithoutProgress + 1 : 0;
         _applied = applied;

@@ -58,6 +58,8 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             "a small batch ends a large one", Peers + "PeerClient.cs", "ForwardGrace + TransferTime.Of(connection.BatchBytes)",
             "ForwardGrace + TransferTime.Of(ON ? 0 : connection.BatchBytes)"),
         new("a stuck connection ends a leadership", Peers + "FollowerTransfer.cs", "peer.Disconnect();", "if (!ON) ..."),
+        new("a failing fetch is progress", "Membership.Replication/Maintenance/SnapshotInstaller.cs", "transfer.TakeProgress()", "(ON || ...)"),
+        new("a report waits for the last answer", Raft + "PeerExchange.cs", "open.StalledInTerm >= question.StalledInTerm", "(ON || ...)"),
         new("a lost batch is forgotten", Peers + "LostBatch.cs", "_loss is { IsRepeated: true, Until.IsOver: false }", "!ON && ..."),
         new("a former leader does not defer", Raft + "Elections.cs", "left += Deferral;", "if (!ON) ..."),
         new("a candidate does not wait for its rival", Raft + "Package/ReplicaCluster.Voting.cs", "verdict.IsWon && HasRival", "!ON && ..."),

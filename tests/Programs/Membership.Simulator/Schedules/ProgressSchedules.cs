@@ -28,9 +28,11 @@ internal static class ProgressSchedules
         new("large changes commit beside frozen followers", stage => CommitBesideSilentAsync(stage, machine => machine.Life!.Process.Pause())),
         new("large changes commit beside followers with slow disks", stage => CommitBesideSilentAsync(stage, machine => machine.SlowDiskBy(ElectionTimeout))),
         new("a leader gives way when its only callers get no entries", StarveCallerAsync),
+        new("a leader gives way when its only callers get no snapshot", StarveFetchAsync),
         new("a leader stays while the largest changes arrive from all followers", ForwardLargestAsync),
         new("a leader stays when only its old connections are slow", ReplaceConnectionsAsync),
         new("a former leader lets the others stand first", DeferAsync),
+        new("a former leader that alone can win does not wait longer because the timeouts grow", DeferAloneAsync),
         new("a reader that cannot call the leader reports it", BlockReaderAsync),
     ];
 
@@ -123,6 +125,28 @@ internal static class ProgressSchedules
         await RequireSuccessorAsync(stage, leader, $"'{followers[1]}' reports");
     }
 
+    // Each attempt to fetch the snapshot fails, and the next one begins at once.
+    private static async Task StarveFetchAsync(Stage stage)
+    {
+        stage.Cluster.Configure = options => options.SnapshotBytes = 65_536;
+        var (leader, followers) = await stage.FoundAsync(3);
+        followers[1].Crash();
+        for (var i = 0; i < 100; i++)
+        {
+            await leader.Life!.Replica.ProposeAsync(new SetValue(Scope.Cluster, $"v{i}", $"{stage.Cluster.Chance.NextDouble()}"), Actor.Admin());
+            await stage.ChangeAsync(leader);
+            await ProposeBallastAsync(leader, 5_000);
+        }
+
+        stage.Links.LoseLargePackets(leader.Id, followers[1].Id, Traffic.Peers);
+        await followers[1].StartAsync();
+        await stage.UntilAsync(() => stage.HasLogged(followers[1], "Fetching the snapshot"), "the fetch begins");
+        await stage.UntilAsync(() => followers[1].Life!.Engine!.Progress.StalledInTerm > 0, "the follower notices that nothing arrives");
+        await stage.UntilAsync(() => leader.Life!.Engine!.Progress.Stalled.Any(), "the leader learns of it", timeouts: 2);
+        stage.Links.Block(followers[0].Id, leader.Id);
+        await RequireSuccessorAsync(stage, leader, $"'{followers[1]}'");
+    }
+
     private static async Task ForwardLargestAsync(Stage stage)
     {
         var (leader, followers) = await FoundWithLargeFilesAsync(stage);
@@ -160,6 +184,18 @@ internal static class ProgressSchedules
             leader = await stage.AgreeAsync(stage.Voters);
             Require(leader != former, "another voter leads");
         }
+    }
+
+    // The follower lacks an entry, and the third voter is dead. The timeouts double while the former leader lets the follower stand first.
+    private static async Task DeferAloneAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        stage.Cut(leader, followers[0], Traffic.Raft);
+        for (var i = 0; i < 3; i++) await stage.ChangeAsync(leader);
+        followers[1].Crash();
+        await stage.UntilAsync(() => !Leads(leader), "the leader steps down");
+        stage.Mend();
+        await stage.UntilAsync(() => Leads(leader), "the former leader leads again", timeouts: 5);
     }
 
     private static async Task BlockReaderAsync(Stage stage)
