@@ -16,8 +16,11 @@ internal sealed class HttpConnectionState
     /// <summary>Returns the state of the request's connection.</summary>
     public static HttpConnectionState Of(HttpContext context)
     {
-        if (context.Features.Get<IConnectionItemsFeature>()?.Items is not { } items) return new();
-        lock (items) return (HttpConnectionState)(items.TryGetValue(Key, out var state) ? state! : items[Key] = new HttpConnectionState());
+        if (context.Features.Get<IConnectionItemsFeature>() is not { } connection) return new();
+
+        // Kestrel creates the dictionary at its first use, without a lock. Two first requests on an HTTP/2 connection could each get their own.
+        lock (connection)
+            return (HttpConnectionState)(connection.Items.TryGetValue(Key, out var state) ? state! : connection.Items[Key] = new HttpConnectionState());
     }
 
     /// <summary>Counts a request, and returns the number of running requests. HTTP/2 can have many.</summary>
