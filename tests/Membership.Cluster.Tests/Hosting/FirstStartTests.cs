@@ -17,10 +17,14 @@ public sealed class FirstStartTests(ITestOutputHelper output)
     // The thread pool belongs to the test process. The simulator checks the same start with the default timeouts, and tolerates no warning.
     private const int PoolIsStarved = 217;
 
+    // The hosts stop one after another, so the last one can be a leader without a majority.
+    private const int LostMajority = 106;
+
     [Fact]
     public async Task The_log_names_the_missing_replicas_once_without_warnings()
     {
         var logs = new Dictionary<string, HostLog>();
+        Dictionary<string, int> beforeStop;
         await using (var hosts = new HostedGroup(
             output, services => services.AddMembershipRegistry(new WireOptions { EndPoint = new(IPAddress.Loopback, 0) }, new ClusterSecret(new byte[32]))))
         {
@@ -32,13 +36,15 @@ public sealed class FirstStartTests(ITestOutputHelper output)
             }
 
             Assert.True((await hosts[await hosts.LeaderAsync()].RegisterAsync()).IsOk);
+            beforeStop = logs.ToDictionary(log => log.Key, log => log.Value.Events.Length);
         }
 
         foreach (var (id, log) in logs)
         {
             foreach (var line in log.Lines) output.WriteLine($"{id} {line}");
             Assert.DoesNotContain(log.Lines, line => line.Contains("http://", StringComparison.Ordinal) || line.Contains("task was canceled", StringComparison.Ordinal));
-            Assert.DoesNotContain(log.Events, entry => entry.Id != PoolIsStarved && (entry.HasException || entry.Level >= LogLevel.Warning));
+            var events = log.Events.Where((entry, index) => index < beforeStop[id] || entry.Id != LostMajority);
+            Assert.DoesNotContain(events, entry => entry.Id != PoolIsStarved && (entry.HasException || entry.Level >= LogLevel.Warning));
             Assert.All(log.Lines.Where(line => line.Contains("Waiting to create", StringComparison.Ordinal)).CountBy(line => line), line => Assert.Equal(1, line.Value));
         }
     }
