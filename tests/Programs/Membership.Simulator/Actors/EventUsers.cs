@@ -36,7 +36,9 @@ internal sealed class EventUsers
     /// <exception cref="ViolationException">This takes too long, or the state does not match the events.</exception>
     public async Task FinishAsync(Client client)
     {
-        await WaitAsync(() => !_guests.AwaitsExpiry, "A guest does not expire.");
+        await WaitAsync(
+            () => !_guests.AwaitsExpiry || (_cluster.Leader?.Life is { Serves: true } leader && _guests.AreAllHeld(leader.Replica.State)),
+            "A guest does not expire.");
         _guests.Check(await client.ReadAsync());
         var count = _record.Events.Count;
         await WaitAsync(() => _watches.All(watch => watch.HasPassed(count)), "A watch does not receive all events.");
