@@ -7,6 +7,7 @@ namespace Membership.BadDay;
 internal sealed class Day(Site site, int machines, TimeSpan length)
 {
     private const double GrowthMax = 1.15;
+    private const int SlowKicksShown = 5;
 
     private static readonly TimeSpan KickMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
@@ -95,8 +96,16 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
             var text = $"{delays.Length} kicks while {(kicks.Key ? "a host was down" : "the hosts were up")} left the last list after a median of " +
                 $"{delays[delays.Length / 2]:0.00} s, and at most {delays[^1]:0.00} s.";
             Console.WriteLine(text);
+            foreach (var kick in kicks.OrderByDescending(kick => kick.LastLoss - kick.KickedAt).Take(SlowKicksShown)) Console.WriteLine($"  {Describe(kick)}");
             if (length >= MeasuredFrom && !kicks.Key && delays[^1] > KickMax.TotalSeconds) _ledger.Faults.Enqueue(text);
         }
+    }
+
+    private string Describe(Departure kick)
+    {
+        var since = _outages.Select(outage => outage.To).LastOrDefault(end => end < kick.KickedAt);
+        return $"{(kick.LastLoss - kick.KickedAt)?.TotalSeconds:0.00} s, {(kick.KickedAt - since)?.TotalSeconds:0} s after the last start of a host: "
+            + $"{kick.LateMachines} machines needed more than 1 s, and the fleet's own process was paused for {kick.Paused.TotalSeconds:0.00} s.";
     }
 
     private void JudgeGrowth(string name, Func<(double Part, long Memory, long State), long> bytesOf, long max)

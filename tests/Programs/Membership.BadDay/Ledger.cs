@@ -42,6 +42,7 @@ internal sealed class Ledger
 internal sealed class Departure(TimeSpan expectedAt)
 {
     private readonly Lock _sync = new();
+    private readonly TimeSpan _pausedBefore = GC.GetTotalPauseDuration();
 
     public TimeSpan ExpectedAt => expectedAt;
 
@@ -51,8 +52,18 @@ internal sealed class Departure(TimeSpan expectedAt)
     /// <summary>The time at which the last running machine removed its tunnel.</summary>
     public TimeSpan LastLoss { get; private set; }
 
+    /// <summary>The number of machines that removed their tunnel more than a second after the kick.</summary>
+    public int LateMachines { get; private set; }
+
+    /// <summary>The time for which the garbage collector has paused all machines, until the last one removed its tunnel.</summary>
+    public TimeSpan Paused { get; private set; }
+
     public void NoteLoss(TimeSpan now)
     {
-        lock (_sync) LastLoss = now > LastLoss ? now : LastLoss;
+        lock (_sync)
+        {
+            (LastLoss, Paused) = (now > LastLoss ? now : LastLoss, GC.GetTotalPauseDuration() - _pausedBefore);
+            if (now - KickedAt > TimeSpan.FromSeconds(1)) LateMachines++;
+        }
     }
 }

@@ -17,8 +17,12 @@ internal sealed class Site : IAsyncDisposable
 
     private const string Token = "a-token-that-nobody-guesses";
 
-    // The runtime gives the heap three quarters of a container.
-    private static readonly Dictionary<string, string> Container = new() { ["DOTNET_GCHeapHardLimit"] = $"0x{HostBytes / 4 * 3:x}" };
+    // The runtime gives the heap three quarters of a container. The manual turns spinning off for replicas that share a machine.
+    private static readonly Dictionary<string, string> Container = new()
+    {
+        ["DOTNET_GCHeapHardLimit"] = $"0x{HostBytes / 4 * 3:x}",
+        ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
+    };
 
     private readonly string _application;
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(20) };
