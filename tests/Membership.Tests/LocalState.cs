@@ -28,6 +28,9 @@ internal sealed class LocalState
     /// <summary>The events of the last entry.</summary>
     public ImmutableArray<AppliedEvent> Events { get; private set; }
 
+    /// <summary>The effort of the last entry.</summary>
+    public long Effort { get; private set; }
+
     public void Upgrade(uint version) => Apply(new(Clock, []) { StateVersion = version });
 
     public void SetLimit(long bytesMax, long callerBytesMax = 0)
@@ -74,7 +77,7 @@ internal sealed class LocalState
     private AppliedEntry Apply(LogEntry entry)
     {
         var applied = _store.Apply(_store.AppliedIndex + 1, term: 1, entry.Encode());
-        Events = applied.Events;
+        (Events, Effort) = (applied.Events, applied.Effort);
         return applied;
     }
 }

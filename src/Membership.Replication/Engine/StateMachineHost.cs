@@ -118,6 +118,6 @@ internal sealed class StateMachineHost(
         onApplied(applied);
         if (quarantine.IsActive) (entry.Context as Batch)?.Abandon();
         else (entry.Context as Batch)?.Applied(entry.Term, applied.Outcomes);
-        if (!quarantine.IsActive) scheduler.OnApplied(entry.LogBytes);
+        if (!quarantine.IsActive) scheduler.OnApplied(entry.LogBytes, applied.Effort);
     }
 }

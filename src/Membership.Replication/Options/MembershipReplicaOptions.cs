@@ -101,7 +101,8 @@ public sealed class MembershipReplicaOptions
 
     /// <summary>
     /// The growth of the log after which a snapshot is written, in bytes: 64 KiB or more. If the last snapshot was larger than that, its size counts
-    /// instead. Each replica chooses a random size between half of this value and the whole value.
+    /// instead. Each replica chooses a random size between half of this value and the whole value. Each change, and each step of a transaction, counts as at
+    /// least 128 bytes, so that a restart has a bounded number of them to apply.
     /// </summary>
     public long SnapshotBytes { get; set; } = 64L << 20;
 

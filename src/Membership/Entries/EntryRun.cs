@@ -22,6 +22,7 @@ internal sealed class EntryRun(Draft state)
     private readonly DecodedProposal[] _decoded = new DecodedProposal[Prefetch.KeysMax];
     private readonly ImmutableArray<AppliedEvent>.Builder _events = ImmutableArray.CreateBuilder<AppliedEvent>();
     private readonly ImmutableArray<CallerWork>.Builder _work = ImmutableArray.CreateBuilder<CallerWork>();
+    private long _effort;
 
     private Sweep Sweep => field ??= new(_context);
 
@@ -39,6 +40,7 @@ internal sealed class EntryRun(Draft state)
         if (entry.Reader is { } reader) state.ChangeReader(reader);
         if (entry.Batch is not { } batch) return new([], [], IsReadable: true) { Checkpoint = entry.Checkpoint };
 
+        _effort = 0;
         MoveTime(batch.Time);
         RemoveExpiredOffers(state.Limits.SweepMax);
         if (Sweep.RemoveOldest()) PublishEvents();
@@ -66,6 +68,7 @@ internal sealed class EntryRun(Draft state)
         {
             Networks = state.TakeNetworkVersions(),
             Work = _work.DrainToImmutable(),
+            Effort = _effort,
         };
     }
 
@@ -153,6 +156,8 @@ internal sealed class EntryRun(Draft state)
         var saved = exemption == Exemption.Removal ? state.Save() : null;
         var outcome = rejection is { } known ? known with { Revision = _context.Revision } : Decide(proposal);
         var (edits, events, auditBytes) = (state.Edits, _events.Count, state.AuditBytes);
+        var steps = mutation is RunTransaction all ? all.Steps.Length + all.Conditions.Length : 1;
+        _effort += Math.Max(steps, Math.Max(edits.Added, edits.Removed));
         if (room != Code.Ok && (!outcome.IsOk || state.Tables.Bytes == saved?.Tables.Bytes))
         {
             if (saved is not null) state.RollBack(saved);

@@ -43,6 +43,12 @@ public record AppliedEntry(ImmutableArray<Outcome> Outcomes, ImmutableArray<Appl
 
     /// <summary>The work of the mutations of nodes and of the admin tokens of networks, in order. A node's mutation of one unit is left out.</summary>
     public ImmutableArray<CallerWork> Work { get; init; } = [];
+
+    /// <summary>
+    /// The effort of applying the mutations of all callers. A mutation counts with the records that it has added or removed, even if it was undone, and at
+    /// least with its steps and conditions. So a single join counts as 1.
+    /// </summary>
+    public long Effort { get; init; }
 }
 
 /// <summary>The new state after one log entry, and the results of the entry.</summary>

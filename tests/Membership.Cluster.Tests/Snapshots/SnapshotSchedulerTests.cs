@@ -32,6 +32,22 @@ public sealed class SnapshotSchedulerTests : IDisposable
     }
 
     [Fact]
+    public async Task Small_entries_of_great_effort_bring_a_snapshot_as_soon_as_single_changes()
+    {
+        using var store = Open("a");
+        var (scheduler, states) = NewScheduler(store, everyBytes: 128 * 10_000);
+        states.ReplaceState(SampleStates.After(1));
+        var steps = 0;
+        for (; store.Newest is null && steps <= 10_000; steps += 1_000)
+        {
+            scheduler.OnApplied(bytes: 10, effort: 1_000);
+            await scheduler.WaitForWritesAsync();
+        }
+
+        Assert.InRange(steps, 5_000, 10_000);
+    }
+
+    [Fact]
     public async Task Replicas_write_their_snapshots_at_different_entries()
     {
         const int Entries = 1_000;

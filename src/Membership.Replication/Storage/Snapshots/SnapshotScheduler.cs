@@ -5,13 +5,16 @@ using Microsoft.Extensions.Logging;
 namespace Membership.Replication.Storage;
 
 /// <summary>
-/// Takes a snapshot when enough log entries, counted in bytes, were applied since the last snapshot. The interval grows with the size of the state. The
-/// snapshot is written in the background from an immutable state, while further entries are applied.
+/// Takes a snapshot when enough log entries, counted in bytes or by their effort, were applied since the last snapshot. The interval grows with the size of
+/// the state. The snapshot is written in the background from an immutable state, while further entries are applied.
 /// </summary>
 /// <remarks>Only the applying thread may call <see cref="OnApplied"/>. All other members are thread-safe.</remarks>
 internal sealed class SnapshotScheduler(
     MembershipStore states, SnapshotStore store, long everyBytes, string sender, FaultSignal fault, ILogger logger)
 {
+    // A step of a transaction has few bytes in the log, but a restart needs as long for it as for a single mutation. That has about this size.
+    private const int BytesOfEffort = 128;
+
     private readonly Lock _sync = new();
     private long _bytes;
     private double _intervalFactor = RandomFactor();
@@ -47,10 +50,12 @@ internal sealed class SnapshotScheduler(
         }
     }
 
-    /// <summary>Counts the bytes of an applied entry. Starts a snapshot when one is due and none is being written.</summary>
-    public void OnApplied(long bytes)
+    /// <summary>Counts an applied entry. Starts a snapshot when one is due and none is being written.</summary>
+    /// <param name="bytes">The size of the entry in the log.</param>
+    /// <param name="effort">Its <see cref="AppliedEntry.Effort"/>.</param>
+    public void OnApplied(long bytes, long effort = 0)
     {
-        _bytes += bytes;
+        _bytes += Math.Max(bytes, BytesOfEffort * effort);
         if (_bytes < _intervalFactor * Math.Max(everyBytes, store.Newest?.Length ?? 0) || !_writing.IsCompleted) return;
         _bytes = 0;
         _intervalFactor = RandomFactor();
