@@ -13,6 +13,7 @@ internal sealed class SnapshotLoader
     private readonly Draft _draft;
     private RecordKind _kind;
     private bool _hasHeader;
+    private NodeNetworkKey _highestMember;
 
     public SnapshotLoader(SnapshotHeader header, Limits limits)
     {
@@ -85,8 +86,7 @@ internal sealed class SnapshotLoader
                 _draft.AddFormerKey(version.Node, version.Version, former);
                 break;
             case RecordKind.Member:
-                var (memberKey, member) = RecordFormat.ReadMember(ref r, _limits);
-                _draft.PutMember(memberKey.Network, memberKey.Node, member);
+                LoadMember(ref r);
                 break;
             case RecordKind.Invite:
                 var (inviteKey, invite) = RecordFormat.ReadInvite(ref r);
@@ -141,6 +141,21 @@ internal sealed class SnapshotLoader
                 break;
             default:
                 throw new FormatViolationException($"unknown record kind {(byte)kind}");
+        }
+    }
+
+    // The members are written in ascending order. A key above all earlier ones needs no search for a record that it would replace.
+    private void LoadMember(ref FieldReader r)
+    {
+        var ((network, node), member) = RecordFormat.ReadMember(ref r, _limits);
+        if (new NodeNetworkKey(node, network) is var key && key.CompareTo(_highestMember) > 0)
+        {
+            _highestMember = key;
+            _draft.AddMember(network, node, member);
+        }
+        else
+        {
+            _draft.PutMember(network, node, member);
         }
     }
 

@@ -121,10 +121,13 @@ public static partial class Invariants
         private MemberTally[] CheckMembers()
         {
             var tallies = new MemberTally[state.Header.LastNetworkId + 1];
+            NodeId? registered = null;
             foreach (var ((node, network), member) in _t.Members)
             {
+                // The memberships of a node follow one another, so one search serves them all.
+                if (node != registered && _t.Nodes.ContainsKey(node)) registered = node;
                 if (network.Value < tallies.Length) tallies[network.Value].Count(member.Role);
-                Require(_t.Nodes.ContainsKey(node), $"I2: member {node} of network {network} is not registered");
+                Require(node == registered, $"I2: member {node} of network {network} is not registered");
                 Require(
                     _t.Networks.ContainsKey(network) || _t.DeletedWithMembers.ContainsKey(network),
                     $"I2: member {node} belongs to network {network}, which does not exist");

@@ -1,5 +1,6 @@
 using Membership.Collections;
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Membership.State;
@@ -27,7 +28,8 @@ internal readonly record struct MemberKey(NetworkId Network, NodeId Node) : ICom
 internal readonly record struct JoinKey(NetworkId Network, ulong JoinRevision) : IComparable<JoinKey>
 {
     // Compares without branches, because the processor would mispredict them about half of the time. The difference of the networks outweighs that of the
-    // revisions.
+    // revisions. A native program has no profile that would tell it to inline the method.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int CompareTo(JoinKey other) => 4 * (Network.Value - other.Network.Value)
         + (JoinRevision > other.JoinRevision ? 1 : 0) - (JoinRevision < other.JoinRevision ? 1 : 0);
 }

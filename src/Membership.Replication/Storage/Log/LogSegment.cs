@@ -30,6 +30,7 @@ internal sealed class LogSegment : IDisposable
 
     // A new file is flushed in parts of this size. A single large flush would delay the flushes of frames that are written at the same time.
     private const int FlushedAtOnceBytes = 2 << 20;
+    private const int ReadAtOnceBytes = 64 << 10;
     private const uint HeaderMagic = 0x31534C4D; // "MLS1"
     private const uint ClosedMagic = 0x45534C4D; // "MLSE"
     private const string Extension = ".log";
@@ -38,11 +39,11 @@ internal sealed class LogSegment : IDisposable
     private readonly SegmentBytes _bytes;
     private SafeFileHandle? _handle;
 
-    private LogSegment(string folder, int number, int bytes)
+    private LogSegment(string folder, int number, byte[] buffer)
     {
         File = FileOf(folder, number);
         Number = number;
-        _bytes = new(File, bytes);
+        _bytes = new(File, buffer);
     }
 
     /// <summary>The full path.</summary>
@@ -70,7 +71,7 @@ internal sealed class LogSegment : IDisposable
     public LogPosition Position => new(Number, End);
 
     /// <summary>Creates a segment in memory. The file does not have to exist yet. An existing file must be unused.</summary>
-    public static LogSegment Create(string folder, int number, int bytes) => new(folder, number, bytes);
+    public static LogSegment Create(string folder, int number, int bytes) => new(folder, number, SegmentBytes.NewBuffer(bytes));
 
     /// <summary>Returns the size that a segment needs for a frame.</summary>
     public static int SizeFor(int frameBytes, int usualBytes) => int.Max(usualBytes, HeaderBytes + frameBytes + MarkBytes);
@@ -130,12 +131,15 @@ internal sealed class LogSegment : IDisposable
         using var handle = System.IO.File.OpenHandle(file);
         var bytes = RandomAccess.GetLength(handle);
         if (bytes is < HeaderBytes + MarkBytes or > int.MaxValue) throw new LogOpenException(file, "it is shorter than a segment");
-        var segment = new LogSegment(folder, number, (int)bytes);
-        var buffer = segment._bytes.GetSpan();
+        var (buffer, part) = (GC.AllocateArray<byte>((int)bytes, pinned: true), new byte[ReadAtOnceBytes]);
+        var segment = new LogSegment(folder, number, buffer);
         for (var read = 0; read < buffer.Length;)
         {
-            var count = RandomAccess.Read(handle, buffer[read..], read);
+            var count = RandomAccess.Read(handle, part.AsSpan(0, int.Min(part.Length, buffer.Length - read)), read);
             if (count == 0) throw new LogOpenException(file, "it was cut while it was read");
+
+            // The unused rest of a segment is zero, like the buffer. Pages that are never written take no memory.
+            if (part.AsSpan(0, count).ContainsAnyExcept((byte)0)) part.AsSpan(0, count).CopyTo(buffer.AsSpan(read));
             read += count;
         }
 
@@ -255,12 +259,12 @@ internal sealed class SegmentBytes : MemoryManager<byte>
     private Range _used;
     private ulong _hash;
 
-    public SegmentBytes(string file, int length)
+    public SegmentBytes(string file, byte[] pinned)
     {
         _file = file;
-        Length = length;
-        _inMemory = NewBuffer(length);
-        _lastBuffer = new(_inMemory);
+        Length = pinned.Length;
+        _inMemory = pinned;
+        _lastBuffer = new(pinned);
     }
 
     /// <summary>The segment's size.</summary>
@@ -299,8 +303,8 @@ internal sealed class SegmentBytes : MemoryManager<byte>
     {
     }
 
-    // Pinned, so that the garbage collector never moves the large buffer. Uninitialized, because only written parts are read.
-    private static byte[] NewBuffer(int length) => GC.AllocateUninitializedArray<byte>(length, pinned: true);
+    /// <summary>Returns a buffer that the garbage collector never moves. It is uninitialized, because only written parts are read.</summary>
+    public static byte[] NewBuffer(int length) => GC.AllocateUninitializedArray<byte>(length, pinned: true);
 
     private byte[] Buffer => _inMemory ?? (_lastBuffer.TryGetTarget(out var last) ? last : ReadAgain());
 
