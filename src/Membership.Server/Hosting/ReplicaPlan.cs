@@ -1,7 +1,7 @@
-using System.Reflection;
 using Membership.Protocol.Tokens;
 using Membership.Queries;
 using Membership.Registry;
+using Membership.Registry.Hosting;
 using Membership.Registry.Wire;
 using Membership.Replication;
 using Membership.Replication.Peers;
@@ -36,8 +36,6 @@ internal sealed record ReplicaPlan(
     LogPlan Log,
     BackupPlan? Backups) : IDisposable
 {
-    private const BindingFlags Any = BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase;
-
     /// <summary>Creates the plan from the settings.</summary>
     /// <exception cref="FormatException">A setting is wrong; the message names it.</exception>
     /// <exception cref="IOException">A file of secrets or certificates cannot be read.</exception>
@@ -78,23 +76,16 @@ internal sealed record ReplicaPlan(
             ClientAddress = ReadClientAddress(settings),
             CertificateFiles = TlsFiles.ReadWire(settings, peers),
         };
-        BindOthers(settings, wire);
-        return wire;
+        var setup = new WireSetup { Wire = wire };
+        RegistryConfiguration.Apply(OthersOf(settings), setup, needsEndPoint: false);
+        return setup.Wire;
     }
 
-    // Binds options that have no setting in this program. A misspelt name must not leave a limit unset.
-    private static void BindOthers(IConfiguration settings, object options)
-    {
-        var others = settings.GetSection(SettingNames.Registry);
-        foreach (var option in others.GetChildren())
-        {
-            var property = typeof(WireOptions).GetProperty(option.Key, Any) ?? typeof(RegistryOptions).GetProperty(option.Key, Any)
-                ?? throw new FormatException($"{option.Path} is not an option of a registry: correct or remove it");
-            if (property.PropertyType == typeof(TimeSpan)) option.Value = $"{OptionSetting.Time(option):c}";
-        }
-
-        others.Bind(options);
-    }
+    // Returns the options that have no setting in this program.
+    private static IConfigurationSection OthersOf(IConfiguration settings) => settings.GetSection(SettingNames.Registry) is var others
+        && RegistryConfiguration.HasSecret(others)
+        ? throw new FormatException($"{others.Path}:Secret is not an option of this program: use secret-file")
+        : others;
 
     private static string? ReadClientAddress(IConfiguration settings)
     {
@@ -104,7 +95,7 @@ internal sealed record ReplicaPlan(
 
     private static void Apply(IConfiguration settings, TokenFiles tokens, RegistryOptions options)
     {
-        BindOthers(settings, options);
+        RegistryConfiguration.Apply(OthersOf(settings), options);
         if (settings["compat"] is { } compat)
         {
             if (!compat.Equals("pilot", StringComparison.OrdinalIgnoreCase)) throw new FormatException("compat: the only value is pilot");

@@ -6,11 +6,9 @@ using Membership.Server.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Logs;
@@ -66,13 +64,7 @@ internal sealed record TelemetryPlan(string Replica, IPEndPoint? Metrics, Uri? C
         web.MapHealthChecks("/health/ready", Having(MembershipReplicaHealthChecks.ReadyTag));
     }
 
-    private static HealthCheckOptions Having(string tag) => new() { Predicate = check => check.Tags.Contains(tag), ResponseWriter = WriteAsync };
-
-    private static Task WriteAsync(HttpContext context, HealthReport report) => context.Response.WriteAsJsonAsync(new
-    {
-        status = report.Status.ToString(),
-        checks = report.Entries.ToDictionary(entry => entry.Key, entry => entry.Value.Data),
-    });
+    private static HealthCheckOptions Having(string tag) => new() { Predicate = check => check.Tags.Contains(tag), ResponseWriter = HealthAnswer.WriteAsync };
 
     private static IPEndPoint? ReadMetrics(IConfiguration settings) => settings["metrics"] is { } text ? ReplicaSettings.ParseListen("metrics", text) : null;
 

@@ -34,7 +34,7 @@ internal sealed class CommandServer(CommandPorts ports, IServiceProvider service
         // A proxy on this machine reports the address and the TLS of its clients. The limits and the check for TLS use them.
         _web.Use(ForwardedHeader.TranslateAsync);
         _web.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto | ForwardedHeaders.XForwardedPrefix });
-        _web.MapMembershipApi().MapGet("/", (HttpRequest request) => TypedResults.Redirect($"{request.PathBase}/v1/openapi.json"));
+        _web.MapMembershipApi().MapGet("/", context => TypedResults.Redirect($"{context.Request.PathBase}/v1/openapi.json").ExecuteAsync(context));
         await _web.StartAsync(cancellationToken);
     }
 

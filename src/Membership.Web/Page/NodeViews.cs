@@ -25,13 +25,13 @@ internal sealed record NodeView(
     private const int NetworksMax = 200;
 
     /// <summary>The end of the node in Unix ms; null for none.</summary>
-    public long? ExpiresAt { get; private init; }
+    public long? ExpiresAt { get; init; }
 
     /// <summary>The lifetime of an ephemeral node in seconds; 0 for other nodes.</summary>
-    public uint LifetimeS { get; private init; }
+    public uint LifetimeS { get; init; }
 
     /// <summary>The join requests of the node.</summary>
-    public IReadOnlyList<JoinRequestView> Requests { get; private init; } = [];
+    public IReadOnlyList<JoinRequestView> Requests { get; init; } = [];
 
     public static NodeView Of(NodeAnswer node, Viewer viewer, MembershipState state, long now)
     {

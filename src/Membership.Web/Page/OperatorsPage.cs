@@ -84,7 +84,7 @@ internal sealed class OperatorsPage
         catch (ReplicaUnavailableException e) when (!context.Response.HasStarted)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context.Response.WriteAsJsonAsync(new { error = e.Message });
+            await context.Response.WriteAsJsonAsync(new PageError(e.Message), PageJson.Default.PageError);
         }
     }
 }

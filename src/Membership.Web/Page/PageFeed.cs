@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Membership.Replication;
 using Microsoft.AspNetCore.Http;
 
@@ -45,7 +46,7 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
         var from = FirstRevision(lastSeen);
         do
         {
-            if (pulse.Latest is { } latest && latest != shown) yield return Item(shown = latest, "cluster");
+            if (pulse.Latest is { } latest && latest != shown) yield return Item(PageJson.Default.ClusterView, shown = latest, "cluster");
             if (ReadNextEvents(ref from) is { } item) yield return item;
         }
         while (await NextAsync(timer, ends.Token) && hasAccess());
@@ -63,15 +64,15 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
             if (page.OldestRevision is { } oldest) first = oldest;
             if (first != from)
             {
-                var gone = new { from, to = first - 1 };
+                var gone = new SkippedEvents(from, first - 1);
                 from = first;
-                return Item(gone, "gone", first - 1);
+                return Item(PageJson.Default.SkippedEvents, gone, "gone", first - 1);
             }
 
             from = page.NextRevision;
             return page.Events.IsEmpty
                 ? null
-                : Item(new { events = page.Events.Select(EventView.Of).Select(view => view.With(names)).ToList() }, "events", from - 1);
+                : Item(PageJson.Default.NewEvents, new(page.Events.Select(EventView.Of).Select(view => view.With(names))), "events", from - 1);
         }
         catch (ReplicaUnavailableException)
         {
@@ -99,6 +100,6 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
         }
     }
 
-    private static SseItem<string> Item<T>(T data, string type, ulong? revision = null) =>
-        new(JsonSerializer.Serialize(data, JsonSerializerOptions.Web), type) { EventId = revision?.ToString(CultureInfo.InvariantCulture) };
+    private static SseItem<string> Item<T>(JsonTypeInfo<T> format, T data, string type, ulong? revision = null) =>
+        new(JsonSerializer.Serialize(data, format), type) { EventId = revision?.ToString(CultureInfo.InvariantCulture) };
 }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Membership.Audit;
 using Membership.Queries;
 using Membership.Replication;
@@ -44,18 +44,18 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         foreach (var network in page.Items)
         {
             if (!Matches(network, wanted)) continue;
-            if (found.Count == max) return Json(new { items = found, next = (ushort?)found[^1].Id });
+            if (found.Count == max) return Json(PageJson.Default.Networks, new(found, found[^1].Id));
             found.Add(NetworkView.Of(network, state.Limits));
         }
 
-        return Json(new { items = found, next = page.Next?.Value });
+        return Json(PageJson.Default.Networks, new(found, page.Next?.Value));
     }
 
     private IResult GetNetwork(int id)
     {
         var (viewer, state) = ReadState();
         return ToId(id) is { } network && viewer.GetNetwork(network).Answer is { } answer
-            ? Json(NetworkView.Of(answer, state.Limits))
+            ? Json(PageJson.Default.NetworkView, NetworkView.Of(answer, state.Limits))
             : HttpResults.NotFound();
     }
 
@@ -66,11 +66,11 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         if (node is { } wanted)
         {
             var one = viewer.GetMember(network, new(wanted));
-            return Json(new { items = one.IsOk ? [MemberView.Of(one.Answer!, state.Limits, new(viewer))] : Array.Empty<MemberView>(), next = (string?)null });
+            return Json(PageJson.Default.Members, new(one.IsOk ? [MemberView.Of(one.Answer!, state.Limits, new(viewer))] : [], null));
         }
 
         if (viewer.ListNodes(network, Clamp(limit), ReadCursor(after)).Answer is not { } page) return HttpResults.NotFound();
-        return Json(new { items = page.Items.Select(member => MemberView.Of(member, state.Limits, new(viewer))), next = WriteCursor(page.Next) });
+        return Json(PageJson.Default.Members, new(page.Items.Select(member => MemberView.Of(member, state.Limits, new(viewer))), WriteCursor(page.Next)));
     }
 
     private IResult ListJoins(int id)
@@ -78,7 +78,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         var (viewer, _) = ReadState();
         if (ToId(id) is not { } network || viewer.ListJoinKeys(network).Answer is not { } keys) return HttpResults.NotFound();
         var requests = viewer.ListJoinRequests(network).Answer!.Select(request => JoinRequestView.Of(request, new(viewer)));
-        return Json(new { keys = keys.Select(JoinKeyView.Of), requests });
+        return Json(PageJson.Default.JoinsView, new(keys.Select(JoinKeyView.Of), requests));
     }
 
     // A number can be an id and an external id, so the answer has the nodes of each reading. Several nodes can have the same external id.
@@ -91,7 +91,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         var ids = page?.Items.Select(node => node.Address.Node) ?? [];
         if (NodeId.TryParse(wanted.TrimStart('#'), out var id)) ids = ids.Prepend(id);
         var nodes = ids.Distinct().Select(one => viewer.GetNode(one).Answer).OfType<NodeAnswer>();
-        return Json(new { items = nodes.Select(node => NodeView.Of(node, viewer, state, Now)), hasMore = page?.Next is not null });
+        return Json(PageJson.Default.FoundNodes, new(nodes.Select(node => NodeView.Of(node, viewer, state, Now)), HasMore: page?.Next is not null));
     }
 
     private IResult ListInvites(ushort? network, string? after, int? limit)
@@ -111,7 +111,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
             break;
         }
 
-        return Json(new { items = invites, next = next?.ToString() });
+        return Json(PageJson.Default.Invites, new(invites, next?.ToString()));
     }
 
     // Returns a limited number of networks, starting at the cursor.
@@ -139,12 +139,11 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
 
         // The query fails for the backbone and for node 0, which have no records.
         return viewer.GetLatestAudit(filter, Clamp(limit), before, Selects).Answer is { } page
-            ? Json(new { items = page.Items.Select(entry => EventView.Of(entry).With(new(viewer))), next = page.Next })
-            : Json(new { items = Array.Empty<EventView>(), next = (ulong?)null });
+            ? Json(PageJson.Default.Audit, new(page.Items.Select(entry => EventView.Of(entry).With(new(viewer))), page.Next))
+            : Json(PageJson.Default.Audit, new([], null));
     }
 
-    // The page's scripts need this format. The application may set other options for its own JSON.
-    private static IResult Json<T>(T answer) => HttpResults.Json(answer, JsonSerializerOptions.Web);
+    private static IResult Json<T>(JsonTypeInfo<T> type, T answer) => HttpResults.Json(answer, type);
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -40,7 +40,7 @@ internal sealed record NetworkView(
 internal sealed record MemberView(uint Node, string? Name, string Address, string Role, IReadOnlyList<string> Tags, int TagsMax, bool TaskExec, long JoinedAt)
 {
     /// <summary>The end of the membership in Unix ms; null for none.</summary>
-    public long? ExpiresAt { get; private init; }
+    public long? ExpiresAt { get; init; }
 
     public static MemberView Of(MemberAnswer member, Limits limits, Names names) => new(
         member.Address.Node.Value, names.OfNode(member.Address.Node.Value), member.Address.ToString(), member.Role.ToText(), member.Tags, limits.TagsMax,
@@ -96,7 +96,7 @@ internal sealed record EventView(
     string Key, ulong Revision, long Time, string Actor, string ActorRole, string Action, IReadOnlyDictionary<string, object> Attributes)
 {
     /// <summary>The present names of the nodes and networks. A key is the name of an attribute, or <c>actor</c>.</summary>
-    public IReadOnlyDictionary<string, string>? Names { get; private init; }
+    public IReadOnlyDictionary<string, string>? Names { get; init; }
 
     public static EventView Of(AppliedEvent applied, int position) => new(
         string.Create(CultureInfo.InvariantCulture, $"{applied.Revision}.{position}"),

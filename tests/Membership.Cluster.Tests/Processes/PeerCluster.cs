@@ -21,7 +21,7 @@ internal sealed class PeerCluster : ProcessCluster
     public ClusterClient Client { get; }
 
     /// <summary>Starts three replicas with these further arguments, and waits until all follow a leader.</summary>
-    public static Task<PeerCluster> StartAsync(string clusterId, params string[] more) => StartAsync(clusterId, [ChildProcess.Built("RegistryReplica")], more);
+    public static Task<PeerCluster> StartAsync(string clusterId, params string[] more) => StartAsync(clusterId, [ProcessCluster.Server], more);
 
     /// <summary>Starts three replicas with the leader job of <c>Membership.FaultReplica</c>.</summary>
     public static Task<PeerCluster> StartWithJobAsync(string clusterId) =>

@@ -28,7 +28,8 @@ internal sealed class HostedReplica : IRunningReplica
     public Task Started => Task.WhenAny(_started.Task, Exit).WaitAsync(Wait.Limit);
 
     /// <summary>Returns a cluster whose replicas run within this process. They can be stopped, but not killed.</summary>
-    public static ProcessCluster Cluster(params string[] ids) => new(ids) { Launcher = Launch };
+    /// <remarks>With <c>MEMBERSHIP_SERVER</c>, the replicas are processes of that program.</remarks>
+    public static ProcessCluster Cluster(params string[] ids) => ProcessCluster.OtherBuild is null ? new(ids) { Launcher = Launch } : new(ids);
 
     public static HostedReplica Launch(Launch launch) => new(launch.Arguments);
 

@@ -39,7 +39,7 @@ internal sealed class PodNetwork(Manifest manifest) : ProcessCluster(manifest.Po
         await ChildProcess.RunAsync("bash", "-ec", $"""
             chmod 755 {Folder}
             mkdir {Folder}/image {Secret}
-            mount --bind {AppContext.BaseDirectory} {Folder}/image
+            mount --bind {Path.GetDirectoryName(Server)} {Folder}/image
             ip link add switch address 02:00:00:00:00:01 type bridge
             ip address add {NameServer}/24 dev switch
             {(UsesIPv6 ? $"ip address add {NameServerOfIPv6}/64 dev switch nodad" : "")}

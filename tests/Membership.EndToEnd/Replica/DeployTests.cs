@@ -118,7 +118,7 @@ public sealed partial class DeployTests
             variables["MEMBERSHIP_METRICS"] = $"{LoopbackPorts.Take(1)[0]}";
             var settings = new ConfigurationBuilder().AddInMemoryCollection([new("METRICS", variables["MEMBERSHIP_METRICS"])]).Build();
             Assert.Equal(1, await ProbeCommand.RunAsync([], settings));
-            await using var process = ChildProcess.Start([ChildProcess.Built("RegistryReplica")], variables);
+            await using var process = ChildProcess.Start([ProcessCluster.Server], variables);
             var backups = Path.Combine(folder.FullName, "backups");
             await Wait.UntilAsync(() => process.HasExited || (Directory.Exists(backups) && Directory.GetFiles(backups, "*Z.snapshot").Length == 1), "a backup");
             Assert.False(process.HasExited);

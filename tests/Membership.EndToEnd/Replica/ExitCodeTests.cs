@@ -75,7 +75,7 @@ public sealed class ExitCodeTests : IDisposable
     [SignalFact]
     public async Task Replica_survives_SIGHUP_and_a_second_process_on_its_folder_ends_with_75()
     {
-        await using var process = ChildProcess.Start([.. Signals.Restore, ChildProcess.Built("RegistryReplica"), .. Arguments([])]);
+        await using var process = ChildProcess.Start([.. Signals.Restore, ProcessCluster.Server, .. Arguments([])]);
         await Wait.UntilAsync(() => process.Log.Contains("is up", StringComparison.Ordinal), "the replica to start");
         process.Signal(UnixSignal.HangUp);
         await Wait.UntilAsync(() => process.Log.Contains("SIGHUP", StringComparison.Ordinal), "a line about SIGHUP");

@@ -79,7 +79,7 @@ public sealed partial class ReplicaSettingsTests : IDisposable
 
         // Only a process shows that the program reads the real environment.
         var environment = new Dictionary<string, string> { ["MEMBERSHIP_PAGE_DEMAND_TOKEN"] = "true" };
-        await using var process = ChildProcess.Start([ChildProcess.Built("RegistryReplica"), .. arguments], environment);
+        await using var process = ChildProcess.Start([ProcessCluster.Server, .. arguments], environment);
         Assert.Equal(ReplicaExitCode.WrongUsage, await process.Exit.WaitAsync(Wait.Limit));
         Assert.False(Directory.Exists(Path.Combine(_folder.FullName, "data")));
     }

@@ -4,10 +4,12 @@ using System.Security.Cryptography;
 using Membership;
 using Membership.Client;
 using Membership.Events;
+using Membership.NativeHost;
 using Membership.Protocol.Signing;
 using Membership.Registry;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 // Takes an empty folder. The second round reads the data of the first.
 var free = new TcpListener(IPAddress.Loopback, 0);
@@ -23,9 +25,15 @@ string[] settings =
 ];
 for (var round = 1; round <= 2; round++)
 {
-    var builder = Host.CreateEmptyApplicationBuilder(new() { Args = settings });
+    var builder = WebApplication.CreateEmptyBuilder(new() { Args = settings });
+    builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
     builder.Services.AddMembership(builder.Configuration);
-    using var host = builder.Build();
+    builder.Services.AddRoutingCore().AddAuthorization().AddAuthentication().AddNodeSignatures();
+
+    // Problem details have another writer when the host has this service.
+    if (round == 2) builder.Services.AddProblemDetails();
+    await using var host = builder.Build();
+    Routes.Map(host);
     await host.StartAsync();
 
     var port = host.Services.GetRequiredService<RegistryServer>().EndPoint.Port;
@@ -38,5 +46,6 @@ for (var round = 1; round <= 2; round++)
     var first = await client.WatchAsync(created.Revision).FirstAsync();
     if (node.Value != round || read.Require().Role != Role.Owner || first is not WatchedEvent { Event: NetworkCreated })
         throw new InvalidOperationException($"Round {round} has seen node {node}, {read} and {first}.");
+    await Routes.CheckAsync(new(host.Urls.Single()), key, node);
     await host.StopAsync();
 }

@@ -33,8 +33,14 @@ public class ProcessCluster : IAsyncDisposable
         foreach (var id in ids) _ports.Add(id, ReplicaPorts.Take());
     }
 
-    /// <summary>Starts a replica. The default is a process of the sample <c>RegistryReplica</c>.</summary>
-    public Func<Launch, IRunningReplica> Launcher { get; set; } = launch => launch.Run(ChildProcess.Built("RegistryReplica"));
+    /// <summary>The program in <c>MEMBERSHIP_SERVER</c>, such as the native server; null for none.</summary>
+    public static string? OtherBuild { get; } = Environment.GetEnvironmentVariable("MEMBERSHIP_SERVER") is { Length: > 0 } other ? other : null;
+
+    /// <summary>The program of a replica: <see cref="OtherBuild"/>, or else the sample <c>RegistryReplica</c>.</summary>
+    public static string Server { get; } = OtherBuild ?? ChildProcess.Built("RegistryReplica");
+
+    /// <summary>Starts a replica. The default is a process of <see cref="Server"/>.</summary>
+    public Func<Launch, IRunningReplica> Launcher { get; set; } = launch => launch.Run(Server);
 
     /// <summary>The settings of all replicas, unless a start has its own value.</summary>
     public Dictionary<string, string> Settings { get; } = new() { ["--election-ms"] = "1000-2000" };

@@ -1,0 +1,41 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Membership.Web.Page;
+
+/// <summary>A part of a list.</summary>
+/// <param name="Items">The items.</param>
+/// <param name="Next">The position from which the list continues; null at its end.</param>
+internal sealed record ListPart<TItem, TCursor>(IEnumerable<TItem> Items, TCursor Next);
+
+/// <summary>The first nodes that a search has found.</summary>
+internal sealed record FoundNodes(IEnumerable<NodeView> Items, bool HasMore);
+
+/// <summary>The ways into a network.</summary>
+internal sealed record JoinsView(IEnumerable<JoinKeyView> Keys, IEnumerable<JoinRequestView> Requests);
+
+/// <summary>The events of one message of the feed.</summary>
+internal sealed record NewEvents(IEnumerable<EventView> Events);
+
+/// <summary>The first and the last revision that the feed has skipped.</summary>
+internal sealed record SkippedEvents(ulong From, ulong To);
+
+/// <summary>The reason why a query has no answer.</summary>
+internal sealed record PageError(string Error);
+
+/// <summary>Writes the JSON that the page's scripts need, without reflection. The application may set other options for its own JSON.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(ClusterView))]
+[JsonSerializable(typeof(ListPart<NetworkView, ushort?>), TypeInfoPropertyName = "Networks")]
+[JsonSerializable(typeof(ListPart<MemberView, string?>), TypeInfoPropertyName = "Members")]
+[JsonSerializable(typeof(ListPart<InviteView, string?>), TypeInfoPropertyName = "Invites")]
+[JsonSerializable(typeof(ListPart<EventView, ulong?>), TypeInfoPropertyName = "Audit")]
+[JsonSerializable(typeof(FoundNodes))]
+[JsonSerializable(typeof(JoinsView))]
+[JsonSerializable(typeof(NewEvents))]
+[JsonSerializable(typeof(SkippedEvents))]
+[JsonSerializable(typeof(PageError))]
+
+// The values of attributes are objects of this type, and of the simple types that the views have anyway.
+[JsonSerializable(typeof(List<object>))]
+internal sealed partial class PageJson : JsonSerializerContext;
