@@ -19,6 +19,8 @@ try
     {
         "real" => await RealBenchmark.RunAsync(Options.Parse(rest)),
         "embedded" => await EmbeddedBenchmark.RunAsync(Options.Parse(rest)),
+        "servers" => await ServersBenchmark.RunAsync(Options.Parse(rest)),
+        "postgres" => await PostgresBenchmark.RunAsync(Options.Parse(rest)),
         "cluster" => await ClusterBenchmark.RunAsync(Options.Parse(rest)),
         "signed" => await SignedBenchmark.RunAsync(Options.Parse(rest)),
         "limits" => await LimitsBenchmark.RunAsync(Options.Parse(rest)),
@@ -61,6 +63,8 @@ static int Usage()
 
           embedded  IMembership in hosts, compared with MembershipReplica and with etcd
           real      ratios to etcd with TLS, a credential for each client, and clients at all replicas
+          servers   the native and the published server beside etcd, at rest and under load
+          postgres  embedded callers and remote nodes beside PostgreSQL, whose programs must be on the path
           cluster   throughput and latency of three or five replicas by number of clients, compared with etcd when it is installed
           peers     ratios to etcd, which must be installed
           transactions  joins in transactions compared with single joins, and the delay of other callers

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Runs all benchmarks, or those that --only names, and writes a report: compare.sh [--quick] [--only NAME,NAME] [FOLDER]
-# The default FOLDER is ./artifacts. Low results are not errors. Benchmarks that could not run are listed at the end.
+# The default FOLDER is ./artifacts. Low results are not errors. A benchmark that fails is listed at the end, and the exit code is then 1.
 set -uo pipefail
 
 project="$(cd "$(dirname "$0")" && pwd)"
 quick=()
 folder=artifacts
-benchmarks="embedded real cluster signed limits peers transactions neighbour watch streams apply bytes pause restart failover start scale micro"
+benchmarks="embedded real servers postgres cluster signed limits peers transactions neighbour watch streams apply bytes pause restart failover start scale micro"
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick) quick=(--quick) ;;
@@ -38,6 +38,30 @@ find_etcd() {
   rm -rf "$folder/apt"
 }
 
+# Unpacks PostgreSQL for the same reason. The folder must be readable for the account that runs it, which is not root.
+find_postgres() {
+  local bin
+  if ! compgen -G "/usr/lib/postgresql/*/bin/initdb" >/dev/null && ! command -v initdb >/dev/null && command -v apt-get >/dev/null; then
+    apt-cache show postgresql >/dev/null 2>&1 || apt-get update -qq
+    (
+      mkdir -p "$sections/postgres" && cd "$sections/postgres" || exit
+      server="$(apt-cache depends postgresql | sed -n 's/.*Depends: \(postgresql-[0-9]*\)$/\1/p')"
+      apt-get download -qq "$server" "${server/-/-client-}" libpq5 && for package in *.deb; do dpkg -x "$package" .; done
+    )
+    export LD_LIBRARY_PATH="$sections/postgres/usr/lib/$(uname -m)-linux-gnu${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+  fi
+  for bin in {,"$sections/postgres"}/usr/lib/postgresql/*/bin; do [ ! -x "$bin/initdb" ] || PATH="$PATH:$bin"; done
+}
+
+wants() { [[ " $benchmarks " =~ \ ($1)\  ]]; }
+
+# Publishes a program of src unless the variable names one already: VARIABLE PROJECT PROGRAM [OPTION...]
+publish() {
+  [ -z "${!1-}" ] || return 0
+  dotnet publish "$project/../../../src/$2" -c Release --use-current-runtime -o "$folder/${3%/*}" -v quiet --nologo "${@:4}" >&2 &&
+    export "$1=$folder/$3" || failed+=("the build of $3")
+}
+
 describe_machine() {
   echo "# Benchmark results"
   echo
@@ -48,16 +72,24 @@ describe_machine() {
   echo "Load of the machine at the start: $(cut -d' ' -f1-3 /proc/loadavg). Compare ratios only, because absolute results depend on the machine."
 }
 
+sections="$(mktemp -d)"
+trap 'rm -rf "$sections"' EXIT
+chmod 755 "$sections"
+failed=()
 find_etcd
+! wants postgres || find_postgres
 dotnet build -c Release -v quiet --nologo "$project" || exit 1
-# The native build needs a C compiler. Without one, the benchmark measures the .NET build.
-[[ " $benchmarks " == *" start "* ]] &&
-  dotnet publish "$project/../../../src/Membership.Cli" -c Release --use-current-runtime -p:Native=true -o "$folder/tool" -v quiet --nologo >/dev/null &&
-  export MEMBERSHIP_TOOL="$folder/tool/membership"
 
-# A start and an election run code for the first time. So these benchmarks use a precompiled build, as the manual does.
+# The native builds need a C compiler.
+! wants start || publish MEMBERSHIP_TOOL Membership.Cli tool/membership -p:Native=true
+if wants 'servers|postgres|restart'; then
+  publish MEMBERSHIP_SERVER Membership.Server native-server/membership-server -p:Native=true
+  publish MEMBERSHIP_PUBLISHED_SERVER Membership.Server published-server/membership-server --no-self-contained
+fi
+
+# An election runs code for the first time. So this benchmark uses a precompiled build, as the manual does.
 run() {
-  if [ "$1" = restart ] || [ "$1" = failover ]; then
+  if [ "$1" = failover ]; then
     dotnet publish "$project" -c Release --use-current-runtime --no-self-contained -p:PublishReadyToRun=true -o "$folder/precompiled" -v quiet --nologo \
       --disable-build-servers >&2 && sync && "$folder/precompiled/Membership.Benchmarks" "$@"
   elif [ "$1" = cluster ]; then
@@ -67,12 +99,10 @@ run() {
   fi
 }
 
-sections="$(mktemp -d)"
-trap 'rm -rf "$sections"' EXIT
-failed=()
 for name in $benchmarks; do
   echo "== $name" >&2
-  run "$name" ${quick[@]+"${quick[@]}"} >"$sections/$name" 2>"$sections/$name.errors" || failed+=("$name")
+  run "$name" ${quick[@]+"${quick[@]}"} >"$sections/$name" 2>"$sections/$name.errors" ||
+    { failed+=("$name"); echo "FAILED: $name" >&2; tail -20 "$sections/$name.errors" >&2; }
   # Keeps only the tables of BenchmarkDotNet.
   if [ "$name" = micro ]; then grep -E '^(\||$)' "$sections/micro" | cat -s >"$sections/kept" && mv "$sections/kept" "$sections/micro"; fi
   grep -h '^figure ' "$sections/$name"
@@ -81,9 +111,9 @@ done
 {
   describe_machine
   echo
-  echo "| figure | value | unit | must | aim |"
-  echo "|---|---:|---|---:|---:|"
-  cat "$sections"/* | awk '/^figure / { print "| " $2 " | " $3 " | " $4 " | " $6 " | " $8 " |" }'
+  echo "| figure | value | unit | aim |"
+  echo "|---|---:|---|---:|"
+  (cd "$sections" && cat $benchmarks) | awk '/^figure / { print "| " $2 " | " $3 " | " $4 " | " $6 " |" }'
   for name in $benchmarks; do
     printf '\n## %s\n\n' "$name"
     # Two trailing spaces keep the line breaks outside tables.
@@ -94,5 +124,4 @@ done
   done
 } >"$report"
 echo "report: $report"
-[ ${#failed[@]} -eq 0 ] || echo "failed benchmarks: ${failed[*]}"
-exit 0
+[ ${#failed[@]} -eq 0 ] || { echo "FAILED: ${failed[*]}" >&2; exit 1; }

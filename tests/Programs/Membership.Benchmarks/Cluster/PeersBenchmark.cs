@@ -99,10 +99,10 @@ internal sealed class PeersBenchmark
 
     private void PrintFigures()
     {
-        Ratio(new("mutations_256_vs_etcd_put", "x", "7", "15"), "mutations 256", "etcd put 256", Rate);
+        Ratio(new("mutations_256_vs_etcd_put", "x", "15"), "mutations 256", "etcd put 256", Rate);
         Ratio(new("mutations_1024_vs_etcd_put", "x"), "mutations 1024", "etcd put 1024", Rate);
         Ratio(new("mutations_256_vs_etcd_txn", "x"), "mutations 256", "etcd transaction 256", Rate);
-        Ratio(new("wire_256_vs_etcd_put", "x", "3.3", "5"), "wire mutations 256", "etcd put 256", Rate);
+        Ratio(new("wire_256_vs_etcd_put", "x", "5"), "wire mutations 256", "etcd put 256", Rate);
         Ratio(new("p50_1_vs_etcd_put", "x"), "mutations 1", "etcd put 1", run => run.P50Ms);
         Ratio(new("p99_256_vs_etcd_put", "x"), "mutations 256", "etcd put 256", run => run.P99Ms);
         Ratio(new("reads_64_vs_etcd", "x"), "reads 64", "etcd get 64", Rate);

@@ -19,7 +19,7 @@ internal static class TransactionsBenchmark
     // Four processes compile their code on the same cores. This takes several rounds.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(45);
 
-    private static readonly Figure Gain = new("transaction_joins_vs_single", "x", "3", "5");
+    private static readonly Figure Gain = new("transaction_joins_vs_single", "x", "5");
 
     // The first node owns all networks.
     private static readonly (NodeId Node, NetworkId Network)[] Pairs =
@@ -99,6 +99,6 @@ internal static class TransactionsBenchmark
             if (round >= 4) longest.Add(max.TotalMilliseconds);
         }
 
-        new Figure($"delay_by_1000_steps_{name}", "ms", "<=50", "<=20").Print(new Spread(longest));
+        new Figure($"delay_by_1000_steps_{name}", "ms", "<=20").Print(new Spread(longest));
     }
 }

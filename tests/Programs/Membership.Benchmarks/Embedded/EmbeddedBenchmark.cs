@@ -1,6 +1,5 @@
 using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
-using Membership.Benchmarks.Load;
 using Membership.Benchmarks.Real;
 using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
@@ -58,12 +57,13 @@ internal static class EmbeddedBenchmark
             var setup = RealSystem.Secure(options, folder) with { HasRuntimeDefaults = true };
             await using var hosts = await RealSystem.SeedReplicasAsync(options, setup);
             await using var etcd = await RealSystem.StartEtcdAsync(options, setup, sharesConnections: true);
-            await MixAsync(hosts, options.IsQuick ? 15 : 45);
+            await HostMix.RunAsync(hosts, new(RealOperation.Mix, options.IsQuick ? 15 : 45));
             await etcd.RunAsync(new(RealOperation.Mix, 3));
+            var order = new RealOrder(RealOperation.Mix, options.Run.TotalSeconds);
             List<(double Ours, double Etcd)> rounds = [];
             while (options.Wants("mix") && rounds.Count < options.Rounds(full: 5, quick: 3))
-                rounds.Add((await MixAsync(hosts, options.Run.TotalSeconds), Checked((await etcd.RunAsync(new(RealOperation.Mix, options.Run.TotalSeconds))).Load)));
-            Print($"requests a second, beside {version}", "N0", new("embedded_mix_vs_etcd", "x", "5", "15"), rounds);
+                rounds.Add((await HostMix.RunAsync(hosts, order), (await etcd.RunAsync(order)).Load.RateWithoutFailures()));
+            Print($"requests a second, beside {version}", "N0", new("embedded_mix_vs_etcd", "x", "10"), rounds);
 
             // The JIT compiler first finishes the code of the load.
             List<(double Ours, double Etcd)> idle = [];
@@ -75,7 +75,7 @@ internal static class EmbeddedBenchmark
                 idle.Add((100 * (CpuSeconds(hosts) - before.Ours) / IdleTime.TotalSeconds, 100 * (etcd.CpuSeconds - before.Etcd) / IdleTime.TotalSeconds));
             }
 
-            Print("% of a core for all idle members", "0.0", new("idle_cpu_vs_etcd", "x", "<=2", "<=1"), idle);
+            Print("% of a core for all idle members", "0.0", new("idle_cpu_vs_etcd", "x", "<=2"), idle);
         }
         finally
         {
@@ -91,9 +91,4 @@ internal static class EmbeddedBenchmark
     }
 
     private static double CpuSeconds(ReplicaGroup hosts) => hosts.Processes.Sum(host => host.Usage().CpuSeconds);
-
-    private static async Task<double> MixAsync(ReplicaGroup hosts, double seconds) =>
-        (await Task.WhenAll(hosts.Processes.Select((host, i) => host.AskAsync<LoadResult>("mix", new HostMix(i, hosts.Count, seconds))))).Sum(Checked);
-
-    private static double Checked(LoadResult load) => load.Failed == 0 ? load.PerSecond : throw new InvalidOperationException(load.FirstFailure);
 }

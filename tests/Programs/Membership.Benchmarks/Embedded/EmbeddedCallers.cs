@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
 using Membership.Benchmarks.Real;
+using Membership.Benchmarks.Replicas;
 using Membership.Client;
 using Membership.Protocol.Requests;
 using Membership.Queries;
@@ -32,8 +34,14 @@ internal sealed record EmbeddedRate(double PerSecond, double Bytes);
 /// <summary>The share of the real mix that one host runs.</summary>
 /// <param name="Host">The index of the host.</param>
 /// <param name="Hosts">The number of hosts.</param>
-/// <param name="Seconds">The length of the run.</param>
-internal sealed record HostMix(int Host, int Hosts, double Seconds);
+/// <param name="Load">The load of all clients.</param>
+internal sealed record HostMix(int Host, int Hosts, RealOrder Load)
+{
+    /// <summary>Runs a load in all hosts, and returns the sum of their rates.</summary>
+    public static async Task<double> RunAsync(ReplicaGroup hosts, RealOrder load) =>
+        (await Task.WhenAll(hosts.Processes.Select((host, i) => host.AskAsync<LoadResult>("mix", new HostMix(i, hosts.Count, load)))))
+        .Sum(result => result.RateWithoutFailures());
+}
 
 /// <summary>The callers in the process of a replica.</summary>
 internal sealed class EmbeddedCallers(MembershipReplica replica, IMembership membership)
@@ -44,7 +52,7 @@ internal sealed class EmbeddedCallers(MembershipReplica replica, IMembership mem
     private static readonly QueryOptions Bounded = Stale with { MaxLagMs = 1000 };
     private static readonly ListOptions Page = new() { Consistency = Consistency.Stale, Limit = Members };
 
-    private readonly Dictionary<int, Func<ValueTask<string?>>> _mix = [];
+    private readonly Dictionary<int, NodeClient> _mix = [];
     private NodeId[] _nodes = [];
     private NetworkId _full;
     private NetworkId _busy;
@@ -73,8 +81,8 @@ internal sealed class EmbeddedCallers(MembershipReplica replica, IMembership mem
     public Task<LoadResult> MixAsync(HostMix order)
     {
         foreach (var index in Enumerable.Range(1, RealLoad.Clients).Where(index => index % order.Hosts == order.Host && !_mix.ContainsKey(index)))
-            _mix[index] = RealLoad.Mix(new NodeClient(index, membership), turn: index);
-        return ClosedLoop.RunAsync(_mix.Values, TimeSpan.FromSeconds(order.Seconds));
+            _mix[index] = new(index, membership);
+        return ClosedLoop.RunAsync([.. _mix.Select(caller => RealLoad.Mix(caller.Value, order.Load, caller.Key))], TimeSpan.FromSeconds(order.Load.Seconds));
     }
 
     private static QueryResult<RoleAnswer> RoleOf(MembershipState state, (NetworkId Network, NodeId Node) of) => new Viewer(state, Actor.Admin()).GetMemberRole(of.Network, of.Node);

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
 using Membership.Benchmarks.Replicas;
@@ -9,9 +8,6 @@ namespace Membership.Benchmarks.Etcd;
 /// <summary>Members of etcd on loopback in the default configuration, and a process with clients.</summary>
 internal sealed class EtcdGroup : ProcessCluster
 {
-    // The shell prints the id of the member's process. It kills the member when its own input ends, so no member outlives a killed benchmark.
-    private const string Wrapper = "\"$0\" \"$@\" </dev/null 2>/dev/null & echo $!; while read -r _; do :; done; kill -9 $!; wait 2>/dev/null";
-
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(10);
 
@@ -25,7 +21,7 @@ internal sealed class EtcdGroup : ProcessCluster
         : base(Enumerable.Range(0, members).Select(ReplicaPlan.IdOf), folder.FullName)
     {
         (_setup, _httpPorts, ProcessIds) = (setup, [.. LoopbackPorts.Take(members).Select(address => address.Port)], new int[members]);
-        Launcher = launch => ChildProcess.Start(["sh", "-c", Wrapper, "etcd", .. launch.Arguments], endsWithInput: true, showsErrors: true);
+        Launcher = launch => BoundProgram.Start(["etcd", .. launch.Arguments]);
         if (IsDistant) _relays.AddRange(Ids.Select(PortsOf).Select(ports => new DelayRelay(ports.Raft.Port, ports.Peer.Port, setup.RoundTrip)));
     }
 
@@ -78,7 +74,7 @@ internal sealed class EtcdGroup : ProcessCluster
         foreach (var (index, id) in Ids.Index())
         {
             Launch(id, [.. ArgumentsOf(index)]);
-            ProcessIds[index] = int.Parse((await ProcessOf(id).AskAsync(line: null, _ => true))!, CultureInfo.InvariantCulture);
+            ProcessIds[index] = await BoundProgram.ReadIdAsync(ProcessOf(id));
         }
     }
 

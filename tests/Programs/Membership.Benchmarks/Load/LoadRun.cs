@@ -32,4 +32,9 @@ internal enum Operation
 /// <param name="P50Ms">The median latency of successes in ms.</param>
 /// <param name="P99Ms">The 99th percentile of the latency in ms.</param>
 /// <param name="FirstFailure">The message of the first failure, or null.</param>
-internal sealed record LoadResult(long Done, long Failed, double PerSecond, double P50Ms, double P99Ms, string? FirstFailure);
+internal sealed record LoadResult(long Done, long Failed, double PerSecond, double P50Ms, double P99Ms, string? FirstFailure)
+{
+    /// <summary>Returns <see cref="PerSecond"/>.</summary>
+    /// <exception cref="InvalidOperationException">An operation has failed.</exception>
+    public double RateWithoutFailures() => Failed == 0 ? PerSecond : throw new InvalidOperationException(FirstFailure);
+}

@@ -69,7 +69,8 @@ internal sealed class NodeClient : IRealClient
         _disposed.Dispose();
     }
 
-    private static NetworkId NetworkOf(int index) => new((ushort)(1 + index % LoadedCluster.Networks));
+    /// <summary>Returns the network that a client joins and leaves.</summary>
+    public static NetworkId NetworkOf(int index) => new((ushort)(1 + index % LoadedCluster.Networks));
 
     private static string? Judge<T>(ClientOutcome<T> outcome) => outcome is Done<T> ? null : outcome.ToString();
 }

@@ -60,26 +60,26 @@ internal sealed class RealBenchmark(Options options, GroupSetup setup, RealSyste
         if (options.Wants("mix") || options.Wants("open"))
         {
             var mix = await CompareAsync("mix, closed loop", new(RealOperation.Mix, Seconds));
-            results.Add(() => new Figure("real_mix_vs_etcd", "x", "1.6", "2.5").Print(mix.Ratio(run => run.PerSecond)));
+            results.Add(() => new Figure("real_mix_vs_etcd", "x", "2.5").Print(mix.Ratio(run => run.PerSecond)));
             if (options.Wants("open"))
             {
                 var greatest = new Spread(mix.Etcd.Select(run => run.Load.PerSecond)).Median;
                 var low = await CompareAsync("mix at 10 % of etcd's throughput", new(RealOperation.Mix, Seconds, 0.1 * greatest));
                 var high = await CompareAsync("mix at 80 % of etcd's throughput", new(RealOperation.Mix, Seconds, 0.8 * greatest));
-                results.Add(() => new Figure("open_p99_vs_etcd", "x", "<=0.7", "<=0.3").Print(Worse(low.Ratio(run => run.P99Ms), high.Ratio(run => run.P99Ms))));
+                results.Add(() => new Figure("open_p99_vs_etcd", "x", "<=0.3").Print(Worse(low.Ratio(run => run.P99Ms), high.Ratio(run => run.P99Ms))));
             }
         }
 
         if (options.Wants("follower"))
         {
             var follower = await CompareAsync("change and read at a follower", new(RealOperation.ChangeAndRead, Seconds));
-            results.Add(() => new Figure("follower_p50_vs_etcd", "x", "<=0.9", "<=0.5").Print(follower.Ratio(run => run.P50Ms)));
+            results.Add(() => new Figure("follower_p50_vs_etcd", "x", "<=0.5").Print(follower.Ratio(run => run.P50Ms)));
         }
 
         if (options.Wants("event"))
         {
             var events = await CompareAsync("change to event at a follower", new(RealOperation.Event, Seconds, PauseMsMax: 8));
-            results.Add(() => new Figure("event_p99_vs_etcd", "x", "<=1", "<=0.5").Print(events.Ratio(run => run.P99Ms)));
+            results.Add(() => new Figure("event_p99_vs_etcd", "x", "<=0.5").Print(events.Ratio(run => run.P99Ms)));
         }
 
         if (options.Wants("echo"))
@@ -98,7 +98,7 @@ internal sealed class RealBenchmark(Options options, GroupSetup setup, RealSyste
         var steady = await CompareAsync("20 ms round trip: changes at the leader", new(RealOperation.Change, Seconds));
         var paused = await CompareAsync("20 ms round trip: the same with pauses", new(RealOperation.Change, Seconds, PauseMsMax: 60));
         await CompareAsync("20 ms round trip: change and read at a follower", new(RealOperation.ChangeAndRead, Seconds));
-        results.Add(() => new Figure("distant_p50_rtt", "x", "<=1.3", "<=1.1").Print(Worse(RoundTrips(steady), RoundTrips(paused))));
+        results.Add(() => new Figure("distant_p50_rtt", "x", "<=1.1").Print(Worse(RoundTrips(steady), RoundTrips(paused))));
 
         static Spread RoundTrips(Comparison runs) => new(runs.Ours.Select(run => run.Load.P50Ms / RoundTrip.TotalMilliseconds));
     }
@@ -117,7 +117,7 @@ internal sealed class RealBenchmark(Options options, GroupSetup setup, RealSyste
         {
             Console.WriteLine($"idle: a replica has {bytes.Ours / 1e6:0} MB, and a member of etcd {bytes.Etcd / 1e6:0} MB");
             Console.WriteLine($"idle: all replicas use {100 * cpu.Ours:0.0} % of a core, and all members of etcd {100 * cpu.Etcd:0.0} %");
-            new Figure("idle_rss_vs_etcd", "x", "<=4", "<=2").Print(bytes.Ours / bytes.Etcd);
+            new Figure("idle_rss_vs_etcd", "x", "<=2").Print(bytes.Ours / bytes.Etcd);
         };
     }
 

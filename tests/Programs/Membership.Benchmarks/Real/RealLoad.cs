@@ -5,6 +5,8 @@ using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
 using Membership.Benchmarks.MachineLimits;
+using Membership.Benchmarks.Postgres;
+using Npgsql;
 
 namespace Membership.Benchmarks.Real;
 
@@ -13,6 +15,9 @@ internal enum RealOperation
 {
     /// <summary>All clients make nine reads for each change: as fast as they can, or at a fixed rate.</summary>
     Mix,
+
+    /// <summary>All clients make changes, as fast as they can.</summary>
+    Changes,
 
     /// <summary>One client at a follower makes a change and then a read.</summary>
     ChangeAndRead,
@@ -38,6 +43,7 @@ internal enum SystemKind
     Membership,
     Etcd,
     Echo,
+    Postgres,
 }
 
 /// <summary>The system that a process of clients calls.</summary>
@@ -45,6 +51,9 @@ internal sealed record RealPlan(SystemKind Kind, int[] Ports, CertificateFolder 
 {
     /// <summary>True when the callers at a member of etcd share one connection and one user, as the callers within a host would.</summary>
     public bool SharesConnections { get; init; }
+
+    /// <summary>The number of connections that the clients of PostgreSQL share.</summary>
+    public int PoolSize { get; init; }
 }
 
 /// <summary>The hidden mode <c>real-load</c>: the same loads for the clients of all systems.</summary>
@@ -57,6 +66,7 @@ internal sealed class RealLoad(RealPlan plan)
 
     private readonly Dictionary<int, IRealClient> _clients = [];
     private readonly Dictionary<int, EtcdClient> _shared = [];
+    private NpgsqlDataSource? _pool;
 
     public static async Task<int> RunAsync(string planText)
     {
@@ -66,8 +76,9 @@ internal sealed class RealLoad(RealPlan plan)
     }
 
     /// <summary>Returns the next operation of a client in the mix.</summary>
-    public static Func<ValueTask<string?>> Mix(IRealClient client, int turn) =>
-        () => ++turn % (MembershipCaller.ReadsPerMutation + 1) == 0 ? client.ChangeAsync() : client.ReadAsync();
+    public static Func<ValueTask<string?>> Mix(IRealClient client, RealOrder order, int turn) => order.Operation == RealOperation.Changes
+        ? client.ChangeAsync
+        : () => ++turn % (MembershipCaller.ReadsPerMutation + 1) == 0 ? client.ChangeAsync() : client.ReadAsync();
 
     // The operation counts itself, so that it can leave out a part of its time.
     private static async Task<LoadResult> RepeatAsync(RealOrder order, Func<Tally, long, Task> operation)
@@ -85,7 +96,7 @@ internal sealed class RealLoad(RealPlan plan)
     private async Task<LoadResult> RunAsync(RealOrder order)
     {
         var follower = (order.Leader + 1) % plan.Ports.Length;
-        if (order.Operation == RealOperation.Mix) return await MixAsync(order);
+        if (order.Operation is RealOperation.Mix or RealOperation.Changes) return await MixAsync(order);
         if (order.Operation == RealOperation.Event) return await WatchAsync(order, follower);
         var client = await ClientAsync(IndexAt(order.Operation == RealOperation.Change ? order.Leader : follower));
         return await RepeatAsync(order, async (tally, began) =>
@@ -95,7 +106,7 @@ internal sealed class RealLoad(RealPlan plan)
     private async Task<LoadResult> MixAsync(RealOrder order)
     {
         var clients = new List<Func<ValueTask<string?>>>();
-        for (var i = 1; i <= Clients; i++) clients.Add(Mix(await ClientAsync(i), turn: i));
+        for (var i = 1; i <= Clients; i++) clients.Add(Mix(await ClientAsync(i), order, turn: i));
         var length = TimeSpan.FromSeconds(order.Seconds);
         return await (order.PerSecond > 0 ? OpenLoop.RunAsync(clients, order.PerSecond, length) : ClosedLoop.RunAsync(clients, length));
     }
@@ -135,6 +146,7 @@ internal sealed class RealLoad(RealPlan plan)
         SystemKind.Etcd when plan.SharesConnections =>
             new EtcdUser(_shared.GetValueOrDefault(port) ?? (_shared[port] = await EtcdClient.ConnectAsync(port, plan.Tls, EtcdClient.Root)), index),
         SystemKind.Etcd => new EtcdUser(await EtcdClient.ConnectAsync(port, plan.Tls, EtcdUser.NameOf(index)), index),
+        SystemKind.Postgres => await PostgresUser.CreateAsync(_pool ??= PostgresGroup.Connect(port, plan.Tls, plan.PoolSize), index),
         SystemKind.Echo => new EchoClient(await Echo.ConnectAsync(port, plan.Tls)),
         _ => new NodeClient(index, port, plan.Tls),
     };

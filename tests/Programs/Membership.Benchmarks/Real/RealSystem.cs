@@ -2,6 +2,7 @@ using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
 using Membership.Benchmarks.MachineLimits;
+using Membership.Benchmarks.Postgres;
 using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
 using Membership.Replication.Peers;
@@ -23,6 +24,8 @@ internal sealed class RealSystem(IAsyncDisposable[] servers, RealPlan plan, int[
     /// <summary>The processor time of all servers since their start.</summary>
     public double CpuSeconds => processIds.Sum(id => ProcessUsage.Of(id).CpuSeconds);
 
+    private static SeedOrder Seed => new([.. Indexes.Select(PublicKeyOf)], 0, LoadedCluster.Networks);
+
     /// <summary>Writes the certificates of all servers and clients into a folder.</summary>
     public static GroupSetup Secure(Options options, DirectoryInfo folder)
     {
@@ -35,8 +38,7 @@ internal sealed class RealSystem(IAsyncDisposable[] servers, RealPlan plan, int[
     public static async Task<ReplicaGroup> SeedReplicasAsync(Options options, GroupSetup setup)
     {
         var group = await ReplicaGroup.StartAsync(options, setup);
-        var seed = new SeedOrder([.. Indexes.Select(PublicKeyOf)], 0, LoadedCluster.Networks);
-        await group.Processes[await group.LeaderAsync()].AskAsync<bool>("seed", seed);
+        await group.Processes[await group.LeaderAsync()].AskAsync<bool>("seed", Seed);
         return group;
     }
 
@@ -46,6 +48,18 @@ internal sealed class RealSystem(IAsyncDisposable[] servers, RealPlan plan, int[
         var plan = new RealPlan(SystemKind.Membership, [.. Enumerable.Range(0, group.Count).Select(group.WirePortOf)], setup.Tls!);
         return new([group], plan, [.. group.Processes.Select(process => process.Id)], group.LeaderAsync);
     }
+
+    public static async Task<RealSystem> StartServersAsync(Options options, GroupSetup setup, ServerBuild build)
+    {
+        var group = new ServerGroup(options, options.Voters, setup.Tls);
+        await group.StartAsync(build, "--bootstrap");
+        await using (var admin = group.Connect()) await Seed.RunAsync(admin);
+        return new([group], new(SystemKind.Membership, group.ClientPorts, setup.Tls!), group.ProcessIds, group.LeaderAsync);
+    }
+
+    /// <summary>Starts clients of the primary. The caller owns the group.</summary>
+    public static RealSystem Connect(PostgresGroup group, GroupSetup setup, int poolSize) =>
+        new([], new(SystemKind.Postgres, [group.PrimaryPort], setup.Tls!) { PoolSize = poolSize }, [], () => Task.FromResult(0));
 
     public static async Task<RealSystem> StartEtcdAsync(Options options, GroupSetup setup, bool sharesConnections = false)
     {

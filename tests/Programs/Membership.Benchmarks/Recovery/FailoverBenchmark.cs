@@ -10,8 +10,8 @@ internal sealed class FailoverBenchmark : IAsyncDisposable
 {
     private const double Percent = 99;
 
-    private static readonly Figure Kill = new("failover_kill_s", "s", "<=1", "<=0.5");
-    private static readonly Figure Cut = new("failover_cut_s", "s", "<=1.4", "<=0.8");
+    private static readonly Figure Kill = new("failover_kill_s", "s", "<=0.5");
+    private static readonly Figure Cut = new("failover_cut_s", "s", "<=0.8");
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan CalmBefore = TimeSpan.FromSeconds(1);
 

@@ -4,46 +4,96 @@ using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
 using Membership.Benchmarks.State;
-using Membership.State;
+using Membership.Client;
+using Membership.Replication.Storage;
 
 namespace Membership.Benchmarks.Recovery;
 
 /// <summary>
-/// Measures how long a killed replica takes to serve again after the start of its process. Its snapshot has a million memberships, and the log after
-/// it has 100 000 mutations. It is a sole voter, so the time includes no election with others. A sole member of etcd with a million keys takes turns
-/// with it.
+/// Measures the time from the start of a killed server with a million memberships to its first linearizable read. It is a sole voter, so the time includes
+/// no election with others. The builds of the server take turns with a sole member of etcd that has a million keys.
 /// </summary>
 internal static class RestartBenchmark
 {
     private const int Mutations = 100_000;
     private const int Keys = 1_000_000;
-    private const long NeverBytes = 1L << 40;
+    private const int StepsMax = 1_000;
 
-    private static readonly Figure Result = new("restart_s", "s");
-    private static readonly Figure Ratio = new("restart_vs_etcd", "x", "<=1", "<=0.3");
+    private static readonly string[] NoSnapshots = ["--snapshot-bytes", $"{1L << 40}"];
 
     public static async Task<int> RunAsync(Options options)
     {
-        await using var group = new ReplicaGroup(options, count: 1) { SnapshotBytes = NeverBytes };
-        await PreparedReplica.PrepareAsync(group, States());
-        var (times, ratios) = (new List<double>(), new List<double>());
         await using var etcd = EtcdGroup.Version is null ? null : await EtcdGroup.StartAsync(options, members: 1, keys: Keys);
-        var process = await PreparedReplica.StartAsync(group, revision: 1);
-        await process.AskAsync<bool>("seed", new SeedOrder([], Mutations, 0));
-        var revision = (await process.AskAsync<ReplicaReport>("status")).Revision;
+        if (options.Wants("snapshot")) await MeasureAsync(options, etcd, "restart", PrepareSnapshotAsync, NoSnapshots);
+        if (options.Wants("log")) await MeasureAsync(options, etcd, "restart_after_transactions", JoinInTransactionsAsync, []);
+        return 0;
+    }
+
+    private static async Task MeasureAsync(Options options, EtcdGroup? etcd, string name, Func<ServerGroup, Task> prepare, string[] settings)
+    {
+        await using var group = new ServerGroup(options, count: 1);
+        await group.StartAsync(ServerBuild.All[0], ["--bootstrap", .. settings]);
+        await group.LeaderAsync();
+        await prepare(group);
+        await group.StopAllAsync();
+        List<(ServerBuild Build, double Seconds, double CpuSeconds, double? Ratio)> runs = [];
         for (var round = 0; round < options.Rounds(full: 5, quick: 3); round++)
         {
-            await group.KillAsync(group.Ids);
-            var clock = Stopwatch.StartNew();
-            process = await PreparedReplica.StartAsync(group, revision);
-            times.Add(clock.Elapsed.TotalSeconds);
-            Console.WriteLine($"round {round + 1}: {times[^1]:0.00} s, {process.Usage().CpuSeconds:0.00} s of CPU");
-            if (etcd is not null) ratios.Add(times[^1] / await RestartAsync(etcd));
+            var theirs = etcd is null ? default(double?) : await RestartAsync(etcd);
+            foreach (var build in ServerBuild.All)
+            {
+                var (seconds, cpu) = await RestartAsync(group, build, settings);
+                runs.Add((build, seconds, cpu, seconds / theirs));
+            }
         }
 
-        Result.Print(new Spread(times));
-        if (etcd is not null) Ratio.Print(new Spread(ratios));
-        return 0;
+        foreach (var ofBuild in runs.GroupBy(run => run.Build.Name))
+        {
+            new Figure($"{name}_{ofBuild.Key}_s", "s").Print(new Spread(ofBuild.Select(run => run.Seconds)));
+            new Figure($"{name}_{ofBuild.Key}_cpu_s", "s").Print(new Spread(ofBuild.Select(run => run.CpuSeconds)));
+            if (etcd is not null) new Figure($"{name}_{ofBuild.Key}_vs_etcd", "x", "<=0.5").Print(new Spread(ofBuild.Select(run => run.Ratio!.Value)));
+        }
+    }
+
+    // The log begins at the snapshot before the newest, so the folder gets two.
+    private static async Task PrepareSnapshotAsync(ServerGroup group)
+    {
+        await group.StopAllAsync();
+        var sample = Memberships.Make().Sample;
+        using (var snapshots = new SnapshotStore(Path.Combine(group.DataOf(group.Ids[0]), "snapshots"), ReplicaPlan.ClusterId))
+        {
+            await snapshots.WriteAsync(sample.State);
+            sample.Register(1);
+            await snapshots.WriteAsync(sample.State);
+        }
+
+        await group.StartAsync(ServerBuild.All[0], NoSnapshots);
+        await using var client = group.Connect();
+        await new SeedOrder([], Mutations, 0).RunAsync(client);
+    }
+
+    // The server takes its own snapshots, at random distances.
+    private static async Task JoinInTransactionsAsync(ServerGroup group)
+    {
+        await using var client = group.Connect();
+        await new SeedOrder([], Memberships.NodeCount, Memberships.NetworkCount).RunAsync(client);
+        var joins =
+            from network in Enumerable.Range(1, Memberships.NetworkCount)
+            from node in Enumerable.Range(2, Memberships.NodeCount - 1)
+            select (Node: new NodeId((uint)node), Network: new NetworkId((ushort)network));
+        foreach (var steps in joins.Chunk(StepsMax))
+            (await client.RunTransactionAsync(steps.Aggregate(new Transaction(), (all, step) => all.JoinNetwork(step.Node, step.Network)))).Require();
+    }
+
+    private static async Task<(double Seconds, double CpuSeconds)> RestartAsync(ServerGroup group, ServerBuild build, string[] settings)
+    {
+        var clock = Stopwatch.StartNew();
+        await group.StartAsync(build, settings);
+        await using var client = group.Connect();
+        (await client.GetMemberRoleAsync(new(Memberships.NetworkCount), new(Memberships.NodeCount))).Require();
+        var result = (clock.Elapsed.TotalSeconds, ProcessUsage.Of(group.ProcessIds[0]).CpuSeconds);
+        await group.StopAllAsync();
+        return result;
     }
 
     private static async Task<double> RestartAsync(EtcdGroup etcd)
@@ -53,15 +103,9 @@ internal static class RestartBenchmark
         await etcd.StartMembersAsync();
         using var client = await etcd.ConnectAsync();
         if (await client.GetAsync(Keys - 1) is { } failure) throw new InvalidOperationException(failure);
-        Console.WriteLine($"{EtcdGroup.Version}: {clock.Elapsed.TotalSeconds:0.00} s");
-        return clock.Elapsed.TotalSeconds;
-    }
-
-    private static IEnumerable<MembershipState> States()
-    {
-        var memberships = Memberships.Make();
-        yield return memberships.Sample.State;
-        memberships.Sample.Register(1);
-        yield return memberships.Sample.State;
+        var seconds = clock.Elapsed.TotalSeconds;
+        Console.WriteLine($"{EtcdGroup.Version}: {seconds:0.00} s");
+        await etcd.StopAllAsync();
+        return seconds;
     }
 }

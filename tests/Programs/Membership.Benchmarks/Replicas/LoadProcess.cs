@@ -36,8 +36,8 @@ internal static class LoadProcess
     }
 }
 
-/// <summary>Performs operations over the client protocol with an admin token.</summary>
-internal sealed class ClientTarget(MembershipClient client) : IMembershipTarget
+/// <summary>Performs operations as an admin, over the client protocol or within a host.</summary>
+internal sealed class ClientTarget(IMembership client) : IMembershipTarget
 {
     private static readonly QueryOptions Stale = new() { Consistency = Consistency.Stale };
 

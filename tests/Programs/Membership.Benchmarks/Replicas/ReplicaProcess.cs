@@ -2,13 +2,10 @@ using System.Text.Json;
 using Membership.Benchmarks.Embedded;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
-using Membership.Protocol.Signing;
 using Membership.Protocol.Tokens;
-using Membership.Queries;
 using Membership.Registry;
 using Membership.Registry.Wire;
 using Membership.Replication;
-using Membership.State;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Benchmarks.Replicas;
@@ -17,9 +14,6 @@ namespace Membership.Benchmarks.Replicas;
 internal static class ReplicaProcess
 {
     public const string Mode = "replica";
-
-    // The number of concurrent proposals during the setup.
-    private const int SeedsAtATime = 1024;
 
     public static async Task<int> RunAsync(string planText)
     {
@@ -39,12 +33,13 @@ internal static class ReplicaProcess
         var handlers = new RegistryHandlers(replica, new() { AdminTokens = { ReplicaPlan.AdminToken } }, secret);
         await using var server = Serve(handlers, plan, loggers);
         await server.StartAsync();
-        var (callers, embedded) = (new CallerPool(), new EmbeddedCallers(replica, handlers.CreateClient()));
+        var membership = handlers.CreateClient();
+        var (callers, embedded) = (new CallerPool(), new EmbeddedCallers(replica, membership));
         await new CommandLoop()
             .On<object?>("status", _ => Task.FromResult<object>(Describe(replica)))
             .On<object?>("heap", _ => Task.FromResult<object>(GC.GetTotalMemory(forceFullCollection: true)))
-            .On<SeedOrder>("seed", order => SeedAsync(replica, order))
-            .On<LoadOrder>("load", async order => await callers.RunAsync(order, _ => new ReplicaTarget(replica)))
+            .On<SeedOrder>("seed", async order => await order.RunAsync(membership))
+            .On<LoadOrder>("load", async order => await callers.RunAsync(order, _ => new ClientTarget(membership)))
             .On<EmbeddedOrder>("embedded", async order => await embedded.RunAsync(order))
             .On<HostMix>("mix", async order => await embedded.MixAsync(order))
             .On<string[]>("cut", others =>
@@ -80,67 +75,7 @@ internal static class ReplicaProcess
         var status = replica.Status;
         return new(status.Role == ReplicaRole.Leader, status.Leader is not null, status.Revision, status.AppliedIndex, status.Fault?.ToString());
     }
-
-    private static async Task<object> SeedAsync(MembershipReplica replica, SeedOrder order)
-    {
-        var target = new ReplicaTarget(replica);
-        foreach (var key in order.Keys) await ProposeAllAsync(target, [new RegisterNode(new(Convert.FromBase64String(key)))]);
-        await ProposeAllAsync(target, Enumerable.Range(0, order.Nodes)
-            .Select(_ => (Mutation)new RegisterNode(NewKey())));
-        await ProposeAllAsync(target, Enumerable.Range(1, order.Networks).Select(i => (Mutation)new CreateNetwork
-        {
-            Creator = new(1),
-            Name = $"net-{i}",
-            Enterprise = true,
-        }));
-        return true;
-    }
-
-    private static PublicKey NewKey()
-    {
-        using var key = NodeKey.Create(stackalloc byte[NodeKey.SeedBytes]);
-        return key.PublicKey;
-    }
-
-    private static Task ProposeAllAsync(ReplicaTarget target, IEnumerable<Mutation> mutations) => Parallel.ForEachAsync(
-        mutations, new ParallelOptions { MaxDegreeOfParallelism = SeedsAtATime }, async (mutation, _) =>
-        {
-            if (await target.ProposeAsync(mutation) is { } failure) throw new InvalidOperationException(failure);
-        });
 }
-
-/// <summary>The first content of a new cluster.</summary>
-/// <param name="Keys">The public keys of the first nodes in base64. They are registered one after another, so that their ids follow this
-/// order.</param>
-/// <param name="Nodes">The number of additional nodes with random keys.</param>
-/// <param name="Networks">The number of open enterprise networks of the first node, with ids from 1.</param>
-internal sealed record SeedOrder(string[] Keys, int Nodes, int Networks);
 
 /// <summary>The status of a replica.</summary>
 internal sealed record ReplicaReport(bool IsLeader, bool HasLeader, ulong Revision, long AppliedIndex, string? Fault);
-
-/// <summary>Performs operations by direct calls to a replica in this process.</summary>
-internal sealed class ReplicaTarget(MembershipReplica replica) : IMembershipTarget
-{
-    public ValueTask<string?> JoinAsync(NodeId node, NetworkId network) => ProposeAsync(new JoinNetwork(node, network));
-
-    public ValueTask<string?> LeaveAsync(NodeId node, NetworkId network) => ProposeAsync(new LeaveNetwork(node, network));
-
-    public ValueTask<string?> SetTagsAsync(NodeId node, NetworkId network, string tag) =>
-        ProposeAsync(new SetMemberTags(network, node, [tag]));
-
-    public async ValueTask<string?> ReadTagsAsync(NodeId node, NetworkId network, bool isStale)
-    {
-        var code = isStale ? replica.Read((node, network), ReadTags) : await replica.ReadAsync((node, network), ReadTags);
-        return code == Code.Ok ? null : code.ToText();
-    }
-
-    private static Code ReadTags(MembershipState state, (NodeId Node, NetworkId Network) of) =>
-        new Viewer(state, Actor.Admin()).GetMemberTags(of.Network, of.Node).Code;
-
-    public async ValueTask<string?> ProposeAsync(Mutation mutation)
-    {
-        var outcome = await replica.ProposeAsync(mutation, Actor.Admin());
-        return outcome.IsOk ? null : $"{mutation.Kind}: {outcome.Code.ToText()}";
-    }
-}

@@ -5,7 +5,7 @@ namespace Membership.Benchmarks.State;
 /// <summary>Measures the heap growth per membership and per value, with a million of each. Nodes and sessions exist before.</summary>
 internal static class BytesBenchmark
 {
-    private static readonly Figure Result = new("bytes_per_membership", "bytes", "<=400", "<=250");
+    private static readonly Figure Result = new("bytes_per_membership", "bytes", "<=250");
 
     public static async Task<int> RunAsync()
     {
@@ -27,7 +27,7 @@ internal static class BytesBenchmark
         var before = GC.GetTotalMemory(forceFullCollection: true);
         sample.Apply(from name in names from node in Enumerable.Range(1, Nodes) select new SetValue(new NodeId((uint)node), name, $"{node * 0x9E37_79B9L:x16}"));
         var after = GC.GetTotalMemory(forceFullCollection: true);
-        new Figure(figure, "bytes", isUnique ? null : "<=150", "<=100").Print(((double)(after - before) / (Nodes * names.Length)) - ContentBytes);
+        new Figure(figure, "bytes", isUnique ? null : "<=100").Print(((double)(after - before) / (Nodes * names.Length)) - ContentBytes);
         GC.KeepAlive(sample);
     }
 

@@ -10,7 +10,7 @@ internal static class DeletionPause
     private const int MutationsPerEntry = 20;
     private const int Entries = 2 * SteadyEntries.PerSecond;
 
-    private static readonly Figure Result = new("delete_pause_ms", "ms", "<=100", "<=20");
+    private static readonly Figure Result = new("delete_pause_ms", "ms", "<=20");
 
     public static void Measure(Options options)
     {

@@ -10,7 +10,7 @@ internal static class ExpiryPause
     private const int MutationsPerEntry = 20;
     private const int Entries = 2 * SteadyEntries.PerSecond;
 
-    private static readonly Figure Result = new("expiry_pause_ms", "ms", "<=50", "<=10");
+    private static readonly Figure Result = new("expiry_pause_ms", "ms", "<=10");
 
     public static void Measure(Options options)
     {

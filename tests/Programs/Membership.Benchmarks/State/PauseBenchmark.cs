@@ -14,7 +14,7 @@ internal sealed class PauseBenchmark
 {
     private const int MutationsPerEntry = 20;
 
-    private static readonly Figure Result = new("snapshot_pause_ms", "ms", "<=20", "<=5");
+    private static readonly Figure Result = new("snapshot_pause_ms", "ms", "<=5");
 
     private readonly Memberships _memberships;
     private readonly MembershipStore _store;

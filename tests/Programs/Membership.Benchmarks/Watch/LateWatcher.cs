@@ -15,7 +15,7 @@ internal static class LateWatcher
     private const int Members = 1_000_000;
     private const int ChangesPerTick = 10;
 
-    private static readonly Figure Result = new("watch_present_s", "s", "<=15", "<=8");
+    private static readonly Figure Result = new("watch_present_s", "s", "<=8");
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan InStep = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);

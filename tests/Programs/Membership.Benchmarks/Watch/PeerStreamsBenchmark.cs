@@ -47,7 +47,7 @@ internal static class PeerStreamsBenchmark
             before = after;
         }
 
-        new Figure("peer_streams_share", "x", "0.7", "0.9").Print(new Spread(shares));
+        new Figure("peer_streams_share", "x", "0.9").Print(new Spread(shares));
 
         async Task<double> RunAsync(TimeSpan length) => (await cluster.RunAsync(Operation.Mutations, Callers, length, isThroughWire: true)).Load.PerSecond;
     }
@@ -67,9 +67,9 @@ internal static class PeerStreamsBenchmark
         new Figure("peer_stream_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / (Streams * 9 / 10));
         var many = await MeasureAsync(Streams);
 
-        new Figure("peer_streams_p99", "ms", "<=100", "<=50").Print(many.P99);
-        new Figure("peer_streams_tenfold_latency", "x", "<=2", "<=1.2").Print(many.Median.Median / few.Median.Median);
-        new Figure("peer_streams_tenfold_cpu", "x", "<=2", "<=1.2").Print(many.Cpu.Median / few.Cpu.Median);
+        new Figure("peer_streams_p99", "ms", "<=50").Print(many.P99);
+        new Figure("peer_streams_tenfold_latency", "x", "<=1.2").Print(many.Median.Median / few.Median.Median);
+        new Figure("peer_streams_tenfold_cpu", "x", "<=1.2").Print(many.Cpu.Median / few.Cpu.Median);
 
         async Task<(Spread Median, Spread P99, Spread Cpu)> MeasureAsync(int streams)
         {

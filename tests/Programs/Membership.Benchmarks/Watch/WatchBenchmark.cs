@@ -11,7 +11,7 @@ internal static class WatchBenchmark
     private const int Watchers = 5_000;
     private const int Callers = 256;
 
-    private static readonly Figure Share = new("watch_5000_share", "x", "0.7", "0.9");
+    private static readonly Figure Share = new("watch_5000_share", "x", "0.9");
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(8);
 
