@@ -28,7 +28,7 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
     private volatile bool _waitsForPeers;
     private bool _hasReceived;
 
-    /// <summary>Returns whether the running fetch has received a chunk since the last call, or works on the file. Waiting for a peer is no progress.</summary>
+    /// <summary>Returns whether the running fetch has received a chunk since the last call, or works on the file. A wait for a peer does not count.</summary>
     public bool TakeProgress() => Interlocked.Exchange(ref _hasReceived, false) || !_waitsForPeers;
 
     /// <summary>Fetches the file, or loads it when it is already here.</summary>

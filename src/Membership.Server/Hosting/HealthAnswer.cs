@@ -1,3 +1,4 @@
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
@@ -23,5 +24,5 @@ internal sealed record HealthAnswer(string Status, Dictionary<string, IReadOnlyD
 internal sealed partial class HealthJson : JsonSerializerContext
 {
     /// <summary>Has the format of ASP.NET Core, which leaves quotes in a finding readable.</summary>
-    public static HealthJson Web { get; } = new(new(JsonSerializerDefaults.Web) { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+    public static HealthJson Web { get; } = new(new(JsonSerializerDefaults.Web) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 }

@@ -6,7 +6,8 @@ set -uo pipefail
 project="$(cd "$(dirname "$0")" && pwd)"
 quick=()
 folder=artifacts
-benchmarks="embedded real servers postgres cluster signed limits peers transactions neighbour watch streams apply bytes pause restart failover start scale micro"
+benchmarks="embedded real servers postgres cluster signed limits peers transactions neighbour watch streams"
+benchmarks+=" apply bytes pause restart failover start scale micro"
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick) quick=(--quick) ;;

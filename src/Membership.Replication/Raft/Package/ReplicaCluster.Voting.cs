@@ -18,7 +18,7 @@ internal sealed partial class ReplicaCluster
     /// <summary>Returns false while a known defect keeps this replica from leading.</summary>
     public Func<bool> IsEligible { get; set; } = static () => true;
 
-    /// <summary>True when a majority has granted the last pre-vote of this replica, and no other leader has been heard in the present term.</summary>
+    /// <summary>True when a majority has granted the last pre-vote of this replica, and no leader has sent it a request in the present term.</summary>
     public bool IsFavoured => _hasWonLastPreVote && Contact.HeardTerm != AuditTrail.Term;
 
     private TimeSpan Grace => RequestTimeout / GracePart;

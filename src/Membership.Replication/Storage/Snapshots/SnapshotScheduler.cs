@@ -12,7 +12,7 @@ namespace Membership.Replication.Storage;
 internal sealed class SnapshotScheduler(
     MembershipStore states, SnapshotStore store, long everyBytes, string sender, FaultSignal fault, ILogger logger)
 {
-    // A step of a transaction has few bytes in the log, but a restart needs as long for it as for a single mutation. That has about this size.
+    // A step of a transaction has few bytes in the log, but a restart needs as long for it as for a single mutation of about this size.
     private const int BytesOfEffort = 128;
 
     private readonly Lock _sync = new();

@@ -53,8 +53,8 @@ internal static class PostgresBenchmark
             foreach (var load in Loads) trials.Add((load, size, await RateAsync(clients, new(load, Math.Max(2, options.Run.TotalSeconds)))));
         }
 
-        foreach (var load in Loads)
-            Console.WriteLine($"{load} by size of pool: {string.Join(", ", trials.Where(one => one.Load == load).Select(one => $"{one.Size}: {one.Rate:N0}"))}");
+        foreach (var load in trials.GroupBy(one => one.Load))
+            Console.WriteLine($"{load.Key} by size of pool: {string.Join(", ", load.Select(one => $"{one.Size}: {one.Rate:N0}"))}");
         return Loads.ToDictionary(load => load, load => trials.Where(one => one.Load == load).MaxBy(one => one.Rate).Size);
     }
 

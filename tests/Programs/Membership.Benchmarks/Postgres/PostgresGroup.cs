@@ -102,7 +102,8 @@ internal sealed class PostgresGroup : IAsyncDisposable
             insert into networks select generate_series(1, {networks}), 'open', true, 0;
             insert into members (network, node, role) select id, 1, 'owner' from networks;
             """);
-        await ChildProcess.RunAsync("psql", "-X", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", $"{PrimaryPort}", "-f", $"{_folder}/schema.sql", "postgres", User);
+        await ChildProcess.RunAsync(
+            "psql", "-X", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", $"{PrimaryPort}", "-f", $"{_folder}/schema.sql", "postgres", User);
         await Wait.ForAsync(
             async () =>
             {

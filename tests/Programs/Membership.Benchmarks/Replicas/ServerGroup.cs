@@ -10,7 +10,7 @@ namespace Membership.Benchmarks.Replicas;
 /// <summary>A build of <c>membership-server</c>.</summary>
 internal sealed record ServerBuild(string Name, string Program)
 {
-    /// <summary>The builds in <c>MEMBERSHIP_SERVER</c> and <c>MEMBERSHIP_PUBLISHED_SERVER</c>. Without the latter, the build beside this program counts.</summary>
+    /// <summary>The builds in <c>MEMBERSHIP_SERVER</c> and <c>MEMBERSHIP_PUBLISHED_SERVER</c>. The default for the latter is the plain build.</summary>
     public static IReadOnlyList<ServerBuild> All { get; } =
     [
         .. ProcessCluster.OtherBuild is { } native ? [new("native", native)] : Array.Empty<ServerBuild>(),
@@ -66,8 +66,8 @@ internal sealed class ServerGroup : ProcessCluster
     {
         var authorities = new X509Certificate2Collection();
         if (_tls is not null) authorities.ImportFromPemFile(_tls.Authority);
-        var options = ClientOptions(ReplicaPlan.ClusterId);
-        return Connect(options with { AnyOrder = true, BackOffMin = PollPause, BackOffMax = PollPause, Tls = _tls is null ? null : new() { Authorities = authorities } });
+        var options = ClientOptions(ReplicaPlan.ClusterId) with { AnyOrder = true, BackOffMin = PollPause, BackOffMax = PollPause };
+        return Connect(options with { Tls = _tls is null ? null : new() { Authorities = authorities } });
     }
 
     /// <summary>Returns the index of the leader.</summary>

@@ -40,7 +40,7 @@ internal sealed class GuestRules
     /// <summary>True while a membership or a node has yet to expire.</summary>
     public bool AwaitsExpiry => _memberships.Count + _nodes.Count > 0;
 
-    /// <summary>True when a leap of the clock has made the state hold the awaited guests. Queries hide them, and their events come only after the hold.</summary>
+    /// <summary>True when a leap of the clock has made the state hold the awaited guests. Queries hide them, and their events come later.</summary>
     public bool AreAllHeld(MembershipState state) => _cluster.HadWrongClock && state.HoldsRecords && new Viewer(state, Actor.Admin()) is var viewer
         && _memberships.Keys.All(node => !viewer.GetMember(_network!.Value, node).IsOk) && _nodes.Keys.All(node => !viewer.GetNode(node).IsOk);
 
