@@ -34,8 +34,8 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     private Attempt? _attempt;
     private TimeSpan _timeout;
 
-    private TimeSpan Deferral => (_afterLeading ?? _afterGivingWay) is (var since, var timeout)
-        ? double.Max(0, 1 - cluster.Clock.GetElapsedTime(since) / (RestTimeouts * timeout)) * DeferredTimeouts * timeout
+    private TimeSpan Deferral => (_afterLeading ?? _afterGivingWay) is { } rest && Shorter(rest.Timeout, cluster.LongestTimeout) is var timeout
+        ? double.Max(0, 1 - cluster.Clock.GetElapsedTime(rest.Since) / (RestTimeouts * timeout)) * DeferredTimeouts * timeout
         : TimeSpan.Zero;
 
     /// <summary>Called at each heartbeat of this replica.</summary>
@@ -105,6 +105,8 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
 
     /// <summary>Gives up leadership. Returns false when this replica is not elected.</summary>
     public Task<bool> StepDownAsync(CancellationToken token) => cluster.IsElected ? AskAsync(new StepDown(), token) : Task.FromResult(false);
+
+    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     private bool Post(Event next) => _events.Writer.TryWrite(next);
 
@@ -190,7 +192,7 @@ internal sealed class Elections(ReplicaCluster cluster, DurableLog log, Membersh
     private sealed record Attempt(long Term, bool IsSuccession, bool IsVoting);
 
     /// <param name="Since">The timestamp at which the leadership ended.</param>
-    /// <param name="Timeout">The longest timeout at that time. The timeouts can grow while this replica defers, and the delay must not grow with them.</param>
+    /// <param name="Timeout">The longest timeout at that time. The delay shrinks with the timeouts, but does not grow with them.</param>
     private sealed record Rest(long Since, TimeSpan Timeout);
 
     private abstract record Event;

@@ -31,7 +31,7 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
         // Longer timeouts do not help a replica that may not stand for election.
         var hasLeader = cluster.LeaderEndPoint is not null || !cluster.IsVoter || !cluster.IsEligible();
         if (hasLeader) _rule.LookWithLeader(Progress.Period, cluster.Silence);
-        else _rule.LookWithoutLeader(Progress.Period, cluster.IsFavoured || CouldElect(answers));
+        else _rule.LookWithoutLeader(Progress.Period, cluster.SinceWonPreVote <= progress.Patience || CouldElect(answers));
         _rule.LookAtDisks(Progress.Period, flush, hasLeader);
 
         if (_rule.Stretch == cluster.Stretch) return;

@@ -45,13 +45,13 @@ find_postgres() {
   if ! compgen -G "/usr/lib/postgresql/*/bin/initdb" >/dev/null && ! command -v initdb >/dev/null && command -v apt-get >/dev/null; then
     apt-cache show postgresql >/dev/null 2>&1 || apt-get update -qq
     (
-      mkdir -p "$sections/postgres" && cd "$sections/postgres" || exit
+      mkdir -p "$sections/postgres-files" && cd "$sections/postgres-files" || exit
       server="$(apt-cache depends postgresql | sed -n 's/.*Depends: \(postgresql-[0-9]*\)$/\1/p')"
       apt-get download -qq "$server" "${server/-/-client-}" libpq5 && for package in *.deb; do dpkg -x "$package" .; done
     )
-    export LD_LIBRARY_PATH="$sections/postgres/usr/lib/$(uname -m)-linux-gnu${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+    export LD_LIBRARY_PATH="$sections/postgres-files/usr/lib/$(uname -m)-linux-gnu${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
   fi
-  for bin in {,"$sections/postgres"}/usr/lib/postgresql/*/bin; do [ ! -x "$bin/initdb" ] || PATH="$PATH:$bin"; done
+  for bin in {,"$sections/postgres-files"}/usr/lib/postgresql/*/bin; do [ ! -x "$bin/initdb" ] || PATH="$PATH:$bin"; done
 }
 
 wants() { [[ " $benchmarks " =~ \ ($1)\  ]]; }

@@ -66,7 +66,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         new("a blocked voter grants pre-votes", Raft + "Package/ReplicaCluster.Voting.cs", "_log.Flushes.Writing < RequestTimeout", "ON || ..."),
         new("a blocked replica leads", "Membership.Replication/Maintenance/SlowDiskWatch.cs", "if (refusing.IsCompleted)", "if (!ON && refusing.IsCompleted)"),
         new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
-        new("the timeouts ignore won pre-votes", Raft + "StretchWatch.cs", "cluster.IsFavoured", "(!ON && ...)"),
+        new("the timeouts ignore won pre-votes", Raft + "StretchWatch.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),
         new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "_rule.LookAtDisks(", "if (!ON) ..."),
         new("an idle disk is not measured again", Raft + "StretchWatch.cs", "log.Flushes.IsOutdated", "!ON && ..."),
         new("a starting voter counts as an answer", Raft + "PeerExchange.cs", "report.Status.IsClosed", "!ON && ..."),

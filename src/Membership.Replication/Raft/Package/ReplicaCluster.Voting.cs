@@ -12,14 +12,14 @@ internal sealed partial class ReplicaCluster
     private volatile Vote? _vote;
     private volatile Release? _release;
     private volatile bool _asksForPreVotes;
-    private volatile bool _hasWonLastPreVote;
+    private long _wonPreVoteAt = long.MinValue;
     private long _rivalAt = long.MinValue;
 
     /// <summary>Returns false while a known defect keeps this replica from leading.</summary>
     public Func<bool> IsEligible { get; set; } = static () => true;
 
-    /// <summary>True when a majority has granted the last pre-vote of this replica, and no leader has sent it a request in the present term.</summary>
-    public bool IsFavoured => _hasWonLastPreVote && Contact.HeardTerm != AuditTrail.Term;
+    /// <summary>The time since a majority has granted a pre-vote of this replica; null when none has.</summary>
+    public TimeSpan? SinceWonPreVote => Volatile.Read(ref _wonPreVoteAt) is var at and not long.MinValue ? Clock.GetElapsedTime(at) : null;
 
     private TimeSpan Grace => RequestTimeout / GracePart;
 
@@ -54,7 +54,7 @@ internal sealed partial class ReplicaCluster
         _asksForPreVotes = true;
         foreach (var voter in voters) _ = ballot.AskAsync(giveUp => voter.AskAsync(question, giveUp, token));
         var verdict = await ballot.Verdict.ConfigureAwait(false);
-        _hasWonLastPreVote = verdict.IsWon;
+        if (verdict.IsWon) Volatile.Write(ref _wonPreVoteAt, Clock.GetTimestamp());
 
         // Two candidates would each vote for themselves, and possibly neither would win. So the later one waits, and votes for the other one meanwhile.
         if (verdict.IsWon && HasRival) await Task.Delay(RivalTime, Clock, CancellationToken.None).ConfigureAwait(false);

@@ -33,6 +33,7 @@ internal static class ProgressSchedules
         new("a leader stays when only its old connections are slow", ReplaceConnectionsAsync),
         new("a former leader lets the others stand first", DeferAsync),
         new("a former leader that alone can win does not wait longer because the timeouts grow", DeferAloneAsync),
+        new("the delay of a former leader shrinks with the timeouts", DeferAfterSlowDisksAsync),
         new("a reader that cannot call the leader reports it", BlockReaderAsync),
     ];
 
@@ -196,6 +197,24 @@ internal static class ProgressSchedules
         await stage.UntilAsync(() => !Leads(leader), "the leader steps down");
         stage.Mend();
         await stage.UntilAsync(() => Leads(leader), "the former leader leads again", timeouts: 5);
+    }
+
+    private static async Task DeferAfterSlowDisksAsync(Stage stage)
+    {
+        stage.Cluster.Configure = options => options.RequestLimitMs = 30_000;
+        var (leader, followers) = await stage.FoundAsync(3);
+        stage.TimeoutsToWait = 200;
+        foreach (var machine in stage.Voters) machine.SlowDiskBy(2 * ElectionTimeout);
+        for (var i = 0; i < 3; i++) await stage.ChangeAsync(leader);
+        leader = await stage.AgreeAsync(stage.Voters);
+        followers = [.. stage.Voters.Except([leader])];
+        stage.Cut(leader, followers[0], Traffic.Raft);
+        for (var i = 0; i < 3; i++) await stage.ChangeAsync(leader);
+        followers[1].Crash();
+        await stage.UntilAsync(() => !Leads(leader), "the leader steps down");
+        foreach (var machine in stage.Voters) machine.SlowDiskBy(TimeSpan.Zero);
+        stage.Mend();
+        await stage.UntilAsync(() => Leads(leader), "the former leader leads again", timeouts: 15);
     }
 
     private static async Task BlockReaderAsync(Stage stage)

@@ -12,6 +12,7 @@ internal static class TimeoutSchedules
     [
         new("they grow until a leader is elected, and shrink when answers are fast again", GrowAndShrinkAsync),
         new("a follower that alone misses the leader keeps them", KeepAloneAsync),
+        new("a leader that is cut off keeps them", KeepInPartitionAsync),
         new("a candidate that does not know the slow disks of the others does not keep them from a leader", OutrunSlowVotersAsync),
         new("voters with slow peer channels replace a lost leader", ReplaceOverSlowChannelsAsync),
         new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
@@ -47,6 +48,14 @@ internal static class TimeoutSchedules
         Require(stage.HasAsked(followers[0]), "the follower has stood");
     }
 
+    private static async Task KeepInPartitionAsync(Stage stage)
+    {
+        var (leader, _) = await stage.FoundAsync(3);
+        await stage.KeepLeaderAsync(leader, TermOf(leader));
+        stage.Separate(leader);
+        await stage.KeepAsync(() => StretchOf(leader) == 1, "the timeouts stay", timeouts: 20);
+    }
+
     // The candidate stands before the others do. They grant each vote too late for it, and then wait for it again.
     private static async Task OutrunSlowVotersAsync(Stage stage)
     {
@@ -57,7 +66,7 @@ internal static class TimeoutSchedules
         foreach (var machine in slow) stage.Cut(machine, followers[1], Traffic.Peers);
         stage.TimeoutsToWait = 150;
         for (var i = 0; i < 3; i++) await stage.ChangeAsync(leader);
-        await stage.KeepLeaderAsync(leader, TermOf(leader));
+        await stage.Cluster.WaitAsync(5 * ElectionTimeout);
         await leader.Life!.Engine!.Voter!.Elections.StepDownAsync(CancellationToken.None);
         await stage.ServeAsync(slow);
     }
