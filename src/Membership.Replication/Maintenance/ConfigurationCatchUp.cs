@@ -85,8 +85,9 @@ internal sealed class ConfigurationCatchUp(
         foreach (var voter in KnownReplica.ParseAll(newest.Voters!)) directory.Invite(voter.Address.Id);
 
         // The cluster may be about to add this replica at its new address. The present configuration must stay, because after a restart it shows that the
-        // replica has moved.
-        if (directory.ConfiguredSelf is not null && KnownReplica.ParseAll(newest.Voters!).All(voter => voter.Address.Id != directory.Self.Id)) return;
+        // replica has moved. A replica that has never had a vote waits, too: with a newer configuration that lacks it, it would count as removed.
+        var waits = directory.ConfiguredSelf is not null || configuration.IsEmpty;
+        if (waits && KnownReplica.ParseAll(newest.Voters!).All(voter => voter.Address.Id != directory.Self.Id)) return;
         if (await TakeAsync(newest.Voters!, newest.ConfigurationIndex, stop).ConfigureAwait(false)) logger.TookConfiguration(newest.ConfigurationIndex, newest.ReplicaId);
     }
 

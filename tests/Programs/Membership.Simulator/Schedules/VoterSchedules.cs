@@ -14,6 +14,7 @@ internal static class VoterSchedules
     [
         new("a removal is reported when a majority of the others has applied it", ReportRemovalAsync),
         new("one that has not applied two additions does not stand", MissAdditionsAsync),
+        new("one that a replaced leader began to add is added by the next leader", AddAfterStaleOfferAsync),
         new("a wiped one has no vote until it is added again", WipeAsync),
         new("a second one is added, removed and added again", stage => GrowTwiceAsync(stage, 2, hasRareHeartbeats: false)),
         new("a second one is added, removed and added again between rare heartbeats", stage => GrowTwiceAsync(stage, 2, hasRareHeartbeats: true)),
@@ -55,6 +56,19 @@ internal static class VoterSchedules
         applying.SetResult();
         stage.Mend();
         await stage.ServeAsync([leader, .. followers, .. added]);
+    }
+
+    // The replaced leader has missed the removal of the fifth voter.
+    private static async Task AddAfterStaleOfferAsync(Stage stage)
+    {
+        var (leader, _) = await stage.FoundAsync(4);
+        var standby = await stage.InstallStandbyAsync();
+        await standby.Life!.Engine!.Voter!.Calls.AdmitAsync(new(Incarnation: 0, ConfigurationIndex: 0, Term: 1), CancellationToken.None);
+
+        await stage.KeepAsync(() => standby.Life.Engine.Voter.CatchUp.Version < 0, "it takes no list of voters that lacks it");
+
+        await stage.AddAsync(leader, standby);
+        await stage.ServeAsync([.. stage.Voters, standby]);
     }
 
     // The others still have its name in their list of voters.
