@@ -37,7 +37,7 @@ internal sealed class EventUsers
     public async Task FinishAsync(Client client)
     {
         await WaitAsync(
-            () => !_guests.AwaitsExpiry || (_cluster.Leader?.Life is { Serves: true } leader && _guests.AreAllHeld(leader.Replica.State)),
+            () => !_guests.AwaitsExpiry || (_cluster.Leader?.Life is { Serves: true } leader && _guests.AreAllDeferred(leader.Replica.State)),
             "A guest does not expire.");
         _guests.Check(await client.ReadAsync());
         var count = _record.Events.Count;

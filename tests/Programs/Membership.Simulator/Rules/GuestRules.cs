@@ -40,9 +40,17 @@ internal sealed class GuestRules
     /// <summary>True while a membership or a node has yet to expire.</summary>
     public bool AwaitsExpiry => _memberships.Count + _nodes.Count > 0;
 
-    /// <summary>True when a leap of the clock has made the state hold the awaited guests. Queries hide them, and their events come later.</summary>
-    public bool AreAllHeld(MembershipState state) => _cluster.HadWrongClock && state.HoldsRecords && new Viewer(state, Actor.Admin()) is var viewer
-        && _memberships.Keys.All(node => !viewer.GetMember(_network!.Value, node).IsOk) && _nodes.Keys.All(node => !viewer.GetNode(node).IsOk);
+    /// <summary>
+    /// True when a leap of the clock explains each guest that has yet to expire. Either the state holds and hides it, or it got its date from a clock that was
+    /// days ahead.
+    /// </summary>
+    public bool AreAllDeferred(MembershipState state)
+    {
+        var (viewer, tomorrow) = (new Viewer(state, Actor.Admin()), _cluster.Time.GetUtcNow().AddDays(1).ToUnixTimeMilliseconds());
+        return _cluster.HadWrongClock
+            && _memberships.All(guest => viewer.GetMember(_network!.Value, guest.Key).IsOk ? guest.Value > tomorrow : state.HoldsRecords)
+            && _nodes.All(guest => viewer.GetNode(guest.Key).IsOk ? guest.Value > tomorrow : state.HoldsRecords);
+    }
 
     /// <exception cref="ViolationException">The state does not match the events.</exception>
     public void Check(MembershipState state)
