@@ -156,12 +156,13 @@ public sealed class SettingsFileTests : IDisposable
               },
               "Registry": {
                 "EndPoint": "127.0.0.1:4710", "SecretFile": "{{In("secret")}}", "AdminTokensFile": "{{In("tokens")}}", "Registration": "Proof",
-                "FailedCredentialsPerMinute": 5000, "IdleTimeout": "00:01:00", "NetworkAdminCountsAsOwner": true
+                "FailedCredentialsPerMinute": 5000, "InFlightMax": "0x20", "IdleTimeout": "00:01:00", "NetworkAdminCountsAsOwner": true
               }
             }
             """));
         using var plan = ReplicaPlan.Make(Read(file));
         Assert.Equal((5000, TimeSpan.FromMinutes(1), 4710), (plan.Wire!.FailedCredentialsPerMinute, plan.Wire.IdleTimeout, plan.Wire.EndPoint.Port));
+        Assert.Equal(32, plan.Wire.InFlightMax);
         var services = new ServiceCollection();
         plan.AddTo(services);
         using var provider = services.BuildServiceProvider();
