@@ -54,8 +54,17 @@ public sealed partial class MembershipClient
     /// <c>not_caught_up</c>, <c>change_in_progress</c>. After <c>unavailable</c> (the answer may have been lost), send the request again. The change then
     /// continues where it stopped.
     /// </returns>
-    public Task<ClientOutcome<ulong>> RemoveReplicaAsync(string replica, CancellationToken cancel = default) =>
-        ChangeClusterAsync(ClusterCommands.Remove.With(new(replica)), cancel);
+    public async Task<ClientOutcome<ulong>> RemoveReplicaAsync(string replica, CancellationToken cancel = default)
+    {
+        // A removed reader leaves no trace. If the answer is lost, the next attempt finds no such replica. This happens when the reader itself forwards the
+        // request, because it stops at its removal.
+        var wasReader = await GetClusterStatusAsync(cancel).ConfigureAwait(false) is Done<ImmutableArray<ReplicaAnswer>> before
+            && before.Answer.Any(known => known.Replica == replica && known.IsReader);
+        var outcome = await ChangeClusterAsync(ClusterCommands.Remove.With(new(replica)), cancel).ConfigureAwait(false);
+        if (!wasReader || outcome.Code != Code.ReplicaNotFound) return outcome;
+        var after = await GetClusterStatusAsync(cancel).ConfigureAwait(false);
+        return after.IsDone ? new Done<ulong>(after.Revision, after.Revision, sent: null) : outcome;
+    }
 
     /// <summary>Transfers leadership to another replica. Registry admins only.</summary>
     /// <param name="replica">The new leader. If null, any replica other than the current leader can become the leader.</param>

@@ -63,7 +63,7 @@ internal static class ClusterCommands
             {
                 var replica = context.Get(Replica);
                 context.Confirm($"replica {replica} will leave the cluster, and its data folder cannot be used again");
-                return ChangeAsync(context, registry, replica, $"removing {replica}", client => RemoveAsync(client, replica, context.Cancel));
+                return ChangeAsync(context, registry, replica, $"removing {replica}", client => client.RemoveReplicaAsync(replica, context.Cancel));
             }),
 
         new RegistryCommand(
@@ -110,17 +110,6 @@ internal static class ClusterCommands
                 return Task.CompletedTask;
             }),
     ];
-
-    // A removed reader leaves no trace. If the answer is lost, the client's next attempt finds no such replica. This happens when the reader itself
-    // forwards the request, because it stops at its removal.
-    private static async Task<ClientOutcome<ulong>> RemoveAsync(MembershipClient client, string id, CancellationToken cancel)
-    {
-        var wasReader = (await client.GetClusterStatusAsync(cancel)).Require().Any(known => known.Replica == id && known.IsReader);
-        var outcome = await client.RemoveReplicaAsync(id, cancel);
-        if (!wasReader || outcome.Code != Code.ReplicaNotFound) return outcome;
-        var status = await client.GetClusterStatusAsync(cancel);
-        return status.IsDone ? new Done<ulong>(status.Revision, status.Revision, sent: null) : outcome;
-    }
 
     // Removes only a replica that runs and has no vote. So the command can be repeated, and a wrong id removes no working voter.
     private static async Task<ClientOutcome<ulong>> ReplaceAsync(MembershipClient client, string id, CancellationToken cancel)

@@ -243,6 +243,22 @@ public sealed class RetryTests
         Assert.IsType<Unknown<TargetOfNetwork>>(await underWay);
     }
 
+    [Theory]
+    [InlineData("far", Code.Ok)]
+    [InlineData("misspelt", Code.ReplicaNotFound)]
+    public async Task Removal_whose_answer_was_lost_succeeds_only_for_a_listed_reader(string id, Code expected)
+    {
+        const string Reader = """{"replica":"far","raft_address":"far:1","peer_address":"far:1","role":"reader","reader":true,"health":[]}""";
+        var removals = 0;
+        await using var replica = ScriptedReplica.Start(r => r.Type switch
+        {
+            "cluster_status" => r.Ok($"\"replicas\":[{(removals == 0 ? Reader : "")}]"),
+            _ => ++removals == 1 ? ScriptedReplica.Close : ScriptedRequest.Error(Code.ReplicaNotFound),
+        });
+        await using var client = Clients.Admin(replica);
+        Assert.Equal((expected, 2), ((await client.RemoveReplicaAsync(id)).Code, removals));
+    }
+
     [Fact]
     public async Task Disposed_client_accepts_no_requests()
     {
