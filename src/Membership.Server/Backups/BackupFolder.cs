@@ -49,11 +49,14 @@ internal sealed record BackupFolder(string Path, string ClusterId, string Replic
         return [.. backups[false].Select(backup => backup.File)];
     }
 
-    /// <summary>Returns the backup with the highest revision from any replica of the cluster; null when no backup has data.</summary>
+    /// <summary>
+    /// Returns the backup with the highest revision from any replica of the cluster; null when no backup has data. An unreadable backup may have data, so
+    /// it counts, too.
+    /// </summary>
     public string? FindWithData() => !Directory.Exists(Path) ? null : (
         from file in Directory.GetFiles(Path, $"{ClusterId}.*{Extension}")
         let revision = OriginOf(file)?.Header.Revision
-        where revision > 0
+        where revision != 0
         orderby revision descending, file descending
         select file).FirstOrDefault();
 

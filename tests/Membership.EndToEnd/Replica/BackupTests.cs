@@ -22,10 +22,13 @@ public sealed class BackupTests
         var folder = Path.Combine(replicas.Folder, "backups");
         Directory.CreateDirectory(folder);
         string[] others = ["ops.b.20200101T000000Z.snapshot", "ops.a.notes.snapshot", "readme"];
-        foreach (var other in others) File.WriteAllText(Path.Combine(folder, other), "another's");
         File.WriteAllText(Path.Combine(folder, "ops.a.20200101T000000Z.snapshot.1.tmp"), "a half");
         replicas.StartAll("ops", ["--backups", folder, .. EachSecond]);
-        var first = (await Wait.ForAsync(Saved, files => files.Length > 0, "a backup"))[0];
+        await Wait.ForAsync(Saved, files => files.Length > 0, "a backup");
+
+        // These files would have kept the replica from founding the cluster.
+        foreach (var other in others) File.WriteAllText(Path.Combine(folder, other), "another's");
+        var first = (await Saved())[^1];
         var last = await Wait.ForAsync(Saved, files => files.Length == 2 && !files.Contains(first), "two newer backups");
         await replicas.StopAllAsync();
         Assert.Equal(others.Order(StringComparer.Ordinal), Directory.GetFiles(folder).Select(file => Path.GetFileName(file)!).Where(others.Contains).Order(StringComparer.Ordinal));
@@ -74,12 +77,15 @@ public sealed class BackupTests
         static string YearOf(string file) => Path.GetFileName(file)[6..10];
     }
 
-    [Fact]
-    public async Task No_empty_cluster_is_founded_beside_its_backups()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task No_empty_cluster_is_founded_beside_its_backups(bool isReadable)
     {
         await using var lost = HostedReplica.Cluster("a");
         var folder = Path.Combine(lost.Folder, "backups");
         new BackupFolder(folder, "ops", "a").Save(await GrowAsync(lost), DateTimeOffset.UtcNow);
+        if (!isReadable) await File.WriteAllTextAsync(Assert.Single(Directory.GetFiles(folder)), "a later format");
         await lost.StopAllAsync();
         await using var alone = new HostedReplica(
             ["--id", "a", "--cluster", "ops", "--replicas", lost.ListOf("a"), "--data", lost.DataOf("empty"), "--bootstrap", "--backups", folder]);
