@@ -27,7 +27,7 @@ internal static class CommonOptions
         Recursive = true,
     };
 
-    /// <summary>An option of every command that destroys something; see <see cref="CommandContext.Confirm"/>.</summary>
+    /// <summary>An option of every command that asks for a confirmation; see <see cref="CommandContext.Confirm"/>.</summary>
     public static Option<bool> Yes { get; } = new("--yes") { Description = "continue without a confirmation" };
 
     /// <summary>An option of every command that changes the registry's state.</summary>

@@ -134,7 +134,7 @@ internal static class HealthFindings
 }
 
 /// <summary>
-/// Fails when the replica has stopped for good, so that only a new start can help. A replica that is still opening its data folder counts as alive.
+/// Fails when the replica has stopped permanently, or could not start. A replica that is still opening its data folder counts as alive.
 /// </summary>
 internal sealed class ReplicaLiveCheck(MembershipReplica replica) : IHealthCheck
 {

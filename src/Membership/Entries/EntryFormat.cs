@@ -30,7 +30,7 @@ public static class EntryFormat
     private const int HeaderBytesMax = 20;
     private const int MutationHeaderBytesMax = 5;
 
-    /// <summary>Writes an entry of encoded mutations. An entry without mutations only moves cluster time and removes expired invites.</summary>
+    /// <summary>Writes an entry of encoded mutations. An entry without mutations only moves cluster time and removes expired records.</summary>
     /// <param name="output">Receives the entry.</param>
     /// <param name="timeMs">The leader's time, in Unix ms.</param>
     /// <param name="mutations">The results of <see cref="Proposal.Encode"/>.</param>

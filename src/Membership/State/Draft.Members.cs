@@ -145,10 +145,7 @@ internal sealed partial class Draft
             Tables.AdminsByJoin = Tables.AdminsByJoin.Remove(new(network, member.JoinRevision), _mark);
     }
 
-    /// <summary>
-    /// Invites and join requests from this time on are live. An expired one never becomes live again, because it is removed before cluster time goes
-    /// back.
-    /// </summary>
+    /// <summary>Invites and join requests from this time on are live. When cluster time goes back, only those that a hold has kept become live again.</summary>
     public long LiveSince => Header.Time - _limits.InviteTtlMs;
 
     /// <summary>Finds the oldest invite if it has expired but was not removed yet.</summary>
