@@ -77,7 +77,11 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
 
     /// <summary>Charges a refusal, and delays its answer while the sender is in debt. A sender that repeats it would otherwise keep a core busy.</summary>
     public Task DelayAsync(Actor? caller, RequestSource source, int units, CancellationToken token) =>
-        caller is not { IsAdmin: true } && source.Budgets?.Refusals.Charge(Payer.Of(caller, source.Address), units) is { Ticks: > 0 } debt
+        DelayAsync(Payer.Of(caller, source.Address), source.Budgets, units, time, token);
+
+    /// <inheritdoc cref="DelayAsync(Actor?, RequestSource, int, CancellationToken)"/>
+    public static Task DelayAsync(Payer payer, Budgets? budgets, int units, TimeProvider time, CancellationToken token) =>
+        !payer.IsAdmin && budgets?.Refusals.Charge(payer, units) is { Ticks: > 0 } debt
             ? time.PauseAsync(debt < WaitMax ? debt : WaitMax, token)
             : Task.CompletedTask;
 

@@ -53,4 +53,7 @@ internal readonly record struct Cost
         code is (> Code.Ok and < Code.NotAuthorized) or Code.RateLimited or Code.StateFull or Code.JoinTokenInvalid
             ? Math.Max(1, (request?.Command as MutationCommand)?.Steps.Count ?? 0) + (bytes >> 10)
             : 0;
+
+    /// <summary>Returns the units of <see cref="Budgets.Refusals"/> for a request without room in memory, whose bytes must be discarded.</summary>
+    public static int OfDiscarded(int bytes) => 1 + (bytes >> 10);
 }

@@ -132,11 +132,17 @@ internal sealed class FrameReader(
                 input.AdvanceTo(buffer.Start);
                 return true;
             default:
-                frame = ReceivedFrame.Refused(ErrorContent.OverloadedClosing);
                 var hasRoom = TryHold(Math.Max(buffer.Length - Frame.HeaderBytes, 0));
-                input.AdvanceTo(read.Start, read.End);
+                frame = hasRoom ? default : new(null, ErrorContent.OverloadedClosing, AnnouncedBytes(read));
+                input.AdvanceTo(hasRoom ? read.Start : read.End, read.End);
                 return !hasRoom;
         }
+    }
+
+    private static int AnnouncedBytes(ReadOnlySequence<byte> read)
+    {
+        var reader = new SequenceReader<byte>(read);
+        return reader.TryReadBigEndian(out int length) ? length : 0;
     }
 
     // A TLS handshake starts with these bytes. As the length of a frame they would mean hundreds of megabytes.
@@ -160,7 +166,8 @@ internal sealed class FrameReader(
 /// <summary>The result of reading one frame. The default value means that the connection has ended.</summary>
 /// <param name="Content">A copy of the frame's content; null when there is no valid frame.</param>
 /// <param name="Refusal">The error to send; null when there is none.</param>
-internal readonly record struct ReceivedFrame(byte[]? Content, RegistryAnswer? Refusal)
+/// <param name="DiscardedBytes">The size of a frame that was refused before its end; otherwise 0.</param>
+internal readonly record struct ReceivedFrame(byte[]? Content, RegistryAnswer? Refusal, int DiscardedBytes = 0)
 {
     public static ReceivedFrame Of(byte[] content) => new(content, null);
 

@@ -145,6 +145,8 @@ internal sealed class WireConnection : IDisposable
             if (frame.Refusal is { } refusal)
             {
                 _history.StartRejecting();
+                if (frame.DiscardedBytes > 0)
+                    await _services.Limits.DelayDiscardAsync(_history.Caller, _source.Address, frame.DiscardedBytes, _broken.Token).ConfigureAwait(false);
                 _buffers.Add(refusal.Content.Length);
                 await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
                 Enqueue(refusal);

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Tests.Readme;
+using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -120,6 +121,30 @@ public sealed class LimitTableTests(SharedReplica shared)
                 Assert.Equal(Code.Ok, await client.AskAsync(RequestOf(tenant, 0)));
                 return client;
             }
+        });
+
+    [Theory]
+    [InlineData(Entrance.Tcp)]
+    [InlineData(Entrance.Api)]
+    public Task A_request_without_room_costs_its_size_as_a_refusal(string entrance) =>
+        TryAsync(entrance, Usual with { UnansweredBytesMax = 20_000 }, async at =>
+        {
+            // The first four requests use up the budget.
+            var request = at.Padded(240 << 10, null);
+            for (var i = 0; i < 4; i++)
+            {
+                using var client = await at.ConnectAsync();
+                await client.SendAsync(request.AsMemory(0, 30_000));
+                Assert.Equal(Code.Overloaded, await client.ReceiveAsync());
+            }
+
+            using var late = await at.ConnectAsync();
+            await late.SendAsync(request.AsMemory(0, 30_000));
+            var answer = late.ReceiveAsync();
+            await Wait.UntilAsync(() => at.Server.Services.Limits.Budgets.Refusals.Charge(Payer.Of(IPAddress.Loopback), 0) > TimeSpan.Zero, "a debt");
+            await ServesAsync(at);
+            Assert.False(answer.IsCompleted);
+            Assert.Equal(Code.Overloaded, await at.Time.RunUntilAsync(answer, Short));
         });
 
     [Fact]
