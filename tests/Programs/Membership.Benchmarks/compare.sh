@@ -70,13 +70,14 @@ describe_machine() {
     "$(stat -f -c %T "${TMPDIR:-/tmp}") · .NET $(dotnet --version) · $(etcd --version 2>/dev/null | head -1 || echo "no etcd") ·" \
     "commit $(git -C "$project" rev-parse --short HEAD 2>/dev/null)${quick:+ · quick}"
   echo
-  echo "Load of the machine at the start: $(cut -d' ' -f1-3 /proc/loadavg). Compare ratios only, because absolute results depend on the machine."
+  echo "Load of the machine at the start: $load. Compare ratios only, because absolute results depend on the machine."
 }
 
 sections="$(mktemp -d)"
 trap 'rm -rf "$sections"' EXIT
 chmod 755 "$sections"
 failed=()
+load="$(cut -d' ' -f1-3 /proc/loadavg)"
 find_etcd
 ! wants postgres || find_postgres
 dotnet build -c Release -v quiet --nologo "$project" || exit 1

@@ -59,16 +59,21 @@ internal sealed class BusyNetwork(string kind, NetworkId network, NodeId owner, 
 
     private async Task SendAsync(bool isOwner, byte[] frame, ConcurrentDictionary<string, int> codes, CancellationToken end)
     {
-        using var client = new TcpClient { NoDelay = true };
-        await client.ConnectAsync(ReplicaPlan.Loopback(port), CancellationToken.None);
-
-        // A large request needs an earlier one with a credential.
-        await AskAsync(client.GetStream(), _introduction);
         while (!end.IsCancellationRequested)
         {
-            var code = await AskAsync(client.GetStream(), frame);
-            codes.AddOrUpdate(code, 1, static (_, count) => count + 1);
-            if (code != "rate_limited") frame = Prepare(isOwner);
+            using var client = new TcpClient { NoDelay = true };
+            await client.ConnectAsync(ReplicaPlan.Loopback(port), CancellationToken.None);
+
+            // A large request needs an earlier one with a credential.
+            await AskAsync(client.GetStream(), _introduction);
+
+            // The replica closes a connection whose request exceeds the caller's share of the buffers.
+            for (var code = ""; code != "overloaded" && !end.IsCancellationRequested;)
+            {
+                code = await AskAsync(client.GetStream(), frame);
+                codes.AddOrUpdate(code, 1, static (_, count) => count + 1);
+                if (code is not ("rate_limited" or "overloaded")) frame = Prepare(isOwner);
+            }
         }
     }
 
