@@ -31,8 +31,9 @@ public sealed class RegistryOptions
     public RegistrationMode Registration { get; set; } = RegistrationMode.Admin;
 
     /// <summary>
-    /// The number of nodes that clients of one source may register with <see cref="RegistrationMode.Proof"/>, at once and then in each minute, 1 or more.
-    /// Clients behind the same proxy or address translation share this number. Requests of admins do not count.
+    /// The number of registrations that one source may send to this replica with <see cref="RegistrationMode.Proof"/>, at once and then in each minute, 1 or
+    /// more. Each replica counts separately. Clients behind the same proxy or address translation share this number. Enrolments do not count, nor do requests
+    /// of admins.
     /// </summary>
     public int RegistrationsPerMinute { get; set; } = RegistrationsPerMinuteMax;
 

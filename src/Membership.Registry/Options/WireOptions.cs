@@ -73,8 +73,8 @@ public sealed record WireOptions
     public int InFlightPerSourceMax { get; init; }
 
     /// <summary>
-    /// The number of signatures and tokens of one source that may fail in a minute, 1 to 60 million. After more failures, the replica checks only 100 tokens
-    /// a second for this source. A token that was valid before on the same connection is not delayed.
+    /// The number of signatures and tokens of one source that may fail at this replica, at once and then in each minute, 1 to 60 million. Beyond this rate, the
+    /// replica checks only 100 tokens a second from this source for ten minutes. A token that was valid before on the same connection is not delayed.
     /// </summary>
     public int FailedCredentialsPerMinute { get; init; } = 1_000;
 
@@ -87,7 +87,8 @@ public sealed record WireOptions
     /// <summary>
     /// The largest memory in bytes for requests and answers of all clients, 1 or more. A frame counts from its first byte until its answer is sent.
     /// Connections without a valid credential may use half of it, and an eighth is left to admins.
-    /// Each connection may always have one request and answer of up to 4 KiB.
+    /// Even when this memory is used up, a connection without other unanswered requests may send a request of up to 4 KiB. An answer of up to 4 KiB is always
+    /// sent.
     /// </summary>
     public long UnansweredBytesMax { get; init; }
 

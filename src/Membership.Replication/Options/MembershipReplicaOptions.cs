@@ -82,8 +82,8 @@ public sealed class MembershipReplicaOptions
     public double HeartbeatThreshold { get; set; } = 0.3;
 
     /// <summary>
-    /// The longest time for one Raft request, including a follower's write to its disk, in ms; null for <see cref="ElectionTimeoutMinMs"/>. A greater value
-    /// is not allowed, because a longer timeout delays elections while a peer is silent.
+    /// The longest time for one Raft request, including a follower's write to its disk, in ms: 1 to <see cref="ElectionTimeoutMinMs"/>; null for
+    /// <see cref="ElectionTimeoutMinMs"/>. A longer timeout would delay elections while a peer is silent.
     /// </summary>
     public int? RequestTimeoutMs { get; set; }
 
