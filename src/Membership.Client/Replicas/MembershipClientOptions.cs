@@ -22,7 +22,7 @@ public sealed record MembershipClientOptions
     /// <summary>TLS options; null (default) for plain text.</summary>
     public ClientTls? Tls { get; init; }
 
-    /// <summary>Whether tokens may be sent to another machine in plain text. Default false.</summary>
+    /// <summary>Whether tokens and join keys may be sent to another machine in plain text. Default false.</summary>
     public bool AllowPlaintextTokens { get; init; }
 
     /// <summary>

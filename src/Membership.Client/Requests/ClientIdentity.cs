@@ -103,7 +103,10 @@ public abstract class ClientIdentity
                 .End().ToArray();
             var content = new ArrayBufferWriter<byte>();
             SignedEnvelope.Sign(payload, node, key).WriteTo(content);
-            return new(request.Call.Definition, stamp, content.WrittenSpan) { IsSigned = true, ShowsToken = request.Call.ShowsKey, SealedAt = time.GetTimestamp() };
+            return new(request.Call.Definition, stamp, content.WrittenSpan)
+            {
+                IsSigned = true, ShowsToken = writer.ShowsToken, SealedAt = time.GetTimestamp(),
+            };
         }
     }
 
@@ -122,7 +125,7 @@ public abstract class ClientIdentity
                 .Write(Field.IssuedAt, stamp is { OmitsTime: false } ? (ulong)time.GetUtcNow().ToUnixTimeSeconds() : null)
                 .Write(Field.AdminToken, token)
                 .End();
-            return new(request.Call.Definition, stamp, json) { ShowsToken = token is not null || request.Call.ShowsKey, SealedAt = time.GetTimestamp() };
+            return new(request.Call.Definition, stamp, json) { ShowsToken = token is not null || writer.ShowsToken, SealedAt = time.GetTimestamp() };
         }
     }
 }

@@ -20,6 +20,9 @@ internal sealed class RequestWriter : IDisposable
 
     private RequestWriter() => _json = new(_frame, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
 
+    /// <summary>True when the command's own fields have a token or a join key.</summary>
+    public bool ShowsToken { get; private set; }
+
     /// <summary>Writes a request up to the fields of the client's identity.</summary>
     public static RequestWriter Begin(in Outgoing request)
     {
@@ -28,7 +31,9 @@ internal sealed class RequestWriter : IDisposable
         _spare = null;
         writer._json.WriteStartObject();
         writer.Write(Field.Type, request.Call.Definition.Name);
-        request.Call.Send(Message.Sending(writer._json, request.Options, request.Notes));
+        var message = Message.Sending(writer._json, request.Options, request.Notes);
+        request.Call.Send(message);
+        writer.ShowsToken = message.ShowsToken;
         writer.Write(Field.RememberedSigner, request.RememberedSigner?.Value).Write(Field.RememberSigner, request.RememberOn);
         if (request.WantsEndPoints) writer._json.WriteBoolean(FieldNames.EndPoints, true);
         return writer.Write(Field.Cluster, request.Cluster);

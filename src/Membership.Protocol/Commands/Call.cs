@@ -11,9 +11,6 @@ internal abstract class Call(CommandDefinition definition)
     /// <summary>The steps and conditions of a transaction; null for another command.</summary>
     public abstract TransactionInput? Transaction { get; }
 
-    /// <summary>True when the fields have a join key, which needs the same protection as a token.</summary>
-    public bool ShowsKey => definition is MutationDefinition { ShowsKey: true } || Transaction?.Steps.Any(static step => step.ShowsKey) is true;
-
     /// <summary>True when the answer has the text of a new join key. Anyone who can guess the request id could get the text by a repetition.</summary>
     public bool CreatesKey => definition is MutationDefinition { CreatesKey: true } || Transaction?.Steps.Any(static step => step.CreatesKey) is true;
 

@@ -78,7 +78,6 @@ internal static class JoinCommands
             return a.Of(x => new Admitted(new(x.Mutation.Network, x.Mutation.Node), x.Effects)).Admission(network) with { ExpiresAt = expiresAt };
         })
     {
-        ShowsKey = true,
         NeedsNetwork = _ => true,
     };
 
@@ -108,10 +107,7 @@ internal static class JoinCommands
         {
             ExpiresAt = a.NewExpiry(),
             KeyNotApplied = a.IfTrue(Field.KeyNotApplied, x => !x.Results.Network.IsBackbone),
-        })
-    {
-        ShowsKey = true,
-    };
+        });
 
     public static readonly Change<(NodeId Node, NetworkRef Network), RequestJoin, SentJoinRequest> RequestJoin = new(
         "request_join", "Asks to join a network with the join rule approval.", Credential.Any, CommandOrder.Pipelined,

@@ -11,9 +11,6 @@ internal abstract class MutationDefinition(string name, string summary, Credenti
     /// <summary>The credential that the command requires.</summary>
     public Credential Credential => credential;
 
-    /// <inheritdoc cref="Call.ShowsKey"/>
-    public bool ShowsKey { get; init; }
-
     /// <inheritdoc cref="Call.CreatesKey"/>
     public bool CreatesKey { get; init; }
 

@@ -49,6 +49,9 @@ internal sealed class Message
     /// <summary>True when the message is an answer that is sent.</summary>
     public bool IsAnswer => _isAnswer;
 
+    /// <summary>True when a token or a join key was written, also within a part of the message.</summary>
+    public bool ShowsToken { get; private set; }
+
     /// <summary>The sender's texts for the audit trail.</summary>
     public AuditNotes Notes { get; init; }
 
@@ -78,6 +81,7 @@ internal sealed class Message
     {
         if (_writer is null) return _isAnswer ? value : Pass(field, value);
         if (value is null) return field.Type.Blank;
+        if (ReferenceEquals(field.Type, FieldTypes.Token) && value is not "") (_whole ?? this).ShowsToken = true;
         _writer.WritePropertyName(field.Key);
         field.Type.Write(_writer, value, this);
         return field.Type.Blank;
