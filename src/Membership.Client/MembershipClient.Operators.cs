@@ -58,12 +58,14 @@ public sealed partial class MembershipClient
     {
         // A removed reader leaves no trace. If the answer is lost, the next attempt finds no such replica. This happens when the reader itself forwards the
         // request, because it stops at its removal.
-        var wasReader = await GetClusterStatusAsync(cancel).ConfigureAwait(false) is Done<ImmutableArray<ReplicaAnswer>> before
-            && before.Answer.Any(known => known.Replica == replica && known.IsReader);
-        var outcome = await ChangeClusterAsync(ClusterCommands.Remove.With(new(replica)), cancel).ConfigureAwait(false);
+        using var channel = _channel.OpenAnother(ClusterChangeLimit);
+        var before = await AskAsync(channel, ClusterCommands.ClusterStatus.With(default), options: null, Limit, cancel).ConfigureAwait(false);
+        var wasReader = before is Done<ImmutableArray<ReplicaAnswer>> status && status.Answer.Any(known => known.Replica == replica && known.IsReader);
+        var outcome = await AskAsync(channel, ClusterCommands.Remove.With(new(replica)), options: null, ClusterChangeLimit, cancel).ConfigureAwait(false);
         if (!wasReader || outcome.Code != Code.ReplicaNotFound) return outcome;
-        var after = await GetClusterStatusAsync(cancel).ConfigureAwait(false);
-        return after.IsDone ? new Done<ulong>(after.Revision, after.Revision, sent: null) : outcome;
+        var after = await AskAsync(channel, ClusterCommands.Status.With(default), options: null, Limit, cancel).ConfigureAwait(false);
+        var revision = after.IsDone ? after.Revision : before.Revision;
+        return new Done<ulong>(revision, revision, sent: null);
     }
 
     /// <summary>Transfers leadership to another replica. Registry admins only.</summary>

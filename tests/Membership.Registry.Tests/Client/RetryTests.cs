@@ -252,7 +252,8 @@ public sealed class RetryTests
         var removals = 0;
         await using var replica = ScriptedReplica.Start(r => r.Type switch
         {
-            "cluster_status" => r.Ok($"\"replicas\":[{(removals == 0 ? Reader : "")}]"),
+            "cluster_status" => r.Ok($"\"replicas\":[{Reader}]"),
+            "status" => ScriptedRequest.Error(Code.AdminRequired),
             _ => ++removals == 1 ? ScriptedReplica.Close : ScriptedRequest.Error(Code.ReplicaNotFound),
         });
         await using var client = Clients.Admin(replica);
