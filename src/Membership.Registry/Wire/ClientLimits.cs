@@ -1,5 +1,3 @@
-using System.Net;
-using Membership.Registry.Handling;
 using Membership.Registry.Throttling;
 using Membership.Replication;
 
@@ -44,10 +42,6 @@ internal sealed class ClientLimits(WireOptions options, TimeProvider time, Membe
 
     /// <summary>Returns the size of the largest request.</summary>
     public int RequestBytesMax(bool isAuthenticated) => isAuthenticated ? options.FrameBytesMax : options.AnonymousFrameBytesMax;
-
-    /// <summary>Charges a request without room in memory as a refusal. A sender that repeats it on new connections would otherwise keep a core busy.</summary>
-    public Task DelayDiscardAsync(Payer? caller, IPAddress? address, int bytes, CancellationToken token) =>
-        Gate.DelayAsync(caller ?? Payer.Of(address), Budgets, Cost.OfDiscarded(bytes), Time, token);
 
     public void Dispose() => Budgets.Dispose();
 }

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Membership.Protocol.Requests;
+using Membership.Registry.Handling;
 using Membership.Registry.Requests;
 using Membership.Registry.Telemetry;
 using Membership.Registry.Throttling;
@@ -145,8 +146,7 @@ internal sealed class WireConnection : IDisposable
             if (frame.Refusal is { } refusal)
             {
                 _history.StartRejecting();
-                if (frame.DiscardedBytes > 0)
-                    await _services.Limits.DelayDiscardAsync(_history.Caller, _source.Address, frame.DiscardedBytes, _broken.Token).ConfigureAwait(false);
+                if (frame.DiscardedBytes > 0) await DelayDiscardAsync(frame.DiscardedBytes).ConfigureAwait(false);
                 _buffers.Add(refusal.Content.Length);
                 await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
                 Enqueue(refusal);
@@ -158,6 +158,11 @@ internal sealed class WireConnection : IDisposable
             }
         }
     }
+
+    // The rest of a refused frame must still be received. A sender that repeats the frame on new connections would otherwise keep a core busy. HTTP has no
+    // such delay, because an unread body would block the other requests of an HTTP/2 connection.
+    private Task DelayDiscardAsync(int bytes) =>
+        Gate.DelayAsync(_history.Caller ?? Payer.Of(_source.Address), _source.Budgets, Cost.OfDiscarded(bytes), _services.Time, _broken.Token);
 
     // Accepts mutations again when the client received the rejection before it sent another request. The client then knows about the rejection.
     private void StopRejectingIfQuiet()
@@ -322,7 +327,7 @@ internal sealed class WireConnection : IDisposable
                 // Release this request before the flush, so that its place is free when the client's next request arrives.
                 Release(pending, heldBytes, ref isReleased);
                 isMoreReady = ++inARow < AnswersInARow && queue.TryPeek(out var next) && next.Answer.IsCompleted;
-                if (isWritten && _history.IsRejecting) await _frames.WaitUntilReadingAsync().ConfigureAwait(false);
+                if (isWritten && _history.IsRejecting && !_closesAfterAnswer) await _frames.WaitUntilReadingAsync().ConfigureAwait(false);
                 if (isWritten) await FlushAsync(isMoreReady).ConfigureAwait(false);
             }
             catch (Exception e)

@@ -67,12 +67,6 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
             {
                 var refusal = TryHold(_held + read, proof.Caller);
                 if (refusal is not null && !proof.IsKnown && (proof = (await prove(), true)).Caller is not null) refusal = TryHold(_held + read, proof.Caller);
-                if (refusal?.Code == Code.Overloaded)
-                {
-                    var bytes = (int)Math.Min(request.ContentLength ?? _held + read, limits.RequestBytesMax(proof.Caller is not null));
-                    await limits.DelayDiscardAsync(proof.Caller, RequestOrigin.AddressOf(request.HttpContext), bytes, token);
-                }
-
                 if (refusal is not null) return refusal;
                 _content.Write(piece, 0, read);
             }

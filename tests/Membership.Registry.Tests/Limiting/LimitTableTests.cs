@@ -123,11 +123,9 @@ public sealed class LimitTableTests(SharedReplica shared)
             }
         });
 
-    [Theory]
-    [InlineData(Entrance.Tcp)]
-    [InlineData(Entrance.Api)]
-    public Task A_request_without_room_costs_its_size_as_a_refusal(string entrance) =>
-        TryAsync(entrance, Usual with { UnansweredBytesMax = 20_000 }, async at =>
+    [Fact]
+    public Task A_frame_without_room_costs_its_size_as_a_refusal() =>
+        TryAsync(Entrance.Tcp, Usual with { UnansweredBytesMax = 20_000 }, async at =>
         {
             // The first four requests use up the budget.
             var request = at.Padded(240 << 10, null);
