@@ -74,7 +74,8 @@ public sealed record WireOptions
 
     /// <summary>
     /// The number of signatures and tokens of one source that may fail at this replica, at once and then in each minute, 1 to 60 million. Beyond this rate, the
-    /// replica checks only 100 tokens a second from this source for ten minutes. A token that was valid before on the same connection is not delayed.
+    /// replica checks only 100 tokens a second from this source for ten minutes. An admin token is not delayed if it was the last valid token on the same
+    /// connection. A join token or a join key always waits for its check.
     /// </summary>
     public int FailedCredentialsPerMinute { get; init; } = 1_000;
 
@@ -113,8 +114,8 @@ public sealed record WireOptions
 
     /// <summary>
     /// The units of work that a node or a network's admin token may cause at once after a pause, 1 or more. If you raise <see cref="NodeMutationsBurst"/> above
-    /// its default, this limit rises by four times the difference. Above 40 000, the number of audit records that the caller may add at once rises in
-    /// proportion.
+    /// its default, this limit rises by four times the difference. A caller may also add only 4 096 audit records at once. If the limit of work is above
+    /// 40 000, this number rises in proportion: 80 000 allows 8 192 records.
     /// </summary>
     public int CallerWorkBurst { get; init; } = UsualWorkBurst;
 

@@ -53,14 +53,17 @@ public sealed class MembershipReplicaOptions
     public IList<string> ReaderSources { get; } = [];
 
     /// <summary>
-    /// A name for the cluster secret that reveals nothing about it; null for none. The data folder refuses another secret, except during a replacement.
+    /// An identifier of the cluster's secret, which reveals nothing about the secret; null for none. A host with a registry sets it by default. The data folder
+    /// stores the identifier. The replica does not start if the option then has another value or is null (<c>folder_other_secret</c>). The folder accepts a new
+    /// identifier in three cases: it has none yet, the replica has never had a vote, or you are replacing the secret with <c>membership secret</c>.
     /// </summary>
     public string? SecretId { get; set; }
 
     /// <summary>
-    /// A secret key of at least 32 bytes that all replicas share; empty for none. Each replica proves that it knows the key, so no other program can
-    /// pose as a replica. From state version 3 on, replicas without the proof are refused. To set the key in a cluster that has run without it, stop
-    /// all replicas first.
+    /// A secret key of at least 32 bytes that all replicas share; empty for none. <c>UseSecret</c> derives it from the cluster's secret, and so does
+    /// <c>membership-server</c>. A host has no key unless it sets this option or calls <c>UseSecret</c>, even if it has a registry. Each replica proves that it
+    /// knows the key, so no other program can pose as a replica. From state version 3 on, replicas without the proof are refused. To set the key in a cluster
+    /// that has run without it, stop all replicas first.
     /// </summary>
     public ReadOnlyMemory<byte> PeerKey { get; set; }
 
@@ -94,15 +97,16 @@ public sealed class MembershipReplicaOptions
     public int RequestLimitMs { get; set; } = 10_000;
 
     /// <summary>
-    /// The greatest number of proposals that wait on the leader. Further proposals are answered with <see cref="Code.Overloaded"/> at once. Once the queue
-    /// is half full, no network gets more than half of the places that are left.
+    /// The greatest number of proposals that wait on the leader. Further proposals are answered with <see cref="Code.Overloaded"/> at once. While the queue is
+    /// more than half full, each network can add only a quarter of this number: 16 384 proposals by default. Proposals that were added below the half-full mark
+    /// do not count towards this quarter.
     /// </summary>
     public int QueueLengthMax { get; set; } = 65_536;
 
     /// <summary>
-    /// The growth of the log after which a snapshot is written, in bytes: 64 KiB or more. If the last snapshot was larger than that, its size counts
-    /// instead. Each replica chooses a random size between half of this value and the whole value. Each change, and each step of a transaction, counts as at
-    /// least 128 bytes, so that a restart has a bounded number of them to apply.
+    /// The growth of the log after which a replica writes a snapshot, in bytes: 64 KiB or more. If the last snapshot is larger than this option, the replica
+    /// uses the size of that snapshot instead. It multiplies the result by a new random factor between 0.5 and 1 for each snapshot, so that the replicas do not
+    /// all write at the same time. Each change, and each step of a transaction, counts as at least 128 bytes. This limits the work of a restart.
     /// </summary>
     public long SnapshotBytes { get; set; } = 64L << 20;
 
@@ -117,10 +121,17 @@ public sealed class MembershipReplicaOptions
     /// </summary>
     public int WatchEventsMax { get; set; } = 65_536;
 
-    /// <summary>The approximate memory for the events that are held for watchers, in bytes: 64 KiB or more. A small heap lowers the default to its twelfth.</summary>
+    /// <summary>
+    /// The approximate memory for the events that are held for watchers, in bytes: 64 KiB or more. If the heap limit is below 384 MiB, the default is a twelfth
+    /// of the heap limit, but at least 12 MiB.
+    /// </summary>
     public long WatchBytesMax { get; set; } = long.Min(32L << 20, ProcessResources.Own.BufferBytes);
 
-    /// <summary>The greatest difference between this replica's clock and those of a majority while it leads, in ms.</summary>
+    /// <summary>
+    /// The greatest allowed difference between the clocks of two voters, in ms. A replica begins to lead only if a majority of the voters, itself included, is
+    /// within this difference of its own clock. If it finds a larger difference and no such majority, it gives up leadership and does not stand for election.
+    /// Its health then reports <c>clock_skew</c>.
+    /// </summary>
     /// <remarks>Source: command specification, 2.3. Only tests have a reason to change it.</remarks>
     public int ClockSkewMaxMs { get; set; } = 5_000;
 
@@ -140,8 +151,9 @@ public sealed class MembershipReplicaOptions
     public int ReadyLagMax { get; set; } = 1_024;
 
     /// <summary>
-    /// The state version above which this voter does not let the cluster rise: 8 to the newest version; null for none. With 8, each replica can return to
-    /// release 0.4.0 on its own folder. A version that has already risen does not fall, and the hold of a reader has no effect.
+    /// The highest state version that this voter allows the cluster to reach: 8 to the newest version; null for no limit. Use it to keep a way back during an
+    /// upgrade. For example, release 0.4.0 has state version 8. While the cluster stays at 8, you can restart each replica with 0.4.0 on its existing data
+    /// folder. The option does not lower a version that has already risen. It has no effect on a reader.
     /// </summary>
     public uint? HoldStateVersion { get; set; }
 
