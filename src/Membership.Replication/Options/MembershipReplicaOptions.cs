@@ -54,16 +54,17 @@ public sealed class MembershipReplicaOptions
 
     /// <summary>
     /// An identifier of the cluster's secret, which reveals nothing about the secret; null for none. A host with a registry sets it by default. The data folder
-    /// stores the identifier. The replica does not start if the option then has another value or is null (<c>folder_other_secret</c>). The folder accepts a new
-    /// identifier in three cases: it has none yet, the replica has never had a vote, or you are replacing the secret with <c>membership secret</c>.
+    /// stores the identifier. From then on, the replica never starts with null (<c>folder_other_secret</c>). It refuses another identifier with the same error,
+    /// except in two cases. Either the replica has not founded or joined a cluster yet, as a voter or as a reader. Or you are replacing the secret with
+    /// <c>membership secret</c> and the secret file still has the former one.
     /// </summary>
     public string? SecretId { get; set; }
 
     /// <summary>
     /// A secret key of at least 32 bytes that all replicas share; empty for none. <c>UseSecret</c> derives it from the cluster's secret, and so does
     /// <c>membership-server</c>. A host has no key unless it sets this option or calls <c>UseSecret</c>, even if it has a registry. Each replica proves that it
-    /// knows the key, so no other program can pose as a replica. From state version 3 on, replicas without the proof are refused. To set the key in a cluster
-    /// that has run without it, stop all replicas first.
+    /// knows the key, so no other program can pose as a replica. From state version 3 on, a replica with a key refuses every replica that does not prove it. To
+    /// set the key in a cluster that has run without it, stop all replicas first.
     /// </summary>
     public ReadOnlyMemory<byte> PeerKey { get; set; }
 
