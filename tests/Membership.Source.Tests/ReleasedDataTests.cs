@@ -19,6 +19,10 @@ public sealed class ReleasedDataTests
         ["0.6.0/peer-calls.txt"] = "0b754055ac4602d29b8cc29aef424eb4ed0b519796e9a206842ddd661063fdeb",
         ["0.6.0/proposal-hashes.txt"] = "6bb75c16125536ae3443dd80d8ddedc2487eebed9fcd8e4b9e4b551ec0e49b37",
         ["0.6.1/folders.tar.br"] = "66284899c1bc8d7c790d169a3fa41bcf5f57a84c61d47d99a72b4f5819abb477",
+        ["0.7.0/commands.txt"] = "638358b72de45d38711f1b42cea5ecebe0bd555f0a4f3ea3152b9b0443ff7224",
+        ["0.7.0/folders.tar.br"] = "a2a772acdeaf6fd80506853ffa498ab9b380f17b8f4bff3305aa1f7ac1f248b8",
+        ["0.7.0/peer-calls.txt"] = "779f148cd9f3e405587a90bb66d8c2dc972f900ede36121987db38c1aa7a306a",
+        ["0.7.0/proposal-hashes.txt"] = "a8ea6a34ce8525579cb9ee07f478ff13aa0f714225f9fe00fdb39a5bd8ccf863",
     };
 
     [Fact]
