@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Membership.Protocol.Signing;
+using Membership.Replication.Storage;
 
 namespace PilotFront;
 
@@ -46,7 +47,7 @@ internal sealed class FrontStore
     /// <exception cref="IOException">The file is unreadable or damaged.</exception>
     public FrontStore(string folder, string oldAdminToken)
     {
-        Directory.CreateDirectory(folder);
+        DurableFolder.Create(folder, isPrivate: false);
         _file = Path.Combine(folder, "front.json");
         try
         {
@@ -78,15 +79,7 @@ internal sealed class FrontStore
         lock (_lock)
         {
             change(_state);
-            var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-            if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            using (var next = new FileStream(_file + ".new", options))
-            {
-                JsonSerializer.Serialize(next, _state);
-                next.Flush(flushToDisk: true);
-            }
-
-            File.Move(_file + ".new", _file, overwrite: true);
+            DurableFile.Replace(_file, JsonSerializer.SerializeToUtf8Bytes(_state), isPrivate: true);
         }
     }
 }

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Membership.Protocol.Signing;
+using Membership.Replication.Storage;
 
 namespace WireGuardAgent;
 
@@ -32,7 +33,7 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
         }
         catch (JsonException)
         {
-            // A power cut has damaged the file. The service sends the list again.
+            // The file is damaged. The service sends the list again.
             return null;
         }
     }
@@ -49,30 +50,15 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
 
         var own = $"[Interface]\nPrivateKey = {_tunnelKey}\nListenPort = {IPEndPoint.Parse(endpoint).Port}\n";
         Run("wg", ["syncconf", device, "/dev/stdin"], own + string.Concat(mesh.Peers.Values));
-        Write(MeshFile, JsonSerializer.SerializeToUtf8Bytes(mesh), isFlushed: false);
+        DurableFile.Replace(MeshFile, JsonSerializer.SerializeToUtf8Bytes(mesh), isPrivate: true);
     }
 
     public void Report(string problem) => Console.Error.WriteLine(problem);
 
     private static byte[] Keep(string path, Func<byte[]> create)
     {
-        if (!File.Exists(path)) Write(path, create(), isFlushed: true);
+        if (!File.Exists(path)) DurableFile.Create(path, create(), isPrivate: true);
         return File.ReadAllBytes(path);
-    }
-
-    private static void Write(string path, byte[] content, bool isFlushed)
-    {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-        };
-        using (var file = new FileStream($"{path}.new", options))
-        {
-            file.Write(content);
-            file.Flush(isFlushed);
-        }
-
-        File.Move($"{path}.new", path, overwrite: true);
     }
 
     private static string Run(string program, string[] arguments, string input = "")

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Intrinsics.X86;
 using Xunit;
 
 namespace Membership.TestSupport;
@@ -14,6 +15,7 @@ internal static class Needs
     public const string SecondLoopback = "the address 127.0.0.2";
     public const string OwnNamespaces = "the namespaces of tests/Scripts/pods.sh";
     public const string IPv6 = "the address ::1";
+    public const string CallFilters = "Linux 5.19 or later on x64";
 
     private static readonly ConcurrentDictionary<string, bool> Known = new();
 
@@ -29,6 +31,7 @@ internal static class Needs
         SecondLoopback => CanBind(IPAddress.Parse("127.0.0.2")),
         OwnNamespaces => Environment.GetEnvironmentVariable("OWN_NAMESPACES") is not null,
         IPv6 => CanBind(IPAddress.IPv6Loopback),
+        CallFilters => OperatingSystem.IsLinux() && Environment.OSVersion.Version >= new Version(5, 19) && X86Base.X64.IsSupported,
         _ => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, need))),
     };
 

@@ -42,7 +42,7 @@ internal static class SecretCommands
         using var secret = Load(context);
         if (secret.Other is null) Write(context, [.. ReadLines(context), Convert.ToBase64String(secret.MakeSuccessor())]);
         else if (NewestOf(secret) == secret) throw TooEarly("the file still has the former secret, run 'membership secret retire' first");
-        Show(context, "then run 'membership secret switch'");
+        Finish(context, "then run 'membership secret switch'");
         return Task.CompletedTask;
     }
 
@@ -56,7 +56,7 @@ internal static class SecretCommands
             Write(context, ReadLines(context).Reverse());
         }
 
-        Show(context, "then replace what 'membership secret tokens' lists, and run 'membership secret retire'");
+        Finish(context, "then replace what 'membership secret tokens' lists, and run 'membership secret retire'");
     }
 
     private static async Task ListAsync(CommandContext context, RegistryConnection registry)
@@ -91,7 +91,7 @@ internal static class SecretCommands
             Write(context, ReadLines(context).Take(1));
         }
 
-        Show(context, "until 'membership health' no longer names one_secret");
+        Finish(context, "until 'membership health' no longer names one_secret");
     }
 
     private static async Task RequireInUseAsync(ClusterSecret secret, RegistryConnection registry, CancellationToken cancel)
@@ -124,24 +124,16 @@ internal static class SecretCommands
         return texts.Select(text => Convert.ToBase64String(Convert.FromBase64String($"{text}=")));
     }
 
-    // A crash leaves the former content or the new one. A link stays a link, so that its target does not keep a retired secret.
-    private static void Write(CommandContext context, IEnumerable<string> lines)
-    {
-        var given = Path.GetFullPath(context.Get(SecretFile));
-        var path = File.ResolveLinkTarget(given, returnFinalTarget: true)?.FullName ?? given;
-        var temporary = $"{path}.tmp";
-        File.Delete(temporary);
-        using (var file = PrivateFiles.Open(temporary, FileMode.CreateNew))
-        {
-            file.Write(Encoding.ASCII.GetBytes(string.Concat(lines.Select(line => $"{line}\n"))));
-            file.Flush(flushToDisk: true);
-        }
+    private static void Write(CommandContext context, IEnumerable<string> lines) =>
+        DurableFile.Replace(TargetOf(context), Encoding.ASCII.GetBytes(string.Concat(lines.Select(line => $"{line}\n"))), isPrivate: true);
 
-        DurableFile.Rename(temporary, path);
-    }
+    // A link stays a link, so that its target does not keep a retired secret.
+    private static string TargetOf(CommandContext context) => RealPath.Of(context.Get(SecretFile));
 
-    private static void Show(CommandContext context, string then)
+    private static void Finish(CommandContext context, string then)
     {
+        // A repeated step writes nothing, but its first run may have failed after the rename.
+        DurableFolder.FlushParentOf(TargetOf(context));
         using var secret = Load(context);
         context.Show(new()
         {

@@ -32,9 +32,9 @@ internal static class KeyFile
     /// <exception cref="IOException">The file exists already, or it cannot be written.</exception>
     public static NodeKey Create(string file)
     {
-        using var stream = PrivateFiles.Open(file, FileMode.CreateNew);
-        var key = Create(stream);
-        stream.Flush(flushToDisk: true);
+        using var pending = PendingFile.Beside(file, isPrivate: true);
+        var key = Create(pending.Content);
+        pending.CommitNew(file);
         return key;
     }
 

@@ -10,16 +10,16 @@ namespace Membership.Cli.Files;
 /// </summary>
 internal sealed class OutputFile : IAsyncDisposable
 {
-    private readonly string? _temporary;
+    private readonly PendingFile? _pending;
     private readonly Stream? _receiver;
-    private readonly FileStream _content;
+    private readonly Stream _content;
 
     private OutputFile(string path, Stream? receiver)
     {
         Path = path;
         _receiver = receiver;
-        _temporary = receiver is null ? $"{path}.{Environment.ProcessId}.tmp" : null;
-        _content = _temporary is null ? PrivateFiles.OpenTemporary() : PrivateFiles.Open(_temporary, FileMode.Create);
+        _pending = receiver is null ? PendingFile.Beside(path, isPrivate: true) : null;
+        _content = _pending?.Content ?? PrivateFiles.OpenTemporary();
     }
 
     /// <summary>The path of the finished file, or of the pipe or device.</summary>
@@ -48,15 +48,14 @@ internal sealed class OutputFile : IAsyncDisposable
         var size = _content.Length;
         if (_receiver is null)
         {
-            _content.Flush(flushToDisk: true);
-            await _content.DisposeAsync();
-            DurableFile.Rename(_temporary!, Path);
+            _pending!.Commit(Path);
         }
         else
         {
             _content.Position = 0;
             await _content.CopyToAsync(_receiver, cancel);
             await _receiver.FlushAsync(cancel);
+            if (_receiver is FileStream { CanSeek: true } device) DataSync.FlushAll(device);
         }
 
         return size;
@@ -64,10 +63,8 @@ internal sealed class OutputFile : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _pending?.Dispose();
         await _content.DisposeAsync();
         if (_receiver is not null) await _receiver.DisposeAsync();
-
-        // After a success, the file already has its final name, so there is nothing to delete.
-        if (_temporary is not null) File.Delete(_temporary);
     }
 }

@@ -19,7 +19,7 @@ internal sealed class DevelopmentFolder : IDisposable
     public DevelopmentFolder(string? kept, ILogger logger)
     {
         (_path, _isTemporary) = (kept ?? Directory.CreateTempSubdirectory("membership-dev-").FullName, kept is null);
-        PrivateFiles.CreateFolder(_path);
+        DurableFolder.Create(_path);
         PrivateFiles.CreateIfMissing(SecretFile, RandomNumberGenerator.GetBytes(SecretBytes));
 
         // The folder is often in a repository, which must not receive the secret.

@@ -1,4 +1,5 @@
 using Membership.Replication.Storage;
+using Membership.Replication.Telemetry;
 using Membership.State;
 
 namespace Membership.Replication.Engine;
@@ -13,6 +14,7 @@ internal sealed class FolderParts
         Folder = options.OpenFolder();
         lifetime.OnClose(Folder.Dispose);
         Disk = new(Folder.ProbeFile, context.Time);
+        FailedWrites = new(context.Time, context.Logger);
         Quarantine = new(new(Folder.DivergedFile), context.Logger);
         lifetime.OnClose(Quarantine.Dispose);
         Store = new(MembershipState.Founded(options.ClusterId, options.Limits));
@@ -21,6 +23,8 @@ internal sealed class FolderParts
     public DataFolder Folder { get; }
 
     public DiskProbe Disk { get; }
+
+    public FailedWrites FailedWrites { get; }
 
     /// <summary>Prevents the replica from serving a state that may be wrong.</summary>
     public StateQuarantine Quarantine { get; }

@@ -32,7 +32,7 @@ internal sealed class LeaderCalls(CommonParts common)
             ? version < notice.ConfigurationIndex
             : version <= notice.ConfigurationIndex && _storage.VoteGate.Counts(version);
         if (!isRemoved) return;
-        common.Files.Folder.MarkRemoved();
+        common.Files.FailedWrites.Watch(common.Files.Folder.MarkRemoved);
         common.Lifetime.Fault.Raise(new(ReplicaFaultKind.Removed, $"The cluster removed this replica at index {notice.ConfigurationIndex}."));
     }
 
@@ -46,7 +46,7 @@ internal sealed class LeaderCalls(CommonParts common)
 
         // With this term, the replica refuses earlier leaders that still count it as a voter.
         await _cluster.RaiseTermAsync(offer.Term, token).ConfigureAwait(false);
-        _storage.VoteGate.Admit(offer.ConfigurationIndex);
+        common.Files.FailedWrites.Watch(() => _storage.VoteGate.Admit(offer.ConfigurationIndex));
         return true;
     }
 

@@ -22,7 +22,7 @@ internal sealed class PeerParts
             Proof = options.PeerKey.IsEmpty ? null : new(options.PeerKey, () => store.Summary.Version >= PeerProof.SinceStateVersion, options.OtherPeerKey),
             Founding = new(() => store.Summary.FoundingId),
         };
-        Directory = new(options.Self, options.Replicas, files.Folder.ReplicasFile, context.Logger, time);
+        Directory = new(options.Self, options.Replicas, files.Folder.ReplicasFile, context.Logger, time) { WriteFailed = files.FailedWrites.Report };
         Readers = new(store, Directory);
         Channels = new(Directory, options.Tls, Self, options.Peers, time, context.Loggers) { Readers = Readers };
         lifetime.OnClose(Channels.DisposeAsync);

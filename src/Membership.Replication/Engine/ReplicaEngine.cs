@@ -37,6 +37,8 @@ internal sealed class ReplicaEngine : IAsyncDisposable
     public ToleranceWatch Tolerance { get; }
 
     public DiskProbe Disk => _common.Files.Disk;
+
+    public FailedWrites FailedWrites => _common.Files.FailedWrites;
     public ClientEndPoints Clients => _common.Peers.Clients;
     public DurableLog Log => _common.Storage.Log;
     public SnapshotStore Snapshots => _common.Storage.Snapshots;

@@ -27,13 +27,14 @@ internal sealed class StorageParts
         lifetime.OnClose(Snapshots.Dispose);
         LoadSnapshot(lifetime);
         Views = new(context, lifetime, files);
-        Transfer = new(Snapshots, time, context.Loggers.CreateLogger<SnapshotTransfer>(), meter);
+        Transfer = new(Snapshots, time, context.Loggers.CreateLogger<SnapshotTransfer>(), meter) { WriteFailed = files.FailedWrites.Report };
         lifetime.OnClose(Transfer.Dispose);
         Installer = new(Transfer, peers.SourcesOf, time, logger);
         lifetime.OnClose(Installer.DisposeAsync);
         Scheduler = new(store, Snapshots, options.SnapshotBytes, _sender, fault, logger);
         lifetime.OnClose(Scheduler.StopAsync);
         Repair = new(Snapshots, () => files.Quarantine.IsActive || fault.Current is not null ? null : store.Current, Views.Checkpoints.Request, time, logger);
+        Snapshots.WriteFailed = files.FailedWrites.Report;
         Snapshots.Doubted = Repair.Verify;
         var host = new StateMachineHost(
             store, Snapshots, Scheduler, Installer, files.Quarantine, Views.Checkpoints, Views.ReplaceState, Views.OnApplied, fault, logger);
@@ -48,6 +49,7 @@ internal sealed class StorageParts
             Sender = Sender,
             IsSoleVoter = () => !options.Reader && Configuration.HasSoleFounder,
             EntryUnreadable = Repair.OnUnreadableEntry,
+            PreparationFailed = files.FailedWrites.Report,
         };
         Log = DurableLog.Open(
             folder.LogPath, new MeasuredStateMachine(host, meter.Applied.Duration, time), time, options.DiskFaults is { } faults ? faults.BeforeWrite : null,

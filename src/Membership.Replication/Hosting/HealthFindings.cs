@@ -128,6 +128,10 @@ internal static class HealthFindings
             + "If the host fixes the pool's minimum by ThreadPoolMinThreads, raise or remove that setting."
         : null, IsServed: true);
 
+    public static HealthFinding WritesSucceed(string? failure) => new("writes_succeed", failure is null
+        ? null
+        : $"A write has failed within the last {FailedWrites.ShownFor.TotalMinutes} minutes ({failure}): free some space, or check the disk.", IsServed: true);
+
     public static HealthFinding HasRoomForSnapshots(string? shortage) => new("snapshots_have_room", shortage is null
         ? null
         : $"There is no room for a snapshot ({shortage}): free some space before the log runs out of it, too.", IsServed: true);
@@ -185,6 +189,7 @@ internal sealed class ReplicaReadyCheck(MembershipReplica replica) : IHealthChec
             HealthFindings.CaughtUp(status, engine.CommitIndexAtStart),
             HealthFindings.Lag(engine.Lag, replica.ReadyLagMax),
             HealthFindings.HasRoomForSnapshots(engine.Scheduler.SpaceProblem),
+            HealthFindings.WritesSucceed(engine.FailedWrites.Problem),
             new("state_has_room", StateWarnings.OfSize(state.Bytes, state.Limit.BytesMax, limits), IsServed: true),
             new("audit_window", StateWarnings.OfAuditWindow(window), IsServed: true),
             new("leases_expire", StateWarnings.OfLeaseGrace(state.LeaseGraceMs), IsServed: true),

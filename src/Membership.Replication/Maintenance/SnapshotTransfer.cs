@@ -28,6 +28,9 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
     private volatile bool _waitsForPeers;
     private bool _hasReceived;
 
+    /// <summary>Called when a fetch fails because of this replica's disk.</summary>
+    public Action<Exception>? WriteFailed { get; init; }
+
     /// <summary>Returns whether the running fetch has received a chunk since the last call, or works on the file. A wait for a peer does not count.</summary>
     public bool TakeProgress() => Interlocked.Exchange(ref _hasReceived, false) || !_waitsForPeers;
 
@@ -73,6 +76,7 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
         catch (Exception e) when (e is UnauthorizedAccessException or (IOException and not SnapshotTransferException))
         {
             DurableFile.Discard(partial);
+            WriteFailed?.Invoke(e);
             throw;
         }
     }

@@ -65,14 +65,14 @@ internal sealed class StateRebuild(
         var divergence = quarantine.Current!;
         var state = store.Current;
         var folder = Path.Combine(evidencePath, divergence.Index.ToString("D20", CultureInfo.InvariantCulture));
-        PrivateFiles.CreateFolder(folder);
+        DurableFolder.Create(folder);
         foreach (var file in snapshots.Files) DurableFile.Link(file.Path, Path.Combine(folder, Path.GetFileName(file.Path)));
         await Task.Run(
             () =>
             {
-                using var stream = new FileStream(Path.Combine(folder, "diverged.snapshot"), FileMode.Create);
-                SnapshotWriter.Write(state, stream);
-                stream.Flush(flushToDisk: true);
+                using var pending = new PendingFile(Path.Combine(folder, "diverged.tmp"));
+                SnapshotWriter.Write(state, pending.Content);
+                pending.Commit(Path.Combine(folder, "diverged.snapshot"));
             },
             token).ConfigureAwait(false);
         divergence = divergence with { Evidence = folder };

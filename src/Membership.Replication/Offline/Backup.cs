@@ -45,30 +45,13 @@ public sealed record Backup(string Path, long Bytes, string Sha256, SnapshotHead
         {
             var path = System.IO.Path.GetFullPath(file);
             if (File.Exists(path)) throw new IOException($"'{path}' already exists.");
-            var temporary = $"{path}.{Environment.ProcessId}.tmp";
-            try
-            {
-                return WriteAs(state, temporary, path);
-            }
-            finally
-            {
-                // After a success, the temporary file was renamed. So it exists here only after a failure.
-                File.Delete(temporary);
-            }
+            using var pending = PendingFile.Beside(path, isPrivate: true);
+            SnapshotWriter.Write(state, pending.Content);
+            pending.Content.Position = 0;
+            var written = ReadChecked(pending.Content, pending.TemporaryPath);
+            pending.CommitNew(path);
+            return written with { Path = path };
         });
-    }
-
-    private static Backup WriteAs(MembershipState state, string temporary, string path)
-    {
-        using (var stream = PrivateFiles.Open(temporary, FileMode.Create))
-        {
-            SnapshotWriter.Write(state, stream);
-            stream.Flush(flushToDisk: true);
-        }
-
-        var written = ReadChecked(temporary);
-        DurableFile.Rename(temporary, path);
-        return written with { Path = path };
     }
 
     private static Backup ReadChecked(string path)

@@ -48,11 +48,11 @@ internal static class SeededDataFolder
         // Create the log here. A new replica would start its log with the first entry, but this log continues after the snapshot, in the snapshot's term or
         // a later one.
         LogFolder.CreateAfterSnapshot(folder.LogPath, Math.Max(term, state.AppliedTerm));
-        DurableFile.FlushFolder(folder.LogPath);
+        DurableFolder.Flush(folder.LogPath);
         DurableFile.Replace(folder.LogCreatedFile, []);
         var directory = new ReplicaDirectory(options.Self, options.Replicas, folder.ReplicasFile, NullLogger.Instance);
         await ConfigurationStorage.CreateAsync(folder.ConfigurationFile, directory, founders, token).ConfigureAwait(false);
-        DurableFile.FlushFolder(folder.Path);
+        DurableFolder.Flush(folder.Path);
     }
 
     private static async Task WriteSnapshotAsync(DataFolderLayout folder, MembershipState state, CancellationToken token)
@@ -92,7 +92,7 @@ internal sealed class FolderExchange(DataFolderLayout folder, Action? beforeStep
     public void Prepare()
     {
         if (Directory.Exists(NewContent.Path)) Directory.Delete(NewContent.Path, recursive: true);
-        PrivateFiles.CreateFolder(NewContent.Path);
+        DurableFolder.Create(NewContent.Path);
     }
 
     /// <summary>Marks the new content as complete. After that, the exchange can be finished, but no longer cancelled.</summary>
@@ -101,7 +101,7 @@ internal sealed class FolderExchange(DataFolderLayout folder, Action? beforeStep
     {
         DurableFile.Replace(Path.Combine(NewContent.Path, AsideName), Encoding.UTF8.GetBytes(aside));
         Directory.Move(NewContent.Path, CompletedContent.Path);
-        DurableFile.FlushFolder(folder.Path);
+        DurableFolder.Flush(folder.Path);
     }
 
     /// <summary>Finishes the exchange by making the remaining renames.</summary>
@@ -112,7 +112,7 @@ internal sealed class FolderExchange(DataFolderLayout folder, Action? beforeStep
         if (!File.Exists(name))
         {
             // Everything was moved. Only the empty folder is left.
-            Directory.Delete(CompletedContent.Path);
+            MarkFinished();
             return null;
         }
 
@@ -130,9 +130,23 @@ internal sealed class FolderExchange(DataFolderLayout folder, Action? beforeStep
         beforeStep?.Invoke();
         File.Delete(name);
         beforeStep?.Invoke();
-        Directory.Delete(CompletedContent.Path);
-        DurableFile.FlushFolder(folder.Path);
+        MarkFinished();
         return Directory.Exists(aside) ? aside : null;
+    }
+
+    private void MarkFinished()
+    {
+        Directory.Delete(CompletedContent.Path);
+        try
+        {
+            DurableFolder.Flush(folder.Path);
+        }
+        catch
+        {
+            // A crash could bring the subfolder back. So the exchange stays unfinished, and the same command finishes it.
+            Directory.CreateDirectory(CompletedContent.Path);
+            throw;
+        }
     }
 
     private void Exchange(string made, string place, string aside)
@@ -141,16 +155,16 @@ internal sealed class FolderExchange(DataFolderLayout folder, Action? beforeStep
         MoveAside(place, aside);
         beforeStep?.Invoke();
         Directory.Move(made, place);
-        DurableFile.FlushFolder(Path.GetDirectoryName(place)!);
+        DurableFolder.FlushParentOf(place);
     }
 
     private void MoveAside(string path, string aside)
     {
         if (!Path.Exists(path)) return;
         beforeStep?.Invoke();
-        PrivateFiles.CreateFolder(aside);
+        DurableFolder.Create(aside);
         Directory.Move(path, Path.Combine(aside, Path.GetFileName(path)));
-        DurableFile.FlushFolder(aside);
-        DurableFile.FlushFolder(Path.GetDirectoryName(path)!);
+        DurableFolder.Flush(aside);
+        DurableFolder.FlushParentOf(path);
     }
 }

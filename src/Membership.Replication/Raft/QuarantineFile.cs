@@ -36,7 +36,7 @@ internal sealed class QuarantineFile(string file)
     public void Clear()
     {
         File.Delete(file);
-        DurableFile.FlushFolder(Path.GetDirectoryName(file)!);
+        DurableFolder.FlushParentOf(file);
     }
 
     /// <summary>Returns the content of the file. The evidence folder has a file with the same content.</summary>

@@ -6,6 +6,10 @@ namespace Membership.Replication.Telemetry;
 /// <summary>Keeps the first fault of a replica and ignores all later ones. Thread-safe.</summary>
 internal sealed class FaultSignal(ILogger logger)
 {
+    // The error numbers of a failing disk on Unix.
+    private const int IoError = 5;
+    private const int ReadOnlyFileSystem = 30;
+
     private readonly TaskCompletionSource<ReplicaFault> _raised = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes when the replica must stop.</summary>
@@ -35,6 +39,10 @@ internal sealed class FaultSignal(ILogger logger)
         {
             // The Raft package could not store a term or a vote, or could not read the log.
             Raise(new(DiskFull.KindOf(e, ReplicaFaultKind.LogFailed), $"The replica can no longer take part in elections: {e.Message}", e));
+        }
+        catch (IOException e) when (DiskFull.Is(e) || e.HResult is IoError or ReadOnlyFileSystem)
+        {
+            Raise(new(DiskFull.KindOf(e, ReplicaFaultKind.LogFailed), e.Message, e));
         }
         catch (Exception e)
         {

@@ -207,6 +207,11 @@ internal static partial class ReplicaLog
     [LoggerMessage(156, LogLevel.Error, "A damaged file cannot be replaced: {Problem}")]
     public static partial void FileNotReplaced(this ILogger logger, string problem);
 
+    /// <summary>The replica continues, and writes the file again from its source when it needs the file.</summary>
+    [OperatorAction("Free space on the disk, or repair the disk.")]
+    [LoggerMessage(173, LogLevel.Warning, "A write to the disk has failed, and the replica continues without it: {Problem}")]
+    public static partial void WriteFailed(this ILogger logger, string problem);
+
     [OperatorAction("Follow the message.")]
     [LoggerMessage(158, LogLevel.Critical, "The program ends with exit code {Code}: {Message}")]
     public static partial void CannotRun(this ILogger logger, int code, string message);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Membership.Replication.Offline;
+using Membership.Replication.Storage;
 using Membership.Snapshots;
 using Membership.State;
 
@@ -26,8 +27,7 @@ internal sealed record BackupFolder(string Path, string ClusterId, string Replic
     /// <exception cref="UnauthorizedAccessException">The program may not create the folder.</exception>
     public Backup Save(MembershipState state, DateTimeOffset now)
     {
-        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(Path);
-        else Directory.CreateDirectory(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        DurableFolder.Create(Path);
         return Backup.Write(state, System.IO.Path.Combine(Path, $"{Prefix}{now.UtcDateTime.ToString(Time, CultureInfo.InvariantCulture)}{Extension}"));
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Membership.Replication;
+using Membership.Replication.Offline;
 using Membership.Replication.Telemetry;
 using Membership.State;
 using Microsoft.Extensions.Hosting;
@@ -72,7 +73,7 @@ internal sealed class BackupService : BackgroundService
         {
             _newestAt = _folder.NewestAt(_time.GetUtcNow());
             if (_newestAt is { } newest && _plan.Every - Age is { Ticks: > 0 } left && newest <= _time.GetUtcNow()) return Shorter(left, WaitMax);
-            var backup = _folder.Save(await _replica.ReadAsync(token), _time.GetUtcNow());
+            var backup = Save(await _replica.ReadAsync(token));
             _newestAt = _folder.NewestAt(_time.GetUtcNow());
             _logger.LogInformation("Saved the backup {File}: revision {Revision}, {Bytes} bytes.", backup.Path, backup.Header.Revision, backup.Bytes);
             Prune(backup.State);
@@ -84,6 +85,19 @@ internal sealed class BackupService : BackgroundService
             _failures.Add(1);
             _logger.LogError("No backup could be saved in {Folder}; the next attempt is in {Seconds} s: {Problem}", _plan.Folder, pause.TotalSeconds, e.Message);
             return pause;
+        }
+    }
+
+    private Backup Save(MembershipState state)
+    {
+        try
+        {
+            return _folder.Save(state, _time.GetUtcNow());
+        }
+        catch (Exception e) when (e is OfflineException or IOException or UnauthorizedAccessException)
+        {
+            _replica.Engine.FailedWrites.Report(e);
+            throw;
         }
     }
 

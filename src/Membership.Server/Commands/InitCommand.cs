@@ -1,10 +1,12 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Membership.Replication;
 using Membership.Replication.Certificates;
 using Membership.Replication.Peers;
+using Membership.Replication.Storage;
 using Membership.Server.Settings;
 
 namespace Membership.Server.Commands;
@@ -52,7 +54,11 @@ internal static class InitCommand
             var issued = ReplicaAuthority.Issue(Path.Combine(folder, Certificates), replicas, DateTimeOffset.UtcNow);
             NewSecrets.CreateIn(folder);
             foreach (var replica in replicas)
-                File.WriteAllText(Path.Combine(folder, FileOf(replica)), SettingsOf(cluster, replica, replicas).ToJsonString(Format) + "\n");
+            {
+                var settings = SettingsOf(cluster, replica, replicas).ToJsonString(Format) + "\n";
+                DurableFile.Replace(Path.Combine(folder, FileOf(replica)), Encoding.UTF8.GetBytes(settings));
+            }
+
             Console.WriteLine(NextSteps(folder, replicas, issued));
             return 0;
         }

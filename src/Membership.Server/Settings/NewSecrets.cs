@@ -18,7 +18,7 @@ internal static class NewSecrets
     /// <summary>Creates the folder and the files that it lacks. Only the owner can read them.</summary>
     public static void CreateIn(string folder)
     {
-        PrivateFiles.CreateFolder(folder);
+        DurableFolder.Create(folder);
         PrivateFiles.CreateIfMissing(Path.Combine(folder, SecretFile), RandomNumberGenerator.GetBytes(RandomBytes));
         var token = Convert.ToBase64String(RandomNumberGenerator.GetBytes(RandomBytes));
         PrivateFiles.CreateIfMissing(Path.Combine(folder, TokensFile), Encoding.ASCII.GetBytes(token + "\n"));

@@ -2,10 +2,13 @@ using Membership.Cluster.Tests.Replicas;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication;
 using Membership.Replication.Hosting;
+using Membership.Replication.Telemetry;
 using Membership.Replication.Transport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -18,7 +21,7 @@ public sealed class HealthTests(ITestOutputHelper output)
     [
         "applies", "audit_window", "calls_leader", "caught_up", "certificates_valid", "clock_agrees", "cluster_time", "disk_answers", "disk_writable",
         "expired_are_removed", "has_leader", "has_vote", "lag", "leases_expire", "not_fenced", "not_stopped", "snapshots_have_room", "state_has_room",
-        "thread_pool_serves",
+        "thread_pool_serves", "writes_succeed",
     ];
 
     [Fact]
@@ -91,6 +94,33 @@ public sealed class HealthTests(ITestOutputHelper output)
         await Wait.UntilAsync(() => host.Services.GetRequiredService<MembershipReplica>().Status.Role == ReplicaRole.Leader, "a leader");
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync(host, "ready")).Status);
         await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_failed_write_that_the_replica_survives_degrades_the_check()
+    {
+        await using var group = new ReplicaGroup(output, 1);
+        await group.StartAllAsync();
+        var replica = group["r1"];
+        Directory.Delete(Path.Combine(group.FolderOf("r1"), "snapshots"));
+
+        var failure = await Assert.ThrowsAnyAsync<IOException>(() => replica.ReadSnapshotAsync(index: null, offset: 0, length: 1));
+
+        var ready = await replica.CheckReadyAsync();
+        Assert.Equal(HealthStatus.Degraded, ready.Status);
+        Assert.Contains(failure.Message, (string)ready.Data["writes_succeed"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_failed_write_leaves_the_check_after_a_while()
+    {
+        var time = new FakeTimeProvider();
+        var writes = new FailedWrites(time, NullLogger.Instance);
+        writes.Report(new IOException("The disk is full."));
+        time.Advance(FailedWrites.ShownFor / 2);
+        Assert.Equal("The disk is full.", writes.Problem);
+        time.Advance(FailedWrites.ShownFor / 2);
+        Assert.Null(writes.Problem);
     }
 
     [Fact]

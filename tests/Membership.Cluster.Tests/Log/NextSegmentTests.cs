@@ -15,12 +15,10 @@ public sealed class NextSegmentTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [FactNeeding(Needs.FullDevice)]
+    [Fact]
     public void A_failed_creation_leaves_no_file_and_succeeds_once_there_is_room()
     {
-        var unfinished = Path.ChangeExtension(LogSegment.FileOf(Location, 2), ".new");
-        File.CreateSymbolicLink(unfinished, "/dev/full");
-        Assert.ThrowsAny<IOException>(() => LogSegment.CreateFile(Location, 2, Bytes));
+        Assert.Throws<IOException>(() => LogSegment.CreateFile(Location, 2, Bytes, onProgress: () => throw new IOException("The disk is full.")));
         Assert.Empty(Directory.EnumerateFileSystemEntries(Location));
 
         LogSegment.CreateFile(Location, 2, Bytes);

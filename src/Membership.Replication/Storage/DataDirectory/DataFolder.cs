@@ -106,14 +106,14 @@ internal sealed class DataFolder : IDisposable
     /// <returns>The path of the subfolder.</returns>
     public string MoveContentAside()
     {
-        var aside = PrivateFiles.CreateFolder(System.IO.Path.Combine(Path, $"lost-{Meta!.Incarnation:x16}"));
+        var aside = DurableFolder.Create(System.IO.Path.Combine(Path, $"lost-{Meta!.Incarnation:x16}"));
         WriteMeta(Meta with { Incarnation = FolderMeta.NewIncarnation(), Founders = null });
         // Move the files that give a vote first and the snapshots last. After a crash in between, the replica either has no vote, or detects again that its
         // snapshots are lost.
         foreach (var path in new[] { ConfigurationFile, AdmissionFile, _layout.LogCreatedFile, LogPath, SnapshotPath }.Where(System.IO.Path.Exists))
         {
             Directory.Move(path, System.IO.Path.Combine(aside, System.IO.Path.GetFileName(path)));
-            DurableFile.FlushFolder(Path);
+            DurableFolder.Flush(Path);
         }
 
         return aside;
@@ -129,7 +129,7 @@ internal sealed class DataFolder : IDisposable
     {
         try
         {
-            PrivateFiles.CreateFolder(layout.Path);
+            DurableFolder.Create(layout.Path);
             return new(layout.LockFile, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (IOException e) when (InUse.Contains(e.HResult & 0xffff))
@@ -182,7 +182,7 @@ internal sealed class DataFolder : IDisposable
     private void UpgradeFormat(bool hasChanged)
     {
         if (Meta is { Format: < FolderMeta.Newest } || hasChanged) WriteMeta(Meta! with { Format = FolderMeta.Newest });
-        DurableFile.FlushFolder(Path);
+        DurableFolder.Flush(Path);
     }
 
     private FolderMeta? ReadMeta()

@@ -111,6 +111,9 @@ internal sealed class ReplicaDirectory
         Merge(Read(file, logger).Where(replica => replica.Address.Id != self.Id || replica.Address.RaftEndPoint.Equals(self.RaftEndPoint)), IsNewer);
     }
 
+    /// <summary>Receives the failure of a write instead of the caller. The file has only hints, so a running replica continues with those in memory.</summary>
+    public Action<Exception>? WriteFailed { get; init; }
+
     /// <summary>This replica's own addresses, always from its options.</summary>
     public ReplicaAddress Self { get; }
 
@@ -241,7 +244,15 @@ internal sealed class ReplicaDirectory
     {
         var known = all.RemoveRange(FormerOf(all).Skip(FormerMax).Select(replica => replica.Address.Id));
         if (known.Count == _known.Count && known.Values.All(replica => _known.GetValueOrDefault(replica.Address.Id) == replica)) return false;
-        CheckedFile.Replace(_file, Encoding.UTF8.GetBytes(string.Join('\n', known.Values.Select(replica => replica.ToText()))));
+        try
+        {
+            CheckedFile.Replace(_file, Encoding.UTF8.GetBytes(string.Join('\n', known.Values.Select(replica => replica.ToText()))));
+        }
+        catch (Exception e) when (WriteFailed is not null && e is IOException or UnauthorizedAccessException)
+        {
+            WriteFailed(e);
+        }
+
         _known = known;
         return true;
     }

@@ -114,7 +114,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
             var snapshot = default(EntryId);
             var content = folder.Prepare(entries => snapshot = SelectSnapshot(applier, entries));
             time ??= TimeProvider.System;
-            writer = new(folder.Path, content.Segments, segmentBytes, time, beforeWrite, onFlush, scheduler);
+            writer = new(folder.Path, content.Segments, segmentBytes, time, beforeWrite, onFlush, scheduler, callbacks?.PreparationFailed);
             var log = new DurableLog(folder, content, applier, writer, segmentBytes, time, scheduler, callbacks ?? new());
             log.StartAfter(snapshot);
             return log;

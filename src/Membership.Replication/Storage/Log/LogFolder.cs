@@ -41,7 +41,7 @@ internal sealed class LogFolder : IDisposable
     /// </exception>
     public static LogFolder Open(string location, int segmentBytes)
     {
-        PrivateFiles.CreateFolder(location);
+        DurableFolder.Create(location);
         var held = Lock(location);
         try
         {
@@ -60,7 +60,7 @@ internal sealed class LogFolder : IDisposable
     /// <param name="term">The first term of the log. No vote has been given in this term yet.</param>
     public static void CreateAfterSnapshot(string location, long term)
     {
-        PrivateFiles.CreateFolder(location);
+        DurableFolder.Create(location);
         using var held = Lock(location);
         Create(location, held, term, LogSegment.UsualBytes);
     }
@@ -110,7 +110,7 @@ internal sealed class LogFolder : IDisposable
         content.DamagedSpares.ForEach(File.Delete);
         RewriteUnproven(content);
         WriteFormat(vote);
-        DurableFile.FlushFolder(Path);
+        DurableFolder.Flush(Path);
         if (content.IsTorn)
         {
             var last = content.Segments[^1];
@@ -170,7 +170,7 @@ internal sealed class LogFolder : IDisposable
         _vote = VoteFile.Open(Path);
         _lock.Position = 0;
         _lock.Write(Encoding.ASCII.GetBytes(FormatText));
-        _lock.Flush(flushToDisk: true);
+        DataSync.FlushAll(_lock);
         LegacyVoteFile.Delete(Path);
     }
 
@@ -183,7 +183,7 @@ internal sealed class LogFolder : IDisposable
         var file = FormatFileIn(location);
         try
         {
-            return new(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            return new(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -211,8 +211,8 @@ internal sealed class LogFolder : IDisposable
         LogSegment.CreateFile(location, 1, segmentBytes);
         VoteFile.Create(location, new(term, null));
         held.Write(Encoding.ASCII.GetBytes(FormatText));
-        held.Flush(flushToDisk: true);
+        DataSync.FlushAll(held);
         held.Position = 0;
-        DurableFile.FlushFolder(location);
+        DurableFolder.Flush(location);
     }
 }

@@ -86,17 +86,14 @@ internal sealed class LogSegment : IDisposable
     {
         var file = FileOf(folder, number);
         if (System.IO.File.Exists(file) && new FileInfo(file).Length == bytes) return;
-        var unfinished = Path.ChangeExtension(file, UnfinishedExtension);
         try
         {
-            using (var handle = System.IO.File.OpenHandle(unfinished, FileMode.Create, FileAccess.Write, FileShare.None))
-                WriteEmpty(handle, number, bytes, onProgress);
-            DurableFile.Rename(unfinished, file);
+            using var pending = new PendingFile(Path.ChangeExtension(file, UnfinishedExtension));
+            WriteEmpty(pending, number, bytes, onProgress);
+            pending.Commit(file);
         }
         catch
         {
-            DurableFile.Discard(unfinished);
-
             // The file may already have its final name. If the flush of the folder failed, the name could be missing after a crash. So the file is deleted.
             DurableFile.Discard(file);
             throw;
@@ -155,7 +152,7 @@ internal sealed class LogSegment : IDisposable
     public void Write(int from, int to)
     {
         RandomAccess.Write(_handle!, _bytes.GetSpan()[from..to], from);
-        DataSync.Flush(_handle!);
+        DataSync.Flush(_handle!, File);
     }
 
     /// <summary>Returns false when the open file is no longer the one at its path. Call it just after a write, so that a copy has an earlier time.</summary>
@@ -198,19 +195,17 @@ internal sealed class LogSegment : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _handle?.Dispose();
 
-    private static void WriteEmpty(SafeFileHandle handle, int number, int bytes, Action? onProgress)
+    private static void WriteEmpty(PendingFile file, int number, int bytes, Action? onProgress)
     {
         var zeros = new byte[int.Min(ZerosBytes, bytes)];
         WriteHeader(zeros, number, bytes);
         for (var at = 0; at < bytes; at += zeros.Length)
         {
-            if (at > 0 && at % FlushedAtOnceBytes == 0) DataSync.FlushAll(handle);
-            RandomAccess.Write(handle, zeros.AsSpan(0, int.Min(zeros.Length, bytes - at)), at);
+            if (at > 0 && at % FlushedAtOnceBytes == 0) file.Flush();
+            file.Content.Write(zeros.AsSpan(0, int.Min(zeros.Length, bytes - at)));
             if (at == 0) zeros.AsSpan(0, HeaderBytes).Clear();
             onProgress?.Invoke();
         }
-
-        DataSync.FlushAll(handle);
     }
 
     private static void WriteHeader(Span<byte> header, int number, int bytes)

@@ -43,9 +43,10 @@ internal sealed class LogWriter : IDisposable
     /// <param name="beforeWrite">Called before each write. Tests use it to simulate a disk that fails or hangs.</param>
     /// <param name="onWrite">Called with the duration of each write.</param>
     /// <param name="scheduler">Runs the writes instead of a thread; null outside the simulator.</param>
+    /// <param name="onPreparationFailed">Called when the next file cannot be created in advance.</param>
     public LogWriter(
         string folder, IReadOnlyList<LogSegment> segments, int segmentBytes, TimeProvider time, Action? beforeWrite, Action<TimeSpan>? onWrite,
-        ILogScheduler? scheduler = null)
+        ILogScheduler? scheduler = null, Action<Exception>? onPreparationFailed = null)
     {
         _folder = folder;
         _segments = [.. segments];
@@ -58,7 +59,7 @@ internal sealed class LogWriter : IDisposable
         _active.Open();
         _unwritten.Enqueue(_active);
         _writing = _durable = _active.Position;
-        _nextSegment = new(folder, segmentBytes, () => BeginStep());
+        _nextSegment = new(folder, segmentBytes, () => BeginStep(), onPreparationFailed);
         _scheduler = scheduler;
         if (scheduler is not null) return;
         _nextSegment.Start(_active.Number + 1);

@@ -12,6 +12,8 @@ namespace Membership.Replication.Storage;
 /// </remarks>
 internal sealed class VoteFile : IDisposable
 {
+    private const string Name = "vote.state";
+
     private readonly SafeFileHandle _file;
     private readonly SemaphoreSlim _writing = new(1, 1);
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -39,7 +41,7 @@ internal sealed class VoteFile : IDisposable
     public Task Failed => _failed.Task;
 
     /// <summary>Returns the path of the file in the log's folder.</summary>
-    public static string PathIn(string folder) => Path.Combine(folder, "vote.state");
+    public static string PathIn(string folder) => Path.Combine(folder, Name);
 
     /// <summary>
     /// True when the file exists and contains a term or a vote. A crash during the creation of the log can leave a file that contains neither.
@@ -67,11 +69,11 @@ internal sealed class VoteFile : IDisposable
     public static VoteFile Open(string folder)
     {
         var vote = Read(folder);
-        var file = File.OpenHandle(PathIn(folder), FileMode.Open, FileAccess.Write, FileShare.Read, FileOptions.WriteThrough);
+        var file = File.OpenHandle(PathIn(folder), FileMode.Open, FileAccess.Write, FileShare.Read, DataSync.WriteThrough);
         try
         {
             RandomAccess.Write(file, CheckedFile.Seal(vote.ToBytes()), 0);
-            DataSync.FlushWrittenThrough(file);
+            DataSync.FlushWrittenThrough(file, PathIn(folder));
             return new(file, vote);
         }
         catch
@@ -127,7 +129,7 @@ internal sealed class VoteFile : IDisposable
         {
             if (scheduler is not null) await scheduler.BeforeVoteAsync().ConfigureAwait(false);
             await RandomAccess.WriteAsync(_file, CheckedFile.Seal(vote.ToBytes()), 0, CancellationToken.None).ConfigureAwait(false);
-            DataSync.FlushWrittenThrough(_file);
+            DataSync.FlushWrittenThrough(_file, Name);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

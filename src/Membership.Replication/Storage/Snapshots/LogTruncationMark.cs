@@ -28,8 +28,7 @@ internal sealed class LogTruncationMark
     {
         if (index <= Index) return;
         var path = Path.Combine(_folder, string.Create(CultureInfo.InvariantCulture, $"{Prefix}{index}"));
-        using (var handle = File.OpenHandle(path, FileMode.Create, FileAccess.Write)) DataSync.FlushAll(handle);
-        DurableFile.FlushFolder(_folder);
+        DurableFile.Replace(path, []);
         Index = index;
         // Only the highest mark counts, so a lower mark that remains after a crash has no effect.
         foreach (var (lesser, older) in Marks().ToArray())

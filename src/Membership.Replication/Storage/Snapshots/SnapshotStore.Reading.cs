@@ -33,6 +33,11 @@ internal sealed partial class SnapshotStore
                 return file;
             }).ConfigureAwait(false);
         }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            WriteFailed?.Invoke(e);
+            throw;
+        }
         finally
         {
             _changing.Release();

@@ -26,7 +26,6 @@ internal sealed partial class SnapshotStore : IDisposable
     private const string PartialExtension = ".partial";
     private const string BadExtension = ".bad";
     private const int BadKept = 2;
-    private const int WriteBufferBytes = 128 * 1024;
 
     // The maximum number of files that are kept only because they are being read. Each peer reads one snapshot, and operators read another. More files could
     // fill the disk.
@@ -68,16 +67,19 @@ internal sealed partial class SnapshotStore : IDisposable
         _meter = meter;
         _time = time ?? TimeProvider.System;
         _leases = new(_time);
-        PrivateFiles.CreateFolder(_folder);
-        DurableFile.FlushFolder(Path.GetDirectoryName(_folder)!);
+        DurableFolder.Create(_folder);
+        DurableFolder.FlushParentOf(_folder);
 
         // A killed process may have renamed files without flushing the folder.
-        DurableFile.FlushFolder(_folder);
+        DurableFolder.Flush(_folder);
         foreach (var left in Directory.EnumerateFiles(_folder, "*" + TemporaryExtension).ToArray()) File.Delete(left);
         _mark = new(_folder);
         _files = [.. SnapshotFile.AllIn(_folder)];
         _current = SelectCurrent(_files);
     }
+
+    /// <summary>Called when a requested snapshot or an installation fails. The exception goes to another program, which cannot report this disk.</summary>
+    public Action<Exception>? WriteFailed { get; set; }
 
     /// <summary>The newest file; null when there is none.</summary>
     public SnapshotFile? Newest => _current.Newest;
@@ -212,6 +214,11 @@ internal sealed partial class SnapshotStore : IDisposable
             _mark.Raise(file.Index);
             ApplyRetention(_files.Any(known => known.Hash == file.Hash) ? _files : _files.Add(file));
         }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            WriteFailed?.Invoke(e);
+            throw;
+        }
         finally
         {
             _changing.Release();
@@ -298,30 +305,13 @@ internal sealed partial class SnapshotStore : IDisposable
 
     private SnapshotFile Write(MembershipState state)
     {
-        var temporary = Path.Combine(_folder, state.AppliedIndex + TemporaryExtension);
-        try
-        {
-            SnapshotHash hash;
-            long length;
-            using (var sha = SHA256.Create())
-            using (var stream = new FileStream(temporary, FileMode.Create, FileAccess.Write, FileShare.None, WriteBufferBytes))
-            {
-                using (var hashing = new CryptoStream(stream, sha, CryptoStreamMode.Write, leaveOpen: true))
-                    SnapshotWriter.Write(state, hashing);
-                stream.Flush(flushToDisk: true);
-                hash = new(sha.Hash);
-                length = stream.Length;
-            }
-
-            var path = PathOf(state.AppliedIndex, state.AppliedTerm, hash);
-            DurableFile.Rename(temporary, path);
-            return new(path, state.AppliedIndex, state.AppliedTerm, length, hash);
-        }
-        catch
-        {
-            DurableFile.Discard(temporary);
-            throw;
-        }
+        using var pending = new PendingFile(Path.Combine(_folder, state.AppliedIndex + TemporaryExtension));
+        using var sha = SHA256.Create();
+        using (var hashing = new CryptoStream(pending.Content, sha, CryptoStreamMode.Write, leaveOpen: true)) SnapshotWriter.Write(state, hashing);
+        var hash = new SnapshotHash(sha.Hash);
+        var file = new SnapshotFile(PathOf(state.AppliedIndex, state.AppliedTerm, hash), state.AppliedIndex, state.AppliedTerm, pending.Content.Length, hash);
+        pending.Commit(file.Path);
+        return file;
     }
 
     private void RenameDamaged(SnapshotFile file, string reason)

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Membership.Replication.Certificates;
+using Membership.Replication.Storage;
 
 namespace Membership.Replication.Peers;
 
@@ -30,7 +31,7 @@ public static class DevelopmentCertificates
         ArgumentNullException.ThrowIfNull(replicaIds);
         var from = notBefore.AddHours(-1);
         var to = notBefore + lifetime;
-        Directory.CreateDirectory(folder);
+        DurableFolder.Create(folder, isPrivate: false);
         using var authority = ReplicaAuthority.Create(from, to);
         ReplicaAuthority.WriteNew(Path.Combine(folder, AuthorityFile), authority.ExportCertificatePem(), isSecret: false);
         foreach (var replicaId in replicaIds)

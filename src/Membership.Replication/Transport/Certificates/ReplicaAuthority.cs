@@ -52,7 +52,7 @@ public static class ReplicaAuthority
                 + "give a host by its full name or its address.");
         }
 
-        Directory.CreateDirectory(folder);
+        DurableFolder.Create(folder, isPrivate: false);
         var authorityFile = Path.Combine(folder, DevelopmentCertificates.AuthorityFile);
         var keyFile = Path.Combine(folder, KeyFile);
         var isNew = !File.Exists(authorityFile);
@@ -109,12 +109,7 @@ public static class ReplicaAuthority
 
     /// <summary>Writes a new file.</summary>
     /// <exception cref="IOException">The file already exists.</exception>
-    internal static void WriteNew(string path, string pem, bool isSecret)
-    {
-        using var writer = new StreamWriter(isSecret ? PrivateFiles.Open(path, FileMode.CreateNew) : new FileStream(path, FileMode.CreateNew));
-        writer.Write(pem);
-        writer.Write('\n');
-    }
+    internal static void WriteNew(string path, string pem, bool isSecret) => DurableFile.Create(path, Encoding.ASCII.GetBytes(pem + "\n"), isSecret);
 
     // Returns the names in the replica's existing certificate.
     private static SubjectNames ExistingNames(X509Certificate2 authority, string folder, string replicaId)
