@@ -70,6 +70,8 @@ public sealed class OfflineException : Exception
         SnapshotFormatException => new(OfflineProblem.SnapshotDamaged, e.Message, e),
         UnsupportedFormatException => new(OfflineProblem.NewerFormat, e.Message, e),
         DataFolderException { Problem: DataFolderProblem.Locked } => new(OfflineProblem.FolderLocked, e.Message, e),
+        DataFolderException { Problem: DataFolderProblem.Unusable, InnerException: { } cause } => Translate(cause),
+        ReplicaFaultException { Fault: { Kind: ReplicaFaultKind.DiskFull, Exception: { } cause } } => Translate(cause),
         IOException or UnauthorizedAccessException => new(OfflineProblem.IoFailed, e.Message, e),
         _ => null,
     };
