@@ -47,8 +47,9 @@ internal sealed class RequestParts
 
         var transfer = new LeadershipTransfer(cluster, raft.Elections, log, Leadership, channels, directory, options, time, logger);
         var readers = new ReaderChanges(cluster, store, directory, own, Reads, options.Limits, time, logger);
+        var admission = new VoterAdmission(channels, Reads, (options.SecretId, options.OtherSecretId));
         Changes = new(
-            cluster, storage.Configuration, directory, channels, log, transfer, readers, (options.SecretId, options.OtherSecretId), RequireOwnEntry,
+            cluster, storage.Configuration, directory, channels, log, transfer, readers, admission, RequireOwnEntry,
             CountWarmupRounds, () => store.Summary.Version, time, logger, lifetime.Closing);
         ChangeRouter = new(Changes, cluster, channels, leaderId, options.RequestLimit, time, stopped);
     }

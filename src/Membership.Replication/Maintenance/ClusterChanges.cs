@@ -22,7 +22,7 @@ internal sealed class ClusterChanges(
     DurableLog log,
     LeadershipTransfer transfer,
     ReaderChanges readers,
-    (string? Id, string? OtherId) secret,
+    VoterAdmission admission,
     Action requireOwnEntry,
     Func<int> catchUpRounds,
     Func<uint> stateVersion,
@@ -103,6 +103,7 @@ internal sealed class ClusterChanges(
 
     private async Task AddAsync(ReplicaAddress replica, CancellationToken abandoned)
     {
+        var leadership = LeadershipEpoch.Find(cluster, log) ?? throw new NotLeaderException();
         await cluster.WaitForVotersAsync(stop).ConfigureAwait(false);
 
         // The entry of an earlier attempt can be applied at any moment. The new replica ignores the lists of voters up to this version, so the version must
@@ -126,7 +127,8 @@ internal sealed class ClusterChanges(
         directory.Invite(replica.Id, AddingMax);
         try
         {
-            await AdmitAsync(replica, version, voters.Count + 1, abandoned).ConfigureAwait(false);
+            var isAdmitted = await admission.TryAdmitAsync(replica, leadership, version, voters.Count + 1, abandoned).ConfigureAwait(false);
+            if (!isAdmitted) await RequireListedAsync(replica, abandoned).ConfigureAwait(false);
             await CatchUpAsync(replica, abandoned).ConfigureAwait(false);
         }
         finally
@@ -258,38 +260,13 @@ internal sealed class ClusterChanges(
         HashSet<EndPoint?> EndPointsOf(IEnumerable<PeerStatus> some) => [.. some.Select(status => directory.Find(status.ReplicaId)?.RaftEndPoint)];
     }
 
-    private async Task AdmitAsync(ReplicaAddress replica, long version, int voters, CancellationToken token)
+    // The replica has a vote. An earlier attempt may have given it this vote, by an entry that the leader had not applied when this attempt began.
+    private async Task RequireListedAsync(ReplicaAddress replica, CancellationToken token)
     {
-        var replicaId = replica.Id;
-        try
-        {
-            var peer = peers.Find(replicaId) ?? throw new ReplicaUnavailableException("The replica is being closed.");
-
-            // The requested Raft address must be the one that the replica itself reports. With a wrong address, the leader would try to reach the replica
-            // until the operator cancels the change.
-            var self = KnownReplica.ParseAll(await peer.ExchangeReplicasAsync([], token).ConfigureAwait(false)).FirstOrDefault(known => known.Address.Id == replicaId)?.Address;
-            if (self is not null && !self.RaftEndPoint.Equals(replica.RaftEndPoint))
-                throw new ClusterChangeException(
-                    Code.ReplicaNotReady, $"'{replicaId}' listens for Raft at {self.RaftEndPoint}, not at {replica.RaftEndPoint}.");
-            var status = await peer.GetStatusAsync(token).ConfigureAwait(false);
-            if (status.IsReader) throw new ClusterChangeException(Code.ReplicaNotReady, $"'{replicaId}' runs as a reader, so it cannot get a vote.");
-            if (secret.Id is not null && status.SecretId is { } theirs && theirs != secret.Id && (status.OtherSecretId, theirs) != secret)
-                throw new ClusterChangeException(
-                    Code.ReplicaNotReady, $"'{replicaId}' has another cluster secret. Start it with the secret file of the others.");
-            if (!status.IsClosed && !VoterCounts.AreSafe(voters, status.NewestStateVersion))
-                throw new ClusterChangeException(Code.ReplicaNotReady, $"'{replicaId}' runs a release for at most three voters: upgrade it first.");
-            if (await peer.AdmitAsync(new(status.Incarnation, version, cluster.AuditTrail.Term), token).ConfigureAwait(false)) return;
-
-            // The replica has a vote. An earlier attempt may have given it this vote, by an entry that the leader had not applied when this attempt began.
-            await log.WaitForApplyAsync(log.LastCommittedEntryIndex, token).ConfigureAwait(false);
-            if (IsVoter(replica, await configuration.ReadVotersAsync(token).ConfigureAwait(false))) return;
-            throw new ClusterChangeException(
-                Code.ReplicaNotReady, $"'{replicaId}' runs on a folder with a vote in it. Stop it, empty the folder and start it again.");
-        }
-        catch (PeerUnavailableException e)
-        {
-            throw new ClusterChangeException(Code.ReplicaNotReady, $"'{replicaId}' does not answer: {e.Message}");
-        }
+        await log.WaitForApplyAsync(log.LastCommittedEntryIndex, token).ConfigureAwait(false);
+        if (IsVoter(replica, await configuration.ReadVotersAsync(token).ConfigureAwait(false))) return;
+        throw new ClusterChangeException(
+            Code.ReplicaNotReady, $"'{replica.Id}' runs on a folder with a vote in it. Stop it, empty the folder and start it again.");
     }
 
     private static bool IsMajority(HashSet<EndPoint?> some, IReadOnlySet<EndPoint> voters) => voters.Count(some.Contains) > voters.Count / 2;

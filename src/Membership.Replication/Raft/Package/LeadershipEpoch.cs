@@ -25,17 +25,20 @@ internal sealed record LeadershipEpoch(long Term, CancellationToken Token)
         while (true)
         {
             await cluster.WaitForLeadershipAsync(token).ConfigureAwait(false);
-            var leadership = cluster.Leadership;
-            if (leadership.IsCancellationRequested)
-            {
-                await time.PauseAsync(Pause, token).ConfigureAwait(false);
-                continue;
-            }
-
-            // If the token is still not cancelled after the term was read, the last entry belongs to this leadership.
-            var term = ReadTerm(cluster, log);
-            if (!leadership.IsCancellationRequested) return new(term, leadership);
+            if (Find(cluster, log) is { } epoch) return epoch;
+            await time.PauseAsync(Pause, token).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Returns the present leadership; null when this replica does not lead.</summary>
+    public static LeadershipEpoch? Find(ReplicaCluster cluster, DurableLog log)
+    {
+        var leadership = cluster.Leadership;
+        if (leadership.IsCancellationRequested) return null;
+
+        // If the token is still not cancelled after the term was read, the last entry belongs to this leadership.
+        var term = ReadTerm(cluster, log);
+        return leadership.IsCancellationRequested ? null : new(term, leadership);
     }
 
     // A sole voter leads without an election and without a first entry. Its present term is safe, because no other replica can raise it.
