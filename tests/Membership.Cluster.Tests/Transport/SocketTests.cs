@@ -33,8 +33,9 @@ public sealed class SocketTests
 
     [Theory]
     [InlineData(1)]
+    [InlineData(4)]
     [InlineData(7)]
-    public async Task A_vote_or_pre_vote_reaches_a_voter_that_has_restarted(byte kind)
+    public async Task A_request_reaches_a_voter_that_has_restarted(byte kind)
     {
         await using var listener = Listen();
         var network = new WatchedNetwork();

@@ -14,6 +14,11 @@ internal sealed class RaftClient : IAsyncDisposable
     // enough for a TLS handshake with its four round trips.
     private const int PatiencePart = 3;
 
+    // Each repetition waits one step longer than the one before. The step is the request timeout divided by PausePart, so all pauses together take less than
+    // a third of it. A voter that has crashed then delays no heartbeat for long.
+    private const int RepeatsMax = 4;
+    private const int PausePart = 20;
+
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly Func<TimeSpan> _requestTimeout;
     private readonly TimeProvider _time;
@@ -73,13 +78,7 @@ internal sealed class RaftClient : IAsyncDisposable
         {
             await _turn.WaitAsync(limit.Token).ConfigureAwait(false);
             hasTurn = true;
-
-            // A follower does not use its connections between elections, and the voter may have restarted since. A request on the closed connection would
-            // fail, and the next attempt would come one election timeout later.
-            if (request.IsForVote && _connection is { IsClosed: true }) await CloseAsync().ConfigureAwait(false);
-            var connection = _connection ??= await _connector.TakeAsync(_isGone, limit.Token).ConfigureAwait(false);
-            ObjectDisposedException.ThrowIf(_isDisposed, this);
-            var answer = await connection.CallAsync(request, limit.Token).ConfigureAwait(false);
+            var answer = await SendAsync(request, limit.Token).ConfigureAwait(false);
             _isGone = false;
             return answer;
         }
@@ -102,6 +101,37 @@ internal sealed class RaftClient : IAsyncDisposable
         _isDisposed = true;
         await CloseAsync().ConfigureAwait(false);
         await _connector.DisposeAsync().ConfigureAwait(false);
+    }
+
+    // A closed connection does not show that the replica is gone: a proxy may have reloaded, or the replica may have restarted since the last request. Raft
+    // allows duplicates, so the request is repeated on a new connection.
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<RaftAnswer> SendAsync(RaftRequest request, CancellationToken limit)
+    {
+        var repeatsMax = CountRepeats(request);
+        for (var repeats = 0; ; repeats++)
+        {
+            try
+            {
+                var connection = _connection ??= await _connector.TakeAsync(_isGone, limit).ConfigureAwait(false);
+                ObjectDisposedException.ThrowIf(_isDisposed, this);
+                return await connection.CallAsync(request, limit).ConfigureAwait(false);
+            }
+            catch (Exception) when (repeats < repeatsMax && !limit.IsCancellationRequested && !_isDisposed)
+            {
+                await CloseAsync().ConfigureAwait(false);
+                await Task.Delay(repeats * _requestTimeout() / PausePart, _time, limit).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private int CountRepeats(RaftRequest request)
+    {
+        // The connection is kept only while the replica answers.
+        if (_connection is null) return 0;
+
+        // A candidate makes no pause, because the closed connection usually leads to the failed leader.
+        return request.IsForVote ? 1 : RepeatsMax;
     }
 
     private ValueTask CloseAsync() => Interlocked.Exchange(ref _connection, null)?.DisposeAsync() ?? default;

@@ -126,6 +126,9 @@ internal static class ElectionSchedules
             await stage.UntilAsync(() => TermOf(followers) > before, "a voter stands");
             candidate = followers.Where(machine => machine.Life!.Serves).MaxBy(machine => TermOf(machine))!;
             followers.Single(machine => machine != candidate).Crash();
+
+            // The candidate repeats its request, which would reach a voter that restarts at once.
+            await stage.Cluster.WaitAsync(ElectionTimeout / 4);
         }
         while (TermOf(candidate) < term + 3);
 
