@@ -15,7 +15,8 @@ internal sealed class ProgressWatch(
     private Dictionary<string, TimeSpan> _earlier = [];
 
     /// <inheritdoc cref="Progress.FindHindrance"/>
-    public string? FindHindrance() => progress.FindHindrance() ?? (stretch.SlowWriteMs is { } write ? $"its disk delays each change by {write} ms" : null);
+    public string? FindHindrance() =>
+        progress.FindHindrance() ?? (stretch.SustainedSlowWriteMs is { } write ? $"its disk delays each change by {write} ms" : null);
 
     /// <summary>Runs until the token is cancelled.</summary>
     /// <param name="leader">Returns the id of the leader; null when none is known.</param>

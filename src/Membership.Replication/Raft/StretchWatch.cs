@@ -17,6 +17,9 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
     /// <summary>The usual time of a write if it is too long for the timeouts, and much longer than on a majority; otherwise null.</summary>
     public long? SlowWriteMs { get; private set; }
 
+    /// <summary>As <see cref="SlowWriteMs"/>, but for the time that even the fastest of the recent writes has taken.</summary>
+    public long? SustainedSlowWriteMs { get; private set; }
+
     /// <summary>Called once in each <see cref="Progress.Period"/> with the latest answers of the other voters.</summary>
     public void Look(List<PeerAnswer> answers)
     {
@@ -26,7 +29,8 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
         var own = progress.Own;
         var (needed, flush) = (_rule.NeededFor(TimeSpan.FromMilliseconds(own.FlushMs)), FindMajorityFlush(own, answers));
         if (needed > 1 && log.Flushes.IsOutdated) log.MeasureDisk();
-        SlowWriteMs = needed > cluster.Stretch && own.FlushMs >= SlowerDiskFactor * flush.TotalMilliseconds ? own.FlushMs : null;
+        SlowWriteMs = FindSlowWriteMs(log.Flushes.Usual, flush);
+        SustainedSlowWriteMs = FindSlowWriteMs(log.Flushes.Sustained, flush);
 
         // Longer timeouts do not help a replica that may not stand for election.
         var hasLeader = cluster.LeaderEndPoint is not null || !cluster.IsVoter || !cluster.IsEligible();
@@ -40,6 +44,9 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
         else if (HasDoubled(_rule.Stretch)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, _rule.Stretch);
         cluster.Stretch = _rule.Stretch;
     }
+
+    private long? FindSlowWriteMs(TimeSpan own, TimeSpan ofMajority) =>
+        _rule.NeededFor(own) > cluster.Stretch && own >= SlowerDiskFactor * ofMajority ? (long)own.TotalMilliseconds : null;
 
     // The factor rises in many small steps during a slow write. Only those that pass a power of two are logged.
     private bool HasDoubled(int stretch) => int.Log2(stretch) > int.Log2(cluster.Stretch);

@@ -42,6 +42,19 @@ public sealed class FlushTimesTests
     }
 
     [Fact]
+    public void Only_ten_slow_writes_in_a_row_are_sustained()
+    {
+        WriteLog([.. Enumerable.Repeat(Slow, 9)]);
+        Assert.Equal(TimeSpan.Zero, _flushes.Sustained);
+
+        WriteLog(Slow);
+        Assert.Equal(Slow, _flushes.Sustained);
+
+        WriteLog(Fast, Slow);
+        Assert.Equal(Fast, _flushes.Sustained);
+    }
+
+    [Fact]
     public void A_slow_vote_counts_until_the_log_is_written()
     {
         var begun = _flushes.Begin();

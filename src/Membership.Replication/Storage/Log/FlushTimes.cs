@@ -6,12 +6,14 @@ namespace Membership.Replication.Storage;
 internal sealed class FlushTimes(TimeProvider clock)
 {
     private const int SamplesMax = 4;
+    private const int SustainedWrites = 10;
 
     // The disk may have recovered during a pause of this length.
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(1);
 
     private readonly Lock _sync = new();
     private readonly List<TimeSpan> _samples = new(SamplesMax);
+    private readonly Queue<TimeSpan> _latest = new(new TimeSpan[SustainedWrites]);
     private readonly List<long> _begun = new(2);
     private TimeSpan _vote;
     private long _endedAt = clock.GetTimestamp();
@@ -50,6 +52,15 @@ internal sealed class FlushTimes(TimeProvider clock)
         }
     }
 
+    /// <summary>The shortest time of the log's last ten writes. A few slow writes do not raise it, and one fast write lowers it.</summary>
+    public TimeSpan Sustained
+    {
+        get
+        {
+            lock (_sync) return _latest.Min();
+        }
+    }
+
     /// <summary>True when the last write is so long ago that the disk may have another speed now.</summary>
     public bool IsOutdated => Idle >= PauseMin;
 
@@ -81,6 +92,8 @@ internal sealed class FlushTimes(TimeProvider clock)
             if (pause >= PauseMin) _samples.RemoveAll(sample => sample > took);
             if (_samples.Count == SamplesMax) _samples.RemoveAt(0);
             _samples.Add(took);
+            _latest.Dequeue();
+            _latest.Enqueue(took);
             _vote = TimeSpan.Zero;
         }
     }
