@@ -1,21 +1,28 @@
 #!/usr/bin/env bash
 # Shows that the simulator and the properties find faults: builds them with a copy of the library that has the planted faults, and looks for each of them.
-# Usage: tests/planted-faults.sh [SEEDS [PART-OF-A-NAME]]. The names of the faults for the properties begin with "rule:".
+# Usage: tests/planted-faults.sh [simulator|rules [PART-OF-A-NAME]]. The properties must find the faults of the rules.
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
 copy=artifacts/planted
 commands_max=12
+seeds_max=2000
+part=${1:-}
+name=${2:-}
+[[ $part =~ ^(simulator|rules)?$ ]] || { echo "'$part' is not a part. The parts are: simulator, rules." >&2; exit 2; }
 rm -rf "$copy"
 mkdir -p "$copy"
 tar -c --exclude bin --exclude obj ./*.props ./*.targets global.json LICENSE src samples tests | tar -x -C "$copy"
 dotnet run --project tests/Programs/Membership.Simulator -p:RunAnalyzers=false -- plant "$copy/src" > "$copy/rules"
-dotnet build "$copy/tests/Programs/Membership.Simulator" --nologo -v q -c Release -p:RunAnalyzers=false -o "$copy/program"
 status=0
-"$copy/program/Membership.Simulator" faults "${1:-2000}" "${2:-}" || status=1
+if [[ $part != rules ]]; then
+  dotnet build "$copy/tests/Programs/Membership.Simulator" --nologo -v q -c Release -p:RunAnalyzers=false -o "$copy/program"
+  "$copy/program/Membership.Simulator" faults "$seeds_max" "$name" || status=1
+fi
+[[ $part != simulator ]] || exit "$status"
 
-mapfile -t rules < <(grep '^rule:' "$copy/rules" | grep -F -- "${2:-}")
-((${#rules[@]} > 0)) || exit "$status"
+mapfile -t rules < <(grep '^rule:' "$copy/rules" | grep -F -- "$name")
+((${#rules[@]} > 0)) || { echo "No fault of the rules has '$name' in its name." >&2; exit 1; }
 dotnet build "$copy/tests/Membership.Tests" --nologo -v q -c Release -p:RunAnalyzers=false -o "$copy/properties"
 settings=$copy/properties/Membership.Tests.runtimeconfig.json
 cp "$settings" "$settings.plain"

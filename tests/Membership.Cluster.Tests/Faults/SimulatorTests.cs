@@ -37,6 +37,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
             "watches ended by a crash", "states in watches", "subscriptions with repeats", "answered invites", "expired memberships", "expired nodes",
             "transfers without a fault", "lasting firewalled links", "lasting slow votes", "lasting stuck applying", "lasting slow disks on all voters",
             "lasting lossy links", "lasting slow links", "lasting slow processors", "slow periods of all disks", "largest changes on slow links",
+            "brief closed connections", "brief refused connections", "brief slow flushes", "brief pauses",
         ];
         Assert.All(reached, kind => Assert.Contains(kind, lines[^2], StringComparison.Ordinal));
     }

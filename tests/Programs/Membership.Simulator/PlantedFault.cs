@@ -13,67 +13,148 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
     /// <summary>The name of the <see cref="AppContext"/> value that holds the name of the active fault.</summary>
     public const string Switch = "Membership.PlantedFault";
 
+    /// <summary>Stands for the random runs in <see cref="ByFinder"/>.</summary>
+    public const string Seeds = "seeds";
+
     private const string Log = "Membership.Replication/Storage/Log/";
     private const string Peers = "Membership.Replication/Transport/Peers/";
     private const string Raft = "Membership.Replication/Raft/";
     private const string Readers = "Membership.Replication/Readers/";
     private const string Requests = "Membership.Replication/Requests/";
 
-    public static IReadOnlyList<PlantedFault> All { get; } =
-    [
-        new("no commit guard", Raft + "Package/CommitGuard.cs", "isWhole ? sent : WaitAsync(sent)", "ON || ..."),
-        new("no election gate", Raft + "Package/ReplicaCluster.Voting.cs", "MissesConfiguration()", "(!ON && ...)"),
-        new("a follower answers before its flush", Log + "DurableLog.cs", "await FlushAsync(token).ConfigureAwait(false);", "if (!ON) ..."),
-        new("a leader commits before its flush", Log + "DurableLog.Committing.cs", "written.IsCompletedSuccessfully ?", "ON || ..."),
-        new("a vote is not stored", Log + "VoteFile.cs", "await WriteAsync(next,", "await WriteAsync(ON ? next with { Candidate = null } : next,"),
-        new("a voter votes twice", Log + "DurableLog.Committing.cs", "candidate == id;", "ON || ..."),
-        new("a silent voter counts as a vote", Raft + "Package/Voter.cs", "RaftAnswer.Refused", "ON ? RaftAnswer.Granted : ..."),
-        new("a conflicting entry is kept", Log + "DurableLog.cs", "known == term;", "(ON || known == term);"),
-        new("a wiped replica votes", Raft + "Package/VoteGate.cs", "configurationVersion > Volatile.Read(ref _after)", "ON || ..."),
-        new("a read is not confirmed", Requests + "ReadBarrier.cs", "await _witness.TryConfirmAsync(end.Token)", "ON || ..."),
-        new("one voter of five confirms a read", Requests + "TermWitness.cs", "(unasked.Count + 1) / 2", "ON ? int.Min(1, unasked.Count) : ..."),
-        new("a read does not wait for the applying", Requests + "ReadBarrier.cs", "index > _log.LastAppliedIndex", "!ON && ..."),
-        new("an unknown outcome is reported as a failure", Requests + "ProposalRouter.cs", "mayHaveHappened || isSent ?", "!ON && (mayHaveHappened || isSent) ?"),
-        new("a repeated request is applied again", "Membership/Entries/ExactlyOnce.cs", "return stored.Content == header.Fingerprint", "if (!ON) ..."),
-        new("a snapshot does not replace the state", "Membership.Replication/Engine/StateMachineHost.cs", "loaded.State.AppliedIndex > store.AppliedIndex", "!ON && ..."),
-        new("a replica never leads again after a fault", Raft + "ElectionEligibility.cs", "~(int)reason", "ON ? -1 : ..."),
-        new("a reader reads without asking the leader", Requests + "ReadBarrier.cs", "new(AskLeaderAsync,", "new(ON && options.Reader ? _ => new(0L) : AskLeaderAsync,"),
-        new("a reader's age counts entries that it has not applied", Readers + "Freshness.cs", "first.Index <= applied", "(ON || ...)"),
-        new("one follower of five confirms its own read", Requests + "TermWitness.cs", "is { Count: <= 2 } others", "is var others && (ON || others.Count <= 2)"),
-        new("voters do not protect a living leader", Raft + "Package/ReplicaCluster.Voting.cs", "if (HasLivingLeader)", "if (!ON && HasLivingLeader)"),
-        new("the successor of a transfer never stands", Raft + "Elections.cs", "await SucceedAsync(notice.Term, token)", "ON || ..."),
-        new("a refused pre-vote teaches no term", Raft + "Elections.cs", "verdict.Term > attempt.Term", "!ON && ..."),
-        new("a leader that no majority can call stays", Raft + "Progress.cs", "IsSilent(caller)", "!ON && ..."),
-        new("a leader stays although nothing is committed", Raft + "Progress.cs", "_looksWithoutProgress * Period > Patience", "!ON && ..."),
-        new(
-            "a leader counts two different majorities", Raft + "Progress.cs", "problems.Count <=",
-            "(ON ? problems.CountBy(problem => problem[0]).Select(kind => kind.Value).DefaultIfEmpty().Max() : problems.Count) <="),
-        new("a follower counts without answering Raft requests", Raft + "Progress.cs", "voter.Silence > cluster.LongestTimeout", "!ON && ..."),
-        new("a leader ignores the reports of its followers", Raft + "Progress.cs", "return IsStalled(caller) ?", "return !ON && IsStalled(caller) ?"),
-        new("a leader with a much slower disk stays", Raft + "StretchWatch.cs", "needed > cluster.Stretch", "!ON && ..."),
-        new("a round waits for a silent voter", Raft + "Package/Voter.cs", "cluster.Members.Contains(this)", "!ON && ..."),
-        new("only whole calls count as calls", Raft + "Progress.cs", "caller.LooksWithoutBytes * Period", "(ON ? caller.LooksWithoutReport * Period : ...)"),
-        new("the parts of an entry are no progress", Raft + "Progress.cs", "_hasMoved = true", "_hasMoved = !ON"),
-        new(
-            "a small batch ends a large one", Peers + "PeerClient.cs", "ForwardGrace + TransferTime.Of(connection.BatchBytes)",
-            "ForwardGrace + TransferTime.Of(ON ? 0 : connection.BatchBytes)"),
-        new("a stuck connection ends a leadership", Peers + "FollowerTransfer.cs", "peer.Disconnect();", "if (!ON) ..."),
-        new("a failing fetch is progress", "Membership.Replication/Maintenance/SnapshotInstaller.cs", "transfer.TakeProgress()", "(ON || ...)"),
-        new("a report waits for the last answer", Raft + "PeerExchange.cs", "open.StalledInTerm >= question.StalledInTerm", "(ON || ...)"),
-        new("a lost batch is forgotten", Peers + "LostBatch.cs", "_loss is { IsRepeated: true, Until.IsOver: false }", "!ON && ..."),
-        new("a former leader does not defer", Raft + "Elections.cs", "left += Deferral;", "if (!ON) ..."),
-        new("a candidate does not wait for its rival", Raft + "Package/ReplicaCluster.Voting.cs", "verdict.IsWon && HasRival", "!ON && ..."),
-        new("a blocked voter grants pre-votes", Raft + "Package/ReplicaCluster.Voting.cs", "_log.Flushes.Writing < RequestTimeout", "ON || ..."),
-        new("a blocked replica leads", "Membership.Replication/Maintenance/SlowDiskWatch.cs", "if (refusing.IsCompleted)", "if (!ON && refusing.IsCompleted)"),
-        new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
-        new("the timeouts ignore won pre-votes", Raft + "StretchWatch.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),
-        new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "_rule.LookAtDisks(", "if (!ON) ..."),
-        new("an idle disk is not measured again", Raft + "StretchWatch.cs", "log.Flushes.IsOutdated", "!ON && ..."),
-        new("a starting voter counts as an answer", Raft + "PeerExchange.cs", "report.Status.IsClosed", "!ON && ..."),
-        new("a follower that cannot call the leader is ready", "Membership.Replication/Hosting/HealthFindings.cs", "engine.Progress.CallsLeader", "ON || ..."),
-        new("a snapshot keeps a log that conflicts with it", Log + "DurableLog.cs", "term == snapshot.Term", "(ON || ...)"),
-        new("a former leader goes on delivering", "Membership.Replication/Jobs/DeliveryLease.cs", "!IsValid;", "!ON && ..."),
-    ];
+    /// <summary>The faults of replication, by the class of schedules that must find them. Random runs must find those of <see cref="Seeds"/>.</summary>
+    public static IReadOnlyDictionary<string, PlantedFault[]> ByFinder { get; } = new Dictionary<string, PlantedFault[]>
+    {
+        ["ElectionSchedules"] =
+        [
+            new("a follower answers before its flush", Log + "DurableLog.cs", "await FlushAsync(token).ConfigureAwait(false);", "if (!ON) ..."),
+            new("a leader commits before its flush", Log + "DurableLog.Committing.cs", "written.IsCompletedSuccessfully ?", "ON || ..."),
+            new("a vote is not stored", Log + "VoteFile.cs", "await WriteAsync(next,", "await WriteAsync(ON ? next with { Candidate = null } : next,"),
+            new("a silent voter counts as a vote", Raft + "Package/Voter.cs", "RaftAnswer.Refused", "ON ? RaftAnswer.Granted : ..."),
+            new("a conflicting entry is kept", Log + "DurableLog.cs", "known == term;", "(ON || known == term);"),
+            new(
+                "a snapshot does not replace the state", "Membership.Replication/Engine/StateMachineHost.cs", "loaded.State.AppliedIndex > store.AppliedIndex",
+                "!ON && ..."),
+            new("a refused pre-vote teaches no term", Raft + "Elections.cs", "verdict.Term > attempt.Term", "!ON && ..."),
+            new("a candidate does not wait for its rival", Raft + "Package/ReplicaCluster.Voting.cs", "verdict.IsWon && HasRival", "!ON && ..."),
+            new("a snapshot keeps a log that conflicts with it", Log + "DurableLog.cs", "term == snapshot.Term", "(ON || ...)"),
+        ],
+        ["DisruptionSchedules"] =
+        [
+            new("voters do not protect a living leader", Raft + "Package/ReplicaCluster.Voting.cs", "if (HasLivingLeader)", "if (!ON && HasLivingLeader)"),
+            new(
+                "a leader counts a silent voter as an answer", Raft + "Package/Voter.cs", "throw new MemberUnavailableException(this);",
+                "if (ON) return new(request.Term, (byte)HeartbeatResult.Replicated); ..."),
+        ],
+        ["TransferSchedules"] =
+        [
+            new("the successor of a transfer never stands", Raft + "Elections.cs", "await SucceedAsync(notice.Term, token)", "ON || ..."),
+        ],
+        ["ReadSchedules"] =
+        [
+            new("a read is not confirmed", Requests + "ReadBarrier.cs", "await _witness.TryConfirmAsync(end.Token)", "ON || ..."),
+            new("one voter of five confirms a read", Requests + "TermWitness.cs", "(unasked.Count + 1) / 2", "ON ? int.Min(1, unasked.Count) : ..."),
+            new("a read does not wait for the applying", Requests + "ReadBarrier.cs", "index > _log.LastAppliedIndex", "!ON && ..."),
+            new(
+                "a reader reads without asking the leader", Requests + "ReadBarrier.cs", "new(AskLeaderAsync,",
+                "new(ON && options.Reader ? _ => new(0L) : AskLeaderAsync,"),
+            new(
+                "one follower of five confirms its own read", Requests + "TermWitness.cs", "is { Count: <= 2 } others",
+                "is var others && (ON || others.Count <= 2)"),
+        ],
+        ["TimeoutSchedules"] =
+        [
+            new("the timeouts ignore failed elections", Raft + "StretchRule.cs", "|| Stretch >= Max", "|| ON ..."),
+            new("the timeouts ignore won pre-votes", Raft + "StretchWatch.cs", "cluster.SinceWonPreVote <= progress.Patience", "(!ON && ...)"),
+            new("a starting voter counts as an answer", Raft + "PeerExchange.cs", "report.Status.IsClosed", "!ON && ..."),
+        ],
+        ["DiskSchedules"] =
+        [
+            new("a replica never leads again after a fault", Raft + "ElectionEligibility.cs", "~(int)reason", "ON ? -1 : ..."),
+            new("a blocked voter grants pre-votes", Raft + "Package/ReplicaCluster.Voting.cs", "_log.Flushes.Writing < RequestTimeout", "ON || ..."),
+            new(
+                "a blocked replica leads", "Membership.Replication/Maintenance/SlowDiskWatch.cs", "if (refusing.IsCompleted)",
+                "if (!ON && refusing.IsCompleted)"),
+            new("the timeouts ignore slow disks", Raft + "StretchWatch.cs", "_rule.LookAtDisks(", "if (!ON) ..."),
+            new("an idle disk is not measured again", Raft + "StretchWatch.cs", "log.Flushes.IsOutdated", "!ON && ..."),
+            new(
+                "measuring the disk erases the vote", Log + "DurableLog.Committing.cs", "static vote => vote,",
+                "static vote => ON ? new(vote.Term, null) : vote,"),
+            new(
+                "measuring the disk stores the last index as committed", Log + "DurableLog.Committing.cs", "_notedCommit = _apply.Committed",
+                "ON && evenIfNoted ? _entries.LastIndex : ..."),
+        ],
+        ["LinkSchedules"] =
+        [
+            new("a leader that no majority can call stays", Raft + "Progress.cs", "IsSilent(caller)", "!ON && ..."),
+            new(
+                "a small batch ends a large one", Peers + "PeerClient.cs", "ForwardGrace + TransferTime.Of(connection.BatchBytes)",
+                "ForwardGrace + TransferTime.Of(ON ? 0 : connection.BatchBytes)"),
+            new(
+                "a follower that cannot call the leader is ready", "Membership.Replication/Hosting/HealthFindings.cs", "engine.Progress.CallsLeader",
+                "ON || ..."),
+        ],
+        ["ClockSchedules"] =
+        [
+            new("a repeated request is applied again", "Membership/Entries/ExactlyOnce.cs", "return stored.Content == header.Fingerprint", "if (!ON) ..."),
+            new("a wrong clock leads", Raft + "ClockAgreement.cs", "if (agrees) return true;", "if (ON || agrees) return true;"),
+        ],
+        ["VoterSchedules"] =
+        [
+            new("a wiped replica votes", Raft + "Package/VoteGate.cs", "configurationVersion > Volatile.Read(ref _after)", "ON || ..."),
+        ],
+        ["SubscriptionSchedules"] =
+        [
+            new("a former leader goes on delivering", "Membership.Replication/Jobs/DeliveryLease.cs", "!IsValid;", "!ON && ..."),
+            new("a new leader does not wait for the former lease", "Membership.Replication/Jobs/DeliveryLease.cs", "Members.Count > 1", "... && !ON"),
+        ],
+        ["ProgressSchedules"] =
+        [
+            new("a leader stays although nothing is committed", Raft + "Progress.cs", "_looksWithoutProgress * Period > Patience", "!ON && ..."),
+            new(
+                "a leader counts two different majorities", Raft + "Progress.cs", "problems.Count <=",
+                "(ON ? problems.CountBy(problem => problem[0]).Select(kind => kind.Value).DefaultIfEmpty().Max() : problems.Count) <="),
+            new("a follower counts without answering Raft requests", Raft + "Progress.cs", "voter.Silence > cluster.LongestTimeout", "!ON && ..."),
+            new("a leader ignores the reports of its followers", Raft + "Progress.cs", "return IsStalled(caller) ?", "return !ON && IsStalled(caller) ?"),
+            new("a leader with a much slower disk stays", Raft + "StretchWatch.cs", "_rule.NeededFor(own) > cluster.Stretch", "!ON && ..."),
+            new("a round waits for a silent voter", Raft + "Package/Voter.cs", "cluster.Members.Contains(this)", "!ON && ..."),
+            new(
+                "only whole calls count as calls", Raft + "Progress.cs", "caller.LooksWithoutBytes * Period",
+                "(ON ? caller.LooksWithoutReport * Period : ...)"),
+            new("the parts of an entry are no progress", Raft + "Progress.cs", "_hasMoved = true", "_hasMoved = !ON"),
+            new("a stuck connection ends a leadership", Peers + "FollowerTransfer.cs", "peer.Disconnect();", "if (!ON) ..."),
+            new("a failing fetch is progress", "Membership.Replication/Maintenance/SnapshotInstaller.cs", "transfer.TakeProgress()", "(ON || ...)"),
+            new("a report waits for the last answer", Raft + "PeerExchange.cs", "open.StalledInTerm >= question.StalledInTerm", "(ON || ...)"),
+            new("a lost batch is forgotten", Peers + "LostBatch.cs", "_loss is { IsRepeated: true, Until.IsOver: false }", "!ON && ..."),
+            new("a former leader does not defer", Raft + "Elections.cs", "left += Deferral;", "if (!ON) ..."),
+        ],
+        ["StabilitySchedules"] =
+        [
+            new(
+                "a closed connection counts as a silent voter", "Membership.Replication/Transport/Raft/RaftClient.cs", "? 1 : RepeatsMax",
+                "... * (ON ? 0 : 1)"),
+            new("two slow flushes end a leadership", Raft + "StretchWatch.cs", "log.Flushes.Sustained", "ON ? log.Flushes.Usual : ..."),
+        ],
+        ["ModelSchedules"] =
+        [
+            new("no election gate", Raft + "Package/ReplicaCluster.Voting.cs", "MissesConfiguration()", "(!ON && ...)"),
+            new(
+                "an admitted replica does not store the term", "Membership.Replication/Engine/LeaderCalls.cs", "await _cluster.RaiseTermAsync(offer.Term,",
+                "if (!ON) ..."),
+            new("an unconfirmed leader admits a voter", "Membership.Replication/Maintenance/VoterAdmission.cs", "await ConfirmAsync(", "if (!ON) ..."),
+        ],
+        [Seeds] =
+        [
+            new("no commit guard", Raft + "Package/CommitGuard.cs", "isWhole ? sent : WaitAsync(sent)", "ON || ..."),
+            new("a voter votes twice", Log + "DurableLog.Committing.cs", "candidate == id;", "ON || ..."),
+            new(
+                "an unknown outcome is reported as a failure", Requests + "ProposalRouter.cs", "mayHaveHappened || isSent ?",
+                "!ON && (mayHaveHappened || isSent) ?"),
+            new("a reader's age counts entries that it has not applied", Readers + "Freshness.cs", "first.Index <= applied", "(ON || ...)"),
+        ],
+    };
+
+    public static IEnumerable<PlantedFault> All => ByFinder.Values.SelectMany(faults => faults);
 
     /// <summary>The faults of the state machine, which the properties must find.</summary>
     public static IReadOnlyList<PlantedFault> OfRules { get; } =

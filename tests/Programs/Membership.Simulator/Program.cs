@@ -12,7 +12,7 @@ const string Usage = """
       schedules FIRST COUNT [NAME]
                           runs the fixed schedules with these seeds; with a name, also prints the trace of a failure
       plant SOURCE        writes the planted faults into a copy of the folder src, and lists those that the properties must find
-      faults COUNT [NAME] with such a library, looks for each fault in this number of seeds
+      faults COUNT [NAME] with such a library, looks for each fault in its schedules, or in this number of seeds
     """;
 const int LastLines = 60;
 const int ProgressSeeds = 1_000;
@@ -37,8 +37,7 @@ switch (args.FirstOrDefault(), numbers)
         foreach (var fault in PlantedFault.OfRules) Console.WriteLine(fault.Name);
         return 0;
     case ("faults", [> 0 and var count, ..]):
-        var faults = PlantedFault.All.Where(fault => fault.Name.Contains(args.ElementAtOrDefault(2) ?? "", StringComparison.Ordinal));
-        return faults.Select(fault => Find(fault, count)).ToList().Contains(false) ? 1 : 0;
+        return new FaultSearch(folder, count).FindAll(args.ElementAtOrDefault(2) ?? "") ? 0 : 1;
     default:
         Console.Error.WriteLine(Usage);
         return 2;
@@ -74,30 +73,6 @@ int RunSchedules(IEnumerable<int> seeds, string? name)
 
     Console.WriteLine($"{passed} schedules passed, {failed} failed");
     return passed > 0 && failed == 0 ? 0 : 1;
-}
-
-// Most faults show in the first seeds. A rare one can need thousands, and each change of the library deals them anew. So the schedules come before the rest.
-bool Find(PlantedFault fault, int count)
-{
-    const int FirstSeeds = 150;
-    var seeds = Enumerable.Range(0, count).Select(seed => (Name: $"seed {seed}", Run: (Func<SimulationResult>)(() => Simulation.Run(seed, folder, null))));
-    var schedules = Schedule.All.Select(one => (Name: $"schedule '{one.Name}'", Run: (Func<SimulationResult>)(() => one.Run(0, folder, null))));
-    foreach (var (name, run) in seeds.Take(FirstSeeds).Concat(schedules).Concat(seeds.Skip(FirstSeeds)))
-    {
-        // A run counts only if it passes without the fault.
-        if (ViolationWith(fault, run) is not { } violation || ViolationWith(null, run) is not null) continue;
-        Console.WriteLine($"{fault.Name}: {name}: {violation.Split('\n')[0]}");
-        return true;
-    }
-
-    Console.WriteLine($"{fault.Name}: NOT FOUND in {count} seeds and the schedules");
-    return false;
-}
-
-static string? ViolationWith(PlantedFault? fault, Func<SimulationResult> run)
-{
-    AppContext.SetData(PlantedFault.Switch, fault?.Name);
-    return run().Violation;
 }
 
 void PrintFailure(int seed, string violation)

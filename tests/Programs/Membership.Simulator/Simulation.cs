@@ -104,6 +104,7 @@ internal sealed class Simulation
         var progress = new ProgressRules(_cluster);
         if (!_cluster.Chance.OneIn(8)) await founding;
         if (founding.IsCompleted && _cluster.Chance.OneIn(4)) await progress.CheckCalmAsync();
+        if (founding.IsCompleted && _cluster.Chance.OneIn(3)) await progress.CheckBriefAsync();
         var until = _cluster.Time.Now + FaultTime;
         var serving = ServeAsync(founding, until);
         await new Nemesis(_cluster).RunAsync(until);

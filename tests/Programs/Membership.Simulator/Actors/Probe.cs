@@ -11,14 +11,14 @@ internal sealed class Probe(Machine machine, ulong session, int bytesMax)
 {
     private const int LargeBytesMin = 2_000;
 
-    // This change succeeds in every state version. The version does not rise while a voter is missing.
-    private static readonly DeregisterNode Change = new(new(4_000_000));
-
     private readonly SimulatedCluster _cluster = machine.Cluster;
     private TimeSpan _changedAt;
     private TimeSpan _readAt;
     private TimeSpan _largeAt;
     private ulong _sequence;
+
+    /// <summary>A change that succeeds in every state version. The version does not rise while a voter is missing.</summary>
+    public static DeregisterNode Change { get; } = new(new(4_000_000));
 
     public Machine Machine => machine;
 

@@ -55,6 +55,9 @@ internal sealed class ProgressRules(SimulatedCluster cluster)
         cluster.Trace.Count("transfers without a fault");
     }
 
+    /// <inheritdoc cref="StabilityRules.CheckAsync"/>
+    public async Task CheckBriefAsync() => await new StabilityRules(cluster).CheckAsync(await WaitForLeaderAsync(), faults => faults.RunAsync());
+
     /// <summary>Causes lasting faults, and ends them when the core has served steadily.</summary>
     /// <exception cref="ViolationException">A rule is broken.</exception>
     public async Task CheckLastingAsync()

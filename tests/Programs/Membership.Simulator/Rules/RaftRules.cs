@@ -18,6 +18,7 @@ internal sealed class RaftRules
     private readonly Dictionary<long, LogEntry> _committed = [];
     private readonly Dictionary<long, StateDigest> _digests = [];
     private readonly Dictionary<Life, Progress> _progress = [];
+    private readonly Dictionary<string, StorageRules> _storage = [];
 
     // The sizes of the last two lists of voters in each folder. A round that began under the former list may still end, even while the replica stops.
     private readonly Dictionary<string, (int Former, int Present)> _voters = [];
@@ -49,6 +50,8 @@ internal sealed class RaftRules
             if (machine.IsReader && progress.Committed < engine.Log.LastCommittedEntryIndex) CountSnapshot(engine, progress.Committed + 1);
             while (progress.Committed < engine.Log.LastCommittedEntryIndex) CheckCommit(life, engine, ++progress.Committed);
             if (progress.Applied != engine.Store.AppliedIndex) CheckState(life, engine.Store.Summary, progress);
+            if (!_storage.TryGetValue(life.Folder, out var storage)) _storage[life.Folder] = storage = new(life.Folder);
+            storage.Check(life, engine.Log);
         }
     }
 

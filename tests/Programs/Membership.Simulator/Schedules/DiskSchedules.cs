@@ -20,6 +20,8 @@ internal static class DiskSchedules
         new("a blocked voter grants no pre-vote, so the term stays", RefusePreVotesAsync),
         new("the timeouts shrink soon after slow ones have recovered", stage => RecoverAsync(stage, machine => [machine.LogWrites, machine.VoteWrites])),
         new("the timeouts shrink soon after slow votes have recovered", stage => RecoverAsync(stage, machine => [machine.VoteWrites])),
+        new("the measurement of a slow one keeps the vote", MeasureVoteAsync),
+        new("the measurement of a slow one commits nothing", MeasureLogAsync),
     ];
 
     private static async Task BlockLeaderAsync(Stage stage)
@@ -113,6 +115,35 @@ internal static class DiskSchedules
         await stage.UntilAsync(() => followers.All(machine => machine.Life!.Engine!.Cluster.Stretch <= 16), "the timeouts shrink", timeouts: 30);
         await stage.UntilAsync(() => followers.Any(Leads), "a voter leads", timeouts: 20);
         await stage.ServeAsync(followers);
+    }
+
+    // The candidate is cut off, so its vote stays its last write. StorageRules checks the file.
+    private static async Task MeasureVoteAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        var term = TermOf(leader);
+        foreach (var follower in followers) follower.VoteWrites.Delay = ElectionTimeout / 4;
+        leader.Crash();
+        await stage.UntilAsync(() => TermOf(followers) > term, "a candidate votes for itself");
+        var candidate = followers.First(machine => TermOf(machine) > term);
+        stage.Separate(candidate);
+        var writes = candidate.Life!.Disk.VoteWrites;
+        await stage.UntilAsync(() => candidate.Life.Disk.VoteWrites > writes, "the candidate measures its disk");
+    }
+
+    private static async Task MeasureLogAsync(Stage stage)
+    {
+        stage.RemoveJitter();
+        var (leader, _) = await stage.FoundAsync(3);
+        leader.LogWrites.Delay = ElectionTimeout / 5;
+        await stage.ChangeAsync(leader);
+        stage.Separate(leader);
+        _ = stage.ProposeAsync(leader, "pending");
+        var log = leader.Life!.Engine!.Log;
+        await stage.UntilAsync(() => log.Flushes.Idle > ElectionTimeout, "the log is idle");
+        var end = log.Durable;
+        await stage.UntilAsync(() => log.Durable > end, "the replica measures its disk");
+        Require(log.LastEntryIndex > log.LastCommittedEntryIndex, "the last entry is not committed");
     }
 
     private static async Task RequireUnreadyAsync(Stage stage, Machine machine)

@@ -22,7 +22,7 @@ internal static class LinkSchedules
         new("a follower far behind catches up over a slow one without an election", CatchUpAsync),
         new("a leader stays while its only follower fetches a snapshot over a slow one", FetchSnapshotAsync),
         new("the largest mutation commits over slow ones despite a short limit", CommitLargestAsync),
-        new("a call to a peer waits for the large change before it", CallBehindChangeAsync),
+        new("a call and a small change wait for the large change before them", CallBehindChangeAsync),
         new("a round trip of 30 ms with TLS works with the documented timeouts", stage => ServeFarAsync(stage, 30, electionMinMs: 300)),
         new("a round trip of 100 ms with TLS works with the documented timeouts", stage => ServeFarAsync(stage, 100, electionMinMs: 1_000)),
         new("a round trip of 200 ms with TLS works with the documented timeouts", stage => ServeFarAsync(stage, 200, electionMinMs: 2_000)),
@@ -82,39 +82,32 @@ internal static class LinkSchedules
         Require(await stage.ServeAsync(stage.Voters) == leader && TermOf(leader) == term, "the leader stays");
     }
 
-    // The change needs a second on the connection, and a call may take 0.3 s. A leader accepts calls only from voters, so the caller has its id.
+    // The change needs a second on the connection, and others may take 0.3 s. A leader accepts calls only from voters, so the caller has its id.
     private static async Task CallBehindChangeAsync(Stage stage)
     {
         var (leader, _) = await FoundWithLargeFilesAsync(stage, voters: 1);
         var options = new PeerOptions { Network = stage.Cluster.Network.For("caller"), CallTimeout = ElectionTimeout / 2 };
+        options = options with { ForwardGrace = TimeSpan.Zero };
         await using var peer = new PeerClient(new(leader.Id, leader.Address.PeerEndPoint), new("simulated", leader.Id, 2), null, options, stage.Cluster.Time);
         await peer.GetClockAsync();
         stage.Links.Throttle(leader.Id, Megabyte);
         var began = stage.Cluster.Time.Now;
 
         var change = peer.ForwardAsync([new byte[Megabyte]], TimeSpan.FromSeconds(30));
+        var small = peer.ForwardAsync([new byte[1]], options.CallTimeout);
         await peer.GetClockAsync();
 
-        await change;
+        await Task.WhenAll(change, small);
         Require(stage.Cluster.Time.Now - began > options.CallTimeout, "the call takes longer than its timeout");
     }
 
     private static async Task ServeFarAsync(Stage stage, int roundTripMs, int electionMinMs)
     {
-        var (folder, ids) = (Path.Combine(stage.Cluster.Folder, "tls"), stage.Cluster.Machines.Take(3).Select(machine => machine.Id));
-
-        // TLS checks the certificates against the real time, and the replicas check them against the virtual time.
-        DevelopmentCertificates.Write(folder, [.. ids], DateTimeOffset.UnixEpoch.AddYears(50), TimeSpan.FromDays(100 * 365));
         stage.RemoveJitter();
         stage.Links.Delay(TimeSpan.FromMilliseconds(roundTripMs / 2.0));
         stage.Cluster.Configure = options =>
-        {
             (options.ElectionTimeoutMinMs, options.ElectionTimeoutMaxMs, options.RequestLimitMs) = (electionMinMs, 2 * electionMinMs, 10_000);
-            options.Tls = ReplicaTls.FromPemFiles(
-                Path.Combine(folder, DevelopmentCertificates.CertificateFile(options.ReplicaId)),
-                Path.Combine(folder, DevelopmentCertificates.KeyFile(options.ReplicaId)),
-                Path.Combine(folder, DevelopmentCertificates.AuthorityFile));
-        };
+        stage.UseTls();
         stage.TimeoutsToWait *= (int)Math.Ceiling(2 * electionMinMs / ElectionTimeout.TotalMilliseconds);
         var (leader, followers) = await stage.FoundAsync(3);
         var term = TermOf(leader);

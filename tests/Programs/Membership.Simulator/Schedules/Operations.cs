@@ -1,4 +1,5 @@
 using Membership.Replication;
+using Membership.Replication.Peers;
 using Membership.Simulator.Cluster;
 using static Membership.Simulator.Schedules.Stage;
 
@@ -15,6 +16,20 @@ internal static class Operations
 
     public static Task TransferAsync(this Stage stage, Machine successor) =>
         stage.RepeatAsync(() => TryAsync(successor, replica => replica.TransferLeadershipAsync(successor.Id)), $"{successor} takes over");
+
+    /// <summary>Gives a certificate to each voter that starts later.</summary>
+    public static void UseTls(this Stage stage)
+    {
+        var folder = Path.Combine(stage.Cluster.Folder, "tls");
+        var ids = stage.Cluster.Machines.Select(machine => machine.Id);
+
+        // TLS checks the certificates against the real time, and the replicas check them against the virtual time.
+        DevelopmentCertificates.Write(folder, [.. ids], DateTimeOffset.UnixEpoch.AddYears(50), TimeSpan.FromDays(100 * 365));
+        stage.Cluster.Configure += options => options.Tls = ReplicaTls.FromPemFiles(
+            Path.Combine(folder, DevelopmentCertificates.CertificateFile(options.ReplicaId)),
+            Path.Combine(folder, DevelopmentCertificates.KeyFile(options.ReplicaId)),
+            Path.Combine(folder, DevelopmentCertificates.AuthorityFile));
+    }
 
     /// <summary>Starts a replica on an empty folder, and waits until it takes calls.</summary>
     public static async Task InstallAsync(this Machine machine, Machine[] list, bool bootstrap = false)

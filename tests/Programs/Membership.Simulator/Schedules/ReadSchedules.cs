@@ -13,6 +13,7 @@ internal static class ReadSchedules
         new("a new leader answers none before it has committed an entry", WaitForFirstCommitAsync),
         new("a partitioned leader of 3 answers none", stage => RefuseInMinorityAsync(stage, 3)),
         new("a partitioned leader of 5 and its follower answer none", stage => RefuseInMinorityAsync(stage, 5)),
+        new("the term of one follower of 5 confirms none", RefuseOneWitnessAsync),
         new("a deposed leader of 3 answers none", stage => RefuseWhenDeposedAsync(stage, 3)),
         new("a deposed leader of 5 and its follower answer none", stage => RefuseWhenDeposedAsync(stage, 5)),
         new("a cancelled one at a partitioned leader confirms no other", CancelOneAsync),
@@ -60,6 +61,13 @@ internal static class ReadSchedules
         stage.Separate(minority);
         await stage.RefuseReadsAsync(minority);
         await RejoinAsync(stage, minority, await ChangeWithoutAsync(stage, minority));
+    }
+
+    // Only on a fast network does a term arrive before the leader falls back on a round.
+    private static Task RefuseOneWitnessAsync(Stage stage)
+    {
+        stage.RemoveJitter();
+        return RefuseInMinorityAsync(stage, 5);
     }
 
     // The minority is paused during the election, so it still names the former leader.

@@ -4,7 +4,7 @@ using Membership.Simulator.World;
 namespace Membership.Simulator.Schedules;
 
 /// <summary>A fixed order of faults and requests, with the behaviour that it must cause. The seed varies only delays and timeouts.</summary>
-/// <param name="Name">The group and the expected behaviour.</param>
+/// <param name="Name">The class and the expected behaviour.</param>
 /// <param name="Play">Plays the schedule.</param>
 internal sealed record Schedule(string Name, Func<Stage, Task> Play)
 {
@@ -12,12 +12,24 @@ internal sealed record Schedule(string Name, Func<Stage, Task> Play)
 
     public static IReadOnlyList<Schedule> All { get; } =
     [
-        .. Group("election", ElectionSchedules.All), .. Group("disruption", DisruptionSchedules.All), .. Group("transfer", TransferSchedules.All),
-        .. Group("read", ReadSchedules.All), .. Group("expiry", ExpirySchedules.All), .. Group("timeout", TimeoutSchedules.All),
-        .. Group("disk", DiskSchedules.All), .. Group("link", LinkSchedules.All), .. Group("clock", ClockSchedules.All),
-        .. Group("voters", VoterSchedules.All), .. Group("founding", FoundingSchedules.All), .. Group("address", AddressSchedules.All),
-        .. Group("version", VersionSchedules.All), .. Group("batch", BatchSchedules.All), .. Group("subscription", SubscriptionSchedules.All),
-        .. Group("progress", ProgressSchedules.All),
+        .. Group(nameof(ElectionSchedules), ElectionSchedules.All),
+        .. Group(nameof(DisruptionSchedules), DisruptionSchedules.All),
+        .. Group(nameof(TransferSchedules), TransferSchedules.All),
+        .. Group(nameof(ReadSchedules), ReadSchedules.All),
+        .. Group(nameof(ExpirySchedules), ExpirySchedules.All),
+        .. Group(nameof(TimeoutSchedules), TimeoutSchedules.All),
+        .. Group(nameof(DiskSchedules), DiskSchedules.All),
+        .. Group(nameof(LinkSchedules), LinkSchedules.All),
+        .. Group(nameof(ClockSchedules), ClockSchedules.All),
+        .. Group(nameof(VoterSchedules), VoterSchedules.All),
+        .. Group(nameof(FoundingSchedules), FoundingSchedules.All),
+        .. Group(nameof(AddressSchedules), AddressSchedules.All),
+        .. Group(nameof(VersionSchedules), VersionSchedules.All),
+        .. Group(nameof(BatchSchedules), BatchSchedules.All),
+        .. Group(nameof(SubscriptionSchedules), SubscriptionSchedules.All),
+        .. Group(nameof(ProgressSchedules), ProgressSchedules.All),
+        .. Group(nameof(StabilitySchedules), StabilitySchedules.All),
+        .. Group(nameof(ModelSchedules), ModelSchedules.All),
     ];
 
     /// <summary>True when the schedule founds a second cluster. The safety rules describe one cluster, so they are not checked.</summary>

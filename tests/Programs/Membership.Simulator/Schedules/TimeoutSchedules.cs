@@ -13,6 +13,7 @@ internal static class TimeoutSchedules
         new("they grow until a leader is elected, and shrink when answers are fast again", GrowAndShrinkAsync),
         new("a follower that alone misses the leader keeps them", KeepAloneAsync),
         new("a leader that is cut off keeps them", KeepInPartitionAsync),
+        new("a voter whose only peer is still starting keeps them", KeepBesideStartingAsync),
         new("a candidate that does not know the slow disks of the others does not keep them from a leader", OutrunSlowVotersAsync),
         new("voters with slow peer channels replace a lost leader", ReplaceOverSlowChannelsAsync),
         new("a leader whose followers become silent one by one steps down in time", StepDownInTimeAsync),
@@ -54,6 +55,19 @@ internal static class TimeoutSchedules
         await stage.KeepLeaderAsync(leader, TermOf(leader));
         stage.Separate(leader);
         await stage.KeepAsync(() => StretchOf(leader) == 1, "the timeouts stay", timeouts: 20);
+    }
+
+    // A replica that replays its log answers calls, but cannot vote yet.
+    private static async Task KeepBesideStartingAsync(Stage stage)
+    {
+        var (leader, followers) = await stage.FoundAsync(3);
+        await stage.KeepLeaderAsync(leader, TermOf(leader));
+        leader.Crash();
+        followers[0].Crash();
+        stage.Cluster.Starting += life => life.Disk.Applying = new TaskCompletionSource().Task;
+        leader.Start();
+        await stage.KeepAsync(() => StretchOf(followers[1]) == 1, "the timeouts stay", timeouts: 10);
+        Require(!leader.Life!.Started.IsCompleted, "the peer is still starting");
     }
 
     // The candidate stands before the others do. They grant each vote too late for it, and then wait for it again.

@@ -19,6 +19,9 @@ internal sealed class ProcessNetwork(IReplicaNetwork network, SimulatedProcess p
     /// <summary>Closes all listeners and connections, as the operating system does for a killed process.</summary>
     public void CloseAll() => _open.ForEach(open => open.Dispose());
 
+    /// <summary>Closes all connections, as a proxy does at a reload. New connections work.</summary>
+    public void CloseConnections() => _connections.ForEach(open => open.Connection.Dispose());
+
     /// <summary>Lets the open connections to an address send large writes only in a trickle. New connections work.</summary>
     public void StallLargeWrites(EndPoint to) => _connections.ForEach(open => open.Connection.Stalls |= to.Equals(open.To));
 

@@ -13,13 +13,17 @@ internal sealed class SimulatedDisk(SimulatedProcess process, WriteSpeed log, Wr
     /// <summary>No entry is applied before this task has completed.</summary>
     public Task Applying { get; set; } = Task.CompletedTask;
 
+    /// <summary>The number of writes that have reached the vote file.</summary>
+    public int VoteWrites { get; private set; }
+
     public void Schedule(Action write) => After(log.Draw(), log, write);
 
-    public Task BeforeVoteAsync()
+    public async Task BeforeVoteAsync()
     {
         var due = new TaskCompletionSource();
         After(votes.Draw(), votes, due.SetResult);
-        return due.Task;
+        await due.Task;
+        VoteWrites++;
     }
 
     public async Task BeforeApplyAsync(CancellationToken token)

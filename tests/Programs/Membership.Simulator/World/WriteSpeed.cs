@@ -10,5 +10,8 @@ internal sealed class WriteSpeed(Func<TimeSpan> usual)
     /// <summary>True while no write ends.</summary>
     public bool Hangs { get; set; }
 
-    public TimeSpan Draw() => Delay + usual();
+    /// <summary>Returns a further time for the write that begins now; null for none.</summary>
+    public Func<TimeSpan>? Spike { get; set; }
+
+    public TimeSpan Draw() => Delay + usual() + (Spike?.Invoke() ?? TimeSpan.Zero);
 }
