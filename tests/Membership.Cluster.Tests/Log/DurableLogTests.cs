@@ -44,17 +44,6 @@ public sealed class DurableLogTests : IDisposable
         await Assert.ThrowsAsync<LogFailedException>(() => log.FollowAsync(5, 3));
     }
 
-    [Fact]
-    public async Task Stock_log_cuts_off_acknowledged_entries_after_a_repeated_request()
-    {
-        await using var log = Logs.Stock(folder["log"], machine);
-        await log.FollowAsync(1, 1, 1, 1, 1);
-
-        await log.FollowAsync(1, 1, 1);
-
-        await log.AssertTermsAsync(1, 1);
-    }
-
     [FactNeeding(Needs.Unix)]
     public async Task A_request_whose_connection_breaks_changes_nothing()
     {
@@ -68,22 +57,6 @@ public sealed class DurableLogTests : IDisposable
         await log.FollowAsync(2, 3, 3);
         await using var afterKill = Logs.Durable(folder.Image(folder["log"]), new ListStateMachine());
         await afterKill.AssertTermsAsync(2, 3, 3);
-    }
-
-    [FactNeeding(Needs.Unix)]
-    public async Task Stock_log_loses_entries_after_a_broken_request()
-    {
-        await using var log = Logs.Stock(folder["log"], machine);
-        await log.FollowAsync(1, 2, 2, 2, 2);
-        await log.FlushAsync();
-        await Assert.ThrowsAsync<IOException>(() => log.FollowAsync(new BreakingRequest(3, entries: 1), 2));
-
-        await log.FollowAsync(3, 3);
-        await log.FlushAsync();
-
-        await log.AssertTermsAsync(2, 3, 3);
-        await using var afterKill = Logs.Stock(folder.Image(folder["log"]), new ListStateMachine());
-        await afterKill.AssertTermsAsync(2, 2, 2, 2);
     }
 
     [FactNeeding(Needs.Unix)]

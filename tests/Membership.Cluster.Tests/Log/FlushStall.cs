@@ -1,31 +1,13 @@
 namespace Membership.Cluster.Tests.Log;
 
-/// <summary>
-/// Simulates a slow or dead disk under a log by holding each writer before it writes. The package's flusher is recognized by an async-local value
-/// that it captured when its log was constructed.
-/// </summary>
+/// <summary>Simulates a slow or dead disk under a log by holding each writer before it writes.</summary>
 internal sealed class FlushStall
 {
-    private static readonly AsyncLocal<bool> insideLog = new();
     private volatile TaskCompletionSource? stall;
     private volatile TaskCompletionSource holding = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes when a writer is held.</summary>
     public Task Holding => holding.Task;
-
-    /// <summary>Constructs a log whose flusher can be held.</summary>
-    public static TLog Construct<TLog>(Func<TLog> constructor)
-    {
-        insideLog.Value = true;
-        try
-        {
-            return constructor();
-        }
-        finally
-        {
-            insideLog.Value = false;
-        }
-    }
 
     public void Hold()
     {
@@ -37,13 +19,6 @@ internal sealed class FlushStall
     {
         stall?.TrySetResult();
         stall = null;
-    }
-
-    /// <summary>Holds the caller if it is the package's flusher.</summary>
-    public void HoldFlusher()
-    {
-        if (insideLog.Value)
-            HoldWriter();
     }
 
     /// <summary>Holds the caller, which is about to write.</summary>

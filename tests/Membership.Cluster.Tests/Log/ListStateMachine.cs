@@ -27,20 +27,13 @@ internal sealed class ListStateMachine : IStateMachine, ILogApplier
             applied.AddRange(restored.Content);
     }
 
-    /// <summary>Holds the log's flusher, which reads the snapshot before each write.</summary>
+    /// <summary>Holds the log's writer.</summary>
     public FlushStall Stall { get; } = new();
 
     /// <summary>Called before an entry or a snapshot is applied. Its exceptions go to the log.</summary>
     public Action<long>? Applying { get; set; }
 
-    public ISnapshot? Snapshot
-    {
-        get
-        {
-            Stall.HoldFlusher();
-            return snapshot;
-        }
-    }
+    public ISnapshot? Snapshot => snapshot;
 
     /// <summary>Everything applied so far.</summary>
     public Applied[] Content

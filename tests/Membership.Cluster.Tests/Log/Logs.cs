@@ -16,11 +16,9 @@ internal static class Logs
     /// <summary>The limit for each wait.</summary>
     public static readonly TimeSpan Soon = Wait.Limit;
 
-    /// <summary>The package's own log. Its chunks are larger than by default, to save time.</summary>
-    public static WriteAheadLog Stock(
-        string location, IStateMachine machine, MemoryManagementStrategy memory = MemoryManagementStrategy.PrivateMemory) =>
-        FlushStall.Construct(() => new WriteAheadLog(
-            new Options { Location = location, MemoryManagement = memory, ChunkSize = 16 << 20 }, machine));
+    /// <summary>The package's own log, which shows how the package replicates without the library's flow control. Large chunks save time.</summary>
+    public static WriteAheadLog Stock(string location, IStateMachine machine) =>
+        new(new Options { Location = location, MemoryManagement = MemoryManagementStrategy.PrivateMemory, ChunkSize = 16 << 20 }, machine);
 
     public static DurableLog Durable(string location, ListStateMachine machine) =>
         DurableLog.Open(location, machine, beforeWrite: machine.Stall.HoldWriter, segmentBytes: ReplicaGroup.SegmentBytes, callbacks: ForLeader());

@@ -7,7 +7,6 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Membership.Cluster.Tests.Log;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Storage;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -22,9 +21,6 @@ internal sealed record ClusterSetup
 
     /// <summary>By default, a request fails only when the test breaks its link.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromDays(1);
-
-    /// <summary>Accepts the connections; null for the sockets of ASP.NET Core.</summary>
-    public IConnectionListenerFactory? Listener { get; init; }
 
     public int WarmupRounds { get; init; } = 10;
 
@@ -65,7 +61,7 @@ internal sealed class TestNode(string folder, IPEndPoint address, Links links, C
         Log = setup.Log?.Invoke(folder, Machine) ?? Logs.Durable(folder, Machine);
         var configuration = new RaftCluster.CustomTransportConfiguration(
             address,
-            setup.Listener ?? new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance),
+            new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance),
             links.FactoryFor(address))
         {
             ConfigurationStorage = storage!,

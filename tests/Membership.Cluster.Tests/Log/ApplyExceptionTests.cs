@@ -1,11 +1,10 @@
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
-using Membership.Cluster.Tests.Log;
 using Membership.Cluster.Tests.Support;
 using Membership.Replication.Storage;
 using Xunit;
 
-namespace Membership.Cluster.Tests.RaftPackage;
+namespace Membership.Cluster.Tests.Log;
 
 /// <summary>An exception from applying an entry stops a log permanently. An exception from installing a snapshot fails only that call.</summary>
 public sealed class ApplyExceptionTests : IDisposable
