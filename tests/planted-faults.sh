@@ -21,21 +21,24 @@ if [[ $part != rules ]]; then
 fi
 [[ $part != simulator ]] || exit "$status"
 
-mapfile -t rules < <(grep '^rule:' "$copy/rules" | grep -F -- "$name")
+mapfile -t rules < <(grep '^[A-Za-z]* rule:' "$copy/rules" | grep -F -- "$name")
 ((${#rules[@]} > 0)) || { echo "No fault of the rules has '$name' in its name." >&2; exit 1; }
 dotnet build "$copy/tests/Membership.Tests" --nologo -v q -c Release -p:RunAnalyzers=false -o "$copy/properties"
 settings=$copy/properties/Membership.Tests.runtimeconfig.json
 cp "$settings" "$settings.plain"
 
-# Runs the properties with one fault. Those of a whole cluster are left out, because they take a second for each step of the shrinker.
+# Runs some properties with one fault: FAULT FILTER.
 run_properties() {
   sed "s/\"configProperties\": {/& \"Membership.PlantedFault\": \"$1\",/" "$settings.plain" > "$settings"
-  dotnet test "$copy/properties/Membership.Tests.dll" --filter 'Properties&FullyQualifiedName!~ClusterProperties' > "$copy/$1.log" 2>&1
+  dotnet test "$copy/properties/Membership.Tests.dll" --filter "$2" > "$copy/$1.log" 2>&1
 }
 
-run_properties none || { echo "The properties fail without a fault: see $copy/none.log"; exit 1; }
-for rule in "${rules[@]}"; do
-  run_properties "$rule" || true
+# Each line has the class of properties that must find a fault, and then the fault's name.
+finders=$(printf '%s\n' "${rules[@]%% *}" | sort -u | paste -s -d '|' -)
+run_properties none "$finders" || { echo "The properties fail without a fault: see $copy/none.log"; exit 1; }
+for line in "${rules[@]}"; do
+  rule=${line#* }
+  run_properties "$rule" "${line%% *}" || true
   found=$(awk '/^  Failed / { name = $2; sub(/^Membership.Tests.[A-Za-z]*./, "", name) } /^Shrunk:/ { shrunk = 1 }
     shrunk && /^# [0-9]+ commands/ { print $2 " commands: " name; shrunk = 0 }' "$copy/$rule.log" | sort -n)
   echo "$rule"

@@ -6,7 +6,7 @@ namespace Membership.Source.Tests;
 public sealed class PlantedFaultTests
 {
     [Fact]
-    public void Each_fault_has_its_line_and_no_switch_in_the_library() => Assert.All(PlantedFault.All.Concat(PlantedFault.OfRules), fault =>
+    public void Each_fault_has_its_line_and_no_switch_in_the_library() => Assert.All(PlantedFault.All, fault =>
     {
         var source = File.ReadAllText(Path.Combine(SourceTree.Root, "src", fault.File));
 

@@ -154,24 +154,48 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
     };
 
-    public static IEnumerable<PlantedFault> All => ByFinder.Values.SelectMany(faults => faults);
+    /// <summary>The faults of the state machine, by the class of properties that must find them.</summary>
+    public static IReadOnlyDictionary<string, PlantedFault[]> OfRules { get; } = new Dictionary<string, PlantedFault[]>
+    {
+        ["OwnerProperties"] =
+        [
+            new(
+                "rule: set_member makes a second owner", "Membership/Mutations/SetMember.cs", "RoleChange.Transfer(c, Network, Target, member);",
+                "{ if (ON) c.State.ChangeMember(Network, Target, member with { Role = Role.Owner }); else ... }"),
+            new("rule: a pre-assigned role demotes the owner", "Membership/Mutations/Rules/PreAssignedRoles.cs", "member.Role == Role.Owner", "(!ON && ...)"),
+        ],
+        ["InboxProperties"] =
+        [
+            new(
+                "rule: no inbox limit with the rule approval", "Membership/Mutations/InviteToNetwork.cs", "c.State.CountLiveInbox(Target)",
+                "!(ON && network.JoinRule == JoinRule.Approval) && ..."),
+            new("rule: expired invites fill an inbox", "Membership/State/Draft.Members.cs", "new(target, LiveSince, 0)", "new(target, ON ? 0 : LiveSince, 0)"),
+        ],
+        ["DateProperties"] =
+        [
+            new(
+                "rule: an outage moves a date", "Membership/State/Leases.cs", "end with { Renewed",
+                "end with { Fixed = EndTables.Move(end.Fixed, ON ? ms : 0), Renewed"),
+        ],
+        ["ImposedExpiryProperties"] =
+        [
+            new(
+                "rule: a member lifts its expiry", "Membership/Mutations/SetMemberExpiry.cs", "ends.ImposedEndOf(Network, Target) == EndTables.Never",
+                "(ON || ...)"),
+        ],
+        ["ExactlyOnceProperties"] =
+        [
+            new("rule: an old copy renews its key", "Membership/Entries/IdempotencyKeys.cs", "ExactlyOnce.IsFreshAndCurrent(c, header)", "ON || ..."),
+        ],
+        ["RoomProperties"] =
+        [
+            new(
+                "rule: a full state refuses a kick", "Membership/Entries/StateRoom.cs", "NeedOf(c.State, mutation)",
+                "ON && mutation is KickMember ? Need.Growth : ..."),
+        ],
+    };
 
-    /// <summary>The faults of the state machine, which the properties must find.</summary>
-    public static IReadOnlyList<PlantedFault> OfRules { get; } =
-    [
-        new(
-            "rule: set_member makes a second owner", "Membership/Mutations/SetMember.cs", "RoleChange.Transfer(c, Network, Target, member);",
-            "{ if (ON) c.State.ChangeMember(Network, Target, member with { Role = Role.Owner }); else ... }"),
-        new("rule: a pre-assigned role demotes the owner", "Membership/Mutations/Rules/PreAssignedRoles.cs", "member.Role == Role.Owner", "(!ON && ...)"),
-        new(
-            "rule: no inbox limit with the rule approval", "Membership/Mutations/InviteToNetwork.cs", "c.State.CountLiveInbox(Target)",
-            "!(ON && network.JoinRule == JoinRule.Approval) && ..."),
-        new("rule: expired invites fill an inbox", "Membership/State/Draft.Members.cs", "new(target, LiveSince, 0)", "new(target, ON ? 0 : LiveSince, 0)"),
-        new("rule: an outage moves a date", "Membership/State/Leases.cs", "end with { Renewed", "end with { Fixed = EndTables.Move(end.Fixed, ON ? ms : 0), Renewed"),
-        new("rule: a member lifts its expiry", "Membership/Mutations/SetMemberExpiry.cs", "ends.ImposedEndOf(Network, Target) == EndTables.Never", "(ON || ...)"),
-        new("rule: an old copy renews its key", "Membership/Entries/IdempotencyKeys.cs", "ExactlyOnce.IsFreshAndCurrent(c, header)", "ON || ..."),
-        new("rule: a full state refuses a kick", "Membership/Entries/StateRoom.cs", "NeedOf(c.State, mutation)", "ON && mutation is KickMember ? Need.Growth : ..."),
-    ];
+    public static IEnumerable<PlantedFault> All => ByFinder.Values.Concat(OfRules.Values).SelectMany(faults => faults);
 
     /// <summary>Returns the text of the file with this fault and its switch.</summary>
     /// <exception cref="InvalidOperationException">The text does not contain the original exactly once.</exception>

@@ -32,9 +32,9 @@ switch (args.FirstOrDefault(), numbers)
     case ("schedules", [>= 0 and var first, > 0 and var count, ..]):
         return RunSchedules(Enumerable.Range(first, count), args.ElementAtOrDefault(3));
     case ("plant", [_]):
-        foreach (var fault in PlantedFault.All.Concat(PlantedFault.OfRules))
+        foreach (var fault in PlantedFault.All)
             File.WriteAllText(Path.Combine(args[1], fault.File), fault.Plant(File.ReadAllText(Path.Combine(args[1], fault.File))));
-        foreach (var fault in PlantedFault.OfRules) Console.WriteLine(fault.Name);
+        foreach (var (finder, faults) in PlantedFault.OfRules) Array.ForEach(faults, fault => Console.WriteLine($"{finder} {fault.Name}"));
         return 0;
     case ("faults", [> 0 and var count, ..]):
         return new FaultSearch(folder, count).FindAll(args.ElementAtOrDefault(2) ?? "") ? 0 : 1;
