@@ -86,7 +86,7 @@ public sealed record History
     public override string ToString()
     {
         var limits = string.Concat(ChangedLimits.Select(limit => $" {limit.Name}={limit.GetValue(State.Limits)}"));
-        return $"# {Steps.Count} commands\n{(limits.Length == 0 ? "" : $"reset{limits}\n----\n\n")}{string.Join('\n', Commands.Select(command => $"{command}\n----\n"))}";
+        return $"# {Steps.Count} commands\nreset version=1{limits}\n----\n\n{string.Join('\n', Commands.Select(command => $"{command}\n----\n"))}";
     }
 
     private static byte[] Encode(Call call, Proposal proposal) => call.Request.IsUnreadable ? NoProposal : proposal.Encode();

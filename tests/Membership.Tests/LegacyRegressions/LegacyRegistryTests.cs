@@ -121,7 +121,7 @@ public sealed class LegacyRegistryTests
           member_tags.changed network_id=ops target_node_id=alice tags=[]
         ok (stored at revision 4)
 
-        advance 1h
+        pass 1h
         ----
         the leader's clock is 1h
 
@@ -142,7 +142,7 @@ public sealed class LegacyRegistryTests
             new SetNetworkAdminToken(new(1), verifier),
             new JoinNetwork(new(2), new(1), new TokenProof(4, verifier.Mac)),
         ];
-        var state = MembershipState.Founded("museum");
+        var state = new LocalState().State;
         Event[] events =
         [
             .. Play(ref state, [new RegisterNode(new(new byte[32])), new RegisterNode(new([1, .. new byte[31]]))]),
@@ -189,7 +189,7 @@ public sealed class LegacyRegistryTests
         ok
           network.enterprise_changed network_id=ops enterprise=true members=3
         ok node_id=alice existing=true
-          node.deregistered node_id=alice
+          node.deregistered node_id=alice networks=2
           network.left node_id=alice network_id=ops
           network.owner_changed network_id=ops old_owner=alice new_owner=bob cause=succession
 
@@ -197,11 +197,11 @@ public sealed class LegacyRegistryTests
         as admin: deregister_node carol
         ----
         ok node_id=bob existing=true
-          node.deregistered node_id=bob
+          node.deregistered node_id=bob networks=2
           network.left node_id=bob network_id=ops
           network.owner_changed network_id=ops old_owner=bob new_owner=carol cause=succession
         ok node_id=carol existing=true
-          node.deregistered node_id=carol
+          node.deregistered node_id=carol networks=2
           network.left node_id=carol network_id=ops
 
         node dave
@@ -264,7 +264,7 @@ public sealed class LegacyRegistryTests
     // Fault: expired invites prevented new ones and counted towards the limit of the inbox.
     [Fact]
     public void An_expired_invite_does_not_block_a_new_one() => Tell("""
-        reset InboxMax=1
+        reset InboxMax=1 HoldGapMinMs=9999999999
         ----
         ok
 
@@ -605,7 +605,7 @@ public sealed class LegacyRegistryTests
     [Fact]
     public void Lists_are_ordered_by_id()
     {
-        var state = MembershipState.Founded("museum");
+        var state = new LocalState().State;
         Play(ref state, [.. Enumerable.Range(0, 40).Select(i => new RegisterNode(new([(byte)(200 - i), .. new byte[31]])))]);
         Play(ref state, [.. Enumerable.Range(1, 40).Select(i => new CreateNetwork { Creator = new((uint)i), Name = $"n{40 - i}" })]);
 
@@ -679,7 +679,7 @@ public sealed class LegacyRegistryTests
         as alice: deregister_node alice
         ----
         ok node_id=alice existing=true
-          node.deregistered node_id=alice
+          node.deregistered node_id=alice networks=1
 
         as key alice: register_node alice
         ----
@@ -701,6 +701,7 @@ public sealed class LegacyRegistryTests
         show counters
         ----
         revision=1 time=none founded=none last_node=#0 last_network=#0 session_floor=none
+          session_time=none time_floor=none
         """);
 
     // Fault: the answers of join and accept lacked most fields.

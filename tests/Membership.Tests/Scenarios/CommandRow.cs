@@ -73,7 +73,8 @@ internal sealed record CommandRow(MutationKind Kind, bool MayChangeNothing, Immu
             [UnknownCommand, InvalidArgument, AdminRequired, ValueNameInvalid, ValueTooLarge, ValueNameInUse, TooManyValues],
             mayChangeNothing: true),
         Row(MutationKind.SetValue, [.. WriterGate, ValueTooLarge, ValueInvalid, ValueTaken, TooManyValues, ValuesFull], mayChangeNothing: true),
-        Row(MutationKind.RemoveValue, WriterGate, mayChangeNothing: true),        Row(
+        Row(MutationKind.RemoveValue, WriterGate, mayChangeNothing: true),
+        Row(
             MutationKind.SetMember,
             [UnknownCommand, InvalidArgument, Backbone, AdminRequired, InvalidRole, NetworkNotFound, NodeNotFound, CannotChangeOwner, NetworkFull],
             mayChangeNothing: true),
@@ -83,7 +84,7 @@ internal sealed record CommandRow(MutationKind Kind, bool MayChangeNothing, Immu
         Row(MutationKind.RenewNode, [UnknownCommand, InvalidArgument, NotAuthorized, NodeNotFound], mayChangeNothing: true),
         Row(MutationKind.CreateJoinKey, [UnknownCommand, .. RoleGate, AdminRequired, ExpiryInvalid, TooManyTags, TagInvalid, TooManyJoinKeys]),
         Row(MutationKind.RevokeJoinKey, [UnknownCommand, .. RoleGate, JoinKeyNotFound]),
-        Row(MutationKind.JoinWithKey, [UnknownCommand, InvalidArgument, Backbone, NotAuthorized, NodeNotFound, JoinTokenInvalid, AlreadyMember, NetworkFull]),
+        Row(MutationKind.JoinWithKey, [UnknownCommand, InvalidArgument, Backbone, NotAuthorized, NodeNotFound, AlreadyMember, JoinTokenInvalid, NetworkFull]),
         Row(
             MutationKind.EnrolNode,
             [UnknownCommand, Backbone, NotAuthorized, KeyInvalid, SignatureInvalid, KeyInUse, JoinTokenInvalid, NetworkFull, TooManyNodes],

@@ -6,12 +6,12 @@ using Membership.State;
 namespace Membership.Tests.Scenarios;
 
 /// <summary>The cluster of a scenario: its state, its log and the leader's clock. Every invariant is checked after each entry.</summary>
-internal sealed class ScenarioCluster(Limits limits)
+internal sealed class ScenarioCluster(Limits limits, uint firstVersion)
 {
     private readonly List<(long Term, byte[] Bytes)> _log = [];
-    private readonly MembershipStore _follower = new(Found(limits));
+    private readonly MembershipStore _follower = new(Found(limits, firstVersion));
 
-    public MembershipState State { get; private set; } = Found(limits);
+    public MembershipState State { get; private set; } = Found(limits, firstVersion);
 
     /// <summary>The leader's clock for the next entry, Unix ms.</summary>
     public long ClockMs { get; set; } = ScenarioTime.StartMs;
@@ -58,12 +58,18 @@ internal sealed class ScenarioCluster(Limits limits)
     /// <summary>Returns the digest after applying the whole log again.</summary>
     public StateDigest Replay()
     {
-        var state = Found(limits);
+        var state = Found(limits, firstVersion);
         foreach (var (term, entry) in _log) state = StateMachine.Apply(state, state.AppliedIndex + 1, term, new(entry)).State;
         return state.Digest;
     }
 
-    private static MembershipState Found(Limits limits) => MembershipState.Founded("scenario", limits);
+    private static MembershipState Found(Limits limits, uint version)
+    {
+        var state = MembershipState.Founded("scenario", limits);
+        if (state.Version == version) return state;
+
+        return StateMachine.Apply(state, state.AppliedIndex + 1, term: 1, new(new Testing.FsCheck.Upgrade(version).Encode())).State;
+    }
 
     private static byte[] Snapshot(MembershipState state)
     {

@@ -15,7 +15,7 @@ internal sealed class ScenarioRunner
     private readonly Dictionary<string, Func<Arguments, IEnumerable<string>>> _directives;
     private readonly Dictionary<string, StateDigest> _digests = [];
     private readonly List<MutationRun> _runs = [];
-    private ScenarioCluster _cluster = new(Limits.Production);
+    private ScenarioCluster _cluster = new(Limits.Production, MembershipState.NewestVersion);
     private ScenarioNames _names = new();
     private RequestParser _requests;
 
@@ -29,6 +29,7 @@ internal sealed class ScenarioRunner
             ["node"] = RegisterNodes,
             ["advance"] = a => MoveClock(a, 1),
             ["rewind"] = a => MoveClock(a, -1),
+            ["pass"] = PassTime,
             ["tick"] = _ => Apply([]),
             ["version"] = RaiseVersion,
             ["limit"] = LimitState,
@@ -96,7 +97,7 @@ internal sealed class ScenarioRunner
         {
             revision += (ulong)RevisionsOf(outcome);
             var events = applied.Events.Where(e => e.Revision == revision).ToList();
-            _runs.Add(new(request.Kind, outcome, events.Count));
+            _runs.Add(new(request.Kind, outcome, events.Count, _cluster.State.Version));
             output.Add(text.Of(request, outcome));
             output.AddRange(events.Select(e => $"  {text.Of(e.Event)}"));
         }
@@ -116,10 +117,10 @@ internal sealed class ScenarioRunner
 
     private static int RevisionsOf(Outcome outcome) => outcome is { Repeated: false, Transaction.Steps.Length: > 1 and var steps } ? steps : 1;
 
-    // reset [Limit=value …] starts another cluster. Other limits are those of production.
+    // reset [version=N] [Limit=value …] starts another cluster. The defaults are the newest state version and the limits of production.
     private IEnumerable<string> Reset(Arguments a)
     {
-        _cluster = new(ScenarioLimits.Parse(a));
+        _cluster = new(ScenarioLimits.Parse(a), a.Number<uint>("version") ?? MembershipState.NewestVersion);
         _names = new();
         _requests = new(_names, new());
         return ["ok"];
@@ -142,11 +143,27 @@ internal sealed class ScenarioRunner
         return [$"the leader's clock is {ScenarioTime.ToText(_cluster.ClockMs)}"];
     }
 
-    // version N raises the state version.
+    // pass DURATION lets time pass in a busy cluster, whose entries are close enough for sessions and leases to keep up.
+    private IEnumerable<string> PassTime(Arguments a)
+    {
+        var end = _cluster.ClockMs + ScenarioTime.ParseMs(a.Next("how long"));
+        while (_cluster.ClockMs < end)
+        {
+            _cluster.ClockMs = Math.Min(end, _cluster.ClockMs + _cluster.State.Limits.SessionStepMaxMs);
+            foreach (var line in Apply([]).Where(line => line != "nothing")) yield return line;
+        }
+
+        yield return $"the leader's clock is {ScenarioTime.ToText(end)}";
+    }
+
+    // version N raises the state version. The output of "version newest" has no number, so that it stays true.
     private IEnumerable<string> RaiseVersion(Arguments a)
     {
-        _cluster.Apply(new Testing.FsCheck.Upgrade((uint)ScenarioNumber.Parse(a.Next("the version"))).Encode());
-        yield return string.Create(CultureInfo.InvariantCulture, $"the state version is {_cluster.State.Version}");
+        var word = a.Next("the version");
+        var isNewest = word == "newest";
+        var version = isNewest ? MembershipState.NewestVersion : (uint)ScenarioNumber.Parse(word);
+        _cluster.Apply(new Testing.FsCheck.Upgrade(version).Encode());
+        yield return isNewest ? "ok" : string.Create(CultureInfo.InvariantCulture, $"the state version is {_cluster.State.Version}");
     }
 
     // limit N sets the limit of the state's size.
@@ -217,5 +234,5 @@ internal sealed class ScenarioRunner
     ];
 }
 
-/// <summary>A mutation of a scenario, its outcome and the number of its events.</summary>
-internal readonly record struct MutationRun(MutationKind Kind, Outcome Outcome, int EventCount);
+/// <summary>A mutation of a scenario, its outcome, the number of its events, and the state version that decided it.</summary>
+internal readonly record struct MutationRun(MutationKind Kind, Outcome Outcome, int EventCount, uint Version);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Membership.State;
 using Xunit;
 
 namespace Membership.Tests.Scenarios;
@@ -9,7 +10,9 @@ public sealed class ScenarioTests
 {
     private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Scenarios");
 
-    public static TheoryData<string> Files => [.. Directory.GetFiles(Folder, "*.txt").Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Files => Find(SearchOption.AllDirectories);
+
+    public static TheoryData<string> CurrentFiles => Find(SearchOption.TopDirectoryOnly);
 
     public static TheoryData<MutationKind> Kinds => [.. Enum.GetValues<MutationKind>()];
 
@@ -31,6 +34,24 @@ public sealed class ScenarioTests
     }
 
     [Theory]
+    [MemberData(nameof(CurrentFiles))]
+    public void A_cluster_that_starts_on_an_older_version_rises_to_the_newest(string file)
+    {
+        const string Remedy = "A cluster stays on a fixed state version. Add the line 'version newest', or move the file to the folder Former.";
+        var isFixed = false;
+        foreach (var line in Read(file).Blocks.Select(block => block.Commands[0]))
+        {
+            if (line == "version newest") isFixed = false;
+            if (!line.StartsWith("reset", StringComparison.Ordinal)) continue;
+
+            Assert.False(isFixed, Remedy);
+            isFixed = line.Contains(" version=", StringComparison.Ordinal);
+        }
+
+        Assert.False(isFixed, Remedy);
+    }
+
+    [Theory]
     [MemberData(nameof(Kinds))]
     public void Each_mutation_has_a_scenario_with_all_rejections_in_order(MutationKind kind)
     {
@@ -41,6 +62,7 @@ public sealed class ScenarioTests
         // A stale credential is rejected before the command's own checks.
         var runs = Run(file).Runner.Runs
             .Where(run => run.Kind == kind && !run.Outcome.Repeated && run.Outcome.Code != Code.StaleCredential)
+            .Where(run => run.Version == MembershipState.NewestVersion || run.Outcome.Code == Code.UnknownCommand)
             .ToList();
         var rejections = runs.Where(run => !run.Outcome.IsOk).Select(run => run.Outcome.Code).Distinct();
         Assert.Equal(row.Rejections, rejections);
@@ -65,9 +87,14 @@ public sealed class ScenarioTests
         Assert.Equal(text, ScenarioFile.Parse(file, text).Rewrite(block => block.Expected));
     }
 
+    private static TheoryData<string> Find(SearchOption depth) =>
+        [.. Directory.GetFiles(Folder, "*.txt", depth).Select(file => Path.GetRelativePath(Folder, file)).Order(StringComparer.Ordinal)];
+
+    private static ScenarioFile Read(string file) => ScenarioFile.Parse(file, File.ReadAllText(Path.Combine(Folder, file)));
+
     private static Execution Run(string file)
     {
-        var scenario = ScenarioFile.Parse(file, File.ReadAllText(Path.Combine(Folder, file)));
+        var scenario = Read(file);
         var runner = new ScenarioRunner(file);
         return new(scenario, scenario.Blocks.ToDictionary(block => block, runner.Run), runner);
     }
