@@ -61,7 +61,8 @@ internal sealed record Picker(History History, Subject Subject)
     public Gen<(string Network, string Node)> Pair(IEnumerable<(NetworkId Network, NodeId Node)> fitting) =>
         from pair in Usually(fitting.Select(ids => (Names.Of(ids.Network), Names.Of(ids.Node))), () => Network().SelectMany(_ => Node(), (a, b) => (a, b)))
         from node in OrMistake(Gen.Constant(pair.Item2), 2, "#0")
-        select (pair.Item1, node);
+        from network in OrUnknown(Gen.Constant(pair.Item1))
+        select (network, node);
 
     public NetworkAnswer? Find(string network) => State.AsAdmin().GetNetwork(IdOf(network)).Answer;
 

@@ -36,7 +36,10 @@ internal static class ValueGenerators
             select sent));
 
     public static Gen<Command> Remove(Picker pick) =>
-        pick.OrMistake(Held(pick), 30, () => Any(pick)).SelectMany(value => AsHolder(pick, value.Place, Request.RemoveValue(value.Place, value.Name)));
+        from value in pick.OrMistake(Held(pick), 30, () => Any(pick))
+        from place in pick.OrMistake(Gen.Constant(value.Place), 5, new Place(Node: "#0"), new Place(Node: "#99"))
+        from sent in AsHolder(pick, place, Request.RemoveValue(place, value.Name))
+        select sent;
 
     public static Gen<Command> Declare(Picker pick) =>
         from name in Name(pick)

@@ -22,13 +22,6 @@ internal sealed class HitTable
             return;
         }
 
-        if ((mutation.AuditReason ?? mutation.OnBehalfOf) is not null && outcome.Code is Code.Ok or Code.InvalidArgument)
-        {
-            Add("reason", outcome.IsOk ? "kept" : "invalid");
-            return;
-        }
-
-        var command = mutation.Kind.ToText();
         var changed = false;
         foreach (var e in events)
         {
@@ -36,7 +29,14 @@ internal sealed class HitTable
             Add("event", EventName(e.Text));
         }
 
-        Add(outcome is { Code: Code.TooManyMemberships, Transaction: null } ? "any command" : command, outcome.IsOk ? Success(mutation, outcome, changed) : Rejection(outcome));
+        if ((mutation.AuditReason ?? mutation.OnBehalfOf) is not null && outcome.Code is Code.Ok or Code.InvalidArgument)
+        {
+            Add("reason", outcome.IsOk ? "kept" : "invalid");
+            return;
+        }
+
+        var row = outcome is { Code: Code.TooManyMemberships, Transaction: null } ? "any command" : mutation.Kind.ToText();
+        Add(row, outcome.IsOk ? Success(mutation, outcome, changed) : Rejection(outcome));
     }
 
     /// <summary>Returns the name of a code. Two codes have the name <c>not_a_member</c>, so the code of the role check gets another name here.</summary>

@@ -22,6 +22,8 @@ internal static class Logs
 
     // The limits are small, so that logs reach each of them. Half of the logs have tight limits for sessions.
     private static readonly Gen<Limits> SmallLimits =
+        from nodes in Gen.Elements(5, 12, 12)
+        from declarations in Gen.Elements(1, 3, 3)
         from inbox in Gen.Choose(1, 2)
         from sent in Gen.Elements(2, 2, 2, 4)
         from sweep in Gen.Choose(1, 2)
@@ -29,7 +31,7 @@ internal static class Logs
         from keysKept in Gen.Elements(6, 1_000)
         let limits = new Limits
         {
-            MaxNodes = 12,
+            MaxNodes = nodes,
             MaxNetworkId = 4,
             FormerKeysMax = 1,
             InboxMax = inbox,
@@ -47,7 +49,7 @@ internal static class Logs
             UniqueValueBytesMax = 4,
             ValuesBytesMax = 8 * 132,
             ScopeValuesMax = 2,
-            DeclarationsMax = 3,
+            DeclarationsMax = declarations,
             IdempotencyKeyTtlMs = 245_000,
             IdempotencyKeysKept = keysKept,
             RenewalWaitMaxMs = 25_000,

@@ -33,17 +33,32 @@ public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties
     });
 }
 
-/// <summary>Some pairs are so rare that another seed can miss them. So this test has its own seed and its own number of logs.</summary>
+/// <summary>Some pairs occur only once in several hundred logs. So this test continues while a pair is missing, and does not depend on its seed.</summary>
 [Trait("Category", "Nightly")]
 public sealed class SpecPairTests(ITestOutputHelper output)
 {
+    private const int LogsMin = 1_500;
+    private const int LogsMax = 8_000;
+    private const int LogsOfRound = 250;
+
     [Fact]
     public void The_comparison_with_the_model_reaches_every_pair_of_the_specification()
     {
         var hits = new HitTable();
-        var config = Config.QuickThrowOnFailure.WithMaxTest(1_500).WithReplay(1, SeededPropertyAttribute.Gamma).WithQuietOnSuccess(true);
-        Prop.ForAll(Logs.Of(200), log => EquivalenceRun.Compare(log, hits)).Check(config);
-        output.WriteLine(hits.ToString());
+        var seeds = new Random(Seed.Value);
+        var config = Config.QuickThrowOnFailure.WithMaxTest(LogsOfRound).WithQuietOnSuccess(true);
+        var comparison = Prop.ForAll(Logs.Of(200), log => EquivalenceRun.Compare(log, hits));
+        output.WriteLine(Seed.Repeat(GetType()));
+
+        var logs = 0;
+        while (logs < LogsMax)
+        {
+            comparison.Check(config.WithReplay((ulong)seeds.NextInt64(), SeededPropertyAttribute.Gamma));
+            logs += LogsOfRound;
+            if (logs >= LogsMin && !SpecPairs.Required.Except(hits.Pairs).Any()) break;
+        }
+
+        output.WriteLine($"{logs} logs\n{hits}");
         Assert.Empty(SpecPairs.Required.Except(hits.Pairs));
         Assert.Empty(SpecPairs.Required.Intersect(SpecPairs.Impossible.Select(pair => (pair.Row, pair.Outcome))));
     }
