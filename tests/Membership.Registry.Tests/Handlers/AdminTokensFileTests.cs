@@ -30,8 +30,8 @@ public sealed class AdminTokensFileTests : IAsyncLifetime
         await RefusesAsync(client, Code.AdminTokenInvalid, "former", "", "# who has it");
     }
 
-    // A mounted secret looks like this: a relative link in a folder that is itself behind a link.
-    [Fact]
+    // A mounted secret looks like this: a relative link in a folder that is itself behind a link. On Windows, creating a link needs a privilege.
+    [FactNeeding(Needs.Unix)]
     public async Task A_file_behind_a_chain_of_links_is_read()
     {
         using var folder = new TestFolder();

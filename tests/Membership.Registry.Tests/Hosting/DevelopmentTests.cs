@@ -58,7 +58,8 @@ public sealed class DevelopmentTests : IDisposable
         Assert.Contains("call AddMembership", Assert.Throws<InvalidOperationException>(() => builder.AddDevelopmentMembership()).Message);
     }
 
-    [Theory]
+    // Windows does not move a folder with open files.
+    [TheoryNeeding(Needs.Unix)]
     [InlineData("deleted")]
     [InlineData("moved")]
     [InlineData("replaced by an older copy")]

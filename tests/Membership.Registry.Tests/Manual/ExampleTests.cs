@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Membership.TestSupport;
+using Microsoft.Data.Sqlite;
 
 namespace Membership.Registry.Tests.Manual;
 
@@ -29,7 +30,12 @@ public sealed partial class ExampleTests : IDisposable
         string[] Lines() => output.ToString().Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries);
     }
 
-    public void Dispose() => _root.Delete(recursive: true);
+    public void Dispose()
+    {
+        // The pool keeps the database of an example open, and Windows does not delete an open file.
+        SqliteConnection.ClearAllPools();
+        _root.Delete(recursive: true);
+    }
 
     private static string Read(string page) => File.ReadAllText(Path.Combine(Folder, page + ".md"));
 
