@@ -28,7 +28,7 @@ public sealed class FullStateTests(ITestOutputHelper output)
     {
         await using var cluster = new PeerCluster("full", "a")
         {
-            Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:X}" },
+            Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{HeapBytes:X}" },
         };
         var (client, backups) = (cluster.Client, Path.Combine(cluster.Folder, "backups"));
         cluster.StartAll("full", "--bootstrap", "--backups", backups, "--backup-every", "2s");

@@ -22,7 +22,7 @@ public sealed class SmallMemoryTests
     {
         await using var replicas = new ProcessCluster("a")
         {
-            Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{HeapBytes:X}" },
+            Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{HeapBytes:X}" },
         };
         replicas.StartAll("small", "--bootstrap");
         await replicas.AgreeAsync();

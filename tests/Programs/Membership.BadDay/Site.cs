@@ -20,7 +20,7 @@ internal sealed class Site : IAsyncDisposable
     // The runtime gives the heap three quarters of a container. The manual turns spinning off for replicas that share a machine.
     private static readonly Dictionary<string, string> Container = new()
     {
-        ["DOTNET_GCHeapHardLimit"] = $"0x{HostBytes / 4 * 3:x}",
+        ["DOTNET_GCHeapHardLimit"] = $"{HostBytes / 4 * 3:x}",
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
     };
 
