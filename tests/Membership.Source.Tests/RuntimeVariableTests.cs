@@ -1,6 +1,6 @@
 namespace Membership.Source.Tests;
 
-/// <summary>The runtime reads its variables as hexadecimal numbers. A native program ignores a number with a prefix, and so would run without its cap.</summary>
+/// <summary>The runtime reads its variables as hexadecimal numbers. A native program ignores a number with a prefix, and then has no cap.</summary>
 public sealed class RuntimeVariableTests
 {
     [Theory]

@@ -9,7 +9,7 @@ internal enum Aspect
     Outcome, Node, NodeExpiry, Lifetime, Network, JoinToken, AdminToken, Role, Tags, MemberExpiry, JoinKey, UsesLeft, Invite, JoinRequest, Values,
 }
 
-/// <summary>Names one aspect of a record. It is the unit of the comparison, so an intended difference in the tags of a member cannot hide one in its role.</summary>
+/// <summary>Names one aspect of a record. So an intended difference in the tags of a member cannot hide one in its role.</summary>
 internal sealed record Fact(Aspect Aspect, NetworkId Network = default, NodeId Node = default, uint Key = 0);
 
 /// <summary>Reads the facts of a state with the public queries. An absent fact equals null.</summary>
