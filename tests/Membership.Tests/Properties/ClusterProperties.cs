@@ -23,6 +23,17 @@ public sealed class ClusterProperties(ITestOutputHelper output) : SeededProperti
         StateRules.InboxesAreWithinTheirLimits,
         ("the 101st invite is refused", step => step.Had<InviteToNetwork>(Code.InboxFull)));
 
+    [Fact]
+    public Task A_join_token_that_is_set_after_a_snapshot_install_admits_a_node()
+    {
+        Command[] commands =
+        [
+            Request.Register("n1"), new Fault(FaultKind.InstallSnapshot), Request.Register("n2"),
+            Request.Create("blue", "n1", JoinRule.Token, enterprise: false), Request.Join("blue", "n2", hasToken: true),
+        ];
+        return new ClusterRun(new(commands), StateRules.Check).RunAsync();
+    }
+
     // The cluster must also give the same outcomes as a state machine without faults. So no change is lost or applied twice.
     private Property ThroughFaults(Arbitrary<History> histories, Action<MembershipState> rule, (string Name, Func<Step, bool> IsAt) hardCase) => Prop.ForAll(
         FaultyHistory.Of(histories),

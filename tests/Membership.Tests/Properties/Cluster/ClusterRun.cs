@@ -12,6 +12,7 @@ internal sealed class ClusterRun(FaultyHistory faulty, Action<MembershipState> r
 {
     private const int SnapshotBytes = 64 << 10;
 
+    private MembershipState _afterLastRequest = History.Empty.State;
     private string? _victim;
     private bool _isKilled;
 
@@ -51,11 +52,17 @@ internal sealed class ClusterRun(FaultyHistory faulty, Action<MembershipState> r
         }
     }
 
-    private static async Task SendAsync(MembershipReplica replica, Step step)
+    private async Task SendAsync(MembershipReplica replica, Step step)
     {
+        // The version of a token is a revision, and faults take further revisions. So the credentials come from the cluster's state.
+        var calls = step.Earlier.Names.Resolve(step.Command, _afterLastRequest);
         var lane = replica.OpenLane();
-        var outcomes = await Task.WhenAll(step.Proposals.Select(proposal => lane.ProposeAsync(proposal.Mutation, proposal.Actor)));
+        var outcomes = await Task.WhenAll(calls.Select(call => lane.ProposeAsync(call.Mutation, call.Actor)));
         Assert.Equal(step.Outcomes.Select(outcome => outcome.Code), outcomes.Select(outcome => outcome.Code));
+
+        var revision = outcomes.Max(outcome => outcome.Revision);
+        await Wait.UntilAsync(() => replica.State.Revision >= revision, "the replica to apply the request");
+        _afterLastRequest = replica.State;
     }
 
     // The times and revisions of records differ between a history and a cluster.
