@@ -11,6 +11,9 @@ namespace Membership.Tests.State;
 [Trait("Category", "Slow")]
 public sealed class OtherProcessTests(ITestOutputHelper output)
 {
+    private static readonly int LogCount = Math.Max(3, (Seed.Cases ?? 0) / 20);
+    private static readonly Lazy<string> Expected = new(Fingerprint);
+
     [Theory]
     [InlineData("TZ", "Pacific/Chatham")]
     [InlineData("LC_ALL", "tr_TR.UTF-8")]
@@ -21,11 +24,11 @@ public sealed class OtherProcessTests(ITestOutputHelper output)
     {
         // Each process also uses a different seed for the hash codes of strings.
         output.WriteLine(Seed.Repeat(GetType()));
-        Assert.Equal(Fingerprint(), await RunAsync(variable, value));
+        Assert.Equal(Expected.Value, await RunAsync(variable, value));
     }
 
     /// <summary>Returns a hash of the results of the logs of this seed.</summary>
-    internal static string Fingerprint() => Replayer.FingerprintOf(Logs.Sample(Seed.Value, count: Math.Max(3, (Seed.Cases ?? 0) / 20), mutations: 120));
+    internal static string Fingerprint() => Replayer.FingerprintOf(Logs.Sample(Seed.Value, LogCount, mutations: 120));
 
     private static async Task<string> RunAsync(string variable, string value)
     {
@@ -36,7 +39,7 @@ public sealed class OtherProcessTests(ITestOutputHelper output)
         };
         start.Environment["MEMBERSHIP_SEED"] = Seed.Value.ToString(CultureInfo.InvariantCulture);
         start.Environment[variable] = value;
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2) + TimeSpan.FromSeconds(2 * LogCount));
         using var process = Process.Start(start)!;
         try
         {
