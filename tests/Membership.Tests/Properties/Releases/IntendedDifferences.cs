@@ -23,6 +23,7 @@ internal static class IntendedDifferences
         new(11, "A new key replaces a member's expiry", KeyDifferences.ReplacesExpiry),
         new(11, "A new key replaces a lease", KeyDifferences.ReplacesLease),
         new(11, "A member spends a use of a new key", KeyDifferences.SpendsUse),
+        new(11, "An unapplied key does not enrol a member", KeyDifferences.ForgetsUnapplied),
         new(11, "A key refuses a removed machine", KeyDifferences.RefusesRemoved),
         new(11, "A key refuses an expired machine", KeyDifferences.RefusesExpired),
         new(11, "A returning machine keeps its expiry", KeyDifferences.KeepsExpiry),

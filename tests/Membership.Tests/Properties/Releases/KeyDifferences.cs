@@ -34,6 +34,16 @@ internal static class KeyDifferences
         return left == 0 ? d.New is null : Equals(d.New, left);
     }
 
+    public static bool ForgetsUnapplied(Difference d)
+    {
+        if (d is not { New: Code.JoinTokenInvalid, Mutation: EnrolNode request } || KeyUse.Of(d.Newest) is not null) return false;
+        var node = d.Released.Outcomes[0].Results.Node;
+        var uses = d.Newest.Earlier.Steps.Select(KeyUse.Of).OfType<KeyUse>()
+            .Where(use => use.Key.Enrols && use.Network == request.Network && use.Node == node)
+            .ToList();
+        return uses.Count > 0 && !uses.Exists(use => use.IsSpent);
+    }
+
     public static bool RefusesRemoved(Difference d) => d.New is Code.JoinTokenInvalid && KeyUse.Of(d.Newest)?.LastDeparture() is { IsRemoval: true };
 
     public static bool RefusesExpired(Difference d) =>

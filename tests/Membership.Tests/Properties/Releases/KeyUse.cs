@@ -15,7 +15,7 @@ internal sealed record KeyUse(Step Step, string Machine, NetworkId Network, Join
     public IEnumerable<KeyUse> Admissions => Step.Earlier.Steps.Select(Of).OfType<KeyUse>()
         .Where(use => use.Machine == Machine && use.Key.Id == Key.Id && use.IsSpent);
 
-    private bool IsSpent => Find(Step.After, Network, Key.Id)?.Used != Key.Used;
+    public bool IsSpent => Find(Step.After, Network, Key.Id)?.Used != Key.Used;
 
     public static KeyUse? Of(Step step) => step.Proposals switch
     {

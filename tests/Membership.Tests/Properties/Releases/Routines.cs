@@ -28,7 +28,7 @@ internal sealed class Routines(Staff staff)
         (int Weight, Func<Gen<Request[]>> Generate)[] routines =
         [
             (3, Hire), (2, AddMachine), (2, ReplaceFleetKey), (7, RestartMachine), (5, ReplaceToken), (3, ChangeTags), (3, ChangeRole), (4, ChangeExpiry),
-            (3, ChangeLease), (3, CleanUp), (2, Maintain), (2, LendMachine), (3, WorkWithExpiry), (1, RetireOwner),
+            (3, ChangeLease), (3, CleanUp), (2, Maintain), (2, LendMachine), (3, WorkWithExpiry), (1, RetireOwner), (1, InstallAgent),
         ];
         return Gen.Frequency(routines.Select(row => (row.Weight, Gen.Constant(row.Generate)))).SelectMany(generate => generate());
     }
@@ -71,6 +71,13 @@ internal sealed class Routines(Staff staff)
             [Kick(Net, node), SetMember(Net, node, Role.Member)],
             [By(Admin, Deregister(node)), Register(node), SetMember(Net, node, Role.Member)])
         select (Request[])[.. before, machine.Start];
+
+    /// <summary>An existing member begins to enrol at each start, and its key is revoked after the installation.</summary>
+    private Gen<Request[]> InstallAgent() =>
+        from node in staff.Member
+        from key in NewFleetKey()
+        let start = Enrol(Net, node, staff.Serial)
+        select new[] { key, start, RevokeKey(Net, staff.Serial), start };
 
     /// <summary>A machine gets access for a few days, and may sign off and start again in that time.</summary>
     private Gen<Request[]> LendMachine() =>
