@@ -10,6 +10,10 @@ namespace Membership.Tests.Model;
 /// <summary>Applies generated logs to the model and to the real state machine, and compares both after every entry.</summary>
 public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties(output)
 {
+    [Fact]
+    public void No_pair_is_both_required_and_impossible() =>
+        Assert.Empty(SpecPairs.Required.Intersect(SpecPairs.Impossible.Select(pair => (pair.Row, pair.Outcome))));
+
     // A few logs do not reach the rare pairs, so the hard cases are the rows.
     [SeededProperty(70)]
     public Property The_state_machine_matches_the_model() => Prop.ForAll(Logs.Of(200), log =>
@@ -60,6 +64,5 @@ public sealed class SpecPairTests(ITestOutputHelper output)
 
         output.WriteLine($"{logs} logs\n{hits}");
         Assert.Empty(SpecPairs.Required.Except(hits.Pairs));
-        Assert.Empty(SpecPairs.Required.Intersect(SpecPairs.Impossible.Select(pair => (pair.Row, pair.Outcome))));
     }
 }

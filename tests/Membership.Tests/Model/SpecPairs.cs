@@ -129,7 +129,6 @@ internal static class SpecPairs
     /// <summary>Pairs in the specification that cannot occur after the mutation is in the log.</summary>
     public static IReadOnlyList<(string Row, string Outcome, string Reason)> Impossible { get; } =
     [
-        ("register_node", "invalid_argument", "it names no node; one that cannot be decoded counts under entry"),
         ("set_network_enterprise", "invalid_argument", "it names no node"),
         ("set_rbac_preassignments", "invalid_argument", "it names no node"),
         ("respond_invite", "node_not_found", "only the node itself may answer, and an actor that is not registered is stale_credential"),
