@@ -90,7 +90,8 @@ internal sealed partial class MembershipModel
     };
 
     /// <summary>The correction of cluster time works without a free session, because sessions do not expire until then.</summary>
-    private bool EndsStandstill(Proposal proposal) => IsAhead && proposal is { Mutation: CorrectClusterTime, Actor.IsAdmin: true };
+    private bool EndsStandstill(Proposal proposal) =>
+        IsAhead && proposal is { Mutation: CorrectClusterTime, Actor.IsAdmin: true } && DecodingNow(proposal.Mutation) == Code.Ok;
 
     /// <summary>
     /// Makes room for a new session. The limit of the actor rejects the request; the total limit evicts the least recently used session.

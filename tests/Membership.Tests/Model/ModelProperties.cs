@@ -14,6 +14,20 @@ public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties
     public void No_pair_is_both_required_and_impossible() =>
         Assert.Empty(SpecPairs.Required.Intersect(SpecPairs.Impossible.Select(pair => (pair.Row, pair.Outcome))));
 
+    [Fact]
+    public void A_correction_of_time_that_cannot_be_decoded_needs_a_free_session()
+    {
+        Command[] commands =
+        [
+            new Advance(600_000), Request.Register("n1"), new Advance(-186_000), new Upgrade(6),
+            Request.CorrectTime(confirms: true) with { Client = 1, Id = 1 },
+        ];
+        var history = History.Of(History.Empty.State.Limits with { AdminSessionsMax = 1 }, commands);
+
+        Assert.Equal(Code.TooManySessions, history.Steps[^1].Outcomes[0].Code);
+        EquivalenceRun.Compare(new(history), new());
+    }
+
     // A few logs do not reach the rare pairs, so the hard cases are the rows.
     [SeededProperty(70)]
     public Property The_state_machine_matches_the_model() => Prop.ForAll(Logs.Of(200), log =>
