@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures ten readers behind slow links that lose packets: see tests/Programs/Membership.DistantReaders/DESIGN.md.
-# Without root or TUN devices, it does nothing.
+# Without root or TUN devices, it exits with 77.
 # Usage: tests/Scripts/distant-readers.sh [--no-build] [star] [tree] [chain]
 # The exit code is 1 after a wrong result. A high lag is only printed.
 set -eu
@@ -9,7 +9,7 @@ project=tests/Programs/Membership.DistantReaders
 
 if ! unshare --net ip tuntap add mode tun 2>/dev/null; then
   echo "Skipped: the distant readers need root, /dev/net/tun, unshare and ip."
-  exit
+  exit 77
 fi
 
 if [ "${1:-}" = --no-build ]; then shift; else dotnet build "$project" -c Release --nologo -v q -clp:ErrorsOnly; fi

@@ -19,11 +19,20 @@ build_release() {
     dotnet build "$at/source/samples/RegistryReplica" --nologo -v q -p:RunAnalyzers=false -p:NuGetAudit=false -o "$at/program" && touch "$at/built"
 }
 
-# Replaces the replicas of a built release one by one under load. The further arguments are the command that runs tests. Without the program, the test is
-# skipped.
+# Replaces the replicas of a built release one by one under load. Without the program, the test is skipped.
 upgrade_from() {
   local test=A_held_upgrade former=
   [[ " ${releases[*]:0:2} " != *" $1 "* ]] || test=A_rolling_upgrade
   [ ! -f "artifacts/releases/$1/built" ] || former=$(program_of "$1")
-  MEMBERSHIP_FORMER=$former "${@:2}" tests/Membership.Cluster.Tests --no-build --filter "FullyQualifiedName~RollingUpgradeTests.$test"
+  MEMBERSHIP_FORMER=$former tests tests/Membership.Cluster.Tests --no-build --filter "FullyQualifiedName~RollingUpgradeTests.$test"
+}
+
+# Records the upgrades from these releases as steps of a stage.
+try_upgrades() {
+  local commit
+  compile build tests/Membership.Cluster.Tests
+  for commit; do
+    check "program of $commit" build_release "$commit"
+    step "upgrade from $commit" upgrade_from "$commit"
+  done
 }

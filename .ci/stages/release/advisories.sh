@@ -1,0 +1,4 @@
+# shellcheck shell=bash
+# A known vulnerability of a package is only a warning elsewhere, so that a new advisory breaks nobody's build.
+
+check "advisories" dotnet restore --force --nologo -v q -p:AuditIsError=true

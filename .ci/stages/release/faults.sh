@@ -1,0 +1,7 @@
+# shellcheck shell=bash
+# Random faults on real processes, and readers behind slow links.
+
+require ip=iproute2
+
+check "fault harness" tests/nightly.sh --faults 2m
+check "distant readers" tests/Scripts/distant-readers.sh

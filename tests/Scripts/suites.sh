@@ -1,0 +1,44 @@
+# shellcheck shell=bash disable=SC2034
+# The third tier of tests: random seeds and large sizes. A script reads this file in the root of the checkout.
+
+# Each suite is a project, a filter, and the sizes. Each list is a part of the stage "release".
+properties_suites=(
+  "Tests Membership.Tests.Properties MEMBERSHIP_CASES=500"
+)
+state_suites=(
+  "Tests Membership.Tests.Model MEMBERSHIP_CASES=2000"
+  "Tests Membership.Tests.Hostile|Membership.Tests.Collections|Membership.Tests.State MEMBERSHIP_CASES=5000 MEMBERSHIP_HOSTILE_INPUTS=200000"
+)
+registry_suites=(
+  "Registry.Tests Membership.Registry.Tests.Hostile MEMBERSHIP_WIRE_RUNS=2000000 MEMBERSHIP_AUTH_RUNS=400000"
+  "Registry.Tests IsolationProperties MEMBERSHIP_CASES=10"
+)
+cluster_suites=(
+  "Cluster.Tests Category=Nightly"
+  "EndToEnd Category=Nightly"
+  "Cluster.Tests Damage|HostileBytes|OutcomeFormat|EventRing MEMBERSHIP_DAMAGES=500 MEMBERSHIP_FILE_DAMAGES=3 MEMBERSHIP_HOSTILE_INPUTS=200000"
+  "Cluster.Tests KillLoop MEMBERSHIP_KILLS=60"
+  "Cluster.Tests FiveProcesses MEMBERSHIP_KILLS=25 MEMBERSHIP_CASES=3"
+)
+suites=("${properties_suites[@]}" "${state_suites[@]}" "${registry_suites[@]}" "${cluster_suites[@]}")
+
+new_seed() { echo $((RANDOM * 32768 + RANDOM)); }
+
+# Runs a suite with a new seed, after a build with "-c Release". The further arguments are the command that runs tests.
+run_suite() (
+  read -r project filter sizes <<<"$1"
+  read -r -a settings <<<"MEMBERSHIP_SEED=$(new_seed) $sizes"
+  echo "== ${settings[*]} dotnet test tests/Membership.$project --filter '$filter'"
+  export "${settings[@]}"
+  "${@:2}" "tests/Membership.$project" -c Release --no-build --filter "$filter"
+)
+
+# Builds and runs these suites as steps of a stage.
+try_suites() {
+  local suite
+  compile build -c Release
+  for suite; do step "$suite" run_suite "$suite" tests; done
+}
+
+# Runs the simulator from a new seed: seeds|schedules COUNT.
+simulate() { dotnet run --project tests/Programs/Membership.Simulator -c Release --no-build -- "$1" "$(new_seed)" "$2"; }
