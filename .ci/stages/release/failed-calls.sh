@@ -9,5 +9,5 @@ rm -rf "$copy"
 cp -r tests/Membership.EndToEnd/bin/Release/net10.0 "$copy"
 cp artifacts/server/*.dll "$copy"
 
-export MEMBERSHIP_CASES=1000
+export MEMBERSHIP_CASES=1000 MEMBERSHIP_SEED=${MEMBERSHIP_SEED:-random}
 step "all failed calls" tests "$copy/Membership.EndToEnd.dll" --filter FailedCallTests --logger "console;verbosity=detailed"

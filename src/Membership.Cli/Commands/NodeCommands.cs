@@ -37,6 +37,7 @@ internal static class NodeCommands
                 var file = context.Get(NewKeyFile);
                 await using var receiver = await OutputPath.TryOpenStreamAsync(context, file, isText: true);
                 using var key = receiver is null ? KeyFile.Create(file) : KeyFile.Create(receiver);
+                if (receiver is not null) OutputPath.Flush(receiver, file);
                 context.Show(new() { { "file", file }, { "public_key", key.PublicKey } });
             }),
 

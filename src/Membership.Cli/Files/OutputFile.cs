@@ -54,8 +54,7 @@ internal sealed class OutputFile : IAsyncDisposable
         {
             _content.Position = 0;
             await _content.CopyToAsync(_receiver, cancel);
-            await _receiver.FlushAsync(cancel);
-            if (_receiver is FileStream { CanSeek: true } device) DataSync.FlushAll(device);
+            OutputPath.Flush(_receiver, Path);
         }
 
         return size;

@@ -42,6 +42,19 @@ internal static class OutputPath
         return null;
     }
 
+    /// <summary>Flushes the stream of a path. If a device or a redirection leads to a disk, the content is there when the method returns.</summary>
+    /// <exception cref="IOException">The content may be lost.</exception>
+    public static void Flush(Stream stream, string path)
+    {
+        stream.Flush();
+        if (stream is FileStream { CanSeek: true } device) DataSync.FlushAll(device);
+        if (stream is FileStream || OperatingSystem.IsWindows()) return;
+
+        // A stream of System.Console hides its descriptor.
+        using var standard = new SafeFileHandle(DescriptorOf(path) ?? 1, ownsHandle: false);
+        DataSync.FlushAll(standard, path);
+    }
+
     // .NET keeps its own write position for each file. If two programs shared an open file, they would overwrite each other's output. So the method accepts
     // only a pipe or a device, and refuses a file.
     private static Stream Open(int descriptor, string path)

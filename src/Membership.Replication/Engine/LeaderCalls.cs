@@ -46,7 +46,7 @@ internal sealed class LeaderCalls(CommonParts common)
 
         // With this term, the replica refuses earlier leaders that still count it as a voter.
         await _cluster.RaiseTermAsync(offer.Term, token).ConfigureAwait(false);
-        common.Files.FailedWrites.Watch(() => _storage.VoteGate.Admit(offer.ConfigurationIndex));
+        _storage.VoteGate.Admit(offer.ConfigurationIndex);
         return true;
     }
 

@@ -21,7 +21,7 @@ internal sealed class ReaderParts : IRoleParts
         var (options, time, log) = (context.Options, context.Time, storage.Log);
         Requests = new(common, () => LeaderId, () => peers.Directory.Find(LeaderId)?.RaftEndPoint);
         _freshness = new(log, time);
-        _copy = new(files.Folder, log, storage.VoteGate, raft.CatchUp, storage.Installer);
+        _copy = new(files.Folder, log, storage.VoteGate, raft.CatchUp, storage.Installer, files.FailedWrites);
         _puller = new(options.ReplicaId, _copy, new(options, peers.Directory), peers.Sources, _freshness, peers.Channels, Requests.Leader.Refresh, time, context.Logger);
         Source = new(
             files.Store, log, peers.Readers, storage.Scheduler, raft.CatchUp, _freshness, confirmation: null, Requests.Reads,

@@ -41,7 +41,7 @@ internal sealed class StorageParts
 
         Configuration = new(folder.ConfigurationFile, peers.Directory);
         lifetime.OnClose(Configuration.Dispose);
-        VoteGate = new(Configuration, folder.AdmissionFile, isFounder: folder.Meta!.Founders is not null);
+        VoteGate = new(Configuration, folder.AdmissionFile, isFounder: folder.Meta!.Founders is not null, files.FailedWrites);
         EntryTransfer = new(to => peers.Channels.Find(peers.Directory.FindIdByRaftEndPoint(to)), () => Term, time);
         Sender = new(options.RequestTimeout, EntryTransfer, time);
         var callbacks = new LogCallbacks
@@ -49,7 +49,7 @@ internal sealed class StorageParts
             Sender = Sender,
             IsSoleVoter = () => !options.Reader && Configuration.HasSoleFounder,
             EntryUnreadable = Repair.OnUnreadableEntry,
-            PreparationFailed = files.FailedWrites.Report,
+            WriteFailed = files.FailedWrites.Report,
         };
         Log = DurableLog.Open(
             folder.LogPath, new MeasuredStateMachine(host, meter.Applied.Duration, time), time, options.DiskFaults is { } faults ? faults.BeforeWrite : null,

@@ -56,6 +56,11 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
             meter?.SnapshotFetchDuration.Record(time.GetElapsedTime(began).TotalSeconds);
             return fetched;
         }
+        catch (Exception e) when (e is UnauthorizedAccessException or (IOException and not SnapshotTransferException))
+        {
+            WriteFailed?.Invoke(e);
+            throw;
+        }
         finally
         {
             _fetching.Release();
@@ -76,7 +81,6 @@ internal sealed class SnapshotTransfer(SnapshotStore store, TimeProvider time, I
         catch (Exception e) when (e is UnauthorizedAccessException or (IOException and not SnapshotTransferException))
         {
             DurableFile.Discard(partial);
-            WriteFailed?.Invoke(e);
             throw;
         }
     }

@@ -4,13 +4,15 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using Membership.Replication.Maintenance;
 using Membership.Replication.Raft;
 using Membership.Replication.Storage;
+using Membership.Replication.Telemetry;
 using Membership.Replication.Transport;
 
 namespace Membership.Replication.Readers;
 
 /// <summary>Stores the answers of sources in a reader's own folder. The log then applies the entries as on a voter.</summary>
 /// <remarks>Only one task at a time may call <see cref="StoreAsync"/>.</remarks>
-internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, ConfigurationCatchUp voters, SnapshotInstaller installer)
+internal sealed class LogCopy(
+    DataFolder folder, DurableLog log, VoteGate gate, ConfigurationCatchUp voters, SnapshotInstaller installer, FailedWrites failedWrites)
 {
     // The received parts of the next entry. A committed entry has the same bytes at every source, so the parts survive a change of the source.
     private ArrayBufferWriter<byte>? _parts;
@@ -40,7 +42,7 @@ internal sealed class LogCopy(DataFolder folder, DurableLog log, VoteGate gate, 
         var meta = folder.Meta!;
         if (meta.ListedAt == 0) meta = meta with { ListedAt = answer.StateIndex };
         if (meta.ConfirmedAt == 0 && answer.IsConfirmed) meta = meta with { ConfirmedAt = answer.StateIndex };
-        if (meta != folder.Meta) folder.WriteMeta(meta);
+        if (meta != folder.Meta) failedWrites.Watch(() => folder.WriteMeta(meta));
 
         // A reader accepts every list of voters, because no list can give it a vote.
         if (!gate.IsAdmitted) gate.Admit(afterIndex: -1);

@@ -21,7 +21,7 @@ internal sealed class FailedWrites(TimeProvider time, ILogger logger)
         if (_lines.IsDue(failure.Message)) logger.WriteFailed(failure.Message);
     }
 
-    /// <summary>Runs a write for another replica, which gets the exception but cannot report this disk.</summary>
+    /// <summary>Runs a write. Reports its failure, and passes the exception on.</summary>
     public void Watch(Action write)
     {
         try

@@ -207,9 +207,9 @@ internal static partial class ReplicaLog
     [LoggerMessage(156, LogLevel.Error, "A damaged file cannot be replaced: {Problem}")]
     public static partial void FileNotReplaced(this ILogger logger, string problem);
 
-    /// <summary>The replica continues, and writes the file again from its source when it needs the file.</summary>
+    /// <summary>A replica that can continue repeats the write from its source.</summary>
     [OperatorAction("Free space on the disk, or repair the disk.")]
-    [LoggerMessage(173, LogLevel.Warning, "A write to the disk has failed, and the replica continues without it: {Problem}")]
+    [LoggerMessage(173, LogLevel.Warning, "A write to the disk has failed: {Problem}")]
     public static partial void WriteFailed(this ILogger logger, string problem);
 
     [OperatorAction("Follow the message.")]

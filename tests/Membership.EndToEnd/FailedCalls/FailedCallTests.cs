@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Membership.Cli.Errors;
+using Membership.EndToEnd.Infrastructure;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -43,7 +45,20 @@ public sealed class FailedCallTests(ITestOutputHelper output)
         output.WriteLine($"{story}: {recording.Calls.Count} calls recorded, {results.Count - missed.Count} failed. Not reached: {string.Join("; ", missed)}");
         var problems = results.Prepend(recording).Where(result => result.Problem is not null).Select(result => $"## {story}, {result.Fault}: {result.Problem}");
         Assert.True(!problems.Any(), string.Join('\n', problems.Prepend(Seed.Repeat(typeof(FailedCallTests)))));
-        Assert.Contains(results, result => result.HasFailedCall);
+        Assert.InRange(missed.Count, 0, results.Count / 2);
+    }
+
+    [FactNeeding(Needs.Linux, "strace")]
+    public async Task A_failed_flush_of_the_redirected_output_fails_the_tool()
+    {
+        await using var files = new ProcessCluster();
+        var line = $"cd '{files.Folder}' && strace -f -o trace -e trace=fsync -e inject=fsync:error=ENOSPC \"$@\" >key";
+        using var process = ToolProcess.StartInShell(line, "node", "keygen", "-");
+
+        var run = await ToolProcess.EndAsync(process);
+
+        Assert.Equal(ExitCode.FileFailed, run.ExitCode);
+        Assert.Contains("No space left on device", run.Error, StringComparison.Ordinal);
     }
 
     // A small sample takes first calls before repeated ones, because each run has them. Two successive seeds give each call both errors.
@@ -51,7 +66,7 @@ public sealed class FailedCallTests(ITestOutputHelper output)
     {
         var chosen = calls.Where(call => call.Ordinal <= OrdinalMax || call == calls.Last(call.IsLike));
         var sorted = chosen.OrderBy(call => $"{call}", StringComparer.Ordinal);
-        var faults = sorted.Select((call, position) => new Fault(call, IsFull: (position + Seed.Value) % 2 == 0)).ToArray();
+        var faults = sorted.Select(call => new Fault(call, IsFull: int.IsEvenInteger($"{call}".Sum(letter => letter) + Seed.Value))).ToArray();
         new Random(Seed.Value).Shuffle(faults);
         return faults.OrderBy(fault => fault.Call.Ordinal).Take(Seed.Cases ?? 2);
     }

@@ -1,5 +1,6 @@
 using Membership.EndToEnd.Infrastructure;
 using Membership.Replication.Offline;
+using Membership.Replication.Storage;
 using Xunit;
 using static Membership.EndToEnd.FailedCalls.Trial;
 
@@ -46,7 +47,9 @@ internal static class ReplicaStories
     public static async Task TakeSnapshotsAsync(Trial trial)
     {
         trial.StartTraced(["a"], "--bootstrap");
-        await trial.ChangeAsync(8, LargeBytes);
+        do await trial.ChangeAsync(LargeBytes);
+        while (File.Exists(LogSegment.FileOf(Path.Combine(trial.Data, "log"), 1)));
+
         await AssertStartsAsync(trial, ["a"], "--bootstrap");
     }
 

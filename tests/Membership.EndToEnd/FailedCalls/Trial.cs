@@ -16,6 +16,9 @@ internal sealed class Trial : IAsyncDisposable
 {
     public const string ClusterId = "ops";
 
+    // The exit code of a process that gets SIGTERM before it has a handler.
+    private const int TerminatedAtStart = 143;
+
     private readonly ConcurrentQueue<Image> _images = [];
     private readonly CancellationTokenSource _stop = new();
     private ImmutableList<Change> _acknowledged = [];
@@ -74,14 +77,11 @@ internal sealed class Trial : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes changes that the disk must keep, with all earlier ones. So no majority may be able to commit without the traced replica.</summary>
-    public async Task ChangeAsync(int count = 1, int bytes = 1)
+    /// <summary>Makes a change that the disk must keep, with all earlier ones. So no majority may be able to commit without the traced replica.</summary>
+    public async Task ChangeAsync(int bytes = 1)
     {
-        for (var i = 0; i < count; i++)
-        {
-            await ChangeElsewhereAsync(bytes);
-            _owed = _acknowledged;
-        }
+        await ChangeElsewhereAsync(bytes);
+        _owed = _acknowledged;
     }
 
     /// <summary>Makes a change that the disk may lack for now.</summary>
@@ -111,9 +111,10 @@ internal sealed class Trial : IAsyncDisposable
                 var process = await Machine.RunAsync([TracedProgram.Server, .. arguments], _stop.Token);
                 var exitCode = await process.Exit;
                 KeepImages(exitCode);
-                if (_stop.IsCancellationRequested) return exitCode;
+                if (_stop.IsCancellationRequested && exitCode is 0 or TerminatedAtStart) return exitCode;
                 Assert.True(process == Machine.Victim, $"The replica has ended with {exitCode} on a healthy disk.");
                 Assert.True(exitCode is ReplicaExitCode.TryAgain or ReplicaExitCode.NeedsOperator, $"The replica has ended with {exitCode}.");
+                if (_stop.IsCancellationRequested) return exitCode;
             }
         }
         finally

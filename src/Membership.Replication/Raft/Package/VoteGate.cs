@@ -4,6 +4,7 @@ using System.Net;
 using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Membership.Replication.Storage;
+using Membership.Replication.Telemetry;
 
 namespace Membership.Replication.Raft;
 
@@ -20,15 +21,18 @@ internal sealed class VoteGate : IClusterConfigurationStorage<EndPoint>
 
     private readonly ConfigurationStorage _storage;
     private readonly string _file;
+    private readonly FailedWrites _failedWrites;
     private long _after;
     private bool _hasCounted;
 
     /// <param name="storage">Stores the accepted configurations.</param>
     /// <param name="file">The file for the log index after which configurations may give this replica a vote.</param>
     /// <param name="isFounder">Whether the replica founded the cluster and may vote from the start.</param>
+    /// <param name="failedWrites">Reports a failed write of an admission or a configuration.</param>
     /// <exception cref="DataFolderException">The file is damaged, or the configuration is gone.</exception>
-    public VoteGate(ConfigurationStorage storage, string file, bool isFounder)
+    public VoteGate(ConfigurationStorage storage, string file, bool isFounder, FailedWrites failedWrites)
     {
+        _failedWrites = failedWrites;
         _storage = storage;
         _file = file;
         (_after, _hasCounted) = isFounder ? (-1, true) : Read();
@@ -55,7 +59,7 @@ internal sealed class VoteGate : IClusterConfigurationStorage<EndPoint>
     /// </summary>
     public void Admit(long afterIndex)
     {
-        Write(afterIndex, _hasCounted);
+        _failedWrites.Watch(() => Write(afterIndex, _hasCounted));
         Volatile.Write(ref _after, afterIndex);
     }
 
@@ -68,9 +72,17 @@ internal sealed class VoteGate : IClusterConfigurationStorage<EndPoint>
         where TConfiguration : IDataTransferObject
     {
         if (!Counts(configurationVersion)) return false;
-        var isSaved = await _storage.SaveConfigurationAsync(configuration, configurationVersion, token).ConfigureAwait(false);
-        if (isSaved) NoteCounted();
-        return isSaved;
+        try
+        {
+            var isSaved = await _storage.SaveConfigurationAsync(configuration, configurationVersion, token).ConfigureAwait(false);
+            if (isSaved) NoteCounted();
+            return isSaved;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _failedWrites.Report(e);
+            throw;
+        }
     }
 
     /// <inheritdoc/>

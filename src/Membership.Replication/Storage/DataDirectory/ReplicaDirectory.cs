@@ -91,6 +91,7 @@ internal sealed class ReplicaDirectory
     private volatile ImmutableHashSet<string> _voters = [];
     private volatile ImmutableDictionary<string, Deadline> _invited = ImmutableDictionary<string, Deadline>.Empty;
     private long _version;
+    private bool _isFileBehind;
 
     /// <param name="self">This replica.</param>
     /// <param name="others">Other known replicas.</param>
@@ -111,7 +112,10 @@ internal sealed class ReplicaDirectory
         Merge(Read(file, logger).Where(replica => replica.Address.Id != self.Id || replica.Address.RaftEndPoint.Equals(self.RaftEndPoint)), IsNewer);
     }
 
-    /// <summary>Receives the failure of a write instead of the caller. The file has only hints, so a running replica continues with those in memory.</summary>
+    /// <summary>
+    /// Receives the failure of a write instead of the caller, whose change is then only in memory. The file has only hints, so a running replica continues.
+    /// The next exchange of addresses writes the file again.
+    /// </summary>
     public Action<Exception>? WriteFailed { get; init; }
 
     /// <summary>This replica's own addresses, always from its options.</summary>
@@ -243,18 +247,24 @@ internal sealed class ReplicaDirectory
     private bool Write(ImmutableSortedDictionary<string, KnownReplica> all)
     {
         var known = all.RemoveRange(FormerOf(all).Skip(FormerMax).Select(replica => replica.Address.Id));
-        if (known.Count == _known.Count && known.Values.All(replica => _known.GetValueOrDefault(replica.Address.Id) == replica)) return false;
+        var isSame = known.Count == _known.Count && known.Values.All(replica => _known.GetValueOrDefault(replica.Address.Id) == replica);
+        if (!isSame || _isFileBehind) Store(known);
+        _known = known;
+        return !isSame;
+    }
+
+    private void Store(ImmutableSortedDictionary<string, KnownReplica> known)
+    {
         try
         {
             CheckedFile.Replace(_file, Encoding.UTF8.GetBytes(string.Join('\n', known.Values.Select(replica => replica.ToText()))));
+            _isFileBehind = false;
         }
         catch (Exception e) when (WriteFailed is not null && e is IOException or UnauthorizedAccessException)
         {
+            _isFileBehind = true;
             WriteFailed(e);
         }
-
-        _known = known;
-        return true;
     }
 
     // Returns the former voters, the latest first. Returns none while the voters are unknown.

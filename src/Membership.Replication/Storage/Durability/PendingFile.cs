@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace Membership.Replication.Storage;
 
 /// <summary>
@@ -28,8 +30,8 @@ internal sealed class PendingFile : IDisposable
     /// <summary>The full path of the file until its commit.</summary>
     public string TemporaryPath => _content.Name;
 
-    /// <summary>Creates the empty file for a path in a folder that other processes may use, too.</summary>
-    public static PendingFile Beside(string file, bool isPrivate) => new($"{file}.{Environment.ProcessId}.tmp", isPrivate);
+    /// <summary>Creates the empty file for a path in a folder that other processes may use, too. In containers, they can have the same id.</summary>
+    public static PendingFile Beside(string file, bool isPrivate) => new($"{file}.{RandomNumberGenerator.GetHexString(16, lowercase: true)}.tmp", isPrivate);
 
     /// <summary>Flushes the content so far. A failure discards the file, because a second flush would succeed without the lost bytes.</summary>
     public void Flush()

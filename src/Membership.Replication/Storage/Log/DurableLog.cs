@@ -114,7 +114,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
             var snapshot = default(EntryId);
             var content = folder.Prepare(entries => snapshot = SelectSnapshot(applier, entries));
             time ??= TimeProvider.System;
-            writer = new(folder.Path, content.Segments, segmentBytes, time, beforeWrite, onFlush, scheduler, callbacks?.PreparationFailed);
+            writer = new(folder.Path, content.Segments, segmentBytes, time, beforeWrite, onFlush, scheduler, callbacks?.WriteFailed);
             var log = new DurableLog(folder, content, applier, writer, segmentBytes, time, scheduler, callbacks ?? new());
             log.StartAfter(snapshot);
             return log;
@@ -244,6 +244,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
 
         await _noteTimer.DisposeAsync().ConfigureAwait(false);
         await Task.Run(_writer.Dispose).ConfigureAwait(false);
+        if (_folder.Vote.Failed.Exception is { } failure) _callbacks.WriteFailed?.Invoke(failure.GetBaseException());
         await _deleting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await base.DisposeAsyncCore().ConfigureAwait(false);
         _folder.Dispose();

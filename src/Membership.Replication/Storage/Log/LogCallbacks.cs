@@ -15,8 +15,8 @@ internal sealed record LogCallbacks
     /// <summary>Called with the index and the problem when an entry for another replica cannot be read from its file.</summary>
     public Action<long, string>? EntryUnreadable { get; init; }
 
-    /// <summary>Called when the next file cannot be created in advance. The log tries again when it needs the file.</summary>
-    public Action<Exception>? PreparationFailed { get; init; }
+    /// <summary>Called with a failure for which no caller waits: that of the next file's creation, of a deletion, or of the last writes.</summary>
+    public Action<Exception>? WriteFailed { get; init; }
 }
 
 /// <summary>Decides what a follower receives when the Raft package reads the log for it.</summary>

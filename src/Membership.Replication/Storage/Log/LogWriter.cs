@@ -17,6 +17,7 @@ internal sealed class LogWriter : IDisposable
     private readonly TimeProvider _time;
     private readonly Action? _beforeWrite;
     private readonly Action<TimeSpan>? _onWrite;
+    private readonly Action<Exception>? _onFailure;
     private readonly ILogScheduler? _scheduler;
     private readonly Thread? _thread;
     private readonly List<LogSegment> _segments;
@@ -43,10 +44,10 @@ internal sealed class LogWriter : IDisposable
     /// <param name="beforeWrite">Called before each write. Tests use it to simulate a disk that fails or hangs.</param>
     /// <param name="onWrite">Called with the duration of each write.</param>
     /// <param name="scheduler">Runs the writes instead of a thread; null outside the simulator.</param>
-    /// <param name="onPreparationFailed">Called when the next file cannot be created in advance.</param>
+    /// <param name="onFailure">See <see cref="LogCallbacks.WriteFailed"/>.</param>
     public LogWriter(
         string folder, IReadOnlyList<LogSegment> segments, int segmentBytes, TimeProvider time, Action? beforeWrite, Action<TimeSpan>? onWrite,
-        ILogScheduler? scheduler = null, Action<Exception>? onPreparationFailed = null)
+        ILogScheduler? scheduler = null, Action<Exception>? onFailure = null)
     {
         _folder = folder;
         _segments = [.. segments];
@@ -55,11 +56,12 @@ internal sealed class LogWriter : IDisposable
         Flushes = new(time.Running());
         _beforeWrite = beforeWrite;
         _onWrite = onWrite;
+        _onFailure = onFailure;
         _active = _segments[^1];
         _active.Open();
         _unwritten.Enqueue(_active);
         _writing = _durable = _active.Position;
-        _nextSegment = new(folder, segmentBytes, () => BeginStep(), onPreparationFailed);
+        _nextSegment = new(folder, segmentBytes, () => BeginStep(), onFailure);
         _scheduler = scheduler;
         if (scheduler is not null) return;
         _nextSegment.Start(_active.Number + 1);
@@ -151,7 +153,7 @@ internal sealed class LogWriter : IDisposable
         {
             while (_segments.Count > 1 && _durable > new LogPosition(_segments[0].Number + 1, LogSegment.HeaderBytes) && _segments[0].LastIndex <= index)
             {
-                _segments[0].Delete();
+                if (!TryDelete(_segments[0])) return;
                 _segments.RemoveAt(0);
             }
         }
@@ -169,6 +171,7 @@ internal sealed class LogWriter : IDisposable
         if (_thread is null) Run();
         else _thread.Join();
         _nextSegment.WaitUntilIdle();
+        if (Failed.Exception?.InnerException!.GetBaseException() is IOException failure) _onFailure?.Invoke(failure);
         foreach (var segment in _segments) segment.Dispose();
     }
 
@@ -207,6 +210,21 @@ internal sealed class LogWriter : IDisposable
         catch (Exception e)
         {
             Fail(e);
+        }
+    }
+
+    // The next compaction tries again.
+    private bool TryDelete(LogSegment segment)
+    {
+        try
+        {
+            segment.Delete();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _onFailure?.Invoke(e);
+            return false;
         }
     }
 

@@ -36,6 +36,11 @@ internal sealed partial class SnapshotStore
             ApplyRetention([.. _files.Where(known => known != damaged && known.Hash != file.Hash), file]);
             return file;
         }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            WriteFailed?.Invoke(e);
+            throw;
+        }
         finally
         {
             _changing.Release();

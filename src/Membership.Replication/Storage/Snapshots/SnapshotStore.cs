@@ -78,7 +78,7 @@ internal sealed partial class SnapshotStore : IDisposable
         _current = SelectCurrent(_files);
     }
 
-    /// <summary>Called when a requested snapshot or an installation fails. The exception goes to another program, which cannot report this disk.</summary>
+    /// <summary>Called when a requested snapshot, an installation or a repair fails. These failures do not stop the replica.</summary>
     public Action<Exception>? WriteFailed { get; set; }
 
     /// <summary>The newest file; null when there is none.</summary>
@@ -214,7 +214,7 @@ internal sealed partial class SnapshotStore : IDisposable
             _mark.Raise(file.Index);
             ApplyRetention(_files.Any(known => known.Hash == file.Hash) ? _files : _files.Add(file));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is UnauthorizedAccessException or (IOException and not FileNotFoundException))
         {
             WriteFailed?.Invoke(e);
             throw;

@@ -76,7 +76,9 @@ public static class ReplicaAuthority
         if (isNew && keepsKey) WriteNew(keyFile, KeyOf(authority), isSecret: true);
         if (isNew) WriteNew(authorityFile, authority.ExportCertificatePem(), isSecret: false);
         var issued = wanted.Zip(before, (replica, names) => IssueTo(authority, folder, replica.Id, names.Union(replica.Names), now)).ToList();
-        if (!keepsKey) File.Delete(keyFile);
+        if (keepsKey) return issued;
+        File.Delete(keyFile);
+        DurableFolder.Flush(folder);
         return issued;
 
         bool IsReplica(string host) =>
