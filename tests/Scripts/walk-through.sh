@@ -51,6 +51,9 @@ cat >"$work/bin/membership-server" <<SCRIPT
 #!/usr/bin/env bash
 program=\${PROGRAM:-$root/src/Membership.Server/bin/Debug/net10.0/membership-server}
 [[ "\$1" == --* ]] || exec "\$program" "\$@"
+
+# The wait below can begin before the new process has emptied the log of the former one.
+: >log
 setsid "\$program" "\$@" \$MORE >log 2>&1 </dev/null &
 echo \$! >replica.pid
 until grep -q 'is up, its data' log || ! kill -0 \$! 2>/dev/null; do sleep 0.1; done
