@@ -59,4 +59,10 @@ internal static class StateVersions
 
     /// <summary>Lets a new join key take effect for a registered node that enrols with it.</summary>
     public const uint EnrollingAgain = 11;
+
+    /// <summary>Restricts only guests, records who has set tags, expiries and leases, and replaces the memory of join keys by removals.</summary>
+    public const uint Guests = 12;
+
+    /// <summary>Keeps an outcome only while its request can be repeated.</summary>
+    public const uint RecentOutcomes = 12;
 }
