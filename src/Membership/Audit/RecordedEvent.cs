@@ -92,6 +92,7 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
         "join_key.removed" => new JoinKeyRemoved(Network(), (uint)Number(), Text()),
         "join_request.created" => new JoinRequestCreated(Network(), Node()),
         "join_request.removed" => new JoinRequestRemoved(Network(), Node(), Text()),
+        "removal.lifted" => new RemovalLifted(Network(), PublicKey.TryParse(Text(), out var pair) ? pair : throw new FormatViolationException("public key")),
         "signing_key.rotated" => new SigningKeyRotated((uint)Number(), Flag()),
         _ => throw new FormatViolationException("unknown action"),
     };

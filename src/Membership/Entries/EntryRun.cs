@@ -59,6 +59,7 @@ internal sealed class EntryRun(Draft state)
             {
                 var rejection = isBehind ? RemoveExpiredBefore(_decoded[i]) : null;
                 outcomes[start + i] = Run(_decoded[i], mutations[start + i].Length, rejection);
+                _context.ChangesBeforeRemoval = null;
             }
         }
 
@@ -100,6 +101,7 @@ internal sealed class EntryRun(Draft state)
         if (state.Header.Hold.IsActive)
         {
             if (mutation is null || !Sweep.NamesExpired(header.Actor, mutation)) return null;
+            _context.ChangesBeforeRemoval = ConditionRules.FindLastChanges(state, mutation);
             var saved = state.Save();
             Sweep.RemoveThoseOf(header.Actor, mutation);
             state.Header.Revision++;
@@ -199,7 +201,7 @@ internal sealed class EntryRun(Draft state)
         var code = mutation.Apply(_context);
         if (code == Code.Ok && _context is { IsAudited: true, HasEvents: false, Results.Node: var node })
             _context.Emit(new RequestRecorded(mutation.Kind.ToText(), new(mutation.Subject.Network, node.IsNobody ? null : node)));
-        return new(code, _context.Revision, code == Code.Ok ? _context.Results : default) { Transaction = _context.Transaction };
+        return new(code, _context.Revision, code == Code.Ok ? _context.Results : _context.Refusal) { Transaction = _context.Transaction };
     }
 
     // The key version 0 stands for the node's current key.

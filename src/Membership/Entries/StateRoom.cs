@@ -72,7 +72,7 @@ internal static class StateRoom
     private static Need NeedOf(Draft state, Mutation? mutation) => mutation switch
     {
         DeregisterNode or DeleteNetwork or LeaveNetwork or KickMember or RemoveMemberTags or RevokeInvite or RevokeJoinKey or WithdrawJoinRequest or RemoveValue
-            or RespondInvite { Accept: false } or DecideJoinRequest { Approve: false } or SetMemberTags { Tags.IsEmpty: true }
+            or LiftRemoval or RespondInvite { Accept: false } or DecideJoinRequest { Approve: false } or SetMemberTags { Tags.IsEmpty: true }
             or SetExprPolicy { Document.IsEmpty: true } or SetRbacPreassignments { Roles.IsEmpty: true } or SetNetworkAdminToken { Token: null }
             or DeclareValue { Declaration.IsDefault: true } => Need.Removal,
         null or RenewNode or SetTaskExec or SetNetworkEnterprise or CorrectClusterTime or RotateSigningKey => Need.Outcome,

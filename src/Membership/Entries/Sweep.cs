@@ -120,6 +120,7 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     {
         CollectIds(mutation);
         if (mutation.RegisteredKey is { } key) _nodes.Add(HolderOf(key));
+        if (mutation is LiftRemoval lift) _nodes.Add(HolderOf(lift.PublicKey));
         foreach (var named in _nodes)
         {
             // A step that registers a known key stands for the node with that key.
@@ -168,6 +169,7 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
         RemoveNode(node);
         if (scope.Network is not { } network) return;
         if (c.State.Tables.Owners.TryGetValue(network, out var owner)) RemoveMember(network, owner);
+        RemoveSettersOfTokens(network);
         RemoveMember(network, actor);
         RemoveMember(network, node);
 
@@ -175,6 +177,13 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
         if (!c.State.TryGetHeldInvite(node, network, out var invite)) return;
         RemoveNode(invite.Inviter);
         RemoveMember(network, invite.Inviter);
+    }
+
+    private void RemoveSettersOfTokens(NetworkId id)
+    {
+        if (!c.State.TryGetNetwork(id, out var network)) return;
+        if (network.AdminToken is { } admin && c.State.Tables.HaveTokensExpired(id, admin.Setter)) RemoveMember(id, admin.Setter);
+        if (network.JoinToken is { } join && c.State.Tables.HaveTokensExpired(id, join.Setter)) RemoveMember(id, join.Setter);
     }
 
     private void RemoveMember(NetworkId network, NodeId node)

@@ -59,6 +59,7 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
             "node.key_rotated" => new NodeKeyRotated(Node(), Number("key_version")),
             "node.registered" => new NodeRegistered(Node()),
             "rbac.preassignments_set" => new PreAssignmentsSet(Network, (int)Number("count")),
+            "removal.lifted" => new RemovalLifted(Network, Known(PublicKey.TryParse(Text("public_key"), out var pair), pair)),
             "request.recorded" => new RequestRecorded(Text("command"), Scope) { Name = attributes.GetValueOrDefault("name") as string },
             "signing_key.rotated" => new SigningKeyRotated(Number("key_id"), Flag("revoked")),
             "task_exec.changed" => new TaskExecChanged(Node(), Flag("old_enabled"), Flag("new_enabled")),

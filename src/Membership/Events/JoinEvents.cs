@@ -60,6 +60,24 @@ public sealed record JoinKeyRemoved(NetworkId Network, uint KeyId, string Cause)
     }
 }
 
+/// <summary>An admin has lifted a removal. An admission lifts one without this event.</summary>
+/// <param name="Network">The network.</param>
+/// <param name="PublicKey">The public key that the network's join keys admit again.</param>
+public sealed record RemovalLifted(NetworkId Network, PublicKey PublicKey) : Event
+{
+    /// <inheritdoc/>
+    public override string Action => "removal.lifted";
+
+    internal override EventSubjects Subjects => new(Network, default);
+
+    internal override void Describe(ref AttributeWriter attributes)
+    {
+        attributes.Begin(2);
+        attributes.Add("network_id"u8, Network);
+        attributes.Add("public_key"u8, PublicKey.ToString());
+    }
+}
+
 /// <summary>A node asked to join a network.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Node">The node.</param>

@@ -100,7 +100,7 @@ public sealed record Limits
     /// <summary>The maximum number of join keys of a network.</summary>
     public int JoinKeysMax { get; init; } = 1_000;
 
-    /// <summary>The maximum number of key pairs of removed nodes that the join keys of a network remember, since state version 11.</summary>
+    /// <summary>The maximum number of removals that other callers have made in a network, and of its other removals. Applies since state version 11.</summary>
     public int RemovedKeyPairsMax { get; init; } = 10_000;
 
     /// <summary>The maximum number of live join requests of one node.</summary>

@@ -12,6 +12,12 @@ public readonly record struct Member(Role Role, long JoinedAt, ulong JoinRevisio
 {
     /// <summary>The revision that last changed the role or the tags; 0 when none did since state version 5.</summary>
     internal ulong ChangedAt { get; init; }
+
+    /// <summary>The origin of the tags.</summary>
+    internal Setter TagsSetter { get; init; }
+
+    /// <summary>The origin of the membership's expiry, or of its absence.</summary>
+    internal Setter ExpirySetter { get; init; }
 }
 
 /// <summary>The role of a member. Entries and snapshots store the numbers, so a number is never reused.</summary>
@@ -63,7 +69,7 @@ public static class RoleText
 /// <param name="Arrival">The revision that created the invite. It defines the order of an inbox.</param>
 public readonly record struct Invite(NodeId Inviter, long CreatedAt, ulong Arrival)
 {
-    /// <summary>True when the inviter itself has sent the invite, and not a token in its name. Used since state version 11.</summary>
+    /// <summary>True when the inviter itself has sent the invite, or its token while it was a guest. Used since state version 11.</summary>
     internal bool IsByInviter { get; init; }
 }
 

@@ -15,14 +15,26 @@ public sealed record Node(PublicKey PublicKey, uint KeyVersion, string ExternalI
 
     /// <summary>The keys with which the node has joined or enrolled. The last enrolling key of each network stays after its end.</summary>
     internal ImmutableArray<UsedJoinKey> UsedJoinKeys { get; init; } = [];
+
+    /// <summary>The origin of the node's lifetime, or of its absence.</summary>
+    internal Setter LifetimeSetter { get; init; }
 }
 
 /// <summary>A join key that a node has used.</summary>
 /// <param name="Name">The key.</param>
 /// <param name="Enrols">True for a key that also registers nodes. Before state version 11, nodes remember only such keys.</param>
-/// <param name="End">The time from which the key refuses the node, as of its last departure; the highest number for none.</param>
+/// <param name="End">
+/// In state version 11, the time from which the key refuses the node; the highest number for none. Later versions use only <see cref="IsApplied"/>.
+/// </param>
 internal readonly record struct UsedJoinKey(JoinKeyName Name, bool Enrols, long End)
 {
+    /// <summary>True when all terms of the key have taken effect for the present membership.</summary>
+    public bool IsApplied
+    {
+        get => End == long.MaxValue;
+        init => End = value ? long.MaxValue : 0;
+    }
+
     /// <summary>True when state version 10 can store the record.</summary>
     public bool IsShort => Enrols && End == long.MaxValue;
 }

@@ -102,7 +102,7 @@ public sealed record CreateNetwork : Mutation
             Rules = Rules,
         });
         c.State.PutExprPolicy(id, ExprPolicy);
-        c.State.AddMember(id, Creator, new(Role.Owner, c.Now, c.Revision, []));
+        c.State.AddMember(id, Creator, Admission.NewMember(c, Role.Owner));
         c.Results = new(Network: id);
         c.Emit(new NetworkCreated(id, Name, JoinRule, Creator, Enterprise, Managed: Rules is not null));
         return Code.Ok;

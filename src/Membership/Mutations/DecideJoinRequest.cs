@@ -44,7 +44,7 @@ public sealed record DecideJoinRequest(NetworkId Network, NodeId Target, bool Ap
         JoinRequestRemoval.Remove(c, Network, Target, Approve ? JoinRequestCause.Approved : JoinRequestCause.Declined);
         if (!Approve) return Code.Ok;
         Admission.Admit(c, network, Target, node);
-        Admission.Limit(c, Network, Target, sponsor: c.Actor.Node);
+        Admission.Inherit(c, Network, Target, Guest.SponsorOfActor(c));
         return Code.Ok;
     }
 }

@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -6,7 +7,7 @@ using Membership.State;
 namespace Membership;
 
 /// <summary><c>enrol_node</c>: registers a public key, and adds its node to the network of a join key. A member gets its existing id.</summary>
-/// <remarks>Since state version 11, a key that is new to a member takes effect with its lifetimes and tags, or the results say that it did not.</remarks>
+/// <remarks>A key that is new to a member replaces the lifetimes and tags that no caller has set. The results say if the member keeps other ones.</remarks>
 /// <param name="PublicKey">The key of the machine.</param>
 /// <param name="Network">The network that the join key names.</param>
 /// <param name="KeyId">The id of the join key.</param>
@@ -23,6 +24,8 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
     internal override MutationSubject Subject => new(Network);
 
     internal override PublicKey? RegisteredKey => PublicKey;
+
+    private JoinKeyName KeyName => new(Network, KeyId);
 
     internal override ShapeFault? CheckShape() => Proof.Bytes.IsEmpty ? new(Code.InvalidArgument, "key") : ShapeFault.Network(Network);
 
@@ -42,52 +45,75 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         return new(r.ReadPublicKey(), r.ReadNetworkId(), r.ReadUInt32(), r.ReadTokenMac(), FieldFormats.ReadVerdict(ref r, Code.KeyInvalid, Code.SignatureInvalid));
     }
 
+    // The numbers are the steps of the specification.
     internal override Code Apply(MutationContext c)
     {
+        // 1. The caller holds the key pair, or has the machine's proof.
         if (!c.Actor.IsAdmin && !c.Actor.Holds(PublicKey)) return Code.NotAuthorized;
         if (Verdict == Code.KeyInvalid || (Verdict != Code.Ok && c.Actor.IsAdmin)) return Verdict;
 
-        Node? known = null;
-        if (c.State.TryGetKeyHolder(PublicKey, out var holder) && (!c.State.TryGetNode(holder.Node, out known) || known.KeyVersion != holder.Version))
-            return Code.KeyInUse;
+        // 2. The pair is not a former one of a node.
+        Node? node = null;
+        if (c.State.TryGetKeyHolder(PublicKey, out var holder)) c.State.TryGetNode(holder.Node, out node);
+        if (node is not null && node.KeyVersion != holder.Version) return Code.KeyInUse;
+        var id = holder.Node;
+        if (c.HasFormerRules) return FormerJoinKeys.Enrol(c, this, id, node);
 
-        var (id, name) = (holder.Node, new JoinKeyName(Network, KeyId));
-        var isMember = c.State.TryGetNetwork(Network, out var network) && c.State.IsMember(Network, id);
-        var (hasTerms, isApplied) = (c.State.Header.StateVersion >= StateVersions.EnrollingAgain, true);
-        if (JoinKeyUse.Find(c, name, Proof, PublicKey, known) is not { Enrols: true } key)
-        {
-            // The first request may have used up the join key, so a member that has enrolled here needs no live one.
-            var last = isMember ? known!.UsedJoinKeys.LastOrDefault(used => used.Enrols && used.Name.Network == Network) : default;
-            if (!last.Enrols) return Code.JoinTokenInvalid;
-            isApplied = last.Name == name && last.End > c.Now;
-        }
-        else if (isMember)
-        {
-            if (hasTerms) isApplied = JoinKeyTerms.TryReplace(c, name, key, id, known!);
-            else JoinKeyMemory.NoteUse(c, name, key, id);
-        }
-        else
-        {
-            if (Admission.CheckRoom(c, network, id) is var room and not Code.Ok) return room;
-            if (known is null && Register(c, key.NodeLifetimeS, out id) is var code and not Code.Ok) return code;
-            JoinKeyUse.Admit(c, name, key, id);
-            if (hasTerms) isApplied = JoinKeyTerms.TrySetLifetime(c, Network, key, id);
-        }
+        // 3. A member enrols again.
+        if (c.State.TryGetNetwork(Network, out var network) && c.State.IsMember(Network, id)) return EnrolAgain(c, id, node!);
 
-        RenewNode.Renew(c, id, c.State.EndOfNode(id));
-        c.State.TryGetMember(Network, id, out var member);
-        var (ofNode, own) = (c.Results.Number, c.State.DateOf(c.State.Tables.Ends.OwnEndOf(Network, id)));
-        c.Results = new(id, hasTerms && !isApplied ? Network : default, member.Role, ofNode == 0 || (own > 0 && own < ofNode) ? own : ofNode, isMember);
-        return Code.Ok;
+        // 4. The key enrols, and does not refuse the pair.
+        if (JoinKeyUse.FindAdmitting(c, KeyName, Proof, PublicKey) is not { Enrols: true } key) return Code.JoinTokenInvalid;
+
+        // 5. There is room for the member.
+        if (Admission.CheckRoom(c, network, id) is var room and not Code.Ok) return room;
+
+        // 6. An unknown pair is registered.
+        if (node is null && Register(c, key.NodeLifetimeS, out id) is var code and not Code.Ok) return code;
+
+        // 7. The node joins, and gets the key's lifetime.
+        JoinKeyUse.Admit(c, KeyName, key, id);
+        var isApplied = JoinKeyTerms.ApplyLifetime(c, KeyName, key, id);
+
+        // 8. The node is renewed.
+        return RenewAndAnswer(c, id, wasMember: false, isApplied);
     }
 
-    private Code Register(MutationContext c, uint lifetimeS, out NodeId id)
+    /// <summary>Registers the key pair. A machine that returns before the fixed expiry of its former node keeps that date.</summary>
+    internal Code Register(MutationContext c, uint lifetimeS, out NodeId id)
     {
         var code = new RegisterNode(PublicKey).Apply(c);
         id = c.Results.Node;
-        if (code != Code.Ok || lifetimeS == 0) return code;
-        RenewNode.Renew(c, id, NodeEnd.None with { LifetimeS = lifetimeS, LifetimeMaxS = lifetimeS });
-        c.Emit(new NodeEphemeralSet(id, lifetimeS));
+        if (code != Code.Ok) return code;
+        if (lifetimeS > 0) SetNodeEphemeral.Set(c, id, lifetimeS, maxS: lifetimeS, c.Recorded(new(SetterKind.JoinKey)));
+        if (Removals.Find(c.State, KeyName, PublicKey) is { } former) SetNodeExpiry.Set(c, id, former.NodeEnd);
         return Code.Ok;
+    }
+
+    /// <summary>Renews the node, and sets the results. They name the network if the key has not taken effect wholly.</summary>
+    internal Code RenewAndAnswer(MutationContext c, NodeId id, bool wasMember, bool isApplied)
+    {
+        RenewNode.Renew(c, id, c.State.EndOfNode(id));
+        var ofNode = c.Results.Number;
+        var ofMembership = c.State.DateOf(c.State.Tables.Ends.OwnEndOf(Network, id));
+        c.State.TryGetMember(Network, id, out var member);
+        c.Results = new(id, isApplied ? default : Network, member.Role, EarlierOf(ofNode, ofMembership), wasMember);
+        return Code.Ok;
+    }
+
+    // The date 0 stands for no expiry.
+    private static uint EarlierOf(uint one, uint other) => one == 0 || other == 0 ? Math.Max(one, other) : Math.Min(one, other);
+
+    private Code EnrolAgain(MutationContext c, NodeId id, Node node)
+    {
+        var key = JoinKeyUse.FindValid(c, KeyName, Proof);
+        if (key is { Enrols: true } && !node.UsedJoinKeys.Any(used => used.Name == KeyName))
+            return RenewAndAnswer(c, id, wasMember: true, JoinKeyTerms.Apply(c, KeyName, key, id));
+
+        // The first request may have used up the join key, so a member that has enrolled here needs no live one.
+        if (UsedKeys.LastEnrolling(node, Network) is not { } last) return Code.JoinTokenInvalid;
+        if (last.Name != KeyName) return RenewAndAnswer(c, id, wasMember: true, isApplied: false);
+        var isApplied = last.IsApplied || (key is { Enrols: true } && JoinKeyTerms.ApplyAgain(c, KeyName, key, id));
+        return RenewAndAnswer(c, id, wasMember: true, isApplied);
     }
 }

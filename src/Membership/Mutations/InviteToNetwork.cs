@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -43,6 +44,10 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (!network.JoinRule.HasInvites()) return Code.NotInviteNetwork;
         if (!byToken && CheckInviter(c) is var inviter and not Code.Ok) return inviter;
+
+        // The invites of a guest must end with it, so its token invites only in its name.
+        var isOfGuest = byToken && Guest.EndOfActor(c, Network) != EndTables.Never;
+        if (isOfGuest && Inviter != Guest.SponsorOfActor(c)) return Guest.Refuse(c, Network);
         if (!c.State.IsRegistered(Target)) return Code.NodeNotFound;
         if (c.State.IsMember(Network, Target)) return Code.AlreadyMember;
         var isHeld = c.State.TryGetHeldInvite(Target, Network, out var held);
@@ -61,7 +66,7 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
             c.Emit(new InviteExpired(Network, Target));
         }
 
-        c.State.AddInvite(Target, Network, new(Inviter, c.Now, c.Revision) { IsByInviter = !byToken && ImposedEnd.Binds(c) });
+        c.State.AddInvite(Target, Network, new(Inviter, c.Now, c.Revision) { IsByInviter = isOfGuest || (!byToken && ImposedEnd.RecordsSetters(c)) });
         c.Emit(new InviteCreated(Network, Inviter, Target));
         return Code.Ok;
     }

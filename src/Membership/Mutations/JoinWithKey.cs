@@ -1,3 +1,4 @@
+using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -37,19 +38,18 @@ public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, Tok
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;
         if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
+        if (c.HasFormerRules) return FormerJoinKeys.Join(c, this, node);
 
         // A member that repeats its used key learns that it has joined. The answer is the same for every key, so it reveals nothing about the key.
-        if (c.State.Header.StateVersion >= StateVersions.MemberBeforeKey && c.State.TryGetNetwork(Network, out _) && c.State.IsMember(Network, Node))
-            return Code.AlreadyMember;
+        if (c.State.TryGetNetwork(Network, out var network) && c.State.IsMember(Network, Node)) return Code.AlreadyMember;
         var name = new JoinKeyName(Network, KeyId);
-        if (JoinKeyUse.Find(c, name, Proof, node.PublicKey, node) is not { } key) return Code.JoinTokenInvalid;
+        if (JoinKeyUse.FindAdmitting(c, name, Proof, node.PublicKey) is not { } key) return Code.JoinTokenInvalid;
 
         // The network of a key exists (I15).
-        c.State.TryGetNetwork(Network, out var network);
-        if (c.State.IsMember(Network, Node)) return Code.AlreadyMember;
         if (Admission.CheckRoom(c, network, Node) is var room and not Code.Ok) return room;
 
-        JoinKeyUse.Admit(c, name, key, Node);
+        var expiresAt = JoinKeyUse.Admit(c, name, key, Node);
+        c.Results = c.Results with { Number = expiresAt };
         return Code.Ok;
     }
 }

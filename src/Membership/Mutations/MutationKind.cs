@@ -51,6 +51,7 @@ public enum MutationKind : byte
     WithdrawJoinRequest = 42,
     RotateSigningKey = 43,
     EnrolNode = 44,
+    LiftRemoval = 45,
 #pragma warning restore CS1591
 }
 
@@ -111,6 +112,7 @@ internal static class MutationTable
         new(MutationKind.WithdrawJoinRequest, "withdraw_join_request", 7, WithdrawJoinRequest.Read),
         new(MutationKind.RotateSigningKey, "rotate_signing_key", 7, RotateSigningKey.Read),
         new(MutationKind.EnrolNode, "enrol_node", StateVersions.Enrolment, EnrolNode.Read),
+        new(MutationKind.LiftRemoval, "lift_removal", StateVersions.Guests, LiftRemoval.Read),
     ];
 
     private static readonly MutationRow?[] ByKind = IndexByKind();

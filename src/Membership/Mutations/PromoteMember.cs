@@ -31,7 +31,7 @@ public sealed record PromoteMember(NetworkId Network, NodeId Target, NodeId? Nod
         if (!c.State.TryGetMember(Network, Target, out var member)) return Code.NotAMember;
         if (member.Role == Role.Owner) return Code.CannotChangeOwner;
         if (member.Role == Role.Admin) return Code.AlreadyAdmin;
-        if (ImposedEnd.OutlastsActor(c, Network, Target)) return Code.RoleRequired;
+        if (Guest.IsOutlastedBy(c, Network, Target)) return Guest.Refuse(c, Network);
 
         RoleChange.Promote(c, Network, Target, member);
         c.Results = new(Role: Role.Admin);

@@ -53,7 +53,7 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
         if (c.State.Tables.Nodes.Count >= c.Limits.MaxNodes || header.LastNodeId >= uint.MaxValue - 1) return Code.TooManyNodes;
 
         var id = new NodeId(++c.State.Header.LastNodeId);
-        c.State.ChangeNode(id, new(PublicKey, KeyVersion: 1, ExternalId ?? "", TaskExec: false, c.Now));
+        c.State.ChangeNode(id, new(PublicKey, KeyVersion: 1, ExternalId ?? "", TaskExec: false, c.Now) { LifetimeSetter = c.Recorded(new(SetterKind.Nobody)) });
         c.Results = new(Node: id);
         c.Emit(new NodeRegistered(id));
         return Code.Ok;

@@ -45,7 +45,7 @@ public sealed record RespondInvite(NodeId Node, NetworkId Network, bool Accept) 
         c.Emit(new InviteResponded(Node, Network, Accept));
         if (!Accept) return Code.Ok;
         Admission.Admit(c, network, Node, node);
-        if (invite.IsByInviter) Admission.Limit(c, Network, Node, sponsor: invite.Inviter);
+        if (invite.IsByInviter) Admission.Inherit(c, Network, Node, sponsor: invite.Inviter);
         return Code.Ok;
     }
 }

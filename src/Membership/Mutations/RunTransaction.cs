@@ -71,7 +71,7 @@ public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mut
     {
         for (var i = 0; i < Conditions.Length; i++)
         {
-            if (ConditionRules.Check(c, Conditions[i]) is var code and not Code.Ok) return Reject(c, code, new() { FailedCondition = i });
+            if (ConditionRules.Check(c, Conditions[i], i) is var code and not Code.Ok) return Reject(c, code, new() { FailedCondition = i });
         }
 
         // A rejected mutation changes nothing, so a single step needs no savepoint.

@@ -48,10 +48,10 @@ public sealed record SetJoinRule(NetworkId Network, JoinRule JoinRule, TokenVeri
         var hasToken = Token is not null || network.JoinRule == JoinRule.Token;
         if (JoinRules.Check(c, JoinRule, hasToken, network.Enterprise) is var rule and not Code.Ok) return rule;
         var opens = JoinRule == JoinRule.Open ? network.JoinRule != JoinRule.Open : JoinRule == JoinRule.Token && Token is not null;
-        if (opens && ImposedEnd.Of(c, Network, c.Actor.Node) != EndTables.Never) return Code.RoleRequired;
+        if (opens && Guest.EndOf(c, Network, Guest.SponsorOfActor(c)) != EndTables.Never) return Guest.Refuse(c, Network);
 
         var joinToken = JoinRule != JoinRule.Token ? null
-            : Token is { } given ? ImposedEnd.NewToken(c, network, given)
+            : Token is { } given ? MemberTokens.New(c, network, given)
             : network.JoinToken;
         var tokenChanged = joinToken?.Version != network.JoinToken?.Version;
         if (network.JoinRule == JoinRule && !tokenChanged) return Code.Ok;

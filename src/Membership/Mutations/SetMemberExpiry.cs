@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -6,7 +7,7 @@ using Membership.State;
 namespace Membership;
 
 /// <summary><c>set_member_expiry</c>: sets, moves or removes the expiry of a membership. An admin of the network can do so only for plain members.</summary>
-/// <remarks>A member with an expiry or a lease that another caller has set cannot extend any expiry beyond it, including its own.</remarks>
+/// <remarks>A guest, whose membership has an expiry that another caller has set, cannot extend any expiry beyond it, including its own.</remarks>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
 /// <param name="Expiry">The expiry, within the next ten years.</param>
@@ -44,22 +45,28 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
 
         var (end, ends) = (c.State.EndIn(left), c.State.Tables.Ends);
         var old = ends.OwnEndOf(Network, Target);
-        if (end > old && end > ImposedEnd.OfActor(c, Network)) return Code.RoleRequired;
+        if (end > old && end > Guest.EndOfActor(c, Network)) return Guest.Refuse(c, Network);
 
         c.Results = new(Number: c.State.DateOf(end));
-        Set(c, Network, Target, new(end, IsByMember: ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == EndTables.Never));
+        var isByMember = ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == EndTables.Never;
+        Set(c, Network, Target, new(end, isByMember), c.ActorAsSetter);
         return Code.Ok;
     }
 
     /// <summary>Sets, moves or removes the expiry of a member.</summary>
-    internal static void Set(MutationContext c, NetworkId network, NodeId id, MemberEnd end)
+    internal static void Set(MutationContext c, NetworkId network, NodeId id, MemberEnd end, Setter setter)
     {
         var old = c.State.Tables.Ends.OwnEndOf(network, id);
         c.State.PutMemberEnd(network, id, end);
-        if (end.Time != old && c.State.TryGetMember(network, id, out var member))
+        c.State.TryGetMember(network, id, out var member);
+        if (end.Time != old)
         {
-            c.State.ChangeMember(network, id, member);
+            c.State.ChangeMember(network, id, member with { ExpirySetter = setter });
             c.Emit(new MemberExpirySet(network, id, c.State.DateOf(end.Time)));
+        }
+        else if (member.ExpirySetter != setter)
+        {
+            c.State.PutMember(network, id, member with { ExpirySetter = setter });
         }
 
         ImposedEnd.RevokeTokens(c, network, id);

@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -36,24 +37,33 @@ public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;
         if (!IsLifetime(LifetimeS, c.Limits)) return Code.ExpiryInvalid;
-        if (!c.State.TryGetNode(Node, out _)) return Code.NodeNotFound;
+        if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
         var old = c.State.EndOfNode(Node);
         if (!c.Actor.IsAdmin && old.LifetimeMaxS > 0 && (LifetimeS == 0 || LifetimeS > old.LifetimeMaxS)) return Code.NotAuthorized;
         if (LifetimeS > 0 && Admission.HasMemberships(c, Node, c.Limits.EphemeralMembershipsMax + 1)) return Code.TooManyMemberships;
 
-        Set(c, Node, LifetimeS, c.Actor.IsAdmin && c.State.Tables.Ends.AreDates ? LifetimeS : old.LifetimeMaxS);
+        var maxS = c.Actor.IsAdmin && c.State.Tables.Ends.AreDates ? LifetimeS : old.LifetimeMaxS;
+
+        // A node that repeats its present lifetime decides nothing.
+        var isDecision = c.Actor.IsAdmin || LifetimeS != old.LifetimeS;
+        Set(c, Node, LifetimeS, maxS, isDecision ? c.ActorAsSetter : node.LifetimeSetter);
         return Code.Ok;
     }
 
     /// <summary>Gives a node a lifetime and the longest one that it may choose, and renews the node.</summary>
-    internal static void Set(MutationContext c, NodeId id, uint lifetimeS, uint maxS)
+    internal static void Set(MutationContext c, NodeId id, uint lifetimeS, uint maxS, Setter setter)
     {
         var old = c.State.EndOfNode(id);
         RenewNode.Renew(c, id, old with { LifetimeS = lifetimeS, LifetimeMaxS = maxS });
-        if (lifetimeS != old.LifetimeS && c.State.TryGetNode(id, out var node))
+        c.State.TryGetNode(id, out var node);
+        if (lifetimeS != old.LifetimeS)
         {
-            c.State.ChangeNode(id, node);
+            c.State.ChangeNode(id, node with { LifetimeSetter = setter });
             c.Emit(new NodeEphemeralSet(id, lifetimeS));
+        }
+        else if (node.LifetimeSetter != setter)
+        {
+            c.State.PutNode(id, node with { LifetimeSetter = setter });
         }
 
         if (maxS != old.LifetimeMaxS) ImposedEnd.RevokeTokens(c, id);

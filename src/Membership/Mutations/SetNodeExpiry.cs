@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -33,15 +34,23 @@ public sealed record SetNodeExpiry(NodeId Node, Expiry Expiry) : Mutation
     {
         if (ActorGate.Admin(c) is var actor and not Code.Ok) return actor;
         if (!Expiry.TryGetTimeLeft(c.Now, c.Limits, out var left)) return Code.ExpiryInvalid;
-        if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
+        if (!c.State.IsRegistered(Node)) return Code.NodeNotFound;
 
-        var (old, end) = (c.State.EndOfNode(Node), c.State.EndIn(left));
+        var end = c.State.EndIn(left);
+        Set(c, Node, end);
         c.Results = new(Node: Node, Number: c.State.DateOf(end));
-        if (end == old.Fixed) return Code.Ok;
-        c.State.ChangeNode(Node, node);
-        c.State.PutNodeEnd(Node, old with { Fixed = end });
-        c.Emit(new NodeExpirySet(Node, c.Results.Number));
-        ImposedEnd.RevokeTokens(c, Node);
         return Code.Ok;
+    }
+
+    /// <summary>Sets, moves or removes the fixed expiry of a node.</summary>
+    internal static void Set(MutationContext c, NodeId id, long end)
+    {
+        var old = c.State.EndOfNode(id);
+        if (end == old.Fixed) return;
+        c.State.TryGetNode(id, out var node);
+        c.State.ChangeNode(id, node);
+        c.State.PutNodeEnd(id, old with { Fixed = end });
+        c.Emit(new NodeExpirySet(id, c.State.DateOf(end)));
+        ImposedEnd.RevokeTokens(c, id);
     }
 }

@@ -1,3 +1,4 @@
+using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -30,7 +31,7 @@ public sealed record TransferOwnership(NetworkId Network, NodeId NewOwner, NodeI
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (!c.State.TryGetMember(Network, NewOwner, out var successor)) return Code.NotAMember;
         if (successor.Role == Role.Owner) return Code.AlreadyOwner;
-        if (ImposedEnd.OutlastsActor(c, Network, NewOwner)) return Code.RoleRequired;
+        if (ImposedEnd.ForbidsTransfer(c, Network, NewOwner)) return Code.RoleRequired;
 
         c.Results = new(Node: RoleChange.Transfer(c, Network, NewOwner, successor));
         return Code.Ok;

@@ -24,7 +24,14 @@ public sealed record NetworkAnswer(
     int? Members,
     NetworkPolicy Policy,
     RuleSet? Rules,
-    bool HasExprPolicy);
+    bool HasExprPolicy)
+{
+    /// <summary>The node that has set the join token. Null if an admin has set it, and unless the requester manages the network.</summary>
+    public NodeId? JoinTokenSetBy { get; init; }
+
+    /// <summary>The node that has set the admin token. Null if an admin has set it, and unless the requester manages the network.</summary>
+    public NodeId? AdminTokenSetBy { get; init; }
+}
 
 /// <summary>A member in the answer of a query.</summary>
 /// <param name="Address">The address, which contains the network and the node.</param>
@@ -48,6 +55,12 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
 
     /// <summary>The expiry of the membership itself, in Unix ms; null for none. Its node may expire earlier.</summary>
     public long? OwnExpiresAt { get; init; }
+
+    /// <summary>The origin of the tags. Null if it is unknown or there is none, and unless the requester manages the network.</summary>
+    public Setter? TagsSetBy { get; init; }
+
+    /// <summary>The origin of the membership's expiry, or the caller that has removed it. Null as for <see cref="TagsSetBy"/>.</summary>
+    public Setter? ExpirySetBy { get; init; }
 }
 
 /// <summary>Selects nodes from the list of all nodes. The answer to such a query also contains the keys and external ids of the nodes.</summary>
@@ -89,6 +102,9 @@ public sealed record NodeAnswer(
 
     /// <summary>The seconds for which a renewal keeps an ephemeral node; 0 for other nodes.</summary>
     public uint LifetimeS { get; init; }
+
+    /// <summary>For admins: the origin of the lifetime, or the caller that has removed it. Null if it is unknown or there is none.</summary>
+    public Setter? LifetimeSetBy { get; init; }
 }
 
 /// <summary>The role of a member.</summary>

@@ -44,8 +44,9 @@ public readonly struct CredentialRecords
     /// <summary>Returns the verifier of a network's join token; null when there is none.</summary>
     public VersionedVerifier? JoinToken(NetworkId network) => Read(network, static (state, id) => Find(state, id)?.JoinToken);
 
-    /// <summary>Returns the verifier of a network's admin token; null when there is none.</summary>
-    public VersionedVerifier? AdminToken(NetworkId network) => Read(network, static (state, id) => Find(state, id)?.AdminToken);
+    /// <summary>Returns the verifier of a network's admin token; null when there is none, or when it has expired with its setter.</summary>
+    public VersionedVerifier? AdminToken(NetworkId network) => Read(network, static (state, id) =>
+        Find(state, id)?.AdminToken is { } token && !state.Tables.HaveTokensExpired(id, token.Setter) ? token : (VersionedVerifier?)null);
 
     /// <summary>Returns the verifier of a join key; null when there is none.</summary>
     public TokenVerifier? JoinKey(NetworkId network, uint id) =>

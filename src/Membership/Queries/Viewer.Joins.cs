@@ -29,8 +29,39 @@ public sealed record JoinKeyAnswer(
 /// <param name="CreatedAt">The time of the request, in Unix ms.</param>
 public sealed record JoinRequestAnswer(NetworkId Network, NodeId Node, long CreatedAt);
 
+/// <summary>A key pair that was removed from a network.</summary>
+/// <param name="PublicKey">The public key of the pair.</param>
+/// <param name="Node">The node that had the pair; null when a record from before state version 12 does not show it.</param>
+/// <param name="Cause">The reason.</param>
+/// <param name="RemovedAt">The time of the departure, in Unix ms; null for a record from before state version 12.</param>
+/// <param name="KeyIds">The live join keys that refuse the pair, now or from <see cref="RefusedFrom"/> on.</param>
+public sealed record RemovalAnswer(PublicKey PublicKey, NodeId? Node, RemovalCause Cause, long? RemovedAt, ImmutableArray<uint> KeyIds)
+{
+    /// <summary>The expiry that the machine had, in Unix ms, if it has not passed; otherwise null. A machine that returns before this time keeps it.</summary>
+    public long? RefusedFrom { get; init; }
+}
+
 public sealed partial class Viewer
 {
+    /// <summary><c>list_removals</c>: returns the removals of a network, ordered by public key. Requires the owner or an admin of the network.</summary>
+    /// <param name="network">The network.</param>
+    /// <param name="publicKey">Selects the removal of one key pair; null for all.</param>
+    /// <param name="limit">The maximum number of items; null for all.</param>
+    /// <param name="after">The last public key on the previous page.</param>
+    public QueryResult<Page<RemovalAnswer, PublicKey>> ListRemovals(NetworkId network, PublicKey? publicKey = null, int? limit = null, PublicKey? after = null)
+    {
+        if (FindManaged(network) is var code and not Code.Ok) return QueryResult<Page<RemovalAnswer, PublicKey>>.Rejected(code);
+        var page = new PageBuilder<RemovalAnswer, PublicKey>(limit);
+        foreach (var (key, removal) in _state.Tables.Joins.Removals.Between(new(network, publicKey ?? after ?? default), RemovalKey.RangeOf(network).To))
+        {
+            if (publicKey is { } selected && key.Pair != selected) break;
+            if (removal.Cause == RemovalCause.None || key.Pair <= after) continue;
+            if (!page.TryAdd(Describe(key.Pair, removal), key.Pair)) break;
+        }
+
+        return QueryResult<Page<RemovalAnswer, PublicKey>>.Ok(page.Build());
+    }
+
     /// <summary><c>list_join_keys</c>: returns the live keys of a network, the oldest first. Requires the owner or an admin of the network.</summary>
     public QueryResult<IReadOnlyList<JoinKeyAnswer>> ListJoinKeys(NetworkId network)
     {
@@ -67,6 +98,18 @@ public sealed partial class Viewer
         var held = _state.Tables.Joins.Requests.CopyRange(Ranges.OfNode(node));
         return LiveOf(held.Select(request => new JoinRequestAnswer(request.Key.Network, node, request.Value)));
     }
+
+    private RemovalAnswer Describe(PublicKey pair, Removal removal)
+    {
+        var refusing = removal.Keys.Where(used => removal.RefusesFrom(used) != EndTables.Never && IsLive(used.Name)).Select(static used => used.Name.Id);
+        return new(pair, removal.Node.IsNobody ? null : removal.Node, removal.Cause, removal.At == 0 ? null : removal.At, [.. refusing])
+        {
+            RefusedFrom = removal.End > _state.ClusterTime ? DateOf(removal.End) : null,
+        };
+    }
+
+    private bool IsLive(JoinKeyName name) =>
+        _state.Tables.Joins.Keys.TryGetValue(name, out var key) && _state.Tables.IsLive(name.Network, key, _state.ClusterTime);
 
     private Code FindManaged(NetworkId network) => TrySee(network, out _) ? CheckManages(network) : Code.NetworkNotFound;
 

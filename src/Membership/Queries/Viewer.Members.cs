@@ -28,10 +28,11 @@ public sealed partial class Viewer
         if (!TrySee(id, out _)) return QueryResult<Page<MemberAnswer, MemberCursor>>.Rejected(Code.NetworkNotFound);
         var page = new PageBuilder<MemberAnswer, MemberCursor>(limit);
         var (to, heir) = (Ranges.ByJoin(id).To, _state.Tables.HeirOf(id));
+        var manages = CheckManages(id) == Code.Ok;
         foreach (var (key, node) in _state.Tables.MembersByJoin.Between(new(id, FirstJoinAfter(id, after)), to))
         {
             if (!_state.Tables.TryGetMember(id, node, heir, out var member)) continue;
-            if (!page.TryAdd(Describe(new(id, node), member), new(NodeId.Nobody, key.JoinRevision))) break;
+            if (!page.TryAdd(Describe(new(id, node), member, manages), new(NodeId.Nobody, key.JoinRevision))) break;
         }
 
         return QueryResult<Page<MemberAnswer, MemberCursor>>.Ok(page.Build());
@@ -52,7 +53,7 @@ public sealed partial class Viewer
     {
         if (!TrySee(id, out _)) return QueryResult<MemberAnswer>.Rejected(Code.NetworkNotFound);
         return _state.Tables.TryGetMember(id, target, out var member)
-            ? QueryResult<MemberAnswer>.Ok(Describe(new(id, target), member))
+            ? QueryResult<MemberAnswer>.Ok(Describe(new(id, target), member, manages: CheckManages(id) == Code.Ok))
             : QueryResult<MemberAnswer>.Rejected(Code.NotAMember);
     }
 
@@ -96,7 +97,7 @@ public sealed partial class Viewer
         return _state.Tables.Members.TryGetValue(id, cursor.Node, out var member) ? member.JoinRevision + 1 : 0;
     }
 
-    private MemberAnswer Describe(NodeAddress address, in Member member)
+    private MemberAnswer Describe(NodeAddress address, in Member member, bool manages)
     {
         _state.Tables.Nodes.TryGetValue(address.Node, out var node);
         var end = DateOf(_state.Tables.Ends.EndOf(address.Network, address.Node));
@@ -106,8 +107,18 @@ public sealed partial class Viewer
             ExpiresAt = end,
             IsTemporary = isTemporary,
             OwnExpiresAt = isTemporary ? DateOf(_state.Tables.Ends.OwnEndOf(address.Network, address.Node)) : null,
+            TagsSetBy = manages ? Shown(member.TagsSetter, isSet: !member.Tags.IsEmpty) : null,
+            ExpirySetBy = manages ? Shown(member.ExpirySetter, isSet: isTemporary) : null,
         };
     }
+
+    // A caller is also shown for an absent setting, because its decision keeps join keys from giving one.
+    private static Setter? Shown(Setter setter, bool isSet) => setter.Kind switch
+    {
+        SetterKind.Unknown or SetterKind.Nobody => null,
+        SetterKind.JoinKey when !isSet => null,
+        _ => setter,
+    };
 
     private long? DateOf(long end) => ClusterClock.DateOf(_state.Header, end);
 
@@ -127,6 +138,7 @@ public sealed partial class Viewer
             FormerKeys = IsAdmin ? [.. new CredentialRecords(_state).FormerKeys(id, _state.Limits.FormerKeysMax).Select(former => former.Key)] : [],
             ExpiresAt = DateOf(_state.Tables.Ends.EndOf(id)),
             LifetimeS = _state.Tables.Ends.Nodes.TryGetValue(id, out var end) ? end.LifetimeS : 0,
+            LifetimeSetBy = IsAdmin ? Shown(node.LifetimeSetter, isSet: end.LifetimeS > 0) : null,
         });
     }
 

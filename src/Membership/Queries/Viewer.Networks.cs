@@ -90,6 +90,12 @@ public sealed partial class Viewer
         Rules: null,
         HasExprPolicy: false);
 
+    private NodeId? SetterOf(NetworkId network, VersionedVerifier? token)
+    {
+        if (token is not { Setter: { IsNobody: false } setter } || CheckManages(network) != Code.Ok) return null;
+        return _state.Tables.HaveTokensExpired(network, setter) ? null : setter;
+    }
+
     private NetworkAnswer Describe(Network network) => new(
         network.Id,
         network.Name,
@@ -99,5 +105,9 @@ public sealed partial class Viewer
         _state.Tables.CountMembers(network.Id),
         network.Policy,
         network.Rules,
-        _state.Tables.ExprPolicies.ContainsKey(network.Id));
+        _state.Tables.ExprPolicies.ContainsKey(network.Id))
+    {
+        JoinTokenSetBy = SetterOf(network.Id, network.JoinToken),
+        AdminTokenSetBy = SetterOf(network.Id, network.AdminToken),
+    };
 }

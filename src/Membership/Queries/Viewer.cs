@@ -67,7 +67,7 @@ public sealed partial class Viewer
             NetworkAdminTokenChanged or PreAssignmentsSet or ValueDeclared or RequestRecorded => false,
             ValueEvent value => MayRead(value.Scope, value.Name) && (value.Scope.Network is null || MaySeeOfNetwork(applied, onlyIfManaged: false)),
             InviteCreated or InviteResponded or InviteRevoked or InviteExpired => MaySeeOfNetwork(applied, onlyIfManaged: true),
-            JoinKeyCreated or JoinKeyRemoved or JoinRequestCreated or JoinRequestRemoved => MaySeeOfNetwork(applied, onlyIfManaged: true),
+            JoinKeyCreated or JoinKeyRemoved or JoinRequestCreated or JoinRequestRemoved or RemovalLifted => MaySeeOfNetwork(applied, onlyIfManaged: true),
             _ => MaySeeOfNetwork(applied, onlyIfManaged: false),
         };
     }

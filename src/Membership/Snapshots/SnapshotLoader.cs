@@ -139,6 +139,10 @@ internal sealed class SnapshotLoader
                 var (pair, removed) = RecordFormat.ReadRemovedPair(ref r);
                 _draft.PutRemovedPair(pair, removed);
                 break;
+            case RecordKind.Removal:
+                var (removalKey, removal) = RecordFormat.ReadRemoval(ref r);
+                _draft.PutRemoval(removalKey, removal);
+                break;
             default:
                 throw new FormatViolationException($"unknown record kind {(byte)kind}");
         }

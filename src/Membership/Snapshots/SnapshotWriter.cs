@@ -37,7 +37,8 @@ public static class SnapshotWriter
         long records = 1 + t.Networks.Count + t.ExprPolicies.Count + t.PreAssignments.Count + t.FreedIds.Count
             + t.Nodes.Count + t.FormerKeys.Count + t.Members.Count + t.Invites.Count + t.Sessions.Count + t.Audit.Count
             + t.Values.Declarations.Count + t.Values.Rows.Count + t.Values.Events.Count + t.KeyedOutcomes.Count
-            + t.Ends.Nodes.Count + t.Ends.Members.Count + t.Joins.Keys.Count + t.Joins.Requests.Count + t.Readers.Length + t.Joins.RemovedPairs.Count;
+            + t.Ends.Nodes.Count + t.Ends.Members.Count + t.Joins.Keys.Count + t.Joins.Requests.Count + t.Readers.Length + t.Joins.RemovedPairs.Count
+            + t.Joins.Removals.Count;
         foreach (var (_, session) in t.Sessions) records += session.Outcomes.Count;
         return new(
             state.ClusterId,
@@ -84,6 +85,13 @@ public static class SnapshotWriter
             {
                 w = blocks.Begin(RecordKind.RemovedPair);
                 RecordFormat.Write(ref w, pair, removed);
+                blocks.End(ref w);
+            }
+
+            foreach (var (key, removal) in t.Joins.Removals)
+            {
+                w = blocks.Begin(RecordKind.Removal);
+                RecordFormat.Write(ref w, key, removal);
                 blocks.End(ref w);
             }
         }

@@ -1,3 +1,4 @@
+using Membership.Former;
 using Membership.Serialization;
 
 namespace Membership.State;
@@ -80,6 +81,7 @@ internal static class ClusterClock
         if (c.StateVersion < SinceVersion && version >= SinceVersion) c.TimeFloor = MayHaveSignedRequests(state) ? c.Time : 0;
         if (c.StateVersion < StateVersions.Transactions && version >= StateVersions.Transactions) c.ChangesKnownSince = c.Revision;
         if (c.StateVersion < StateVersions.Dates && version >= StateVersions.Dates) ConvertToDates(state);
+        if (c.StateVersion < StateVersions.Guests && version >= StateVersions.Guests) RemovalMigration.Run(state);
 
         // Subscriptions need transactions. So a new cluster, which rises from version 1 in one step, has delivered nothing.
         if (c.StateVersion is >= StateVersions.Transactions and < StateVersions.ReadModels && version >= StateVersions.ReadModels)

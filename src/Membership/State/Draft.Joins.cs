@@ -24,6 +24,29 @@ internal sealed partial class Draft
         foreach (var (pair, _) in joins.RemovedPairs.CopyRange(KeyAndPair.RangeOf((name, name with { Id = name.Id + 1 })))) RemoveRemovedPair(pair);
     }
 
+    public Removal? FindRemoval(in RemovalKey key) => Tables.Joins.Removals.TryGetValue(key, out var removal) ? removal : null;
+
+    /// <summary>Adds or replaces a removal.</summary>
+    public void PutRemoval(in RemovalKey key, Removal removal)
+    {
+        TakeRemoval(key);
+        ref var joins = ref Tables.Joins;
+        Add(_hasher.Hash(key, removal));
+        joins.Removals = joins.Removals.Set(key, removal, _mark);
+        joins.RemovalsByAge = joins.RemovalsByAge.Set(RemovalAgeKey.Of(key, removal), default, _mark);
+    }
+
+    /// <summary>Deletes a removal, and returns it; null when there is none.</summary>
+    public Removal? TakeRemoval(in RemovalKey key)
+    {
+        if (FindRemoval(key) is not { } removal) return null;
+        ref var joins = ref Tables.Joins;
+        Subtract(_hasher.Hash(key, removal));
+        joins.Removals = joins.Removals.Remove(key, _mark);
+        joins.RemovalsByAge = joins.RemovalsByAge.Remove(RemovalAgeKey.Of(key, removal), _mark);
+        return removal;
+    }
+
     /// <summary>Replaces what a join key remembers of a key pair. A pair without an end needs no record.</summary>
     public void PutRemovedPair(KeyAndPair pair, RemovedPair removed)
     {

@@ -31,6 +31,9 @@ internal struct EndTables
     /// <summary>True since state version 9.</summary>
     public bool AreDates;
 
+    /// <summary>True since state version 12.</summary>
+    public bool HasGuests;
+
     /// <summary>True when the current mutation has renewed a lease during the grace period.</summary>
     public bool IsRenewedInGrace;
 
@@ -49,6 +52,7 @@ internal struct EndTables
     {
         Now = FixedNow = ClusterClock.NowOfEnds(header);
         AreDates = header.StateVersion >= StateVersions.Dates;
+        HasGuests = header.StateVersion >= StateVersions.Guests;
     }
 
     /// <summary>Returns the earliest expiry after a time.</summary>

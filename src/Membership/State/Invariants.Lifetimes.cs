@@ -31,6 +31,11 @@ public static partial class Invariants
 
             foreach (var ((key, _), _) in _t.Joins.RemovedPairs)
                 Require(_t.Joins.Keys.ContainsKey(key), $"I15: a removed key pair belongs to join key {key.Id} of network {key.Network}, which does not exist");
+            foreach (var (key, removal) in _t.Joins.Removals)
+            {
+                Require(_t.Networks.ContainsKey(key.Network), $"I15: a removal belongs to network {key.Network}, which does not exist");
+                Require(removal.Keys.All(used => used.Name.Network == key.Network), $"I15: a removal from network {key.Network} names a key of another one");
+            }
         }
 
         private void CheckJoinRequests()
@@ -51,6 +56,7 @@ public static partial class Invariants
             RequireSame(_t.Ends.MembersByEnd, rebuilt.Ends.MembersByEnd, "members by their end");
             RequireSame(_t.Ends.MembersByNetwork, rebuilt.Ends.MembersByNetwork, "members by network and end");
             RequireSame(_t.Joins.KeysByEnd, rebuilt.Joins.KeysByEnd, "join keys by their end");
+            RequireSame(_t.Joins.RemovalsByAge, rebuilt.Joins.RemovalsByAge, "removals by age");
             RequireSame(_t.Joins.RequestsByNetwork, rebuilt.Joins.RequestsByNetwork, "join requests by network");
             RequireSame(_t.Joins.RequestsByAge, rebuilt.Joins.RequestsByAge, "join requests by age");
         }
@@ -61,6 +67,7 @@ public static partial class Invariants
             foreach (var ((node, network), end) in _t.Ends.Members) draft.PutMemberEnd(network, node, end);
             foreach (var (name, key) in _t.Joins.Keys) draft.PutJoinKey(name, key);
             foreach (var (pair, removed) in _t.Joins.RemovedPairs) draft.PutRemovedPair(pair, removed);
+            foreach (var (key, removal) in _t.Joins.Removals) draft.PutRemoval(key, removal);
             foreach (var ((node, network), createdAt) in _t.Joins.Requests) draft.AddJoinRequest(network, node, createdAt);
         }
     }

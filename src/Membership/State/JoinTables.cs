@@ -11,7 +11,9 @@ internal struct JoinTables
     /// <summary>The time at which each request was made.</summary>
     public OrderedMap<NodeNetworkKey, long> Requests;
 
-    /// <summary>The key pairs of removed nodes, for each join key that they have used.</summary>
+    public OrderedMap<RemovalKey, Removal> Removals;
+
+    /// <summary>In state version 11, the key pairs of removed nodes, for each join key that they have used.</summary>
     public OrderedMap<KeyAndPair, RemovedPair> RemovedPairs;
 
     // The fields below are derived.
@@ -22,6 +24,8 @@ internal struct JoinTables
     public OrderedMap<MemberKey, long> RequestsByNetwork;
 
     public OrderedMap<TimeKey, Present> RequestsByAge;
+
+    public OrderedMap<RemovalAgeKey, Present> RemovalsByAge;
 }
 
 /// <summary>Orders key pairs by the join key that remembers them.</summary>
@@ -60,4 +64,7 @@ internal sealed record JoinKeyRow(
 
     /// <summary>The node that had set the network's admin token, if that token created the key; otherwise node 0. Such a key never enrols.</summary>
     public NodeId TokenSetter { get; init; }
+
+    /// <summary>The member that has created the key, itself or by its token; node 0 for none.</summary>
+    public NodeId Sponsor => Creator.IsNobody ? TokenSetter : Creator;
 }

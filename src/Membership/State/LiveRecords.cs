@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Membership.Collections;
 
 namespace Membership.State;
 
@@ -46,28 +45,20 @@ internal static class LiveRecords
 
     /// <summary>Returns the successor of an owner that has expired but was not removed yet; otherwise node 0.</summary>
     public static NodeId HeirOf(this in Tables t, NetworkId network) =>
-        !t.Ends.MembersByEnd.IsEmpty && t.Owners.TryGetValue(network, out var owner) && t.Ends.IsExpired(network, owner) ? t.FindSuccessor(network) : default;
+        !t.Ends.MembersByEnd.IsEmpty && t.Owners.TryGetValue(network, out var owner) && t.Ends.IsExpired(network, owner)
+            ? Succession.Find(t, network)
+            : default;
 
-    /// <summary>Returns the admin that joined first, or else the member that joined first. Returns node 0 for a network without members.</summary>
-    /// <remarks>Since state version 9, members that never expire come before all others.</remarks>
-    public static NodeId FindSuccessor(this in Tables t, NetworkId network)
+    /// <summary>Returns true when neither a join key nor the member that stands behind it has expired.</summary>
+    public static bool IsLive(this in Tables t, NetworkId network, JoinKeyRow key, long now) =>
+        key.End > now && !t.Ends.IsExpired(network, key.Creator) && !t.HaveTokensExpired(network, key.TokenSetter);
+
+    /// <summary>Returns true when a member has expired as a guest, or by the fixed expiry of its node. The tokens that it has set end with it.</summary>
+    public static bool HaveTokensExpired(this in Tables t, NetworkId network, NodeId setter)
     {
-        if (t.CountMembers(network) == 0) return default;
-        var (from, to) = Ranges.ByJoin(network);
-        var hasLasting = t.Ends.AreDates && t.Ends.CountUntil(network, EndTables.Never - 1) < t.MembersByJoin.CountBetween(from, to);
-        foreach (var candidates in (ReadOnlySpan<OrderedMap<JoinKey, NodeId>>)[t.AdminsByJoin, t.MembersByJoin])
-        {
-            foreach (var (_, node) in candidates.Between(from, to))
-            {
-                if (hasLasting ? t.Ends.EndOf(network, node) == EndTables.Never : !t.Ends.IsExpired(network, node)) return node;
-            }
-        }
-
-        return default;
+        if (setter.IsNobody || !t.Ends.IsExpired(network, setter) || !t.Members.Contains(network, setter)) return false;
+        return t.Ends.ImposedEndOf(network, setter) != EndTables.Never || (t.Ends.Nodes.TryGetValue(setter, out var end) && end.Fixed <= t.Ends.FixedNow);
     }
-
-    /// <summary>Returns true when neither a join key nor the membership of its creator has expired.</summary>
-    public static bool IsLive(this in Tables t, NetworkId network, JoinKeyRow key, long now) => key.End > now && !t.Ends.IsExpired(network, key.Creator);
 
     /// <summary>Counts the expired members of live networks.</summary>
     public static int CountExpiredMembers(this in Tables t)

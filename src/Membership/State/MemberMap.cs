@@ -22,7 +22,8 @@ internal readonly struct MemberMap
     public int Count => _rows.Count;
 
     /// <summary>Returns true when the member has an entry in the second map.</summary>
-    public static bool HasDetails(in Member member) => member.Tags.Length > 0 || member.ChangedAt != 0;
+    public static bool HasDetails(in Member member) =>
+        member.Tags.Length > 0 || member.ChangedAt != 0 || !member.TagsSetter.Node.IsNobody || !member.ExpirySetter.Node.IsNobody;
 
     /// <summary>Finds several members at once. See <see cref="OrderedMap{TKey,TValue}.GetMany"/>.</summary>
     /// <param name="keys">Up to <see cref="Prefetch.KeysMax"/> keys.</param>
@@ -76,8 +77,9 @@ internal readonly struct MemberMap
     {
         var key = new NodeNetworkKey(node, network);
         var hasDetails = HasDetails(member);
-        var rows = _rows.Set(key, new(member.JoinedAt, member.JoinRevision, member.Role, hasDetails), mark);
-        return new(rows, hasDetails ? _details.Set(key, new(member.Tags, member.ChangedAt), mark) : WithoutDetails(key, hadDetails, mark));
+        var rows = _rows.Set(key, new(member, hasDetails), mark);
+        var details = new Details(member.Tags, member.ChangedAt, member.TagsSetter.Node, member.ExpirySetter.Node);
+        return new(rows, hasDetails ? _details.Set(key, details, mark) : WithoutDetails(key, hadDetails, mark));
     }
 
     public MemberMap Remove(NetworkId network, NodeId node, bool hasDetails, EditMark? mark)
@@ -91,21 +93,31 @@ internal readonly struct MemberMap
 
     private Member ToMember(NodeNetworkKey key, in Row row)
     {
-        var details = new Details([], 0);
+        var details = new Details([], 0, default, default);
         if (row.HasDetails) _details.TryGetValue(key, out details);
-        return new(row.Role, row.JoinedAt, row.JoinRevision, details.Tags) { ChangedAt = details.ChangedAt };
+        return new(row.Role, row.JoinedAt, row.JoinRevision, details.Tags)
+        {
+            ChangedAt = details.ChangedAt,
+            TagsSetter = new(row.TagsSetter, details.TagsSetter),
+            ExpirySetter = new(row.ExpirySetter, details.ExpirySetter),
+        };
     }
 
-    private readonly record struct Details(ImmutableArray<string> Tags, ulong ChangedAt);
+    private readonly record struct Details(ImmutableArray<string> Tags, ulong ChangedAt, NodeId TagsSetter, NodeId ExpirySetter);
 
-    // Time, role and flag share 64 bits to save memory: a time in Unix ms needs at most 48 bits.
-    private readonly struct Row(long joinedAt, ulong joinRevision, Role role, bool hasDetails)
+    // The small fields share 64 bits with the time to save memory: a time in Unix ms needs at most 48 bits.
+    private readonly struct Row(in Member member, bool hasDetails)
     {
-        private readonly ulong _packed = (ulong)joinedAt << 8 | (uint)role << 1 | (hasDetails ? 1u : 0);
+        private readonly ulong _packed = (ulong)member.JoinedAt << 16 | (uint)member.ExpirySetter.Kind << 12 | (uint)member.TagsSetter.Kind << 8
+            | (uint)member.Role << 1 | (hasDetails ? 1u : 0);
 
-        public long JoinedAt => (long)(_packed >> 8);
+        public long JoinedAt => (long)(_packed >> 16);
 
-        public ulong JoinRevision { get; } = joinRevision;
+        public ulong JoinRevision { get; } = member.JoinRevision;
+
+        public SetterKind ExpirySetter => (SetterKind)((_packed >> 12) & 15);
+
+        public SetterKind TagsSetter => (SetterKind)((_packed >> 8) & 15);
 
         public Role Role => (Role)((byte)_packed >> 1);
 

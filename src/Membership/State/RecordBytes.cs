@@ -46,6 +46,8 @@ internal static class RecordBytes
 
     public static int Of(JoinKeyRow key) => 250 + Of(key.Label) + Of(key.Tags);
 
+    public static int Of(Removal removal) => 220 + Of(removal.Keys);
+
     public static int Of(in StoredOutcome outcome) => 200 + (outcome.Transaction is { } transaction ? 80 + 20 * transaction.Steps.Length : 0);
 
     public static int Of(string text) => text.Length == 0 ? 0 : 28 + 2 * text.Length;

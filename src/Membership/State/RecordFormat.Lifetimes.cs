@@ -102,6 +102,46 @@ internal static partial class RecordFormat
         return (new(new(r.ReadNetworkId(), r.ReadUInt32()), r.ReadPublicKey()), new(r.ReadTime(), r.ReadUInt64()));
     }
 
+    public static void Write(ref FieldWriter w, in RemovalKey key, Removal removal)
+    {
+        w.WriteArrayHeader(10);
+        w.Write(key.Network);
+        w.Write(key.Pair);
+        w.Write((byte)removal.Cause);
+        w.Write(removal.Node);
+        w.Write(removal.At);
+        w.Write(removal.Revision);
+        Write(ref w, removal.Keys);
+        WriteEnd(ref w, removal.MemberEnd);
+        Write(ref w, removal.MemberEndSetter);
+        WriteEnd(ref w, removal.NodeEnd);
+    }
+
+    public static (RemovalKey Key, Removal Removal) ReadRemoval(ref FieldReader r)
+    {
+        r.ReadArrayHeaderOf(10);
+        var key = new RemovalKey(r.ReadNetworkId(), r.ReadPublicKey());
+        var cause = (RemovalCause)r.ReadByte();
+        if (cause > RemovalCause.Removed) throw new FormatViolationException("cause of a removal");
+        return (key, new(cause, r.ReadNodeId(), r.ReadTime(), r.ReadUInt64(), ReadUsedJoinKeys(ref r))
+        {
+            MemberEnd = ReadEnd(ref r),
+            MemberEndSetter = ReadSetter(ref r),
+            NodeEnd = ReadEnd(ref r),
+        });
+    }
+
+    // The kind has the lowest three bits, so a setter without a node takes one byte.
+    private static void Write(ref FieldWriter w, Setter setter) => w.Write(((ulong)setter.Node.Value << 3) | (byte)setter.Kind);
+
+    private static Setter ReadSetter(ref FieldReader r)
+    {
+        var packed = r.ReadUInt64();
+        var kind = (SetterKind)(packed & 7);
+        if (kind > SetterKind.Node || packed >> 3 > uint.MaxValue) throw new FormatViolationException("setter");
+        return new(kind, new((uint)(packed >> 3)));
+    }
+
     private static void Write(ref FieldWriter w, ImmutableArray<UsedJoinKey> keys)
     {
         w.WriteArrayHeader(keys.Length);

@@ -177,7 +177,7 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, NodeId id, Node node)
     {
-        var fields = !node.UsedJoinKeys.IsEmpty ? 8 : node.ChangedAt != 0 ? 7 : 6;
+        var fields = node.LifetimeSetter != default ? 9 : !node.UsedJoinKeys.IsEmpty ? 8 : node.ChangedAt != 0 ? 7 : 6;
         w.WriteArrayHeader(fields);
         w.Write(id);
         w.Write(node.PublicKey);
@@ -187,15 +187,17 @@ internal static partial class RecordFormat
         w.Write(node.RegisteredAt);
         if (fields > 6) w.Write(node.ChangedAt);
         if (fields > 7) Write(ref w, node.UsedJoinKeys);
+        if (fields > 8) Write(ref w, node.LifetimeSetter);
     }
 
     public static (NodeId Id, Node Node) ReadNode(ref FieldReader r)
     {
-        var fields = r.ReadArrayHeader(8) is >= 6 and var count ? count : throw new FormatViolationException("wrong number of fields");
+        var fields = r.ReadArrayHeader(9) is >= 6 and var count ? count : throw new FormatViolationException("wrong number of fields");
         return (r.ReadNodeId(), new(r.ReadPublicKey(), r.ReadUInt32(), r.ReadText(), r.ReadBoolean(), r.ReadTime())
         {
             ChangedAt = fields > 6 ? r.ReadUInt64() : 0,
             UsedJoinKeys = fields > 7 ? ReadUsedJoinKeys(ref r) : [],
+            LifetimeSetter = fields > 8 ? ReadSetter(ref r) : default,
         });
     }
 
@@ -215,22 +217,31 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, MemberKey key, in Member member)
     {
-        w.WriteArrayHeader(member.ChangedAt == 0 ? 6 : 7);
+        var fields = member.TagsSetter != default || member.ExpirySetter != default ? 9 : member.ChangedAt != 0 ? 7 : 6;
+        w.WriteArrayHeader(fields);
         w.Write(key.Network);
         w.Write(key.Node);
         w.Write((byte)member.Role);
         w.Write(member.JoinedAt);
         w.Write(member.JoinRevision);
         w.Write(member.Tags);
-        if (member.ChangedAt != 0) w.Write(member.ChangedAt);
+        if (fields > 6) w.Write(member.ChangedAt);
+        if (fields < 9) return;
+        Write(ref w, member.TagsSetter);
+        Write(ref w, member.ExpirySetter);
     }
 
     public static (MemberKey Key, Member Member) ReadMember(ref FieldReader r, Limits limits)
     {
-        var isChanged = r.ReadArrayHeaderOfOneMore(6);
+        var fields = r.ReadArrayHeader(9) is (6 or 7 or 9) and var count ? count : throw new FormatViolationException("wrong number of fields");
         return (
             new(r.ReadNetworkId(), r.ReadNodeId()),
-            new(FieldFormats.ReadRole(ref r), r.ReadTime(), r.ReadUInt64(), r.ReadTexts(limits.TagsMax)) { ChangedAt = isChanged ? r.ReadUInt64() : 0 });
+            new(FieldFormats.ReadRole(ref r), r.ReadTime(), r.ReadUInt64(), r.ReadTexts(limits.TagsMax))
+            {
+                ChangedAt = fields > 6 ? r.ReadUInt64() : 0,
+                TagsSetter = fields == 9 ? ReadSetter(ref r) : default,
+                ExpirySetter = fields == 9 ? ReadSetter(ref r) : default,
+            });
     }
 
     public static void Write(ref FieldWriter w, NodeNetworkKey key, in Invite invite)
@@ -307,4 +318,5 @@ internal enum RecordKind : byte
     JoinRequest = 20,
     Reader = 21,
     RemovedPair = 22,
+    Removal = 23,
 }

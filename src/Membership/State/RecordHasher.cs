@@ -141,6 +141,13 @@ internal sealed class RecordHasher
         return new(End(ref writer), RecordBytes.RemovedPair);
     }
 
+    public RecordMeasure Hash(in RemovalKey key, Removal removal)
+    {
+        var writer = Begin(RecordKind.Removal);
+        RecordFormat.Write(ref writer, key, removal);
+        return new(End(ref writer), RecordBytes.Of(removal));
+    }
+
     public RecordMeasure Hash(ListedReader reader)
     {
         var writer = Begin(RecordKind.Reader);

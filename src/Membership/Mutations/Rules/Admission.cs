@@ -1,4 +1,6 @@
 using Membership.Events;
+using Membership.Former;
+using Membership.State;
 
 namespace Membership.Mutations;
 
@@ -26,22 +28,43 @@ internal static class Admission
     {
         var empty = !c.State.Tables.Owners.ContainsKey(network.Id);
         var role = empty ? Role.Owner : given ?? PreAssignedRoles.Of(c, network, node.ExternalId) ?? Role.Member;
-        c.State.AddMember(network.Id, id, new(role, c.Now, c.Revision, []));
+        c.State.AddMember(network.Id, id, NewMember(c, role));
         c.Results = c.Results with { Role = role };
         c.Emit(new NetworkJoined(id, network.Id, role) { KeyId = keyId });
         if (empty) c.EmitOwnerChanged(new(network.Id, NodeId.Nobody, id, OwnerChangeCause.FirstJoiner));
-        ImposedEnd.RevokeTokens(c, network.Id, id);
+        if (c.HasFormerRules) ImposedEnd.RevokeTokens(c, network.Id, id);
+        else Removals.NoteAdmission(c.State, network.Id, id, node.PublicKey);
         if (!network.JoinRule.HasInvites()) return;
         InviteRemoval.Remove(c, id, network.Id, InviteRevokeCause.Joined);
         JoinRequestRemoval.Remove(c, network.Id, id, JoinRequestCause.Joined);
     }
 
-    /// <summary>Gives a new member the earlier of an end and the imposed end of the member that has let it in.</summary>
-    /// <returns>The expiry in Unix seconds; 0 for none.</returns>
-    public static uint Limit(MutationContext c, NetworkId network, NodeId id, NodeId sponsor, long end = State.EndTables.Never)
+    /// <summary>Returns the record of a member that joins now.</summary>
+    public static Member NewMember(MutationContext c, Role role)
     {
-        end = Math.Min(end, ImposedEnd.Of(c, network, sponsor));
-        if (end == State.EndTables.Never) return 0;
+        var nobody = c.Recorded(new(SetterKind.Nobody));
+        return new(role, c.Now, c.Revision, []) { TagsSetter = nobody, ExpirySetter = nobody };
+    }
+
+    /// <summary>Gives a new member the expiry of its sponsor, if that is a guest. The results show this expiry.</summary>
+    public static void Inherit(MutationContext c, NetworkId network, NodeId id, NodeId sponsor)
+    {
+        var expiresAt = Limit(c, network, id, sponsor, EndTables.Never);
+        if (!c.HasFormerRules) c.Results = c.Results with { Number = expiresAt };
+    }
+
+    /// <summary>Gives a new member an expiry, or that of its sponsor if this is a guest that expires earlier.</summary>
+    /// <returns>The expiry in Unix seconds; 0 for none.</returns>
+    public static uint Limit(MutationContext c, NetworkId network, NodeId id, NodeId sponsor, long end)
+    {
+        if (Guest.EndOf(c, network, sponsor) is var inherited && inherited < end)
+        {
+            end = inherited;
+            c.State.TryGetMember(network, id, out var member);
+            c.State.PutMember(network, id, member with { ExpirySetter = c.Recorded(new(SetterKind.Node, sponsor)) });
+        }
+
+        if (end == EndTables.Never) return 0;
         c.State.PutMemberEnd(network, id, new(end));
         c.Emit(new MemberExpirySet(network, id, c.State.DateOf(end)));
         ImposedEnd.RevokeTokens(c, network, id);

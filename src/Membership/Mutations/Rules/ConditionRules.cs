@@ -34,12 +34,16 @@ internal static class ConditionRules
     }
 
     /// <summary>Returns <see cref="Code.Ok"/>, <see cref="Code.ConditionFailed"/>, or <see cref="Code.NotAuthorized"/> when the actor may not know.</summary>
-    public static Code Check(MutationContext c, Condition condition)
+    /// <param name="c">The mutation's context.</param>
+    /// <param name="condition">The condition.</param>
+    /// <param name="index">The position of the condition in its transaction.</param>
+    public static Code Check(MutationContext c, Condition condition, int index)
     {
         if (condition.Kind == ConditionKind.Leader) return (ulong)c.State.Term == condition.Number ? Code.Ok : Code.ConditionFailed;
         if (!MayKnow(c, condition)) return Code.NotAuthorized;
 
         var changedAt = FindLastChange(c.State, condition);
+        if (changedAt is not null) changedAt = c.ChangesBeforeRemoval?[index] ?? changedAt;
         var holds = condition.Kind switch
         {
             ConditionKind.Exists => changedAt is not null,
@@ -50,6 +54,13 @@ internal static class ConditionRules
         };
         return holds ? Code.Ok : Code.ConditionFailed;
     }
+
+    /// <summary>Returns the last change for each condition of a mutation, before the held records that it names are removed.</summary>
+    /// <remarks>Queries show the effects of this removal already, and a rejection undoes it. If it counted as a change, no retry could ever succeed.</remarks>
+    public static ulong?[]? FindLastChanges(Draft state, Mutation mutation) =>
+        mutation is RunTransaction transaction && state.Header.StateVersion >= StateVersions.Guests
+            ? [.. transaction.Conditions.Select(condition => FindLastChange(state, condition))]
+            : null;
 
     // A condition must not reveal more than a query. Nodes and the existence of a network are public.
     private static bool MayKnow(MutationContext c, Condition condition)

@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Former;
 using Membership.State;
 
 namespace Membership.Mutations;
@@ -8,9 +9,11 @@ namespace Membership.Mutations;
 internal static class Departure
 {
     /// <summary>Removes the member and the invites that it sent in this network. When an owner leaves, its successor becomes the owner.</summary>
-    public static void Leave(MutationContext c, NetworkId network, NodeId node, in Member member, string inviteCause)
+    public static void Leave(MutationContext c, NetworkId network, NodeId node, in Member member, string inviteCause, Ending ending = Ending.Membership)
     {
-        JoinKeyMemory.NoteDeparture(c, network, node);
+        if (c.HasFormerRules) JoinKeyMemory.NoteDeparture(c, network, node);
+        else Removals.NoteDeparture(c, network, node, member, ending);
+        if (!c.HasFormerRules && MemberTokens.EndWithDeparture(c, network, node)) MemberTokens.Revoke(c, network, node);
         c.State.RemoveMember(network, node, member);
         InviteRemoval.SentBy(c, node, network, inviteCause);
         if (member.Role >= Role.Admin) JoinKeyRemoval.CreatedBy(c, node, network, JoinKeyCause.CreatorLeft);
@@ -20,7 +23,7 @@ internal static class Departure
     /// <summary>Gives a network without an owner its successor, if it has one.</summary>
     public static void Succeed(MutationContext c, NetworkId network, NodeId former)
     {
-        if (c.State.Tables.FindSuccessor(network) is not { IsNobody: false } successorId) return;
+        if (Succession.Find(c.State.Tables, network) is not { IsNobody: false } successorId) return;
         c.State.TryGetMember(network, successorId, out var successor);
         c.State.ChangeMember(network, successorId, successor with { Role = Role.Owner });
         c.EmitOwnerChanged(new(network, former, successorId, OwnerChangeCause.Succession));
@@ -30,7 +33,7 @@ internal static class Departure
     public static List<NetworkId> NetworksOf(MutationContext c, NodeId node) => [.. c.State.Tables.Members.NetworksOf(node)];
 
     /// <summary>Ends a membership, with the event <c>network.left</c>. The leftover member of a deleted network is removed without an event.</summary>
-    public static void End(MutationContext c, NetworkId network, NodeId node, string inviteCause, string? cause)
+    public static void End(MutationContext c, NetworkId network, NodeId node, string inviteCause, string? cause, Ending ending = Ending.Membership)
     {
         if (!c.State.TryGetNetwork(network, out _))
         {
@@ -40,21 +43,35 @@ internal static class Departure
 
         c.State.TryGetMember(network, node, out var member);
         c.Emit(new NetworkLeft(node, network) { Cause = cause });
-        Leave(c, network, node, member, inviteCause);
+        Leave(c, network, node, member, inviteCause, ending);
     }
 
     /// <summary>Removes a node with its memberships, its join requests, and the invites from and to it.</summary>
-    public static void Deregister(MutationContext c, NodeId id, string? cause)
+    public static void Deregister(MutationContext c, NodeId id, string? cause, Ending ending = Ending.Node)
     {
         var networks = NetworksOf(c, id);
         var isCounted = cause is null && c.State.Header.StateVersion >= StateVersions.NetworksOfDeregistered;
         c.Emit(new NodeDeregistered(id) { Cause = cause, Networks = isCounted ? 1 + (uint)networks.Count(network => c.State.TryGetNetwork(network, out _)) : null });
-        foreach (var network in networks) End(c, network, id, InviteRevokeCause.NodeDeregistered, cause);
+        foreach (var network in networks) End(c, network, id, InviteRevokeCause.NodeDeregistered, cause, ending);
         InviteRemoval.SentBy(c, id, InviteRevokeCause.NodeDeregistered);
         InviteRemoval.SentTo(c, id, InviteRevokeCause.NodeDeregistered);
         JoinRequestRemoval.OfNode(c, id, JoinRequestCause.NodeDeregistered);
         c.State.TryGetNode(id, out var node);
-        JoinKeyMemory.NoteDeregistration(c, id, node);
+        if (c.HasFormerRules) JoinKeyMemory.NoteDeregistration(c, id, node);
+        else Removals.NoteDeregistration(c, id, node, ending);
         c.State.RemoveNode(id, node);
     }
+}
+
+/// <summary>States what ends with a departure.</summary>
+internal enum Ending
+{
+    /// <summary>Only the membership ends.</summary>
+    Membership,
+
+    /// <summary>The node is deregistered.</summary>
+    Node,
+
+    /// <summary>The node is deregistered as if its lease had lapsed, so the machine may return.</summary>
+    Cleanup,
 }

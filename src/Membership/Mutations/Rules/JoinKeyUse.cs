@@ -7,46 +7,48 @@ namespace Membership.Mutations;
 /// <remarks>Source: command specification, <c>join_with_key</c>.</remarks>
 internal static class JoinKeyUse
 {
-    /// <summary>Returns the key if it admits the key pair; otherwise null. The node is null when it is not registered yet.</summary>
-    public static JoinKeyRow? Find(MutationContext c, JoinKeyName name, TokenMac proof, PublicKey pair, Node? node) =>
-        c.State.TryGetJoinKey(name, out var key) && key.Verifier.Mac == proof && c.State.Tables.IsLive(name.Network, key, c.Now)
-        && JoinKeyMemory.EndOf(c, name, key, pair, node) > c.Now
-            ? key
-            : null;
+    /// <summary>Returns the key if it is live and the proof is right; otherwise null.</summary>
+    public static JoinKeyRow? FindValid(MutationContext c, JoinKeyName name, TokenMac proof) =>
+        c.State.TryGetJoinKey(name, out var key) && key.Verifier.Mac == proof && c.State.Tables.IsLive(name.Network, key, c.Now) ? key : null;
+
+    /// <summary>Returns the key if it is valid, and does not refuse the key pair; otherwise null.</summary>
+    public static JoinKeyRow? FindAdmitting(MutationContext c, JoinKeyName name, TokenMac proof, PublicKey pair) =>
+        FindValid(c, name, proof) is { } key && !Removals.Refuses(c.State, name, pair) ? key : null;
 
     /// <summary>Adds a registered node to the network of the key, and spends a use.</summary>
-    public static void Admit(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    /// <returns>The expiry of the membership in Unix seconds; 0 for none.</returns>
+    public static uint Admit(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
         // The network of a key exists (I15).
         c.State.TryGetNetwork(name.Network, out var network);
         c.State.TryGetNode(id, out var node);
+        var (end, setter) = EndOfMember(c, key, id, Removals.Find(c.State, name, node.PublicKey));
         Admission.Admit(c, network, id, node, keyId: name.Id);
-        Tag(c, name.Network, id, key);
 
-        c.Results = c.Results with { Number = Admission.Limit(c, name.Network, id, key.Creator, EndOfMember(c, name, key, node)) };
-
-        // The admission revokes the key if the new member has an imposed end, and its own token has created the key.
-        if (c.State.TryGetJoinKey(name, out _)) Spend(c, name, key, id);
+        c.State.TryGetMember(name.Network, id, out var member);
+        c.State.PutMember(name.Network, id, member with { Tags = key.Tags, TagsSetter = new(SetterKind.JoinKey), ExpirySetter = setter });
+        if (!key.Tags.IsEmpty) c.Emit(new MemberTagsChanged(name.Network, id, key.Tags));
+        var expiresAt = Admission.Limit(c, name.Network, id, key.Sponsor, end);
+        Spend(c, name, key);
+        UsedKeys.Note(c.State, id, name, key.Enrols);
+        return expiresAt;
     }
 
-    /// <summary>Returns the expiry that a key gives a node now, apart from the imposed end of its creator.</summary>
-    public static long EndOfMember(MutationContext c, JoinKeyName name, JoinKeyRow key, Node node) =>
-        Math.Min(c.State.EndIn(key.MemberLifetimeS * 1000L), JoinKeyMemory.EndOf(c, name, key, node.PublicKey, node));
-
-    /// <summary>Counts a use of a key by a member.</summary>
-    public static void Spend(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    /// <summary>Counts a use of a key. The last use removes the key.</summary>
+    public static void Spend(MutationContext c, JoinKeyName name, JoinKeyRow key)
     {
         var used = key.Used == uint.MaxValue ? key.Used : key.Used + 1;
         if (used == key.UsesMax) JoinKeyRemoval.Remove(c, name, key, JoinKeyCause.UsedUp);
         else c.State.PutJoinKey(name, key with { Used = used });
-        JoinKeyMemory.NoteUse(c, name, key, id);
     }
 
-    private static void Tag(MutationContext c, NetworkId network, NodeId node, JoinKeyRow key)
+    // A machine that returns before its former expiry keeps that date. A node that still has its former expiry needs no second one.
+    private static (long End, Setter Setter) EndOfMember(MutationContext c, JoinKeyRow key, NodeId id, Removal? former)
     {
-        if (key.Tags.IsEmpty) return;
-        c.State.TryGetMember(network, node, out var member);
-        c.State.PutMember(network, node, member with { Tags = key.Tags });
-        c.Emit(new MemberTagsChanged(network, node, key.Tags));
+        (long End, Setter Setter) earliest = (c.State.EndIn(key.MemberLifetimeS * 1000L), new(SetterKind.JoinKey));
+        if (former is null) return earliest;
+        if (former.MemberEnd < earliest.End) earliest = (former.MemberEnd, former.MemberEndSetter);
+        if (former.NodeEnd < earliest.End && c.State.EndOfNode(id).Fixed == EndTables.Never) earliest = (former.NodeEnd, new(SetterKind.Admin));
+        return earliest;
     }
 }

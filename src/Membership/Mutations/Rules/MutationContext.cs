@@ -29,6 +29,23 @@ internal sealed class MutationContext(Draft state)
 
     public Results Results { get; set; }
 
+    /// <summary>The results of a rejection. Only the refusal of a guest has any.</summary>
+    public Results Refusal { get; set; }
+
+    /// <summary>The last changes of the objects in a transaction's conditions, before the held records that it names were removed; otherwise null.</summary>
+    public ulong?[]? ChangesBeforeRemoval { get; set; }
+
+    /// <summary>True while the state version has the rules of the namespace <c>Former</c> for join keys and imposed expiries.</summary>
+    public bool HasFormerRules => State.Header.StateVersion < StateVersions.Guests;
+
+    /// <summary>The actor as the setter of tags, an expiry or a lifetime.</summary>
+    public Setter ActorAsSetter => Recorded(Actor.Kind switch
+    {
+        ActorKind.Node => new(SetterKind.Node, Actor.Node),
+        ActorKind.NetworkAdmin => new(SetterKind.NetworkToken),
+        _ => new(SetterKind.Admin),
+    });
+
     /// <inheritdoc cref="Outcome.Transaction"/>
     public TransactionOutcome? Transaction { get; set; }
 
@@ -38,11 +55,15 @@ internal sealed class MutationContext(Draft state)
     /// <summary>True when the mutation has emitted an event.</summary>
     public bool HasEvents => _own.Count + _removedInvites.Count + _ownerChanges.Count + _ordered.Count > 0;
 
+    /// <summary>Returns a setter as the state version records it.</summary>
+    public Setter Recorded(Setter setter) => HasFormerRules ? default : setter;
+
     public void Begin(Actor actor)
     {
         Actor = actor;
         IsAudited = false;
         Transaction = null;
+        Refusal = default;
         _ordered.Clear();
         BeginStep();
     }

@@ -51,15 +51,21 @@ internal readonly record struct TagChange(NetworkId Network, NodeId Target, Immu
 
         var tags = WithoutDuplicates(combine(member.Tags, Tags));
         if (tags.Length > c.Limits.TagsMax) return Code.TooManyTags;
-        Set(c, Network, Target, member, tags);
+        Set(c, Network, Target, member, tags, c.ActorAsSetter);
         return Code.Ok;
     }
 
-    /// <summary>Replaces the tags of a member, if they differ.</summary>
-    public static void Set(MutationContext c, NetworkId network, NodeId id, in Member member, ImmutableArray<string> tags)
+    /// <summary>Replaces the tags of a member. A caller that confirms the present tags becomes their setter, too.</summary>
+    public static void Set(MutationContext c, NetworkId network, NodeId id, in Member member, ImmutableArray<string> tags, Setter setter)
     {
-        if (tags.AsSpan().SequenceEqual(member.Tags.AsSpan())) return;
-        c.State.ChangeMember(network, id, member with { Tags = tags });
-        c.Emit(new MemberTagsChanged(network, id, tags));
+        if (!tags.AsSpan().SequenceEqual(member.Tags.AsSpan()))
+        {
+            c.State.ChangeMember(network, id, member with { Tags = tags, TagsSetter = setter });
+            c.Emit(new MemberTagsChanged(network, id, tags));
+        }
+        else if (member.TagsSetter != setter)
+        {
+            c.State.PutMember(network, id, member with { TagsSetter = setter });
+        }
     }
 }

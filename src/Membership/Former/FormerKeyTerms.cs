@@ -1,25 +1,26 @@
+using Membership.Mutations;
 using Membership.State;
 
-namespace Membership.Mutations;
+namespace Membership.Former;
 
-/// <summary>Gives the lifetimes and tags of a join key to a registered node that enrols with it.</summary>
+/// <summary>In state version 11, gives the lifetimes and tags of a join key to a registered node that enrols with it.</summary>
 /// <remarks>
 /// The node gets what a new machine would get. But a key is only about plain members of one network. So it changes no end of an owner or an admin, and not the
-/// lifetime of a node that has other networks. Source: command specification, section 3, enrolling again.
+/// lifetime of a node that has other networks.
 /// </remarks>
-internal static class JoinKeyTerms
+internal static class FormerKeyTerms
 {
     /// <summary>Lets a key take effect for a member, and spends a use. Returns false, and changes nothing, if a part of it must not take effect.</summary>
     public static bool TryReplace(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id, Node node)
     {
         var network = name.Network;
         c.State.TryGetMember(network, id, out var member);
-        var end = Math.Min(JoinKeyUse.EndOfMember(c, name, key, node), ImposedEnd.Of(c, network, key.Creator));
+        var end = Math.Min(FormerJoinKeys.EndOfMember(c, name, key, node), ImposedEnd.Of(c, network, key.Creator));
         if ((member.Role != Role.Member && end != c.State.Tables.Ends.OwnEndOf(network, id)) || !TrySetLifetime(c, network, key, id)) return false;
 
-        TagChange.Set(c, network, id, member, key.Tags);
-        SetMemberExpiry.Set(c, network, id, new(end));
-        JoinKeyUse.Spend(c, name, key, id);
+        TagChange.Set(c, network, id, member, key.Tags, setter: default);
+        SetMemberExpiry.Set(c, network, id, new(end), setter: default);
+        FormerJoinKeys.Spend(c, name, key, id);
         return true;
     }
 
@@ -30,7 +31,7 @@ internal static class JoinKeyTerms
         if (old.LifetimeS == key.NodeLifetimeS && old.LifetimeMaxS == key.NodeLifetimeS) return true;
         c.State.TryGetMember(network, id, out var member);
         if (member.Role != Role.Member || Admission.HasMemberships(c, id, 2)) return false;
-        SetNodeEphemeral.Set(c, id, key.NodeLifetimeS, maxS: key.NodeLifetimeS);
+        SetNodeEphemeral.Set(c, id, key.NodeLifetimeS, maxS: key.NodeLifetimeS, setter: default);
         return true;
     }
 }

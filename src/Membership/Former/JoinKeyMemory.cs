@@ -1,18 +1,13 @@
+using Membership.Mutations;
 using Membership.State;
 
-namespace Membership.Mutations;
+namespace Membership.Former;
 
-/// <summary>Remembers until when a join key may admit a machine again. A machine shows its key at each start, which must undo no removal.</summary>
-/// <remarks>
-/// Source: command specification, section 3, join keys. The record of a node holds this memory, so that it survives a new key pair. When the node is removed,
-/// the memory passes to its key pairs.
-/// </remarks>
+/// <summary>Before state version 12, remembers until when a join key may admit a machine again.</summary>
+/// <remarks>The record of a node holds this memory. When the node is removed, the memory passes to its key pairs.</remarks>
 internal static class JoinKeyMemory
 {
-    private const long Removed = 0;
-
-    // An owner can create keys without end, and the record of a node must stay small. Only admins create enrolling keys.
-    private const int PlainKeysMax = 8;
+    public const long Removed = 0;
 
     /// <summary>Returns the time from which a key refuses a machine. The node is null when the key pair is not registered.</summary>
     public static long EndOf(MutationContext c, JoinKeyName name, JoinKeyRow key, PublicKey pair, Node? node)
@@ -28,15 +23,7 @@ internal static class JoinKeyMemory
     /// <summary>Records that a member has joined or enrolled with a key.</summary>
     public static void NoteUse(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
-        if (!key.Enrols && !(ImposedEnd.Binds(c) && c.State.TryGetJoinKey(name, out _))) return;
-        c.State.TryGetNode(id, out var node);
-        var kept = node.UsedJoinKeys.RemoveAll(IsReplaced).Add(new(name, key.Enrols, EndTables.Never));
-        var oldest = kept.Where(used => used.Name.Network == name.Network && !used.Enrols).SkipLast(PlainKeysMax);
-        c.State.PutNode(id, node with { UsedJoinKeys = kept.RemoveRange(oldest) });
-
-        bool IsReplaced(UsedJoinKey used) => used.Name.Network != name.Network
-            ? !c.State.TryGetNetwork(used.Name.Network, out _)
-            : used.Name == name || (!c.State.TryGetJoinKey(used.Name, out _) && (key.Enrols || !used.Enrols));
+        if (key.Enrols || ImposedEnd.Binds(c)) UsedKeys.Note(c.State, id, name, key.Enrols);
     }
 
     /// <summary>Records the end of a member that is about to be removed from its network.</summary>

@@ -1,0 +1,87 @@
+using Membership.Events;
+using Membership.Mutations;
+using Membership.State;
+
+namespace Membership.Former;
+
+/// <summary><c>join_with_key</c> and <c>enrol_node</c> before state version 12.</summary>
+internal static class FormerJoinKeys
+{
+    /// <summary>Continues <c>join_with_key</c> after the checks of the actor and the node.</summary>
+    public static Code Join(MutationContext c, JoinWithKey request, Node node)
+    {
+        var isMember = c.State.TryGetNetwork(request.Network, out var network) && c.State.IsMember(request.Network, request.Node);
+        if (isMember && c.State.Header.StateVersion >= StateVersions.MemberBeforeKey) return Code.AlreadyMember;
+        var name = new JoinKeyName(request.Network, request.KeyId);
+        if (Find(c, name, request.Proof, node.PublicKey, node) is not { } key) return Code.JoinTokenInvalid;
+        if (isMember) return Code.AlreadyMember;
+        if (Admission.CheckRoom(c, network, request.Node) is var room and not Code.Ok) return room;
+
+        Admit(c, name, key, request.Node);
+        return Code.Ok;
+    }
+
+    /// <summary>Continues <c>enrol_node</c> after the checks of the actor and the key pair. The node is null when the pair is not registered.</summary>
+    public static Code Enrol(MutationContext c, EnrolNode request, NodeId id, Node? known)
+    {
+        var name = new JoinKeyName(request.Network, request.KeyId);
+        var isMember = c.State.TryGetNetwork(name.Network, out var network) && c.State.IsMember(name.Network, id);
+        var hasTerms = c.State.Header.StateVersion >= StateVersions.EnrollingAgain;
+        var isApplied = true;
+        if (Find(c, name, request.Proof, request.PublicKey, known) is not { Enrols: true } key)
+        {
+            if (!isMember || UsedKeys.LastEnrolling(known!, name.Network) is not { } last) return Code.JoinTokenInvalid;
+            isApplied = last.Name == name && last.End > c.Now;
+        }
+        else if (isMember)
+        {
+            if (hasTerms) isApplied = FormerKeyTerms.TryReplace(c, name, key, id, known!);
+            else JoinKeyMemory.NoteUse(c, name, key, id);
+        }
+        else
+        {
+            if (Admission.CheckRoom(c, network, id) is var room and not Code.Ok) return room;
+            if (known is null && request.Register(c, key.NodeLifetimeS, out id) is var code and not Code.Ok) return code;
+            Admit(c, name, key, id);
+            if (hasTerms) isApplied = FormerKeyTerms.TrySetLifetime(c, name.Network, key, id);
+        }
+
+        return request.RenewAndAnswer(c, id, isMember, isApplied || !hasTerms);
+    }
+
+    /// <summary>Returns the expiry that a key gives a node now, apart from the imposed end of its creator.</summary>
+    public static long EndOfMember(MutationContext c, JoinKeyName name, JoinKeyRow key, Node node) =>
+        Math.Min(c.State.EndIn(key.MemberLifetimeS * 1000L), JoinKeyMemory.EndOf(c, name, key, node.PublicKey, node));
+
+    /// <summary>Counts a use of a key by a member.</summary>
+    public static void Spend(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    {
+        JoinKeyUse.Spend(c, name, key);
+        JoinKeyMemory.NoteUse(c, name, key, id);
+    }
+
+    private static JoinKeyRow? Find(MutationContext c, JoinKeyName name, TokenMac proof, PublicKey pair, Node? node) =>
+        JoinKeyUse.FindValid(c, name, proof) is { } key && JoinKeyMemory.EndOf(c, name, key, pair, node) > c.Now ? key : null;
+
+    private static void Admit(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    {
+        // The network of a key exists (I15).
+        c.State.TryGetNetwork(name.Network, out var network);
+        c.State.TryGetNode(id, out var node);
+        Admission.Admit(c, network, id, node, keyId: name.Id);
+        Tag(c, name.Network, id, key);
+
+        c.Results = c.Results with { Number = Admission.Limit(c, name.Network, id, key.Creator, EndOfMember(c, name, key, node)) };
+
+        // The admission revokes the key if the new member has an imposed end, and its own token has created the key.
+        if (c.State.TryGetJoinKey(name, out _)) Spend(c, name, key, id);
+    }
+
+    private static void Tag(MutationContext c, NetworkId network, NodeId node, JoinKeyRow key)
+    {
+        if (key.Tags.IsEmpty) return;
+        c.State.TryGetMember(network, node, out var member);
+        c.State.PutMember(network, node, member with { Tags = key.Tags });
+        c.Emit(new MemberTagsChanged(network, node, key.Tags));
+    }
+}

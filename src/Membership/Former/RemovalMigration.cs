@@ -1,0 +1,69 @@
+using Membership.Mutations;
+using Membership.State;
+
+namespace Membership.Former;
+
+/// <summary>Turns the memory of join keys (<see cref="JoinKeyMemory"/>) into removals, when the state rises to version 12.</summary>
+internal static class RemovalMigration
+{
+    public static void Run(Draft state)
+    {
+        List<(NodeId Id, Node Node, NetworkId Network)> departed = [];
+        foreach (var (id, node) in state.Tables.Nodes)
+        {
+            foreach (var network in UsedKeys.NetworksOf(node))
+            {
+                if (!state.IsMember(network, id)) departed.Add((id, node, network));
+            }
+        }
+
+        foreach (var (id, node, network) in departed) MigrateNode(state, id, node, network);
+        while (state.Tables.Joins.RemovedPairs.TryGetFirst(out var first))
+        {
+            state.RemoveRemovedPair(first.Key);
+            MigratePair(state, first.Key, first.Value);
+        }
+    }
+
+    // A node that is still registered has the time from which each key refuses it.
+    private static void MigrateNode(Draft state, NodeId id, Node node, NetworkId network)
+    {
+        var existing = node.UsedJoinKeys.Where(used => used.Name.Network == network && state.TryGetJoinKey(used.Name, out _)).ToList();
+        if (existing.Count == 0) return;
+
+        var removal = WithEnd(new(RemovalCause.None, id, At: 0, state.Header.Revision, UsedKeys.In(node, network)), existing.Min(static used => used.End));
+        if (removal.End > state.Now && existing.Exists(static used => used.Enrols)) removal = removal with { Cause = RemovalCause.Left };
+        if (removal.Cause != RemovalCause.None) Removals.Store(state, new(network, node.PublicKey), removal);
+    }
+
+    // The pair of a removed node can belong to a new node, which may have replaced it since.
+    private static void MigratePair(Draft state, KeyAndPair old, RemovedPair removed)
+    {
+        state.TryGetJoinKey(old.Key, out var key);
+        var used = new UsedJoinKey(old.Key, key.Enrols, EndTables.Never);
+        Node? node = null;
+        if (state.TryGetKeyHolder(old.Pair, out var holder)) state.TryGetNode(holder.Node, out node);
+        if (node is not null && state.IsMember(old.Key.Network, holder.Node))
+        {
+            if (!node.UsedJoinKeys.Any(held => held.Name == old.Key)) state.PutNode(holder.Node, WithEarlierKey(node, used));
+            return;
+        }
+
+        // A key that has admitted the new node follows that node's memory.
+        if (node?.UsedJoinKeys.Any(held => held.Name == old.Key) is true) return;
+        var place = new RemovalKey(old.Key.Network, node?.PublicKey ?? old.Pair);
+        var removal = state.FindRemoval(place) ?? new(RemovalCause.None, holder.Node, At: 0, removed.Revision, []);
+        if (!removal.Keys.Contains(used)) removal = removal with { Keys = removal.Keys.Add(used) };
+        Removals.Store(state, place, removed.End < removal.End ? WithEnd(removal, removed.End) : removal);
+    }
+
+    private static Node WithEarlierKey(Node node, UsedJoinKey used) =>
+        node with { UsedJoinKeys = node.UsedJoinKeys.Insert(0, used with { IsApplied = false }) };
+
+    private static Removal WithEnd(Removal removal, long end) => end switch
+    {
+        JoinKeyMemory.Removed => removal with { Cause = RemovalCause.Removed, MemberEnd = EndTables.Never },
+        EndTables.Never => removal,
+        _ => removal with { Cause = RemovalCause.Expired, MemberEnd = end },
+    };
+}

@@ -1,0 +1,94 @@
+using Membership.State;
+
+namespace Membership.Mutations;
+
+/// <summary>Gives the lifetimes and the tags of an enrolling key to a member, as far as no caller has set them.</summary>
+/// <remarks>
+/// Source: command specification, section 3, enrolling again. A key is only about the plain members of one network. So it changes no expiry of an owner or an
+/// admin, and not the lifetime of a node that has other networks.
+/// </remarks>
+internal static class JoinKeyTerms
+{
+    /// <summary>Lets a key that is new to a member take effect. Returns true when the member now has all terms of the key.</summary>
+    public static bool Apply(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    {
+        var lifetime = SetLifetime(c, name.Network, key, id);
+        var tags = SetTags(c, name.Network, key, id);
+        var expiry = SetExpiry(c, name.Network, key, id);
+        var isApplied = lifetime != Term.Kept && tags != Term.Kept && expiry != Term.Kept;
+        if (isApplied || lifetime == Term.Replaced || tags == Term.Replaced || expiry == Term.Replaced) JoinKeyUse.Spend(c, name, key);
+
+        // Even a key without any effect is remembered, because the machine would otherwise return with it after a removal.
+        UsedKeys.Note(c.State, id, name, enrols: true, isApplied);
+        return isApplied;
+    }
+
+    /// <summary>Tries a member's last key again, which has not taken effect wholly. The expiry stays, because each start would otherwise extend it.</summary>
+    public static bool ApplyAgain(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    {
+        var lifetime = SetLifetime(c, name.Network, key, id);
+        var tags = SetTags(c, name.Network, key, id);
+        var isExpiryKept = !MayReplaceExpiry(c, name.Network, id) && EndOfMember(c, key) != c.State.Tables.Ends.OwnEndOf(name.Network, id);
+        if (lifetime == Term.Kept || tags == Term.Kept || isExpiryKept) return false;
+        UsedKeys.Note(c.State, id, name, enrols: true);
+        return true;
+    }
+
+    /// <summary>Gives a new member's node the lifetime of its key. Returns false when the node keeps another one.</summary>
+    public static bool ApplyLifetime(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    {
+        if (SetLifetime(c, name.Network, key, id) != Term.Kept) return true;
+        UsedKeys.Note(c.State, id, name, enrols: true, isApplied: false);
+        return false;
+    }
+
+    private static Term SetLifetime(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
+    {
+        if (c.State.EndOfNode(id).LifetimeMaxS == key.NodeLifetimeS && (key.NodeLifetimeS > 0 || c.State.EndOfNode(id).LifetimeS == 0)) return Term.Equal;
+        c.State.TryGetNode(id, out var node);
+        c.State.TryGetMember(network, id, out var member);
+        if (!node.LifetimeSetter.YieldsToKey || member.Role != Role.Member || HasOtherNetworks(c, network, id)) return Term.Kept;
+        SetNodeEphemeral.Set(c, id, key.NodeLifetimeS, maxS: key.NodeLifetimeS, new(SetterKind.JoinKey));
+        return Term.Replaced;
+    }
+
+    private static Term SetTags(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
+    {
+        c.State.TryGetMember(network, id, out var member);
+        if (member.Tags.AsSpan().SequenceEqual(key.Tags.AsSpan())) return Term.Equal;
+        if (!member.TagsSetter.YieldsToKey) return Term.Kept;
+        TagChange.Set(c, network, id, member, key.Tags, new(SetterKind.JoinKey));
+        return Term.Replaced;
+    }
+
+    private static Term SetExpiry(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
+    {
+        var end = EndOfMember(c, key);
+        if (end == c.State.Tables.Ends.OwnEndOf(network, id)) return Term.Equal;
+        if (!MayReplaceExpiry(c, network, id)) return Term.Kept;
+        SetMemberExpiry.Set(c, network, id, new(end), new(SetterKind.JoinKey));
+        return Term.Replaced;
+    }
+
+    // A member that has joined without a key was admitted for good, so a key must not turn it into a guest.
+    private static bool MayReplaceExpiry(MutationContext c, NetworkId network, NodeId id) =>
+        c.State.TryGetMember(network, id, out var member) && member is { Role: Role.Member, ExpirySetter.Kind: SetterKind.JoinKey };
+
+    private static long EndOfMember(MutationContext c, JoinKeyRow key) => c.State.EndIn(key.MemberLifetimeS * 1000L);
+
+    // Expired memberships count only for the limit of an ephemeral node.
+    private static bool HasOtherNetworks(MutationContext c, NetworkId network, NodeId id) =>
+        Admission.HasMemberships(c, id, c.Limits.EphemeralMembershipsMax + 1)
+        || c.State.Tables.Members.NetworksOf(id).Any(other => other != network && c.State.TryGetNetwork(other, out _) && c.State.Tables.HasMember(other, id));
+
+    private enum Term
+    {
+        // The member has the term already.
+        Equal,
+
+        Replaced,
+
+        // The member keeps a setting that differs from the term.
+        Kept,
+    }
+}

@@ -1,0 +1,125 @@
+using System.Collections.Immutable;
+using Membership.State;
+
+namespace Membership.Mutations;
+
+/// <summary>Makes and lifts the records by which join keys refuse a machine. A machine shows its key at each start, which must undo no removal.</summary>
+/// <remarks>Source: command specification, section 3, removals.</remarks>
+internal static class Removals
+{
+    /// <summary>Returns the record of a pair, if the key has admitted this pair.</summary>
+    public static Removal? Find(Draft state, JoinKeyName name, PublicKey pair) =>
+        state.FindRemoval(new(name.Network, pair)) is { } removal && removal.Keys.Any(used => used.Name == name) ? removal : null;
+
+    /// <summary>Returns true when a key refuses a pair.</summary>
+    public static bool Refuses(Draft state, JoinKeyName name, PublicKey pair) =>
+        state.FindRemoval(new(name.Network, pair)) is { } removal && removal.Keys.Any(used => used.Name == name && removal.RefusesFrom(used) <= state.Now);
+
+    /// <summary>Records the departure of a member that has used a join key. The member must still be in the state.</summary>
+    public static void NoteDeparture(MutationContext c, NetworkId network, NodeId id, in Member member, Ending ending)
+    {
+        c.State.TryGetNode(id, out var node);
+        var keys = UsedKeys.In(node, network);
+        if (keys.IsEmpty) return;
+
+        var removal = new Removal(RemovalCause.None, id, c.Now, c.Revision, keys);
+        if (IsByAnotherCaller(c, id, ending))
+        {
+            Store(c.State, new(network, node.PublicKey), removal with { Cause = ending == Ending.Node ? RemovalCause.Deregistered : RemovalCause.Kicked });
+            return;
+        }
+
+        // A guest cannot restart the lifetime of its key by leaving. But the machines whose leases lapse must leave no removals behind.
+        var end = c.State.Tables.Ends.ImposedEndOf(network, id);
+        var isCutShort = end > c.Now && member.ExpirySetter.Kind == SetterKind.JoinKey && !c.Actor.Is(id);
+        if (end != EndTables.Never && !isCutShort) removal = removal with { MemberEnd = end, MemberEndSetter = member.ExpirySetter };
+
+        var staysRegistered = ending == Ending.Membership && !c.State.Tables.Ends.IsExpired(id);
+        if (!staysRegistered) removal = removal with { NodeEnd = c.State.EndOfNode(id).Fixed };
+        var hasLeft = staysRegistered && removal.End > c.Now && keys.Any(static used => used.Enrols);
+        removal = removal with { Cause = hasLeft ? RemovalCause.Left : CauseByDates(removal) };
+        if (removal.Cause != RemovalCause.None) Store(c.State, new(network, node.PublicKey), removal);
+    }
+
+    /// <summary>Records the end of a node in each network whose join keys it has used. Its memberships must have ended.</summary>
+    public static void NoteDeregistration(MutationContext c, NodeId id, Node node, Ending ending)
+    {
+        foreach (var network in UsedKeys.NetworksOf(node))
+        {
+            var old = c.State.FindRemoval(new(network, node.PublicKey));
+            var keys = UsedKeys.In(node, network);
+            if (old is null && !keys.Any(used => c.State.TryGetJoinKey(used.Name, out _))) continue;
+
+            var removal = old ?? new(RemovalCause.None, id, c.Now, c.Revision, keys);
+            if (IsByAnotherCaller(c, id, ending))
+            {
+                removal = new(RemovalCause.Deregistered, id, c.Now, c.Revision, keys);
+            }
+            else if (!removal.IsByCaller)
+            {
+                removal = removal with { NodeEnd = c.State.EndOfNode(id).Fixed };
+                removal = removal with { Cause = CauseByDates(removal) };
+            }
+
+            Store(c.State, new(network, node.PublicKey), removal);
+            if (removal.Cause == RemovalCause.None) continue;
+            foreach (var (_, former) in c.State.Tables.FormerKeys.CopyRange(Ranges.FormerKeys(id))) Store(c.State, new(network, former), removal);
+        }
+    }
+
+    /// <summary>Moves the records of a node to its new key pair.</summary>
+    public static void NoteRotation(Draft state, Node node, PublicKey pair)
+    {
+        foreach (var network in UsedKeys.NetworksOf(node))
+        {
+            if (state.TakeRemoval(new(network, node.PublicKey)) is { } removal) state.PutRemoval(new(network, pair), removal);
+        }
+    }
+
+    /// <summary>Ends the record of a new member. Its node takes over the keys, so that a later removal covers them.</summary>
+    public static void NoteAdmission(Draft state, NetworkId network, NodeId id, PublicKey pair)
+    {
+        if (state.TakeRemoval(new(network, pair)) is { } removal) UsedKeys.TakeOver(state, id, removal.Keys);
+    }
+
+    /// <summary>Lifts a removal. Returns false when there is none.</summary>
+    public static bool TryLift(Draft state, RemovalKey key)
+    {
+        if (state.FindRemoval(key) is not { Cause: not RemovalCause.None } removal) return false;
+        Store(state, key, new(RemovalCause.None, removal.Node, state.Now, state.Header.Revision, removal.Keys));
+        return true;
+    }
+
+    /// <summary>Removes the records of a deleted network.</summary>
+    public static void RemoveAll(Draft state, NetworkId network)
+    {
+        foreach (var (key, _) in state.Tables.Joins.Removals.CopyRange(RemovalKey.RangeOf(network))) state.TakeRemoval(key);
+    }
+
+    /// <summary>Stores a record, and forgets the oldest one of a full group. Forgetting gives a machine no more than a new key pair does.</summary>
+    public static void Store(Draft state, RemovalKey key, Removal removal)
+    {
+        if (removal.Cause == RemovalCause.None) removal = removal with { Keys = KeysThatExist(state, removal) };
+        if (removal.Keys.IsEmpty)
+        {
+            state.TakeRemoval(key);
+            return;
+        }
+
+        state.PutRemoval(key, removal);
+        var group = RemovalAgeKey.RangeOf(key.Network, removal.Group);
+        var max = removal.Group == RemovalGroup.OnlyKeys ? (state.Limits.RemovedKeyPairsMax + 9) / 10 : state.Limits.RemovedKeyPairsMax;
+        if (state.Tables.Joins.RemovalsByAge.CountBetween(group.From, group.To) <= max) return;
+        var oldest = state.Tables.Joins.RemovalsByAge.CopyRange(group, 1)[0].Key;
+        state.TakeRemoval(new(key.Network, oldest.Pair));
+    }
+
+    private static ImmutableArray<UsedJoinKey> KeysThatExist(Draft state, Removal removal) =>
+        removal.Keys.RemoveAll(used => !state.TryGetJoinKey(used.Name, out _));
+
+    private static RemovalCause CauseByDates(Removal removal) =>
+        removal.MemberEnd == EndTables.Never && removal.NodeEnd == EndTables.Never ? RemovalCause.None : RemovalCause.Expired;
+
+    private static bool IsByAnotherCaller(MutationContext c, NodeId id, Ending ending) =>
+        ending != Ending.Cleanup && c.Actor.Kind != ActorKind.System && !c.Actor.Is(id);
+}

@@ -1,0 +1,56 @@
+using Membership.Collections;
+using Membership.Former;
+
+namespace Membership.State;
+
+/// <summary>Finds the member that takes over a network without an owner.</summary>
+/// <remarks>Source: command specification, section 3, succession.</remarks>
+internal static class Succession
+{
+    /// <summary>Returns node 0 for a network without members.</summary>
+    public static NodeId Find(in Tables t, NetworkId network)
+    {
+        if (t.CountMembers(network) == 0) return default;
+        if (!t.Ends.HasGuests) return FormerSuccession.Find(t, network);
+        return FindNonGuest(t, network, t.AdminsByJoin)
+            ?? FindNonGuest(t, network, t.MembersByJoin)
+            ?? FindLive(t, network, t.AdminsByJoin)
+            ?? FindLive(t, network, t.MembersByJoin)
+            ?? default;
+    }
+
+    /// <summary>Returns true when a network has a member that expires neither itself nor with its node.</summary>
+    public static bool HasLasting(in Tables t, NetworkId network)
+    {
+        var (from, to) = Ranges.ByJoin(network);
+        return t.Ends.CountUntil(network, EndTables.Never - 1) < t.MembersByJoin.CountBetween(from, to);
+    }
+
+    /// <summary>Returns the first candidate that has not expired.</summary>
+    public static NodeId? FindLive(in Tables t, NetworkId network, in OrderedMap<JoinKey, NodeId> candidates)
+    {
+        var (from, to) = Ranges.ByJoin(network);
+        foreach (var (_, node) in candidates.Between(from, to))
+        {
+            if (!t.Ends.IsExpired(network, node)) return node;
+        }
+
+        return null;
+    }
+
+    // Returns the first candidate that never expires, or else the first one that is not a guest.
+    private static NodeId? FindNonGuest(in Tables t, NetworkId network, in OrderedMap<JoinKey, NodeId> candidates)
+    {
+        var (from, to) = Ranges.ByJoin(network);
+        var hasLasting = HasLasting(t, network);
+        NodeId? first = null;
+        foreach (var (_, node) in candidates.Between(from, to))
+        {
+            if (t.Ends.IsExpired(network, node) || t.Ends.ImposedEndOf(network, node) != EndTables.Never) continue;
+            if (!hasLasting || t.Ends.EndOf(network, node) == EndTables.Never) return node;
+            first ??= node;
+        }
+
+        return first;
+    }
+}
