@@ -5,6 +5,8 @@ namespace Membership.Testing.FsCheck;
 /// <summary>An optional field of a request, as text and as a function that sets it in the mutation. The shrinker removes such fields.</summary>
 internal sealed record Field(string Text, Func<Mutation, Lookup, Mutation> Set)
 {
+    public static Field AllowReturn { get; } = Of<DeregisterNode>("allow_return", m => m with { AllowReturn = true });
+
     public static Field Of<T>(string text, Func<T, T> set)
         where T : Mutation => new(text, (mutation, _) => set((T)mutation));
 

@@ -38,6 +38,7 @@ internal static class Generators
         (MutationKind.RevokeJoinKey, 2, JoinGenerators.RevokeKey),
         (MutationKind.JoinWithKey, 3, JoinGenerators.UseKey),
         (MutationKind.EnrolNode, 3, JoinGenerators.Enrol),
+        (MutationKind.LiftRemoval, 2, JoinGenerators.LiftRemoval),
         (MutationKind.RequestJoin, 3, JoinGenerators.Ask),
         (MutationKind.DecideJoinRequest, 3, JoinGenerators.Decide),
         (MutationKind.WithdrawJoinRequest, 2, JoinGenerators.Withdraw),

@@ -129,7 +129,7 @@ public static class Histories
         (4, ExpiryGenerators.Lift), (8, MemberGenerators.SetMember), (9, ExpiryGenerators.SetMemberExpiry),
         (3, ExpiryGenerators.SetNodeExpiry), (3, ExpiryGenerators.SetEphemeral), (3, ExpiryGenerators.Renew), (10, JoinGenerators.CreateKey),
         (3, JoinGenerators.RevokeKey), (14, JoinGenerators.UseKey), (14, JoinGenerators.Ask), (7, JoinGenerators.Decide), (3, JoinGenerators.Withdraw),
-        (10, JoinGenerators.Enrol),
+        (10, JoinGenerators.Enrol), (2, JoinGenerators.LiftRemoval),
     ]);
 
     private static Subject WithMistakes(int length, Generator commands) =>

@@ -55,6 +55,15 @@ internal static class JoinGenerators
         from sent in pick.Send(Request.JoinWithKey(network, node, id, secret))
         select sent);
 
+    /// <summary>Usually names a key pair that has a removal. A node's first pair has the name of the node.</summary>
+    public static Gen<Command> LiftRemoval(Picker pick) => Usually(
+        from network in pick.State.Networks()
+        from removal in pick.State.AsAdmin().ListRemovals(network.Id).Answer!.Items
+        from key in pick.Names.Nodes.Keys.Concat(NodeGenerators.SpareKeys)
+        where Names.Key(key) == removal.PublicKey
+        select Request.LiftRemoval(pick.Names.Of(network.Id), key),
+        () => pick.Network().SelectMany(_ => NodeGenerators.UsedKey(pick), Request.LiftRemoval)).SelectMany(pick.Send);
+
     /// <summary>If no network has the rule <c>approval</c>, usually gives it to one.</summary>
     public static Gen<Command> Ask(Picker pick) => Mostly.SelectMany(prepares =>
         prepares && !pick.State.Networks().Any(network => network.JoinRule == JoinRule.Approval)

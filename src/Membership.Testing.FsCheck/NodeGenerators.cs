@@ -8,7 +8,10 @@ namespace Membership.Testing.FsCheck;
 /// <summary>Generates the commands about nodes.</summary>
 internal static class NodeGenerators
 {
-    private static readonly Gen<string> SpareKey = Gen.Elements("key1", "key2", "key3");
+    /// <summary>The names of the keys that nodes rotate to.</summary>
+    public static readonly string[] SpareKeys = [.. Enumerable.Range(1, 9).Select(number => $"key{number}")];
+
+    private static readonly Gen<string> SpareKey = Gen.Elements(SpareKeys[..3]);
 
     public static Gen<Command> Register(Picker pick) =>
         from node in pick.OrMistake(Usually([NewName(pick)], () => UsedKey(pick)), 10, () => SpareKey)
@@ -26,12 +29,14 @@ internal static class NodeGenerators
     public static Gen<Command> Deregister(Picker pick) =>
         from network in pick.Network()
         from node in Gen.OneOf(pick.Node(), pick.Member(network, Role.Owner))
-        from sent in pick.Send(Request.Deregister(node))
+        from request in Maybe(Request.Deregister(node), 20, Field.AllowReturn)
+        from sender in Prefer(request.Fields.IsEmpty ? 25 : 75, [Request.Admin], () => Gen.Constant(node))
+        from sent in pick.Send(request with { Sender = sender })
         select sent;
 
     public static Gen<Command> RotateKey(Picker pick) =>
         from node in pick.Node()
-        from key in pick.OrMistake(SpareKey, 40, () => Gen.OneOf(UsedKey(pick), Gen.Choose(4, 9).Select(number => $"key{number}")))
+        from key in pick.OrMistake(SpareKey, 40, () => Gen.OneOf(UsedKey(pick), Gen.Elements(SpareKeys[3..])))
         from request in pick.Spoil(Request.RotateKey(node, key), 6, Field.Verdict(Code.KeyInvalid), Field.Verdict(Code.SignatureInvalid))
         from sent in pick.Send(request)
         select sent;

@@ -200,6 +200,9 @@ internal sealed record Request(string Sender, string Words, Func<Lookup, Mutatio
         ids => new EnrolNode(Names.Key(node), ids.Network(network), key, Token(secret).Mac))
     { NewName = node };
 
+    public static Request LiftRemoval(string network, string key) =>
+        new(Admin, $"lift_removal {network} {key}", ids => new LiftRemoval(ids.Network(network), Names.Key(key)));
+
     public static Request AskToJoin(string network, string node) =>
         new(node, $"request_join {node} {network}", ids => new RequestJoin(ids.Node(node), ids.Network(network)));
 

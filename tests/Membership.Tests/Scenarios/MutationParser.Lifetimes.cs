@@ -24,6 +24,7 @@ internal sealed partial class MutationParser
         MutationKind.RevokeJoinKey => new RevokeJoinKey(Network(a), KeyId(a), Claimed(a)),
         MutationKind.JoinWithKey => new JoinWithKey(Node(a), Network(a), KeyId(a), Secret(a)),
         MutationKind.EnrolNode => new EnrolNode(names.Key(a.Next("the key")), Network(a), KeyId(a), Secret(a), Verdict(a)),
+        MutationKind.LiftRemoval => new LiftRemoval(Network(a), names.Key(a.Next("the key"))),
         MutationKind.RequestJoin => new RequestJoin(Node(a), Network(a)),
         MutationKind.DecideJoinRequest => new DecideJoinRequest(Network(a), Node(a), a.Choice("approve", "decline"), Claimed(a)),
         MutationKind.WithdrawJoinRequest => new WithdrawJoinRequest(Node(a), Network(a)),

@@ -32,7 +32,7 @@ internal sealed partial class MutationParser(ScenarioNames names, ScenarioTokens
         {
             RequireNew = a.Flag("require_new"),
         },
-        MutationKind.DeregisterNode => new DeregisterNode(Node(a)),
+        MutationKind.DeregisterNode => new DeregisterNode(Node(a)) { AllowReturn = a.Flag("allow_return") },
         MutationKind.RotateNodeKey => new RotateNodeKey(Node(a), names.Key(a.Next("the new key")), Verdict(a)),
         MutationKind.SetExternalId => new SetExternalId(Node(a), a.Next("the external id")),
         MutationKind.SetTaskExec => new SetTaskExec(Node(a), a.Choice("on", "off")),

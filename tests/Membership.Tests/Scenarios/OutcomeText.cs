@@ -77,7 +77,8 @@ internal sealed class OutcomeText(ScenarioNames names)
         MutationKind.JoinNetwork or MutationKind.RespondInvite or MutationKind.DecideJoinRequest or MutationKind.PromoteMember or MutationKind.DemoteMember =>
             r.Role == Role.None ? "" : $" role={r.Role.ToText()}",
         MutationKind.TransferOwnership => $" old_owner={names.TextOf(r.Node)}",
-        MutationKind.SetValue or MutationKind.RemoveValue or MutationKind.RequestJoin => $" existing={(r.Flag ? "true" : "false")}",
+        MutationKind.SetValue or MutationKind.RemoveValue or MutationKind.RequestJoin or MutationKind.LiftRemoval =>
+            $" existing={(r.Flag ? "true" : "false")}",
         MutationKind.InviteToNetwork => r.Flag ? " status=already_invited" : "",
         MutationKind.SetMember => $" role={r.Role.ToText()} existing={(r.Flag ? "true" : "false")}",
         MutationKind.SetMemberExpiry or MutationKind.SetNodeExpiry or MutationKind.SetNodeEphemeral or MutationKind.RenewNode => $" expires_at={End(r.Number)}",
