@@ -18,7 +18,8 @@ public sealed partial class Viewer
         if (!TrySee(id, out var network)) return QueryResult<CertifiedMember>.Rejected(Code.NetworkNotFound);
         if (!_state.Tables.TryGetMember(id, node, out var member) || !_state.Tables.TryGetNode(node, out var record))
             return QueryResult<CertifiedMember>.Rejected(Code.NotAMember);
-        return QueryResult<CertifiedMember>.Ok(new(network.Name, Describe(new(id, node), member) with { PublicKey = record.PublicKey }, _state.Header.SigningKey));
+        var certified = Describe(new(id, node), member, manages: false) with { PublicKey = record.PublicKey };
+        return QueryResult<CertifiedMember>.Ok(new(network.Name, certified, _state.Header.SigningKey));
     }
 
     /// <summary><c>get_certificate_keys</c>: returns the numbers of the published keys: the current one, the next one, and for a day the former one.</summary>
