@@ -1,7 +1,7 @@
 using Membership.Replication.Peers;
 using Microsoft.Extensions.Configuration;
 using static Membership.Replication.OptionSetting;
-using Setter = System.Action<Membership.Replication.MembershipReplicaOptions, Microsoft.Extensions.Configuration.IConfigurationSection>;
+using OptionSetter = System.Action<Membership.Replication.MembershipReplicaOptions, Microsoft.Extensions.Configuration.IConfigurationSection>;
 
 namespace Membership.Replication.Hosting;
 
@@ -9,7 +9,7 @@ namespace Membership.Replication.Hosting;
 internal static class ReplicaConfiguration
 {
     /// <summary>For each name, a function that reads and sets the option.</summary>
-    public static IReadOnlyDictionary<string, Setter> Setters { get; } = new Dictionary<string, Setter>(StringComparer.OrdinalIgnoreCase)
+    public static IReadOnlyDictionary<string, OptionSetter> Setters { get; } = new Dictionary<string, OptionSetter>(StringComparer.OrdinalIgnoreCase)
     {
         ["ClusterId"] = (o, s) => o.ClusterId = Text(s),
         ["ReplicaId"] = (o, s) => o.ReplicaId = Text(s),
