@@ -17,6 +17,13 @@ public sealed class OutcomeFormatTests
         Assert.Equal([plain, full], ForwardResultFormat.Read(bytes, 2).Outcomes.ToArray());
     }
 
+    [Fact]
+    public void A_rejected_transaction_keeps_its_results()
+    {
+        var refusal = new Outcome(Code.RoleRequired, 300, new(Number: 1_800_000_000)) { Transaction = new() { FailedStep = 1 } };
+        Assert.Equal([refusal, plain], ForwardResultFormat.Read(ForwardResultFormat.Write(ForwardResult.Decided([refusal, plain])), 2).Outcomes.ToArray());
+    }
+
     [Theory]
     [InlineData(false, "9200919337cd012cc2")]
     [InlineData(true, "9400919337cd012cc20703")]

@@ -7,7 +7,7 @@ namespace Membership.Replication.Transport;
 /// <summary>
 /// The wire format of an <see cref="Outcome"/>: <c>[code, revision, repeated]</c>, or with results <c>[code, revision, repeated, node, network, role, number,
 /// flag]</c>. Most outcomes have no results and take about eight bytes. The outcome of a transaction is <c>[code, revision, repeated, failed step, failed
-/// condition, [results, …]]</c>, with -1 for a missing index.
+/// condition, [results, …]]</c>, with -1 for a missing index. A rejected transaction with results, which needs state version 12, also has their five fields.
 /// </summary>
 internal static class OutcomeFormat
 {
@@ -15,16 +15,17 @@ internal static class OutcomeFormat
     private const int FieldsOfTransaction = 6;
     private const int Fields = 8;
     private const int FieldsOfResults = 5;
+    private const int FieldsOfRefusedTransaction = FieldsOfTransaction + FieldsOfResults;
 
     public static void Write(ref MessagePackWriter w, in Outcome outcome)
     {
-        var hasResults = outcome.Results != default;
-        w.WriteArrayHeader(outcome.Transaction is not null ? FieldsOfTransaction : hasResults ? Fields : FieldsWithoutResults);
+        var hasResults = outcome.Results != default && (outcome.Transaction is null || !outcome.IsOk);
+        w.WriteArrayHeader((outcome.Transaction is null ? FieldsWithoutResults : FieldsOfTransaction) + (hasResults ? FieldsOfResults : 0));
         w.Write((ushort)outcome.Code);
         w.Write(outcome.Revision);
         w.Write(outcome.Repeated);
         if (outcome.Transaction is { } transaction) Write(ref w, transaction);
-        else if (hasResults) Write(ref w, outcome.Results);
+        if (hasResults) Write(ref w, outcome.Results);
     }
 
     private static void Write(ref MessagePackWriter w, TransactionOutcome transaction)
@@ -52,14 +53,14 @@ internal static class OutcomeFormat
     public static Outcome Read(ref MessagePackReader r)
     {
         var fields = r.ReadArrayHeader();
-        if (fields is not (FieldsWithoutResults or FieldsOfTransaction or Fields)) throw new InvalidDataException("outcome: number of fields");
+        if (fields is not (FieldsWithoutResults or FieldsOfTransaction or Fields or FieldsOfRefusedTransaction))
+            throw new InvalidDataException("outcome: number of fields");
         var code = (Code)r.ReadUInt16();
         var revision = r.ReadUInt64();
         var repeated = r.ReadBoolean();
-        return new(code, revision, fields == Fields ? ReadResults(ref r) : default, repeated)
-        {
-            Transaction = fields == FieldsOfTransaction ? ReadTransaction(ref r) : null,
-        };
+        var transaction = fields is FieldsOfTransaction or FieldsOfRefusedTransaction ? ReadTransaction(ref r) : null;
+        var results = fields is Fields or FieldsOfRefusedTransaction ? ReadResults(ref r) : default;
+        return new(code, revision, results, repeated) { Transaction = transaction };
     }
 
     private static TransactionOutcome ReadTransaction(ref MessagePackReader r)
