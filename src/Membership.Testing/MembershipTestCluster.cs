@@ -36,6 +36,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
     private MembershipTestCluster(int count, MembershipTestClusterOptions options)
     {
         _options = options;
+        ProofTimes = new(_time);
         var set = new ReplicaSet(count, "test") { Loggers = options.Loggers, Configure = Configure };
         foreach (var address in set.Addresses) set.Clocks[address.Id] = _time;
 
@@ -75,6 +76,8 @@ public sealed class MembershipTestCluster : IAsyncDisposable
     internal Topology Topology { get; }
 
     internal PlannedFailures Failures { get; } = new();
+
+    internal ProofTimes ProofTimes { get; }
 
     internal ClusterSecret Secret { get; } = new(RandomNumberGenerator.GetBytes(ClusterSecret.Bytes));
 
@@ -153,6 +156,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
     /// Moves <see cref="Time"/> ahead at once, and commits an entry with the new time. Invites, join keys, memberships and nodes then have
     /// expired if their end has come. Timers do not fire earlier. The outcomes that are kept for repeated requests age by at most 10 s.
     /// </summary>
+    /// <remarks>An <see cref="Enrolment"/> that this process creates without a time counts as created at <see cref="Time"/>.</remarks>
     /// <param name="time">The time that passes.</param>
     /// <exception cref="InvalidOperationException">The cluster has no majority.</exception>
     public Task AdvanceAsync(TimeSpan time)
@@ -194,6 +198,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
         await Topology.DisposeAsync().ConfigureAwait(false);
         while (_keys.TryTake(out var key)) key.Dispose();
         Secret.Dispose();
+        ProofTimes.Dispose();
     }
 
     /// <summary>Returns a client that asks <paramref name="choose"/> for a replica before each attempt.</summary>
@@ -203,7 +208,7 @@ public sealed class MembershipTestCluster : IAsyncDisposable
     /// <summary>Gives a replica that has just started its registry.</summary>
     internal void Serve(MembershipReplica replica)
     {
-        var options = new RegistryOptions { AdminTokens = { AdminToken } };
+        var options = new RegistryOptions { AdminTokens = { AdminToken }, FindTimeOfProof = ProofTimes.Find };
         _options.ConfigureRegistry?.Invoke(options);
         replica.Intercept = Failures.InterceptAsync;
         Replicas.Concat(Readers).First(known => known.Id == replica.Status.ReplicaId).Handlers = new(replica, options, Secret, _time);

@@ -50,6 +50,7 @@ public static class MembershipTestServices
             (options.ClusterId, options.ReplicaId) = (running.ClusterId, replica.Id);
         });
         services.AddSingleton(new WithoutTokensFile()).PostConfigure<RegistryOptions>(options => options.AdminTokens.Add(MembershipTestCluster.AdminToken));
+        services.PostConfigure<RegistryOptions>(options => options.FindTimeOfProof = cluster.ProofTimes.Find);
 
         // The host does not dispose the objects that it receives as instances.
         services.RemoveAll<MembershipReplica>().AddSingleton(running);

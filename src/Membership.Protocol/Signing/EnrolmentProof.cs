@@ -11,6 +11,9 @@ internal sealed class EnrolmentProof(string publicKey, string joinKey, string te
 {
     private const int TimeDigitsMax = 12;
 
+    /// <summary>The proof as the request has it.</summary>
+    public string Text => text;
+
     /// <summary>The time of the proof in Unix seconds; null when it has none.</summary>
     public long? IssuedAt { get; } = text.IndexOf(':', StringComparison.Ordinal) is > 0 and <= TimeDigitsMax and var end
         && long.TryParse(text.AsSpan(0, end), NumberStyles.None, CultureInfo.InvariantCulture, out var time) ? time : null;

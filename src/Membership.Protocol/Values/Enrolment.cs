@@ -9,11 +9,19 @@ namespace Membership.Client;
 /// <param name="Proof">The time in Unix seconds, a colon, and the machine's signature of <see cref="SignedText.EnrolNodeAt"/> in base64.</param>
 public sealed record Enrolment(PublicKey PublicKey, string JoinKey, string Proof)
 {
+    /// <summary>Reports each request whose caller has passed no time. Only a test cluster listens, because its clock can be ahead of the system's.</summary>
+    internal static event Action<Enrolment>? DatedBySystemClock;
+
     /// <summary>Creates the request on the machine, with the time of the system clock.</summary>
     /// <param name="key">The key pair of the machine.</param>
     /// <param name="joinKey">The text of the join key.</param>
     /// <param name="cluster">The cluster's id.</param>
-    public static Enrolment Create(NodeKey key, string joinKey, string cluster) => Create(key, joinKey, cluster, TimeProvider.System.GetUtcNow());
+    public static Enrolment Create(NodeKey key, string joinKey, string cluster)
+    {
+        var enrolment = Create(key, joinKey, cluster, TimeProvider.System.GetUtcNow());
+        DatedBySystemClock?.Invoke(enrolment);
+        return enrolment;
+    }
 
     /// <summary>Creates the request on a machine whose clock may be wrong.</summary>
     /// <param name="key">The key pair of the machine.</param>
@@ -46,9 +54,9 @@ public sealed record EnrolledNode(NodeId Node, NetworkId Network, NodeAddress Ad
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>
-    /// True when the join key has not taken effect. An existing member then keeps its tags, its expiry and its lease, and the key keeps its use. A node that
-    /// has just joined keeps its own lifetime instead of the key's <see cref="NewJoinKey.NodeLifetime"/>. Always false before state version 11, where no key
-    /// changes an existing node.
+    /// True when the join key has not taken effect wholly. The member then keeps tags, an expiry or a lifetime that differ from those of the key, for example
+    /// because an admin has set them. Also true when a member has shown a wrong or an earlier key. Always false before state version 11, where no key changes
+    /// an existing node.
     /// </summary>
     public bool KeyNotApplied { get; init; }
 }

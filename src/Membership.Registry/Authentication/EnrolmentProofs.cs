@@ -31,7 +31,7 @@ internal sealed class EnrolmentProofs(MembershipReplica replica, RegistryOptions
 
     private ErrorAnswer? CheckTime(EnrolmentProof proof)
     {
-        if (proof.IssuedAt is not { } issuedAt)
+        if ((options.FindTimeOfProof?.Invoke(proof.Text) ?? proof.IssuedAt) is not { } issuedAt)
             return options.LegacyEnrolments ? null : Refuse(Code.LegacyDisabled, "the proof of enrolment has no time, and LegacyEnrolments is off");
         var code = replica.Read((issuedAt, time), static (state, of) => Freshness.Check(of.issuedAt, state, of.time));
         return code == Code.Ok ? null : Refuse(code, $"create the proof of enrolment again, with the registry's time, which is {time.GetUtcNow():u}");

@@ -77,6 +77,9 @@ public sealed class RegistryOptions
     /// <summary>The configured tokens of both kinds.</summary>
     internal IEnumerable<string> AllTokens => [.. AdminTokens, .. AdminTokensFile?.Tokens ?? [], .. ReadOnlyTokens, .. ReadOnlyTokensFile?.Tokens ?? []];
 
+    /// <summary>Returns the time that counts for a proof of enrolment in place of its own, or null. Only a test cluster sets it.</summary>
+    internal Func<string, long?>? FindTimeOfProof { get; set; }
+
     /// <summary>Returns the options for the membership commands of stock clients. The command specification calls them <c>--compat pilot</c>.</summary>
     public static RegistryOptions PilotCompatible()
     {

@@ -42,6 +42,35 @@ public sealed class TestHostTests
     }
 
     [Fact]
+    public async Task A_proof_of_enrolment_without_a_given_time_ages_only_by_later_advances()
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        using var host = await StartAsync(services => services.UseMembershipTestCluster(cluster));
+        var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = await cluster.AddNodeAsync(), Name = "ops" })).Require().Network;
+        var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true })).Require().Key;
+        var id = cluster.Leader.Replica.ClusterId;
+
+        foreach (var client in new[] { cluster.Client, host.Services.GetRequiredService<IMembership>() })
+        {
+            var earlier = Enrolment.Create(cluster.NewKey(), key, id);
+            await cluster.AdvanceAsync(TimeSpan.FromHours(1));
+
+            Assert.Equal(Code.Ok, await EnrolAsync(client, Enrolment.Create(cluster.NewKey(), key, id)));
+            Assert.Equal(Code.RequestExpired, await EnrolAsync(client, earlier));
+            Assert.Equal(Code.RequestExpired, await EnrolAsync(client, Enrolment.Create(cluster.NewKey(), key, id, DateTimeOffset.UtcNow)));
+        }
+
+        await host.StopAsync();
+
+        static async Task<Code?> EnrolAsync(IMembership client, Enrolment enrolment)
+        {
+            var change = new Transaction();
+            change.EnrolNode(enrolment);
+            return (await client.RunTransactionAsync(change)).Code;
+        }
+    }
+
+    [Fact]
     public async Task Jobs_and_subscriptions_move_to_the_host_of_the_next_leader()
     {
         await using var cluster = await MembershipTestCluster.StartAsync(3);
