@@ -33,6 +33,10 @@ public abstract class ForwardingMembership(IMembership inner) : IMembership
         Inner.DeregisterNodeAsync(node, cancel);
 
     /// <inheritdoc/>
+    public virtual Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, bool allowReturn, CancellationToken cancel = default) =>
+        Inner.DeregisterNodeAsync(node, allowReturn, cancel);
+
+    /// <inheritdoc/>
     public virtual Task<ClientOutcome<RotatedKey>> RotateNodeKeyAsync(NodeId node, NodeKey newKey, CancellationToken cancel = default) =>
         Inner.RotateNodeKeyAsync(node, newKey, cancel);
 
@@ -337,6 +341,19 @@ public abstract class ForwardingMembership(IMembership inner) : IMembership
     /// <inheritdoc/>
     public virtual Task<ClientOutcome<ImmutableArray<JoinKeyInfo>>> ListJoinKeysAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
         Inner.ListJoinKeysAsync(network, options, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<LiftedRemoval>> LiftRemovalAsync(NetworkId network, PublicKey publicKey, CancellationToken cancel = default) =>
+        Inner.LiftRemovalAsync(network, publicKey, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<ListPage<RemovalInfo>>> ListRemovalsAsync(
+        NetworkId network, PublicKey? publicKey = null, ListOptions? options = null, CancellationToken cancel = default) =>
+        Inner.ListRemovalsAsync(network, publicKey, options, cancel);
+
+    /// <inheritdoc/>
+    public virtual IAsyncEnumerable<RemovalInfo> EnumerateRemovalsAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
+        Inner.EnumerateRemovalsAsync(network, options, cancel);
 
     /// <inheritdoc/>
     public virtual Task<ClientOutcome<ImmutableArray<JoinRequest>>> ListJoinRequestsAsync(

@@ -13,6 +13,10 @@ public partial interface IMembership
     /// <inheritdoc cref="MembershipClient.OnBehalfOf"/>
     IMembership OnBehalfOf(string person) => throw new NotSupportedException();
 
+    /// <inheritdoc cref="MembershipClient.DeregisterNodeAsync(NodeId, bool, CancellationToken)"/>
+    Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, bool allowReturn, CancellationToken cancel = default) =>
+        allowReturn ? throw new NotSupportedException() : DeregisterNodeAsync(node, cancel);
+
     /// <inheritdoc cref="MembershipClient.SetMemberAsync"/>
     Task<ClientOutcome<MemberRole>> SetMemberAsync(NetworkId network, NodeId target, Role role, CancellationToken cancel = default) =>
         throw new NotSupportedException();
@@ -49,6 +53,10 @@ public partial interface IMembership
     Task<ClientOutcome<EnrolledNode>> EnrolNodeAsync(NodeKey key, string joinKey, CancellationToken cancel = default) =>
         throw new NotSupportedException();
 
+    /// <inheritdoc cref="MembershipClient.LiftRemovalAsync"/>
+    Task<ClientOutcome<LiftedRemoval>> LiftRemovalAsync(NetworkId network, PublicKey publicKey, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
     /// <inheritdoc cref="MembershipClient.RequestJoinAsync"/>
     Task<ClientOutcome<SentJoinRequest>> RequestJoinAsync(NodeId node, NetworkId network, CancellationToken cancel = default) =>
         throw new NotSupportedException();
@@ -67,6 +75,15 @@ public partial interface IMembership
 
     /// <inheritdoc cref="MembershipClient.ListJoinKeysAsync"/>
     Task<ClientOutcome<ImmutableArray<JoinKeyInfo>>> ListJoinKeysAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.ListRemovalsAsync"/>
+    Task<ClientOutcome<ListPage<RemovalInfo>>> ListRemovalsAsync(
+        NetworkId network, PublicKey? publicKey = null, ListOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.EnumerateRemovalsAsync"/>
+    IAsyncEnumerable<RemovalInfo> EnumerateRemovalsAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
         throw new NotSupportedException();
 
     /// <inheritdoc cref="MembershipClient.ListJoinRequestsAsync"/>

@@ -36,7 +36,7 @@ public partial interface IMembership
     /// <inheritdoc cref="MembershipClient.RegisterNodeAsync"/>
     Task<ClientOutcome<NodeRegistration>> RegisterNodeAsync(PublicKey key, string? externalId = null, CancellationToken cancel = default);
 
-    /// <inheritdoc cref="MembershipClient.DeregisterNodeAsync"/>
+    /// <inheritdoc cref="MembershipClient.DeregisterNodeAsync(NodeId, CancellationToken)"/>
     Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, CancellationToken cancel = default);
 
     /// <inheritdoc cref="MembershipClient.RotateNodeKeyAsync"/>

@@ -7,14 +7,15 @@ public sealed partial class MembershipClient
 {
     /// <summary>Sets, moves or removes the expiry of a membership. Allowed for the network's owner and registry admins.</summary>
     /// <remarks>
-    /// The network's admins may do so for plain members. A member whose own expiry or lease was set by another caller cannot extend any membership beyond that
-    /// time. An expiry does not ban the node: it can join again if the join rule allows it.
+    /// The network's admins may do so for plain members. A member whose expiry another caller has set is a guest. It cannot give access beyond that time, and
+    /// the tokens that it has set end when it expires. The join keys that have admitted the guest then refuse it, but the join rule may still admit it.
     /// </remarks>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>expiry_invalid</c>.</returns>
     public Task<ClientOutcome<MemberExpiry>> SetMemberExpiryAsync(NetworkId network, NodeId target, Expiry expiry, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.SetMemberExpiry.With((network, target, expiry)), cancel);
 
     /// <summary>Sets, moves or removes the fixed expiry of a node. A renewal does not move this expiry. Registry admins only.</summary>
+    /// <remarks>Until the expiry passes, the node keeps all its rights. The tokens that it has set then end, and its join keys refuse the machine.</remarks>
     /// <returns>Rejected: <c>admin_required</c>, <c>expiry_invalid</c>, <c>node_not_found</c>.</returns>
     public Task<ClientOutcome<NodeExpiry>> SetNodeExpiryAsync(NodeId node, Expiry expiry, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.SetNodeExpiry.With((node, expiry)), cancel);
@@ -23,8 +24,8 @@ public sealed partial class MembershipClient
     /// Makes a node ephemeral: it gets a lease, and expires unless it renews the lease in time. Allowed for the node itself and registry admins.
     /// </summary>
     /// <remarks>
-    /// The lifetime is the TTL of the lease, 30 s or more. Null removes the lease. A node cannot remove or lengthen a lifetime that an admin has set. An
-    /// ephemeral node has at most 100 memberships.
+    /// The lifetime is the TTL of the lease, 30 s or more. Null removes the lease. A node cannot remove or lengthen a lifetime that an admin or a join key
+    /// has set. A lease restricts nothing else, and a machine whose lease has lapsed can enrol again. An ephemeral node has at most 100 memberships.
     /// </remarks>
     /// <returns>Rejected: <c>not_authorized</c>, <c>expiry_invalid</c>, <c>node_not_found</c>, <c>too_many_memberships</c>.</returns>
     public Task<ClientOutcome<NodeExpiry>> SetNodeEphemeralAsync(NodeId node, TimeSpan? lifetime, CancellationToken cancel = default) =>

@@ -22,6 +22,7 @@ public sealed partial class MembershipClient
         MutateAsync(InviteCommands.InviteToNetwork.With((network, inviter, target)), cancel);
 
     /// <summary>Accepts or declines an invite. Allowed for the invited node only.</summary>
+    /// <remarks>A node that accepts the invite of a guest inherits the guest's expiry, which <see cref="Admission.ExpiresAt"/> shows.</remarks>
     /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>invite_not_found</c>, <c>network_full</c> (the invite stays pending).</returns>
     public Task<ClientOutcome<InviteResponse>> RespondInviteAsync(NodeId node, NetworkId network, bool accept, CancellationToken cancel = default) =>
         MutateAsync(InviteCommands.RespondInvite.With((node, network, accept)), cancel);

@@ -22,24 +22,41 @@ public sealed partial class MembershipClient
         MutateAsync(JoinCommands.RevokeJoinKey.With((network, keyId)), cancel);
 
     /// <summary>Adds a node to the network of a join key. Allowed for the node itself and registry admins.</summary>
-    /// <remarks>A key that is wrong, expired, used up or revoked gives <c>join_token_invalid</c>. A member gets <c>already_member</c> with any key.</remarks>
-    /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>join_token_invalid</c>, <c>already_member</c>, <c>network_full</c>.</returns>
+    /// <remarks>
+    /// A key that is wrong, expired, used up or revoked gives <c>join_token_invalid</c>. So does a key that refuses a removed machine: see
+    /// <see cref="ListRemovalsAsync"/>. A member gets <c>already_member</c> with any key.
+    /// </remarks>
+    /// <returns>
+    /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>join_token_invalid</c>, <c>already_member</c>, <c>network_full</c>,
+    /// <c>too_many_memberships</c>.
+    /// </returns>
     public Task<ClientOutcome<Admission>> JoinWithKeyAsync(NodeId node, string key, CancellationToken cancel = default) =>
         MutateAsync(JoinCommands.JoinWithKey.With((node, Required(key))), cancel);
 
     /// <summary>Registers a machine, and adds it to the network of a join key. The key pair signs the request, so the client needs no credential.</summary>
     /// <remarks>
     /// An enrolled member can repeat the call, even when the join key no longer exists. This renews the lease of an ephemeral node, and does not count as a
-    /// use. A join key admits each node only once, and refuses a machine that it has admitted and that was then removed. With another join key, the call
-    /// replaces the member's tags, its expiry and the lifetime of its node, unless the answer has
-    /// <see cref="EnrolledNode.KeyNotApplied"/>. <see cref="Transaction.EnrolNode"/> lets a host enrol a machine together with other changes.
+    /// use. A join key refuses a machine that it has admitted and that has a removal: see <see cref="ListRemovalsAsync"/>. A new join key replaces the tags,
+    /// the expiry and the lifetime that a key has given. Those that a caller has set stay, and the answer then has <see cref="EnrolledNode.KeyNotApplied"/>.
+    /// <see cref="Transaction.EnrolNode"/> lets a host enrol a machine together with other changes.
     /// </remarks>
     /// <param name="key">The key pair of the machine.</param>
     /// <param name="joinKey">The text of a join key with <see cref="NewJoinKey.Enrols"/>.</param>
     /// <param name="cancel">Ends the wait.</param>
-    /// <returns>Rejected: <c>key_in_use</c> for a replaced key, <c>join_token_invalid</c>, <c>network_full</c>, <c>too_many_nodes</c>.</returns>
+    /// <returns>
+    /// Rejected: <c>key_in_use</c> for a replaced key, <c>join_token_invalid</c>, <c>network_full</c>, <c>too_many_memberships</c>, <c>too_many_nodes</c>.
+    /// </returns>
     public Task<ClientOutcome<EnrolledNode>> EnrolNodeAsync(NodeKey key, string joinKey, CancellationToken cancel = default) =>
         As(ClientIdentity.NewKey(key)).MutateAsync(JoinCommands.EnrolNode.With((key.PublicKey, Required(joinKey), null)), cancel);
+
+    /// <summary>Lifts the removal of a key pair, so that the join keys that have admitted it admit it again. Registry admins only.</summary>
+    /// <remarks>The machine must then join or enrol again. Each admission, such as <see cref="SetMemberAsync"/>, lifts a removal, too.</remarks>
+    /// <returns>
+    /// The request succeeds even if the pair has no removal. Rejected: <c>admin_required</c>, <c>network_not_found</c>, and <c>unknown_command</c> before state
+    /// version 12.
+    /// </returns>
+    public Task<ClientOutcome<LiftedRemoval>> LiftRemovalAsync(NetworkId network, PublicKey publicKey, CancellationToken cancel = default) =>
+        MutateAsync(JoinCommands.LiftRemoval.With((network, publicKey)), cancel);
 
     /// <summary>Asks to join a network with the rule <see cref="JoinRule.Approval"/>. Allowed for the node itself and registry admins.</summary>
     /// <returns>
@@ -50,8 +67,14 @@ public sealed partial class MembershipClient
         MutateAsync(JoinCommands.RequestJoin.With((node, network)), cancel);
 
     /// <summary>Approves or declines a join request. Allowed for the network's owner and admins, and registry admins.</summary>
-    /// <remarks>The answer to a declined request has the role <see cref="Role.None"/>.</remarks>
-    /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>join_request_not_found</c>, <c>network_full</c>.</returns>
+    /// <remarks>
+    /// The answer to a declined request has the role <see cref="Role.None"/>. A member that a guest approves inherits the guest's expiry, which
+    /// <see cref="MemberRole.ExpiresAt"/> shows.
+    /// </remarks>
+    /// <returns>
+    /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>join_request_not_found</c>, <c>network_full</c>,
+    /// <c>too_many_memberships</c>.
+    /// </returns>
     public Task<ClientOutcome<MemberRole>> DecideJoinRequestAsync(NetworkId network, NodeId target, bool approve, CancellationToken cancel = default) =>
         MutateAsync(JoinCommands.DecideJoinRequest.With((network, target, approve)), cancel);
 
@@ -65,6 +88,27 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<ImmutableArray<JoinKeyInfo>>> ListJoinKeysAsync(
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(JoinCommands.ListJoinKeys.With(network), options, cancel);
+
+    /// <summary>Lists the removals of a network, ordered by public key. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <remarks>
+    /// A machine that has used a join key gets a removal when it is kicked, is deregistered by an admin, expires or leaves. A lapsed lease makes none. The list
+    /// is empty before state version 12.
+    /// </remarks>
+    /// <param name="network">The network.</param>
+    /// <param name="publicKey">Selects the removal of one key pair; null for all.</param>
+    /// <param name="options">The page, and the required consistency.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <returns>
+    /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>answer_too_large</c>.
+    /// </returns>
+    public Task<ClientOutcome<ListPage<RemovalInfo>>> ListRemovalsAsync(
+        NetworkId network, PublicKey? publicKey = null, ListOptions? options = null, CancellationToken cancel = default) =>
+        AskAsync(JoinCommands.ListRemovals.With((network, publicKey)), options, cancel);
+
+    /// <summary>Enumerates the removals of a network.</summary>
+    /// <exception cref="MembershipRequestException">A request was rejected.</exception>
+    public IAsyncEnumerable<RemovalInfo> EnumerateRemovalsAsync(NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
+        EnumerateAsync(async (page, stop) => (await ListRemovalsAsync(network, null, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
     /// <summary>Lists the join requests to a network, the oldest first. Allowed for the network's owner and admins, and registry admins.</summary>
     /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>.</returns>

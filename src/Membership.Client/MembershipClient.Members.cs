@@ -29,6 +29,10 @@ public sealed partial class MembershipClient
         MutateAsync(MemberCommands.LeaveNetwork.With((node, network)), cancel);
 
     /// <summary>Removes a member from an enterprise network. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <remarks>
+    /// The join keys that have admitted the machine then refuse it: see <see cref="ListRemovalsAsync"/>. The tokens that the member has set stay valid, unless
+    /// a guest kicks a guest. <see cref="NetworkInfo"/> shows who has set them.
+    /// </remarks>
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>,
     /// <c>cannot_kick_owner</c>, <c>cannot_kick_admin</c>.
@@ -37,6 +41,7 @@ public sealed partial class MembershipClient
         MutateAsync(MemberCommands.KickMember.With((network, target)), cancel);
 
     /// <summary>Promotes a member of an enterprise network to admin. Allowed for the network's owner and registry admins.</summary>
+    /// <remarks>An owner that is a guest can promote only a member that cannot outlast it. See <see cref="Rejected{T}.ExpiresAt"/>.</remarks>
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>,
     /// <c>cannot_change_owner</c>, <c>already_admin</c>.
@@ -55,6 +60,7 @@ public sealed partial class MembershipClient
     /// <summary>
     /// Makes another member the owner of an enterprise network. The old owner becomes an admin. Allowed for the old owner and registry admins.
     /// </summary>
+    /// <remarks>Ownership can pass to any member, even if the old owner is a guest.</remarks>
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>, <c>already_owner</c>.
     /// </returns>
@@ -62,13 +68,16 @@ public sealed partial class MembershipClient
         MutateAsync(MemberCommands.TransferOwnership.With((network, newOwner)), cancel);
 
     /// <summary>Makes a node a member with a role, under any join rule. A former owner becomes an admin. Registry admins only.</summary>
-    /// <remarks>The request succeeds if the member has this role already, so a script can send it again.</remarks>
+    /// <remarks>The request succeeds if the member has this role already, so a script can send it again. An admission lifts a removal.</remarks>
     /// <returns>Rejected: <c>admin_required</c>, <c>network_not_found</c>, <c>node_not_found</c>, <c>cannot_change_owner</c>, <c>network_full</c>.</returns>
     public Task<ClientOutcome<MemberRole>> SetMemberAsync(NetworkId network, NodeId target, Role role, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.SetMember.With((network, target, role)), cancel);
 
     /// <summary>Replaces a member's tags. An empty list removes them. Allowed for the network's owner and admins, and registry admins.</summary>
-    /// <remarks>A member has up to 10 tags. Each has 1 to 32 characters of <c>a-z 0-9 -</c>, and neither starts nor ends with <c>-</c>.</remarks>
+    /// <remarks>
+    /// A member has up to 10 tags. Each has 1 to 32 characters of <c>a-z 0-9 -</c>, and neither starts nor ends with <c>-</c>. After any command for tags, a
+    /// new join key no longer replaces the member's tags.
+    /// </remarks>
     /// <returns>
     /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.
     /// </returns>

@@ -35,6 +35,7 @@ public sealed partial class MembershipClient
         MutateAsync(NetworkCommands.SetNetworkEnterprise.With((network, enterprise)), cancel);
 
     /// <summary>Sets the join rule of a network. Allowed for its owner and registry admins.</summary>
+    /// <remarks>A guest cannot set a token or open the network. A token ends when its setter expires as a guest or by the fixed expiry of its node.</remarks>
     /// <param name="network">The network.</param>
     /// <param name="rule">The rule.</param>
     /// <param name="token">A new join token, 1 to 256 UTF-8 bytes. Required when the rule changes to <see cref="JoinRule.Token"/>, refused with an open rule.</param>
@@ -46,6 +47,10 @@ public sealed partial class MembershipClient
         rule == JoinRule.Open && !string.IsNullOrEmpty(token) ? RefuseUnusedToken<NetworkJoinRule>() : MutateAsync(NetworkCommands.SetJoinRule.With((network, rule, token)), cancel);
 
     /// <summary>Sets or removes a network's admin token. Allowed for its owner and registry admins.</summary>
+    /// <remarks>
+    /// A guest cannot set a token. A token acts for the node that has set it, and ends when that node expires as a guest or by its fixed expiry. A kick leaves
+    /// the token valid.
+    /// </remarks>
     /// <param name="network">The network.</param>
     /// <param name="token">1 to 256 UTF-8 bytes; null removes the token.</param>
     /// <param name="cancel">Ends the wait.</param>

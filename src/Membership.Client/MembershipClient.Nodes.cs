@@ -23,12 +23,27 @@ public sealed partial class MembershipClient
     /// <summary>
     /// Deletes a node and removes it from every network. Another member takes over each network that it owned. Allowed for the node itself and registry admins.
     /// </summary>
+    /// <remarks>
+    /// After a registry admin's request, the join keys that have admitted the machine refuse it, until <see cref="LiftRemovalAsync"/> or an admission lifts the
+    /// removal. The tokens that the node has set stay valid.
+    /// </remarks>
     /// <returns>
     /// The request succeeds even if the node does not exist. Rejected: <c>not_authorized</c>. If the node itself repeats a successful request, the outcome is
     /// unknown, because its key is no longer valid.
     /// </returns>
     public Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, CancellationToken cancel = default) =>
-        MutateAsync(NodeCommands.DeregisterNode.With(node), cancel);
+        DeregisterNodeAsync(node, allowReturn: false, cancel);
+
+    /// <summary>Deletes a node, and chooses whether its machine may return. Allowed for the node itself and registry admins.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="allowReturn">
+    /// True for a cleanup: the node ends as if its lease had lapsed, so its join keys admit the machine again. An earlier kick, and an expiry that a caller has
+    /// set, still count. It needs state version 12.
+    /// </param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <inheritdoc cref="DeregisterNodeAsync(NodeId, CancellationToken)" path="/returns"/>
+    public Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, bool allowReturn, CancellationToken cancel = default) =>
+        MutateAsync(NodeCommands.DeregisterNode.With((node, allowReturn)), cancel);
 
     /// <summary>Replaces a node's key. Allowed for the node itself (with its old key) and registry admins.</summary>
     /// <param name="node">The node.</param>

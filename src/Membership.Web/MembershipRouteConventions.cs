@@ -34,7 +34,7 @@ public static class MembershipRouteConventions
 
     /// <summary>
     /// Answers a <see cref="MembershipRequestException"/> with problem details (RFC 9457), so that the routes can call <see cref="ClientOutcome{T}.Require"/>.
-    /// The details have the status of the code, the member <c>code</c>, and <c>field</c>, <c>step</c> and <c>condition</c> where they apply.
+    /// The details have the status of the code, the member <c>code</c>, and <c>field</c>, <c>step</c>, <c>condition</c> and <c>expires_at</c> where they apply.
     /// A <see cref="ReplicaUnavailableException"/> gets the code <c>unavailable</c>.
     /// </summary>
     /// <param name="routes">The routes.</param>

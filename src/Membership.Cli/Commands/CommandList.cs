@@ -13,6 +13,7 @@ internal static class CommandList
         .. MemberCommands.All,
         .. InviteCommands.All,
         .. JoinKeyCommands.All,
+        .. RemovalCommands.All,
         .. JoinRequestCommands.All,
         .. NodeCommands.All,
         .. ExpiryCommands.All,

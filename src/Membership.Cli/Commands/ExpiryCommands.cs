@@ -54,7 +54,8 @@ internal static class ExpiryCommands
     {
         var (node, expiry) = (context.Get(Node), context.Get(End));
         await context.ShowAsync(registry.Client.SetNodeExpiryAsync(node, expiry, context.Cancel), ToFields);
-        if (expiry != Expiry.Never) await WaysBack.WarnOfKeyAsync(context, registry.Client, await WaysBack.NetworksOfAsync(context, registry.Client, node));
+        if (expiry != Expiry.Never && await WaysBack.FindNodeAsync(context, registry.Client, node) is { } found)
+            await WaysBack.WarnOfKeyAsync(context, registry.Client, found.Networks);
     }
 
     private static Fields ToFields(NodeExpiry node) => new() { { "node_id", node.Node }, { "expires_at", Timestamp.OfEnd(node.ExpiresAt) } };

@@ -70,8 +70,7 @@ internal static class JoinKeyCommands
         new ChangeCommand(
             "join-key use", "Adds a node to the network of a join key. For the node itself and registry admins.", [Node, .. Key.Options],
             (context, registry) => context.ShowAsync(
-                registry.Client.JoinWithKeyAsync(context.Get(Node), ReadKey(context), context.Cancel),
-                admission => NetworkFields.Of(admission).With(new() { { "expires_at", Timestamp.OfEnd(admission.ExpiresAt) } }))),
+                registry.Client.JoinWithKeyAsync(context.Get(Node), ReadKey(context), context.Cancel), NetworkFields.Of)),
 
         new ChangeCommand(
             "node enrol", "Registers the key of --key, and adds its node to the network of a join key. A member can repeat the command.", Key.Options,
@@ -95,8 +94,8 @@ internal static class JoinKeyCommands
             });
         if ((await enrolling).Require() is not { KeyNotApplied: true, Existing: var wasMember }) return;
         context.Terminal.WriteError(wasMember
-            ? "warning: the join key has not taken effect and the member is unchanged, see the replica's log for the reason"
-            : "warning: the node keeps its own lifetime, because it is an owner or an admin, or has other networks");
+            ? "warning: the join key has not taken effect wholly, see the replica's log for the reason"
+            : "warning: the node keeps its own lifetime, because a caller has set it, or the node is an owner or an admin, or has other networks");
     }
 
     private static NodeKey KeyToEnrol(CommandContext context, RegistryConnection registry) => context.Get(CommonOptions.DryRun)

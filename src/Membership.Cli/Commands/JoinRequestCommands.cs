@@ -41,7 +41,13 @@ internal static class JoinRequestCommands
 
     private static Func<CommandContext, RegistryConnection, Task> Decide(bool approve) => (context, registry) => context.ShowAsync(
         registry.Client.DecideJoinRequestAsync(context.Get(Network), context.Get(Node), approve, context.Cancel),
-        member => new() { { "network_id", member.Network }, { "target_node_id", member.Target }, { "role", approve ? member.Role.ToText() : null } });
+        member => new()
+        {
+            { "network_id", member.Network },
+            { "target_node_id", member.Target },
+            { "role", approve ? member.Role.ToText() : null },
+            { "expires_at", Timestamp.OfEnd(member.ExpiresAt) },
+        });
 
     private static Task ShowAsync(CommandContext context, IEnumerable<Client.JoinRequest> requests) => context.ShowAsync(new(
         "requests",

@@ -68,7 +68,7 @@ internal static class MemberCommands
                 var (network, node) = (context.Get(Network), context.Get(Node));
                 context.Confirm($"node {node} will leave network {network} and lose its tags and invites there");
                 await context.ShowAsync(registry.Client.LeaveNetworkAsync(node, network, context.Cancel), left => new() { { "network_id", left } });
-                await WaysBack.WarnOfKeyAsync(context, registry.Client, [network]);
+                await WaysBack.AfterDepartureAsync(context, registry.Client, network, node);
             }),
 
         new ChangeCommand(
@@ -78,7 +78,7 @@ internal static class MemberCommands
                 var (network, node) = (context.Get(Network), context.Get(Node));
                 context.Confirm($"node {node} will be removed from network {network} and lose its tags and invites there");
                 await context.ShowAsync(registry.Client.KickMemberAsync(network, node, context.Cancel), NetworkFields.Of);
-                await WaysBack.WarnOfKeyAsync(context, registry.Client, [network]);
+                await WaysBack.AfterDepartureAsync(context, registry.Client, network, node);
             }),
 
         new RegistryCommand(
@@ -125,6 +125,8 @@ internal static class MemberCommands
                 { "task_exec", member.TaskExec },
                 { "joined_at", Timestamp.OfSeconds(member.JoinedAt) },
                 { "expires_at", Timestamp.OfEnd(member.ExpiresAt) },
+                { "tags_set_by", member.TagsSetBy },
+                { "expiry_set_by", member.ExpirySetBy },
             });
         string[] columns = ["node_id", "address", "role", "member_tags", "task_exec", "joined_at", "expires_at"];
         return context.ShowAsync(new("nodes", columns, members) { Header = new() { { "network_id", network } } });

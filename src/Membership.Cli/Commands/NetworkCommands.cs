@@ -70,12 +70,12 @@ internal static class NetworkCommands
             (context, registry) => context.ShowAsync(new(
                 "networks",
                 ["network_id", "name", "join_rule", "enterprise", "members", "max_members", "created", "description"],
-                registry.Client.EnumerateNetworksAsync(registry.ReadOptions, context.Cancel).Select(NetworkFields.Of)))),
+                registry.Client.EnumerateNetworksAsync(registry.ReadOptions, context.Cancel).Select(NetworkFields.WithSetters)))),
 
         new RegistryCommand(
             "network get", "Shows a network.", [Network, ConnectionOptions.Consistency],
             (context, registry) => context.ShowAsync(
-                registry.Client.GetNetworkAsync(context.Get(Network), registry.ReadOptions, context.Cancel), NetworkFields.Of)),
+                registry.Client.GetNetworkAsync(context.Get(Network), registry.ReadOptions, context.Cancel), NetworkFields.WithSetters)),
 
         new ChangeCommand(
             "network create", "Creates a network. Registry admins only.",

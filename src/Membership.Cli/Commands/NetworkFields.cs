@@ -23,6 +23,10 @@ internal static class NetworkFields
         { "has_expr_policy", network.HasExprPolicy },
     };
 
+    /// <summary>Returns a network with the nodes that have set its tokens. A watch omits them, because its events do not keep them current.</summary>
+    public static Fields WithSetters(NetworkInfo network) =>
+        Of(network).With(new() { { "join_token_set_by", network.JoinTokenSetBy }, { "admin_token_set_by", network.AdminTokenSetBy } });
+
     /// <summary>Returns the information that a node receives when it joins a network.</summary>
     public static Fields Of(Admission admission) => new()
     {
@@ -31,6 +35,7 @@ internal static class NetworkFields
         { "role", admission.Role.ToText() },
         { "rules", ToJson(admission.Rules) },
         { "expr_policy", RawJson.Of(admission.ExprPolicy) },
+        { "expires_at", Timestamp.OfEnd(admission.ExpiresAt) },
     };
 
     public static Fields Of(TargetOfNetwork target) => new() { { "network_id", target.Network }, { "target_node_id", target.Target } };

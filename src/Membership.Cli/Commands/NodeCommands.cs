@@ -28,6 +28,11 @@ internal static class NodeCommands
     private static readonly Option<string> FirstExternalId = new("--external-id") { Description = "up to 256 bytes; registry admins only", HelpName = "ID" };
     private static readonly Option<string> NewKey = new("--new-key") { Description = "the new private key (PEM)", HelpName = "FILE", Required = true };
 
+    private static readonly Option<bool> AllowReturn = new("--allow-return")
+    {
+        Description = "for a cleanup: make no removal, so that the machine can enrol again with its join key",
+    };
+
     public static IEnumerable<ToolCommand> All =>
     [
         new ToolCommand(
@@ -87,6 +92,7 @@ internal static class NodeCommands
                 { "external_id", node.ExternalId },
                 { "expires_at", Timestamp.OfEnd(node.ExpiresAt) },
                 { "lifetime_s", (long?)node.Lifetime?.TotalSeconds },
+                { "lifetime_set_by", node.LifetimeSetBy },
             })),
 
         new ChangeCommand(
@@ -113,16 +119,21 @@ internal static class NodeCommands
                 changed => new() { { "node_id", changed.Node }, { "task_exec", changed.TaskExec } })),
 
         new ChangeCommand(
-            "node deregister", "Deletes a node and removes it from every network. For the node itself and registry admins.", [Node, CommonOptions.Yes],
-            async (context, registry) =>
-            {
-                var node = context.Get(Node);
-                context.Confirm($"node {node} will leave every network and lose its id permanently");
-                var networks = await WaysBack.NetworksOfAsync(context, registry.Client, node);
-                await context.ShowAsync(
-                    registry.Client.DeregisterNodeAsync(node, context.Cancel),
-                    removed => new() { { "node_id", removed.Node }, { "existing", removed.Existing } });
-                await WaysBack.WarnOfKeyAsync(context, registry.Client, networks);
-            }),
+            "node deregister", "Deletes a node and removes it from every network. For the node itself and registry admins.",
+            [Node, AllowReturn, CommonOptions.Yes], DeregisterAsync),
     ];
+
+    private static async Task DeregisterAsync(CommandContext context, RegistryConnection registry)
+    {
+        var id = context.Get(Node);
+        context.Confirm($"node {id} will leave every network and lose its id permanently");
+        var node = await WaysBack.FindNodeAsync(context, registry.Client, id);
+        await context.ShowAsync(
+            registry.Client.DeregisterNodeAsync(id, context.Get(AllowReturn), context.Cancel),
+            removed => new() { { "node_id", removed.Node }, { "existing", removed.Existing } });
+        if (node is null) return;
+        await WaysBack.WarnOfAllTokensAsync(context, registry.Client, id);
+        if (!context.Get(AllowReturn)) await WaysBack.WarnOfKeyAsync(context, registry.Client, node.Networks);
+        await WaysBack.NoteRemovalsAsync(context, registry.Client, node.Networks, node.PublicKey);
+    }
 }

@@ -3,11 +3,45 @@ using Membership.Client;
 
 namespace Membership.Cli.Commands;
 
-/// <summary>Warns when a machine can undo its removal or its expiry. A failed query gives no warning, and does not fail the command.</summary>
+/// <summary>Warns when a machine can undo its removal or its expiry, and tells how an admin can undo a removal.</summary>
+/// <remarks>A failed query gives no message, and does not fail the command.</remarks>
 internal static class WaysBack
 {
     // Each network takes a query.
     private const int NetworksMax = 100;
+
+    /// <summary>Shows all messages for a node that has left a network.</summary>
+    public static async Task AfterDepartureAsync(CommandContext context, MembershipClient client, NetworkId network, NodeId node)
+    {
+        if (await AskAsync(() => client.GetNetworkAsync(network, cancel: context.Cancel)) is { } info) WarnOfTokens(context, info, node);
+        await WarnOfKeyAsync(context, client, [network]);
+        if (await FindNodeAsync(context, client, node) is { } found) await NoteRemovalsAsync(context, client, [network], found.PublicKey);
+    }
+
+    /// <summary>Warns of the tokens that a node has set in any network, including those that it has left earlier.</summary>
+    public static async Task WarnOfAllTokensAsync(CommandContext context, MembershipClient client, NodeId node)
+    {
+        var options = new ListOptions { Limit = ListOptions.LimitMax };
+        while (await AskAsync(() => client.ListNetworksAsync(options, context.Cancel)) is { } page)
+        {
+            foreach (var network in page.Items) WarnOfTokens(context, network, node);
+            if (page.Next is null) return;
+            options = options with { After = page.Next };
+        }
+    }
+
+    /// <summary>Names each of these networks whose join keys now refuse a key pair.</summary>
+    public static async Task NoteRemovalsAsync(CommandContext context, MembershipClient client, IEnumerable<NetworkId> networks, PublicKey pair)
+    {
+        foreach (var network in networks.Where(network => !network.IsBackbone).Take(NetworksMax))
+        {
+            var found = await AskAsync(() => client.ListRemovalsAsync(network, pair, cancel: context.Cancel));
+            if (found is not { Items: [{ KeyIds.IsEmpty: false }] }) continue;
+            context.Terminal.WriteError(
+                $"note: the machine has a removal for its join keys, see 'membership removal list {network}', "
+                + $"a registry admin can undo it with 'membership removal lift {network} {pair}'");
+        }
+    }
 
     /// <summary>Warns of the join rule or of a reusable key, after a membership got an expiry.</summary>
     public static async Task WarnOfRuleOrKeyAsync(CommandContext context, MembershipClient client, NetworkId network)
@@ -32,8 +66,18 @@ internal static class WaysBack
         }
     }
 
-    public static async Task<IEnumerable<NetworkId>> NetworksOfAsync(CommandContext context, MembershipClient client, NodeId node) =>
-        (await AskAsync(() => client.GetNodeAsync(node, cancel: context.Cancel)))?.Networks ?? [];
+    public static Task<NodeInfo?> FindNodeAsync(CommandContext context, MembershipClient client, NodeId node) =>
+        AskAsync(() => client.GetNodeAsync(node, cancel: context.Cancel));
+
+    private static void WarnOfTokens(CommandContext context, NetworkInfo network, NodeId node)
+    {
+        var id = network.Network;
+        if (network.AdminTokenSetBy == node) Warn("admin token", $"admin-token {id}");
+        if (network.JoinTokenSetBy == node) Warn("join token", $"join-rule {id} token");
+
+        void Warn(string token, string command) => context.Terminal.WriteError(
+            $"warning: node {node} has set the {token} of network {id}, which stays valid, replace it with 'membership network {command}'");
+    }
 
     private static async Task<T?> AskAsync<T>(Func<Task<ClientOutcome<T>>> query)
     {

@@ -7,6 +7,7 @@ namespace Membership.Cli.Connections;
 internal static class Arguments
 {
     public const string ExpiryForms = "a time such as 8h or 30d, a date in UTC such as 2030-12-31 or 2030-12-31T18:00, or never";
+    public const string PublicKeyForm = "a public key (32 bytes in base64)";
 
     public static Argument<IdOrName<NetworkId>> Network() => new("NETWORK")
     {
@@ -46,7 +47,7 @@ internal static class Arguments
     {
         Description = description,
         HelpName = "BASE64",
-        CustomParser = Parsing.Of<PublicKey?>(word => Membership.PublicKey.TryParse(word, out var key) ? key : null, "a public key (32 bytes in base64)"),
+        CustomParser = Parsing.Of<PublicKey?>(word => Membership.PublicKey.TryParse(word, out var key) ? key : null, PublicKeyForm),
     };
 
     public static Argument<Expiry> End() => new("END")

@@ -9,8 +9,12 @@ internal static class Advice
     private const string SeeMembers = "see 'membership member list'";
 
     /// <summary>Returns the advice for a refused request.</summary>
-    public static string ForRequest(MembershipRequestException refused) =>
-        refused.Field == AnswerNames.StateVersion ? "complete the upgrade: see 'membership health'" : For(refused.Code);
+    public static string ForRequest(MembershipRequestException refused) => refused switch
+    {
+        { Field: AnswerNames.StateVersion } => "complete the upgrade: see 'membership health'",
+        { Code: Code.RoleRequired, ExpiresAt: not null } => "ask a registry admin to make the change, or to lift the expiry: 'membership member expiry'",
+        _ => For(refused.Code),
+    };
 
     /// <summary>Returns the advice for an error code of the registry.</summary>
     public static string For(Code? code) => code switch
@@ -30,7 +34,7 @@ internal static class Advice
         Code.AdminTokenInvalid => "check that the token is an admin token of the registry or of the network",
         Code.AdminDisabled => "start the replicas with an admin token",
         Code.NotAuthorized or Code.ActorNotAMember => "use the credentials of the owner, a network admin or a registry admin",
-        Code.RoleRequired => "use the credentials of the owner, a network admin or a registry admin; a member cannot give access beyond its own expiry",
+        Code.RoleRequired => "the caller needs a higher role or its own expiry forbids the change: use the credentials of a registry admin",
         Code.NetworkNotFound => "see 'membership network list' for the networks that you can see",
         Code.NodeNotFound => "see 'membership node list'",
         Code.NotAMember or Code.AlreadyMember or Code.AlreadyAdmin or Code.AlreadyPlainMember or Code.AlreadyOwner => SeeMembers,
@@ -39,7 +43,7 @@ internal static class Advice
         Code.TooManyNodes or Code.IdSpaceExhausted => "remove unused ones",
         Code.NameReserved or Code.NameTaken => "choose another name",
         Code.TokenRequired => "set --join-token-file",
-        Code.JoinTokenInvalid => "ask the network's owner for the join token, or for a new join key",
+        Code.JoinTokenInvalid => "ask the network's owner for the join token or a new join key; for a removed machine, see 'membership removal list'",
         Code.InviteOnly => "ask the owner or an admin to invite the node: 'membership invite send', or try 'membership join-request send'",
         Code.NetworkFull or Code.MaxMembersBelowCount => "see max_members in 'membership network policy'",
         Code.CannotDisable => "set another join rule first",

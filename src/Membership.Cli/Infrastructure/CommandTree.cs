@@ -20,6 +20,7 @@ internal static class CommandTree
         ["member"] = "Lists and changes the members of a network.",
         ["network"] = "Lists and changes networks.",
         ["node"] = "Lists and changes nodes and their keys.",
+        ["removal"] = "Lists and lifts the records by which join keys refuse removed machines.",
         ["secret"] = "Replaces the cluster's secret.",
         ["signing-key"] = "Lists and replaces the keys that sign certificates of membership.",
         ["snapshot"] = "Saves, checks and restores backups.",

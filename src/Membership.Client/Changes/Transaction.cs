@@ -74,7 +74,10 @@ public sealed class Transaction
     }
 
     /// <summary>Deletes a node and removes it from every network.</summary>
-    public Transaction DeregisterNode(NodeId node) => Add(NodeCommands.DeregisterNode.With(node));
+    public Transaction DeregisterNode(NodeId node) => DeregisterNode(node, allowReturn: false);
+
+    /// <summary>Deletes a node. With <paramref name="allowReturn"/>, its join keys admit the machine again, as after a lapsed lease.</summary>
+    public Transaction DeregisterNode(NodeId node, bool allowReturn) => Add(NodeCommands.DeregisterNode.With((node, allowReturn)));
 
     /// <summary>Sets a node's external id.</summary>
     public Transaction SetExternalId(NodeId node, string externalId) => Add(NodeCommands.SetExternalId.With((node, Required(externalId))));
@@ -165,6 +168,9 @@ public sealed class Transaction
 
     /// <summary>Adds a node to the network of a join key.</summary>
     public Transaction JoinWithKey(NodeId node, string key) => Add(JoinCommands.JoinWithKey.With((node, Required(key))));
+
+    /// <summary>Lets the join keys that have admitted a key pair admit it again.</summary>
+    public Transaction LiftRemoval(NetworkRef network, PublicKey publicKey) => Add(JoinCommands.LiftRemoval.With((network, publicKey)));
 
     /// <summary>Asks to join a network.</summary>
     public Transaction RequestJoin(NodeId node, NetworkRef network) => Add(JoinCommands.RequestJoin.With((node, network)));

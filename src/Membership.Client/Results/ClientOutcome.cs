@@ -90,6 +90,12 @@ public sealed class Rejected<T> : ClientOutcome<T>
     public int? Condition => Reason.Condition;
 
     /// <summary>
+    /// With <see cref="Membership.Code.RoleRequired"/>: the expiry of the guest whose change would have given access beyond it. Null for other refusals, and
+    /// before state version 12.
+    /// </summary>
+    public DateTimeOffset? ExpiresAt => Reason.ExpiresAt;
+
+    /// <summary>
     /// True when no replica could serve the request within the time limit. The code is then <c>not_leader</c>, <c>unavailable</c>, <c>overloaded</c> or
     /// <c>rate_limited</c>. The same request can be sent again.
     /// </summary>

@@ -18,6 +18,7 @@ public sealed class MembershipRequestException : Exception
         Detail = reason.Detail;
         Step = reason.Step;
         Condition = reason.Condition;
+        ExpiresAt = reason.ExpiresAt;
         MayRetry = reason.MayRetry;
         Failures = reason.Failures;
         RequestId = requestId;
@@ -40,6 +41,9 @@ public sealed class MembershipRequestException : Exception
 
     /// <inheritdoc cref="Rejected{T}.Condition"/>
     public int? Condition { get; }
+
+    /// <inheritdoc cref="Rejected{T}.ExpiresAt"/>
+    public DateTimeOffset? ExpiresAt { get; }
 
     /// <summary>True when nothing happened and the same request can be sent again. False for an unknown outcome.</summary>
     public bool MayRetry { get; }
@@ -68,6 +72,9 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
 
     /// <summary>The index of the failed condition of a transaction.</summary>
     public int? Condition { get; init; }
+
+    /// <summary>The expiry of a refused guest.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>Details in addition to the code; null for none.</summary>
     public string? Details
@@ -98,10 +105,16 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
         Detail = answer.Text(AnswerNames.Detail),
         Step = (int?)answer.Number(AnswerNames.Step),
         Condition = (int?)answer.Number(AnswerNames.Condition),
+        ExpiresAt = answer.Number(AnswerNames.ExpiresAt) is <= uint.MaxValue and { } seconds ? DateTimeOffset.FromUnixTimeSeconds((long)seconds) : null,
     };
 
-    public static Rejection From(ErrorAnswer error) =>
-        new(error.Code, error.Code.ToName(), error.Field) { Detail = error.Detail, Step = error.Step, Condition = error.Condition };
+    public static Rejection From(ErrorAnswer error) => new(error.Code, error.Code.ToName(), error.Field)
+    {
+        Detail = error.Detail,
+        Step = error.Step,
+        Condition = error.Condition,
+        ExpiresAt = error.ExpiresAt,
+    };
 
     public static Rejection From(Code code) => new(code, code.ToName(), null);
 }

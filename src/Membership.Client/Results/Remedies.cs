@@ -12,6 +12,7 @@ internal static class Remedies
     {
         { Field: AnswerNames.StateVersion } => For(Code.UnknownCommand),
         { Code: Code.LegacyDisabled, Field: not null } => "The machine needs version 0.7.0 or later for a proof with a time.",
+        { Code: Code.RoleRequired, ExpiresAt: not null } => "Ask a registry admin to make the change, or to lift the expiry with SetMemberExpiryAsync.",
         _ => For(reason.Code),
     };
 
@@ -34,7 +35,8 @@ internal static class Remedies
         Code.AdminRequired or Code.AdminTokenInvalid => "Only a registry admin may do this: use a valid admin token, or the host's IMembership without As.",
         Code.AdminDisabled => "The replicas have no admin token: set Registry:AdminTokens.",
         Code.NotAuthorized => "A node acts only for itself, and a value's declaration limits its scopes and writers: use a caller that has the right.",
-        Code.RoleRequired or Code.ActorNotAMember => "The caller needs a higher role in the network: act as its owner, its admin or a registry admin.",
+        Code.RoleRequired => "The caller needs a higher role, or its own expiry forbids the change: act as a registry admin, or ask one for the right.",
+        Code.ActorNotAMember => "The caller needs a higher role in the network: act as its owner, its admin or a registry admin.",
         Code.ReadOnly => "The token may only read: use an admin token.",
         Code.NetworkNotFound => "The network does not exist, or the caller may not see it: look it up with FindNetworkAsync.",
         Code.NodeNotFound => "The node is not registered, or has expired: register it, and use the returned id.",
@@ -50,7 +52,8 @@ internal static class Remedies
         Code.NameReserved or Code.NameTaken => "A network's name must be unique and not reserved: choose another name.",
         Code.JoinRuleInvalid => "The join rule is unknown, or the cluster's state version lacks it: use another rule.",
         Code.TokenRequired => "The join rule Token needs a token: pass one.",
-        Code.JoinTokenInvalid => "The join token or join key is wrong, used up or expired: ask the network's owner for another one.",
+        Code.JoinTokenInvalid =>
+            "The join token or join key is wrong, used up or expired, or refuses a removed machine: ask for another one, or for LiftRemovalAsync.",
         Code.InviteOnly => "The join rule admits only invited or approved nodes: invite the node, or use a join key or SetMemberAsync.",
         Code.AlreadyMember or Code.AlreadyAdmin or Code.AlreadyPlainMember or Code.AlreadyOwner =>
             "The node has this place already: treat the code as a success, or use SetMemberAsync, which accepts any present role.",

@@ -13,6 +13,7 @@ internal static class AnswerNames
     public const string Step = "step";
     public const string Condition = "condition";
     public const string Reason = "reason";
+    public const string ExpiresAt = "expires_at";
     public const string Leader = "leader";
     public const string RetryAfterMs = "retry_after_ms";
     public const string Oldest = "oldest";

@@ -46,6 +46,9 @@ public sealed record ErrorAnswer(Code Code)
     /// <summary>For <see cref="Code.RateLimited"/>: the time that the caller must wait.</summary>
     internal TimeSpan? RetryAfter { get; init; }
 
+    /// <summary>For the refusal of a guest: the expiry of its membership.</summary>
+    internal DateTimeOffset? ExpiresAt { get; init; }
+
     /// <summary>Returns the answer to an invalid request.</summary>
     public static ErrorAnswer From(RequestFault fault) => new(fault.Code)
     {
@@ -55,7 +58,12 @@ public sealed record ErrorAnswer(Code Code)
         Condition = fault.Condition,
     };
 
-    /// <summary>Returns the error with the place at which a transaction was rejected.</summary>
-    internal ErrorAnswer At(TransactionOutcome? transaction) =>
-        transaction is null ? this : this with { Step = transaction.FailedStep, Condition = transaction.FailedCondition };
+    /// <summary>Returns the answer to a rejected mutation. It names the place in a transaction, and the expiry of a refused guest.</summary>
+    internal static ErrorAnswer Of(in Outcome outcome)
+    {
+        var error = new ErrorAnswer(outcome.Code) { Step = outcome.Transaction?.FailedStep, Condition = outcome.Transaction?.FailedCondition };
+        if (outcome is not { Code: Code.RoleRequired, Results.Number: > 0 }) return error;
+        var expiry = DateTimeOffset.FromUnixTimeSeconds(outcome.Results.Number);
+        return error with { ExpiresAt = expiry, Detail = $"the caller acts as a guest that expires at {expiry:u}, and cannot give access beyond that time" };
+    }
 }

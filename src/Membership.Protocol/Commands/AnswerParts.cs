@@ -29,7 +29,7 @@ internal static class AnswerParts
         a.Of(get).Maybe(field, ms => ms / 1000) is { } seconds ? DateTimeOffset.FromUnixTimeSeconds(seconds) : null;
 
     /// <summary>Takes the expiry in the results of a mutation, if they have one.</summary>
-    public static DateTimeOffset? NewExpiry<T>(this Fields<Applied<T>> a) => a.MaybeTime(Field.ExpiresAt, x => x.Results.Number == 0 ? null : x.Results.Number * 1000L);
+    public static DateTimeOffset? NewExpiry<T>(this Fields<Applied<T>> a) => a.MaybeTime(Field.ExpiresAt, x => ExpiryIn(x.Results));
 
     public static RuleSet? MaybeRules<T>(this Fields<T> a, Func<T, RuleSet?> get) => a.Maybe(RulesOfNetwork, get);
 
@@ -46,7 +46,10 @@ internal static class AnswerParts
     /// <summary>Takes the fields that a new member gets.</summary>
     public static Admission Admission(this Fields<Admitted> a, NetworkId network) => new(
         network, a.Take(Field.Address, x => x.Address), a.Take(Field.Role, x => x.Effects.Results.Role), a.MaybeRules(x => x.Effects.Network?.Network?.Rules),
-        a.MaybeExprPolicy(x => x.Effects.Network?.ExprPolicy));
+        a.MaybeExprPolicy(x => x.Effects.Network?.ExprPolicy))
+    {
+        ExpiresAt = a.MaybeTime(Field.ExpiresAt, x => ExpiryIn(x.Effects.Results)),
+    };
 
     public static NetworkPolicy Policy(Fields<NetworkPolicy> a) => new(
         (int)Math.Min(a.Take(Field.MaxMembers, p => (uint)p.MaxMembers), int.MaxValue), a.Take(Field.AllowedPorts, p => p.AllowedPorts),
@@ -67,6 +70,8 @@ internal static class AnswerParts
 
     /// <summary>Returns the cursor that is a revision. It is a text, because a number would mean an id.</summary>
     public static PageCursor? RevisionCursor(ulong? revision) => Cursor(revision?.ToString(NumberFormatInfo.InvariantInfo));
+
+    private static long? ExpiryIn(Results results) => results.Number == 0 ? null : results.Number * 1000L;
 
     private sealed class RulesType : FieldType<RuleSet>
     {

@@ -131,7 +131,7 @@ public sealed partial class AnswerWriter : IDisposable
         if (request.Command is not MutationCommand command) throw new ArgumentException("A query has no outcome.", nameof(request));
         if (!outcome.IsOk)
         {
-            WriteError(new ErrorAnswer(outcome.Code) { RequestId = outcome.Code == Code.OutcomeUnknown ? request.RequestId : null }.At(outcome.Transaction));
+            WriteError(ErrorAnswer.Of(outcome) with { RequestId = outcome.Code == Code.OutcomeUnknown ? request.RequestId : null });
             return;
         }
 
@@ -167,6 +167,7 @@ public sealed partial class AnswerWriter : IDisposable
         if (error.Step is { } step) Text.WriteNumber(AnswerNames.Step, step);
         if (error.Condition is { } condition) Text.WriteNumber(AnswerNames.Condition, condition);
         if (error.Detail is { } detail) Text.WriteString(AnswerNames.Detail, detail);
+        if (error.ExpiresAt is { } expiry) Text.WriteNumber(AnswerNames.ExpiresAt, expiry.ToUnixTimeSeconds());
         if (error.RequestId is { } id) Text.WriteString(FieldNames.RequestId, id.ToString());
         if (error.Leader is { } leader) Text.WriteString(AnswerNames.Leader, leader);
         if (error.RetryAfter is { } wait) Text.WriteNumber(AnswerNames.RetryAfterMs, (long)wait.TotalMilliseconds);

@@ -19,11 +19,15 @@ internal static class Field
     public static readonly Field<NodeAddress> Address = new("address", FieldTypes.Address, "The address of the node in the network.", Quoted("1:0001.0000.0002"));
     public static readonly Field<string> AdminToken = new(
         "admin_token", FieldTypes.Token, "An admin token of the registry or of the network, instead of the header.", Quoted("secret"));
+    public static readonly Field<NodeId> AdminTokenSetBy = new(
+        "admin_token_set_by", FieldTypes.AnyNode, "The node that has set the network's admin token. Only those who manage the network see it.", "1");
     public static readonly Field<string> AdminTokens = new("admin_tokens", FieldTypes.Text, "Equal on replicas that have the same admin tokens.", Quoted("5d0c1a7e"));
     public static readonly Field<string> After = new("after", FieldTypes.Text, "The value of next in the previous page.", Quoted("12"));
     public static readonly Field<long> AgeMs = new(
         "age_ms", FieldTypes.Long, "The age of a reader's state. Only a reader's answer to a stale query and a reader's status have it.", "120");
     public static readonly Field<string> Alg = new("alg", FieldTypes.Text, "The algorithm of the signature.", Quoted("EdDSA"));
+    public static readonly Field<bool> AllowReturn = new(
+        "allow_return", FieldTypes.Flag, "True for a cleanup: the node gets no removal, so its join keys admit the machine again.", "true");
     public static readonly Field<ImmutableArray<ushort>> AllowedPorts = new(
         "allowed_ports", new ListType<ushort>(new NumberType<ushort>(0, ushort.MaxValue)), "The ports that members may use. An empty list allows all.", "[22,443]");
     public static readonly Field<long> Applied = new("applied", FieldTypes.Long, "The last applied index of the log.", "40");
@@ -38,6 +42,8 @@ internal static class Field
     public static readonly Field<string> AuditReason = new("audit_reason", FieldTypes.Note, "A text for the audit trail, up to 256 bytes.", Quoted("ticket 4711"));
     public static readonly Field<ReadOnlyMemory<byte>> Bytes = new("bytes", FieldTypes.Base64, "The content as bytes, in base64.", Quoted("AQID"));
     public static readonly Field<ulong> Call = new("call", FieldTypes.ULong, "Repeats the field call, which only clients of the wire protocol need.", "1");
+    public static readonly Field<RemovalCause> Cause = new(
+        "cause", FieldTypes.RemovalCause, "The reason: kicked, deregistered, expired, left or removed. Later releases add causes.", Quoted("kicked"));
     public static readonly Field<string> Certificate = new(
         "certificate", FieldTypes.Text, "A JWT with the claims iss, aud, sub, iat, exp, network, public_key, role, tags and revision.", Quoted("e30.e30.AQID"));
     public static readonly Field<long> CertificateUntil = new("certificate_until", FieldTypes.Long, "The end of the certificate that expires first, in Unix ms.", "1795436000000");
@@ -86,6 +92,8 @@ internal static class Field
     public static readonly Field<long> ExpiresInS = new("expires_in_s", FieldTypes.Long, "The seconds until the end. 0 means no end.", "3600");
     public static readonly Field<long> ExpiryHoldMs = new(
         "expiry_hold_ms", FieldTypes.Long, "The remaining time for which expired records are held after a long gap in cluster time.", "3600000");
+    public static readonly Field<Setter> ExpirySetBy = new(
+        "expiry_set_by", FieldTypes.Setter, "Who has set or removed the membership's expiry: admin, network_token, join_key or node:ID.", Quoted("admin"));
     public static readonly Field<JsonValue> ExprPolicy = new(
         "expr_policy", FieldTypes.Document(() => Schemas.Map(true)), "The expression policy of the network.", """{"version":1,"rules":[{"name":"all"}]}""");
     public static readonly Field<string> ExternalId = new("external_id", FieldTypes.Text, "The name of the node in your own system, up to 256 bytes.", Quoted("alice"));
@@ -119,10 +127,14 @@ internal static class Field
     public static readonly NamedField Invites = new("invites", "The invites.");
     public static readonly Field<ulong> IssuedAt = new("issued_at", FieldTypes.ULong, "The time at which the client made the request, in Unix seconds.", "1763900000");
     public static readonly Field<JoinRule> JoinRule = new("join_rule", FieldTypes.JoinRule, "Who may join: open, token, invite or approval.", Quoted("open"));
+    public static readonly Field<NodeId> JoinTokenSetBy = new(
+        "join_token_set_by", FieldTypes.AnyNode, "The node that has set the join token. Only those who manage the network see it.", "1");
     public static readonly Field<long> JoinedAt = new("joined_at", FieldTypes.Seconds, "The time of joining, in Unix seconds.", "1763900000");
     public static readonly Field<JsonValue> Json = new("json", new JsonType(_ => [], takesNull: true), "The content as any JSON value.", """{"zone":"eu"}""");
     public static readonly Field<string> Key = new("key", FieldTypes.Token, "A join key, including its secret.", Quoted("mjk_1_70123_9f86d081884c7d659a2feaa0c55ad015"));
     public static readonly Field<uint> KeyId = new("key_id", FieldTypes.UInt, "The id of the join key, or the number of the signing key.", "70123");
+    public static readonly Field<ImmutableArray<uint>> KeyIds = new(
+        "key_ids", new ListType<uint>(FieldTypes.UInt), "The live join keys that refuse the key pair, now or from refused_from on.", "[70123]");
     public static readonly Field<bool> KeyNotApplied = new(
         "key_not_applied", FieldTypes.Flag, "True when the node has not got all lifetimes and tags of the join key.", "true");
     public static readonly Field<string> KeyProof = new(
@@ -148,6 +160,8 @@ internal static class Field
     public static readonly Field<int> Length = new("length", new NumberType<int>(1, SnapshotRead.LengthMax), "The number of bytes to read.", "65536");
     public static readonly Field<long> LifetimeS = new(
         "lifetime_s", new NumberType<long>(0, uint.MaxValue), "The seconds for which a renewal keeps an ephemeral node: 30 or more. 0 makes the node permanent.", "300");
+    public static readonly Field<Setter> LifetimeSetBy = new(
+        "lifetime_set_by", FieldTypes.Setter, "Who has set or removed the node's lifetime: admin, join_key or node:ID.", Quoted("join_key"));
     public static readonly Field<int> Limit = new("limit", FieldTypes.PageSize, "The largest number of items on a page.", "100");
     public static readonly Field<long> Links = new("links", FieldTypes.Long, "The number of links of each member.", "3");
     public static readonly Field<bool> Managed = new("managed", FieldTypes.Flag, "True when the network has rules.", "true");
@@ -206,11 +220,15 @@ internal static class Field
         "readers", FieldTypes.Access("admins", "holder", "viewers", "peers"), "Who reads the value: admins, holder, peers or viewers.", Quoted("admins"));
     public static readonly Field<string> Reason = new("reason", FieldTypes.Text, "Why the replica is unavailable, such as no_vote.", Quoted("no_vote"));
     public static readonly NamedField Records = new("records", "The records of the audit trail.");
+    public static readonly Field<long> RefusedFrom = new(
+        "refused_from", FieldTypes.Seconds, "The expiry that the machine had, in Unix seconds, if it has not passed.", "1795436000");
     public static readonly Field<long> RegisteredAt = new("registered_at", FieldTypes.Seconds, "The time of registration, in Unix seconds.", "1763900000");
     public static readonly Field<string> RememberSigner = new("remember_signer", FieldTypes.Text, "The connection that should remember the signer.", Quoted("5d0c1a7e"));
     public static readonly Field<NodeId> RememberedSigner = new(
         "remembered_signer", FieldTypes.AnyNode, "The node that the connection remembers, which only clients of the wire protocol ask for.", "2");
+    public static readonly NamedField Removals = new("removals", "The removals, ordered by public key.");
     public static readonly Field<ImmutableArray<NodeId>> Removed = new("removed", new ListType<NodeId>(FieldTypes.AnyNode), "The nodes that are no longer peers.", "[3]");
+    public static readonly Field<long> RemovedAt = new("removed_at", FieldTypes.Seconds, "The time of the departure, in Unix seconds.", "1763900000");
     public static readonly Field<string> Renewal = new("renewal", FieldTypes.Text, "Present when a certificate needs renewal: soon or urgent.", Quoted("soon"));
     public static readonly Field<string> Replica = new("replica", FieldTypes.Text, "The id of the replica.", Quoted("a"));
     public static readonly NamedField Replicas = new("replicas", "The replicas.");
@@ -252,6 +270,8 @@ internal static class Field
         """[{"type":"create_network","node_id":1,"name":"ops"},{"type":"join_network","node_id":2,"network_id":{"step":0}}]""");
     public static readonly Field<ImmutableArray<string>> Tags = new(
         "tags", new ListType<string>(FieldTypes.Text, FieldTypes.ItemsKeptMax), "The tags of the member.", """["gateway"]""");
+    public static readonly Field<Setter> TagsSetBy = new(
+        "tags_set_by", FieldTypes.Setter, "Who has set the tags of the member: admin, network_token, join_key or node:ID.", Quoted("node:1"));
     public static readonly Field<NodeId> Target = new("target_node_id", FieldTypes.AnyNode, "The node that the command is about.", "2");
     public static readonly Field<bool> TaskExec = new("task_exec", FieldTypes.Flag, "True when the node executes tasks.", "false");
     public static readonly Field<bool> Temporary = new("temporary", FieldTypes.Flag, "True when the membership has an end of its own.", "true");

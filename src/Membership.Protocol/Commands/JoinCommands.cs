@@ -10,11 +10,13 @@ using static Membership.Protocol.Commands.AnswerParts;
 
 namespace Membership.Protocol.Commands;
 
-/// <summary>The commands for join keys and join requests.</summary>
+/// <summary>The commands for join keys, removals and join requests.</summary>
 internal static class JoinCommands
 {
     // Stands in for a hash until the mutation is completed.
     private static readonly TokenMac Blank = new(new byte[TokenMac.Length]);
+
+    private static readonly Field<PublicKey> AfterKey = Field.After.As(FieldTypes.Key);
 
     private static readonly Shape<JoinKeyAnswer, JoinKeyInfo> JoinKey = new("JoinKey", a => new(
         a.Take(Field.KeyId, k => k.Id), a.Take(Field.Label, k => k.Label), a.Maybe(Field.CreatorNodeId, k => k.Creator), a.Time(Field.Created, k => k.CreatedAt),
@@ -23,6 +25,13 @@ internal static class JoinCommands
     {
         Enrols = a.IfTrue(Field.Enrols, k => k.Enrols),
         NodeLifetime = Lifetime(a.NodeLifetimeS(k => k.NodeLifetimeS)),
+    });
+
+    private static readonly Shape<RemovalAnswer, RemovalInfo> Removal = new("Removal", a => new(
+        a.Take(Field.PublicKey, r => r.PublicKey), a.Maybe(Field.NodeId, r => r.Node), a.Take(Field.Cause, r => r.Cause),
+        a.MaybeTime(Field.RemovedAt, r => r.RemovedAt), a.Take(Field.KeyIds, r => r.KeyIds))
+    {
+        RefusedFrom = a.MaybeTime(Field.RefusedFrom, r => r.RefusedFrom),
     });
 
     private static readonly Shape<JoinRequestAnswer, JoinRequest> JoinRequest = new(
@@ -72,11 +81,7 @@ internal static class JoinCommands
             var mutation = new JoinWithKey(node, key.Network, key.Id, Blank);
             return new(mutation) { Complete = inputs => mutation with { Proof = inputs.MakeProof(key) }, CarriesToken = true, ShownKey = key };
         },
-        answer: a =>
-        {
-            var (expiresAt, network) = (a.NewExpiry(), a.Network(x => x.Mutation.Network));
-            return a.Of(x => new Admitted(new(x.Mutation.Network, x.Mutation.Node), x.Effects)).Admission(network) with { ExpiresAt = expiresAt };
-        })
+        answer: a => a.Of(x => new Admitted(new(x.Mutation.Network, x.Mutation.Node), x.Effects)).Admission(a.Network(x => x.Mutation.Network)))
     {
         NeedsNetwork = _ => true,
     };
@@ -109,6 +114,12 @@ internal static class JoinCommands
             KeyNotApplied = a.IfTrue(Field.KeyNotApplied, x => !x.Results.Network.IsBackbone),
         });
 
+    public static readonly Change<(NetworkRef Network, PublicKey PublicKey), LiftRemoval, LiftedRemoval> LiftRemoval = new(
+        "lift_removal", "Lets the join keys that have admitted a key pair admit it again.", Credential.Admin, CommandOrder.Pipelined,
+        request: f => new LiftRemoval(f.MutatedNetwork(i => i.Network), f.Take(Field.PublicKey, i => i.PublicKey)),
+        answer: a => new(
+            a.Network(x => x.Mutation.Network), a.Take(Field.PublicKey, x => x.Mutation.PublicKey), a.Flag(Field.Existing, x => x.Results.Flag)));
+
     public static readonly Change<(NodeId Node, NetworkRef Network), RequestJoin, SentJoinRequest> RequestJoin = new(
         "request_join", "Asks to join a network with the join rule approval.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RequestJoin(f.Node(i => i.Node), f.MutatedNetwork(i => i.Network)),
@@ -118,7 +129,11 @@ internal static class JoinCommands
         "decide_join_request", "Approves or declines a join request.", Credential.Any, CommandOrder.Pipelined,
         request: f => new DecideJoinRequest(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.Take(Field.Approve, i => i.Approve), f.ActingNode()),
         answer: a => new(
-            a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Maybe(Field.Role, x => x.Mutation.Approve ? x.Results.Role : null) ?? Role.None));
+            a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target),
+            a.Maybe(Field.Role, x => x.Mutation.Approve ? x.Results.Role : null) ?? Role.None)
+        {
+            ExpiresAt = a.NewExpiry(),
+        });
 
     public static readonly Change<(NodeId Node, NetworkRef Network), WithdrawJoinRequest, NetworkId> WithdrawJoinRequest = new(
         "withdraw_join_request", "Removes the join request of a node.", Credential.Any, CommandOrder.Pipelined,
@@ -134,6 +149,17 @@ internal static class JoinCommands
             a.Give(Field.NetworkId, x => x.Network);
             return a.List(Field.Keys, JoinKey, x => x.Value);
         });
+
+    public static readonly Question<(NetworkId Network, PublicKey? PublicKey), ListRemovals, Page<RemovalAnswer, PublicKey>, ListPage<RemovalInfo>>
+        ListRemovals = new(
+            "list_removals", "Lists the key pairs that were removed from a network, and the join keys that refuse them.",
+            request: f => new(f.Take(Field.NetworkId, i => i.Network), f.Maybe(Field.PublicKey, i => i.PublicKey), f.Limit(), f.After(AfterKey)),
+            find: (q, s) => s.State.ListRemovals(q.Id, q.PublicKey, q.Limit, q.After),
+            answer: a =>
+            {
+                a.Give(Field.NetworkId, x => x.Network);
+                return new(a.List(Field.Removals, Removal, x => x.Value.Items), a.Maybe(Field.Next, x => Cursor(x.Value.Next?.ToString())));
+            });
 
     public static readonly Question<(NetworkId? Network, NodeId? Node), ListJoinRequests, IReadOnlyList<JoinRequestAnswer>, ImmutableArray<JoinRequest>> ListJoinRequests = new(
         "list_join_requests", "Lists the join requests to a network, or those of a node.",

@@ -41,6 +41,8 @@ internal static class MemberCommands
             OwnExpiresAt = isTemporary ? ownExpiresAt ?? expiresAt : null,
             PublicKey = a.Maybe(Field.PublicKey, m => m.PublicKey),
             ExternalId = a.Maybe(Field.ExternalId, m => m.ExternalId),
+            TagsSetBy = a.Maybe(Field.TagsSetBy, m => m.TagsSetBy),
+            ExpirySetBy = a.Maybe(Field.ExpirySetBy, m => m.ExpirySetBy),
         };
     });
 

@@ -47,7 +47,12 @@ internal static class NetworkCommands
         var maxMembers = a.Maybe(Field.MaxMembers, n => n.Policy.MaxMembers == 0 ? null : (uint)n.Policy.MaxMembers) ?? 0;
         var description = a.Maybe(Field.Description, n => n.Policy.Description.Length == 0 ? null : n.Policy.Description) ?? "";
         a.IfTrue(Field.Managed, n => n.Rules is not null);
-        return new(id, name, rule, enterprise, created, members, maxMembers, description, a.MaybeRules(n => n.Rules), a.IfTrue(Field.HasExprPolicy, n => n.HasExprPolicy));
+        var rules = a.MaybeRules(n => n.Rules);
+        return new(id, name, rule, enterprise, created, members, maxMembers, description, rules, a.IfTrue(Field.HasExprPolicy, n => n.HasExprPolicy))
+        {
+            JoinTokenSetBy = a.Maybe(Field.JoinTokenSetBy, n => n.JoinTokenSetBy),
+            AdminTokenSetBy = a.Maybe(Field.AdminTokenSetBy, n => n.AdminTokenSetBy),
+        };
     });
 
     public static readonly Change<NewNetwork, CreateNetwork, CreatedNetwork> CreateNetwork = new(

@@ -22,7 +22,9 @@ internal static class NodeCommands
         },
         answer: Registration);
 
-    public static readonly Change<NodeId, DeregisterNode, NodeRegistration> DeregisterNode = Deregistration("deregister_node");
+    public static readonly Change<(NodeId Node, bool AllowReturn), DeregisterNode, NodeRegistration> DeregisterNode =
+        Deregistration<(NodeId Node, bool AllowReturn)>(
+            "deregister_node", f => new DeregisterNode(f.Node(i => i.Node)) { AllowReturn = f.IfTrue(Field.AllowReturn, i => i.AllowReturn) });
 
     public static readonly Change<(NodeId Node, string Key, string Proof), RotateNodeKey, RotatedKey> RotateNodeKey = new(
         "rotate_node_key", "Replaces the key of a node.", Credential.Any, CommandOrder.ChangesCredential,
@@ -83,10 +85,8 @@ internal static class NodeCommands
     /// <summary>Decodes a key. An invalid text becomes 32 zero bytes. They encode a point of small order, so the replica rejects them as an invalid key.</summary>
     internal static PublicKey KeyOf(string text) => Base64Text.TryDecode(text, out var bytes) && bytes.Length == PublicKey.Length ? new(bytes) : default;
 
-    internal static Change<NodeId, DeregisterNode, NodeRegistration> Deregistration(string name) => new(
-        name, "Deletes a node, and removes it from all networks.", Credential.Any, CommandOrder.Pipelined,
-        request: f => new DeregisterNode(f.Node(node => node)),
-        answer: Registration)
+    internal static Change<TIn, DeregisterNode, NodeRegistration> Deregistration<TIn>(string name, Form<TIn, ParsedMutation<DeregisterNode>> request) => new(
+        name, "Deletes a node, and removes it from all networks.", Credential.Any, CommandOrder.Pipelined, request, answer: Registration)
     {
         Challenge = m => new(m.Node, SignedText.Deregister(m.Node)),
     };
@@ -103,6 +103,7 @@ internal static class NodeCommands
             FormerKeys = a.Maybe(Field.FormerKeys, n => n.FormerKeys.IsEmpty ? null : n.FormerKeys) ?? [],
             ExpiresAt = expiresAt,
             Lifetime = Lifetime(lifetime),
+            LifetimeSetBy = a.Maybe(Field.LifetimeSetBy, n => n.LifetimeSetBy),
         };
     }
 }

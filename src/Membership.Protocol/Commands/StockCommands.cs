@@ -50,7 +50,8 @@ internal static class StockCommands
             return default;
         });
 
-    public static readonly Change<NodeId, DeregisterNode, NodeRegistration> Deregister = NodeCommands.Deregistration("deregister");
+    public static readonly Change<NodeId, DeregisterNode, NodeRegistration> Deregister =
+        NodeCommands.Deregistration<NodeId>("deregister", f => new DeregisterNode(f.Node(node => node)));
 
     // The request has no signature by the new key.
     public static readonly Change<NodeId, RotateNodeKey, None> RotateKey = new(

@@ -44,6 +44,8 @@ internal static class FieldTypes
     public static readonly FieldType<PublicKey> UrlKey = Text.Map<PublicKey>(ToUrlText, TryReadUrlKey);
     public static readonly FieldType<Role> Role = TextType.OneOf("member", "admin", "owner").Map<Role>(role => role.ToText(), ToRole);
     public static readonly FieldType<JoinRule> JoinRule = Text.Map<JoinRule>(rule => rule.ToText(), JoinRuleText.TryParse);
+    public static readonly FieldType<RemovalCause> RemovalCause = Text.Map<RemovalCause>(cause => cause.ToText(), ValueConverters.TryReadCause);
+    public static readonly FieldType<Setter> Setter = Text.Map<Setter>(setter => setter.ToString(), ValueConverters.TryReadSetter);
 
     /// <summary>The position of the next page. Its schema is that of the field <c>after</c>.</summary>
     public static readonly FieldType<PageCursor> Cursor = new JsonType(_ => []).Map<PageCursor>(cursor => JsonValue.Of(cursor.Json!), ToCursor);

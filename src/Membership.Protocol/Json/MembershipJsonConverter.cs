@@ -6,8 +6,8 @@ namespace Membership.Protocol.Json;
 
 /// <summary>
 /// Lets <see cref="JsonSerializer"/> write and read the values of this library in the format of the protocol. Ids of nodes and networks are numbers,
-/// keys are base64, and addresses and request ids are texts. Codes, roles and join rules appear by name. <see cref="Results"/> contain only the fields that
-/// have a value.
+/// keys are base64, and addresses and request ids are texts. Codes, roles, join rules, setters and the causes of removals appear by name.
+/// <see cref="Results"/> contain only the fields that have a value.
 /// </summary>
 /// <example><code>options.Converters.Add(new MembershipJsonConverter());</code></example>
 public sealed class MembershipJsonConverter : JsonConverterFactory
@@ -17,6 +17,8 @@ public sealed class MembershipJsonConverter : JsonConverterFactory
         ValueConverters.Code,
         ValueConverters.Role,
         new TextConverter<JoinRule>(rule => rule.ToText(), JoinRuleText.TryParse),
+        new TextConverter<RemovalCause>(cause => cause.ToText(), ValueConverters.TryReadCause),
+        new TextConverter<Setter>(setter => setter.ToString(), ValueConverters.TryReadSetter),
         new OutcomeConverter(),
         new ResultsConverter(),
         new RuleSetConverter(),

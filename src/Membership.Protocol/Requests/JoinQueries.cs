@@ -8,6 +8,14 @@ internal sealed record ListJoinKeys(NetworkId Id) : Query
     public override NetworkId? Network => Id;
 }
 
+/// <summary>The query <c>list_removals</c>.</summary>
+internal sealed record ListRemovals(NetworkId Id, PublicKey? PublicKey, int? Limit, PublicKey? After) : Query
+{
+    public override Credential Credential => Credential.Any;
+
+    public override NetworkId? Network => Id;
+}
+
 /// <summary>The query <c>list_join_requests</c>. It names either a network or a node.</summary>
 internal sealed record ListJoinRequests(NetworkId? Id, NodeId? Node) : Query
 {

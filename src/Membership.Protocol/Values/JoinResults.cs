@@ -79,6 +79,24 @@ public sealed record JoinKeyInfo(
     public TimeSpan? NodeLifetime { get; init; }
 }
 
+/// <summary>A key pair that was removed from a network. The join keys that have admitted it refuse it.</summary>
+/// <param name="PublicKey">The public key of the pair.</param>
+/// <param name="Node">The node that had the pair; null when a record from before state version 12 does not show it.</param>
+/// <param name="Cause">The reason.</param>
+/// <param name="RemovedAt">The cluster time of the departure, to the second; null for a record from before state version 12.</param>
+/// <param name="KeyIds">The live join keys that refuse the pair, now or from <see cref="RefusedFrom"/> on.</param>
+public sealed record RemovalInfo(PublicKey PublicKey, NodeId? Node, RemovalCause Cause, DateTimeOffset? RemovedAt, ImmutableArray<uint> KeyIds)
+{
+    /// <summary>The expiry that the machine had, to the second, if it has not passed; otherwise null. A machine that returns earlier keeps this date.</summary>
+    public DateTimeOffset? RefusedFrom { get; init; }
+}
+
+/// <summary>The result of lifting a removal.</summary>
+/// <param name="Network">The network.</param>
+/// <param name="PublicKey">The public key of the pair.</param>
+/// <param name="Existing">False when the pair had no removal, so nothing changed.</param>
+public sealed record LiftedRemoval(NetworkId Network, PublicKey PublicKey, bool Existing);
+
 /// <summary>The result of asking to join.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Existing">True when the node had asked before, so nothing changed.</param>

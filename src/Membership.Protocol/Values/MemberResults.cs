@@ -15,6 +15,7 @@ namespace Membership.Client;
 public sealed record Admission(NetworkId Network, NodeAddress Address, Role Role, RuleSet? Rules, string? ExprPolicy)
 {
     /// <summary>The time at which the new membership expires, to the second; null when it has no expiry of its own.</summary>
+    /// <remarks>The expiry comes from the join key, or from the guest that has admitted the node.</remarks>
     public DateTimeOffset? ExpiresAt { get; init; }
 }
 
@@ -27,7 +28,13 @@ public sealed record TargetOfNetwork(NetworkId Network, NodeId Target);
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
 /// <param name="Role">The role.</param>
-public sealed record MemberRole(NetworkId Network, NodeId Target, Role Role);
+public sealed record MemberRole(NetworkId Network, NodeId Target, Role Role)
+{
+    private readonly Uncompared<DateTimeOffset?> _expiresAt;
+
+    /// <summary>After an approval by a guest: the expiry that the new member has inherited, to the second. Otherwise null. Equality ignores it.</summary>
+    public DateTimeOffset? ExpiresAt { get => _expiresAt.Value; init => _expiresAt = new(value); }
+}
 
 /// <summary>The tags of a member.</summary>
 /// <param name="Network">The network.</param>
@@ -49,6 +56,9 @@ public sealed record OwnershipTransfer(NetworkId Network, NodeId OldOwner, NodeI
 /// <param name="JoinedAt">The cluster time when the node joined the network, to the second. On the backbone, the time when the node was registered.</param>
 public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<string> Tags, bool TaskExec, DateTimeOffset JoinedAt)
 {
+    private readonly Uncompared<Setter?> _tagsSetBy;
+    private readonly Uncompared<Setter?> _expirySetBy;
+
     /// <summary>The node's current key; null when the list does not contain keys.</summary>
     public PublicKey? PublicKey { get; init; }
 
@@ -63,6 +73,12 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 
     /// <summary>The expiry of the membership itself, to the second; null for none. Its node may expire earlier.</summary>
     public DateTimeOffset? OwnExpiresAt { get; init; }
+
+    /// <summary>The origin of the tags; null if it is unknown or there is none, or if the caller does not manage the network. Equality ignores it.</summary>
+    public Setter? TagsSetBy { get => _tagsSetBy.Value; init => _tagsSetBy = new(value); }
+
+    /// <summary>The origin of the membership's expiry, or the caller that has removed it. Null and ignored as <see cref="TagsSetBy"/> is.</summary>
+    public Setter? ExpirySetBy { get => _expirySetBy.Value; init => _expirySetBy = new(value); }
 }
 
 /// <summary>The expiry of a membership.</summary>

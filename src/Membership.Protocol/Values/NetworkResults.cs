@@ -67,4 +67,14 @@ public sealed record NetworkInfo(
     uint MaxMembers,
     string Description,
     RuleSet? Rules,
-    bool HasExprPolicy);
+    bool HasExprPolicy)
+{
+    private readonly Uncompared<NodeId?> _joinTokenSetBy;
+    private readonly Uncompared<NodeId?> _adminTokenSetBy;
+
+    /// <summary>The node that has set the join token; null if no node has, or if the caller does not manage the network. Equality ignores it.</summary>
+    public NodeId? JoinTokenSetBy { get => _joinTokenSetBy.Value; init => _joinTokenSetBy = new(value); }
+
+    /// <summary>The node that has set the admin token; null if no node has, or if the caller does not manage the network. Equality ignores it.</summary>
+    public NodeId? AdminTokenSetBy { get => _adminTokenSetBy.Value; init => _adminTokenSetBy = new(value); }
+}

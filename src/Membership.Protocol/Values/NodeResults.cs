@@ -39,6 +39,8 @@ public sealed record NodeInfo(
     ImmutableArray<NetworkId> Networks,
     string? ExternalId)
 {
+    private readonly Uncompared<Setter?> _lifetimeSetBy;
+
     /// <summary>For admins: the former keys that the registry keeps, the newest first. Empty for other callers.</summary>
     public ImmutableArray<PublicKey> FormerKeys { get; init; } = [];
 
@@ -47,6 +49,9 @@ public sealed record NodeInfo(
 
     /// <summary>The TTL of an ephemeral node's lease; null for other nodes.</summary>
     public TimeSpan? Lifetime { get; init; }
+
+    /// <summary>For admins: who has set or removed the lifetime; null if that is unknown or nobody has. Equality ignores it.</summary>
+    public Setter? LifetimeSetBy { get => _lifetimeSetBy.Value; init => _lifetimeSetBy = new(value); }
 }
 
 /// <summary>The expiry of a node.</summary>

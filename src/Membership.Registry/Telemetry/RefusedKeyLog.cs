@@ -61,6 +61,16 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
         : secret.MakeKeyProof(shown, key.Verifier) != key.Verifier.Mac ? "its secret is wrong, or the cluster's secret was replaced"
         : !state.Tables.IsLive(shown.Network, key, Math.Max(state.ClusterTime, replica.ClockMs)) ? "the key or the member that created it has expired"
         : mutation is EnrolNode && !key.Enrols ? "the key was created without 'enrols', so it admits only registered nodes, by join_with_key"
-        : isMember ? "the member has used the key before, or the key would change an end of an owner, an admin or a node with other networks"
+        : isMember ? "the member has used the key before, or keeps tags, an expiry or a lifetime that a key must not replace"
+        : FindRemoval(state, shown, mutation) is { } removal
+            ? $"the machine has a removal with the cause {removal.Cause.ToText()}. An admin can lift it with 'membership removal lift'"
         : "the key has admitted this machine before, and its membership has ended. The machine needs a new key";
+
+    private static RemovalAnswer? FindRemoval(MembershipState state, JoinKeyText shown, Mutation mutation)
+    {
+        var admin = new Viewer(state, Actor.Admin());
+        var pair = mutation is JoinWithKey join ? admin.GetNode(join.Node).Answer?.PublicKey : mutation.RegisteredKey;
+        if (pair is null) return null;
+        return admin.ListRemovals(shown.Network, pair).Answer?.Items.FirstOrDefault(removal => removal.KeyIds.Contains(shown.Id));
+    }
 }

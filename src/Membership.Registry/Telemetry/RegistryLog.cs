@@ -51,7 +51,7 @@ internal static partial class RegistryLog
     public static partial void TlsFailed(this ILogger logger, IPAddress? address, string reason);
 
     /// <summary>A join key was refused, or has not taken effect for a member.</summary>
-    [OperatorAction("Give the machine another key, if it is yours. The same key and reason are logged once a minute.")]
+    [OperatorAction("If the machine is yours, lift its removal or give it another key. The same key and reason are logged once a minute.")]
     [LoggerMessage(308, LogLevel.Information, "Refused the join key {KeyId} of network {Network} for {Machine}: {Reason}.")]
     public static partial void JoinKeyRefused(this ILogger logger, uint keyId, NetworkId network, string machine, string reason);
 

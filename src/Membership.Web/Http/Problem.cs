@@ -19,7 +19,7 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
     /// <summary>Returns the problem of a rejected request. It omits the message of the exception, which can have the addresses of replicas.</summary>
     public static Problem Of(MembershipRequestException e) => new(e.CodeName, e.Code.ToHttpStatus(), TextOf(e))
     {
-        Members = [("field", e.Field), ("step", e.Step), ("condition", e.Condition)],
+        Members = [("field", e.Field), ("step", e.Step), ("condition", e.Condition), ("expires_at", e.ExpiresAt?.ToUnixTimeSeconds())],
         RetryAfter = e.RetryAfter,
     };
 
@@ -38,7 +38,7 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
 
     // Other details can be about the host's own steps, or about the machines of the cluster.
     private static string TextOf(MembershipRequestException e) =>
-        e is { Code: { } known, Detail: { } cause } && (known == Code.StateFull || e.Field == AnswerNames.StateVersion)
+        e is { Code: { } known, Detail: { } cause } && (known == Code.StateFull || e.Field == AnswerNames.StateVersion || e.ExpiresAt is not null)
             ? $"{known.ToText()}: {cause}"
             : e.Code?.ToText() ?? "rejected";
 }
@@ -46,4 +46,5 @@ internal sealed class Problem(string? code, int status, string detail) : IResult
 /// <summary>Writes problem details without reflection.</summary>
 [JsonSerializable(typeof(ProblemDetails))]
 [JsonSerializable(typeof(int))]
+[JsonSerializable(typeof(long))]
 internal sealed partial class ProblemJson : JsonSerializerContext;

@@ -108,7 +108,7 @@ internal sealed class Components
         Schemas["Error"] = WithFrame(Typed("error")
             .Add(Field.Error, true).Add(Field.Code, true).Add(Field.Reason, false).Add(Field.InvalidField, false).Add(Field.Step, false).Add(Field.Condition, false)
             .Add(Field.Detail, false).Add(Field.RequestId, false).Add(Field.Leader, false).Add(Field.Oldest, false).Add(Field.Index, false)
-            .Add(Field.RetryAfterMs, false));
+            .Add(Field.RetryAfterMs, false).Add(Field.ExpiresAt, false));
         Schemas["Signature"] = Plain().Add(Field.SignatureKeyId, true).Add(Field.Sig, true).ToJson();
         Schemas["Signed"] = Typed("signed")
             .Add(Field.PayloadType, Field.PayloadType.Type.Describe(isRequest: true), true).Add(Field.Payload, true).Add(Field.Signatures, List(Named("Signature")), true).ToJson();

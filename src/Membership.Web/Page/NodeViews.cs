@@ -30,6 +30,9 @@ internal sealed record NodeView(
     /// <summary>The lifetime of an ephemeral node in seconds; 0 for other nodes.</summary>
     public uint LifetimeS { get; init; }
 
+    /// <summary>Who has set or removed the lifetime; null when that is unknown or nobody has.</summary>
+    public string? LifetimeSetBy { get; init; }
+
     /// <summary>The join requests of the node.</summary>
     public IReadOnlyList<JoinRequestView> Requests { get; init; } = [];
 
@@ -47,6 +50,7 @@ internal sealed record NodeView(
         {
             ExpiresAt = node.ExpiresAt,
             LifetimeS = node.LifetimeS,
+            LifetimeSetBy = node.LifetimeSetBy?.ToString(),
             Requests = [.. viewer.ListJoinRequests(node.Id).Answer!.Select(request => JoinRequestView.Of(request, names))],
         };
     }

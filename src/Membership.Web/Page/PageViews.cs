@@ -19,7 +19,9 @@ internal sealed record NetworkView(
     int PortsMax,
     string Description,
     bool IsManaged,
-    bool HasExprPolicy)
+    bool HasExprPolicy,
+    uint? JoinTokenSetBy,
+    uint? AdminTokenSetBy)
 {
     public static NetworkView Of(NetworkAnswer network, Limits limits) => new(
         network.Id.Value,
@@ -33,7 +35,9 @@ internal sealed record NetworkView(
         limits.PolicyPortsMax,
         network.Policy.Description,
         network.Rules is not null,
-        network.HasExprPolicy);
+        network.HasExprPolicy,
+        network.JoinTokenSetBy?.Value,
+        network.AdminTokenSetBy?.Value);
 }
 
 /// <summary>A member.</summary>
@@ -42,9 +46,20 @@ internal sealed record MemberView(uint Node, string? Name, string Address, strin
     /// <summary>The end of the membership in Unix ms; null for none.</summary>
     public long? ExpiresAt { get; init; }
 
+    /// <summary>The origin of the tags; null when it is unknown or there is none.</summary>
+    public string? TagsSetBy { get; init; }
+
+    /// <summary>Who has set or removed the expiry of the membership; null when that is unknown or nobody has.</summary>
+    public string? ExpirySetBy { get; init; }
+
     public static MemberView Of(MemberAnswer member, Limits limits, Names names) => new(
         member.Address.Node.Value, names.OfNode(member.Address.Node.Value), member.Address.ToString(), member.Role.ToText(), member.Tags, limits.TagsMax,
-        member.TaskExec, member.JoinedAt) { ExpiresAt = member.ExpiresAt };
+        member.TaskExec, member.JoinedAt)
+    {
+        ExpiresAt = member.ExpiresAt,
+        TagsSetBy = member.TagsSetBy?.ToString(),
+        ExpirySetBy = member.ExpirySetBy?.ToString(),
+    };
 }
 
 /// <summary>An invite that has neither been answered nor expired.</summary>

@@ -109,6 +109,8 @@ function showAbout(about, network) {
     ["Ports", [...usage("Ports used", network.ports.length, network.portsMax), make("span", { className: "soft", text: network.ports.join(", ") })]],
     ["Created", [moment(network.createdAt)]],
     ["Description", [network.description || "none"]],
+    ...network.joinTokenSetBy ? [["Join token", [`set by node ${network.joinTokenSetBy}`]]] : [],
+    ...network.adminTokenSetBy ? [["Admin token", [`set by node ${network.adminTokenSetBy}`]]] : [],
   ];
   about.replaceChildren(...parts.map(([name, value]) => make("div", {}, make("dt", { text: name }), make("dd", {}, ...value))));
 }
@@ -163,8 +165,10 @@ function showMembers(body, items) {
     role.textContent = [member.role, member.taskExec && "task exec"].filter(Boolean).join(", ") || "–";
     role.className = member.role === "owner" ? "good" : "";
     tags.replaceChildren(...member.tags.map(text => make("span", { className: "tag", text })), ...member.tags.length > 0 ? usedOf(member) : ["–"]);
+    if (member.tagsSetBy) tags.append(make("div", { className: "soft", text: `set by ${member.tagsSetBy}` }));
     joined.textContent = moment(member.joinedAt);
     if (member.expiresAt) joined.append(make("div", { className: "warn", text: `ends ${moment(member.expiresAt)}` }));
+    if (member.expirySetBy) joined.append(make("div", { className: "soft", text: `expiry set by ${member.expirySetBy}` }));
   });
 }
 

@@ -34,4 +34,5 @@ function createNode(node) {
 }
 
 const endOf = node => (node.lifetimeS > 0 ? ` · ephemeral, a renewal lasts ${duration(node.lifetimeS * 1000)}` : "")
+  + (node.lifetimeSetBy ? ` · lifetime set by ${node.lifetimeSetBy}` : "")
   + (node.expiresAt ? ` · ends ${moment(node.expiresAt)}` : "");

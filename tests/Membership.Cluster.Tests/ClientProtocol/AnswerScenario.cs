@@ -162,6 +162,8 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
         yield return client.Signed(_owner, "revoke_join_key", ("network_id", _open), ("key_id", uint.MaxValue - 1));
         yield return Admin("join_with_key", ("node_id", _stranger.Id), ("key", $"mjk_{_open}_1_{new string('a', 32)}"));
         yield return Admin("enrol_node", ("public_key", _stranger.PublicKey), ("key", $"mjk_{_open}_1_{new string('a', 32)}"));
+        yield return client.Signed(_owner, "list_removals", ("network_id", _open));
+        yield return Admin("lift_removal", ("network_id", _open), ("public_key", _stranger.PublicKey));
     }
 
     private IEnumerable<string> Lifetimes()

@@ -35,7 +35,7 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
     {
         await using var group = await ServedGroup.StartAsync(output);
         var replica = byLeader ? await group.Replicas.LeaderAsync() : await group.Replicas.FollowerAsync();
-        await Wait.UntilAsync(() => replica.Status.StateVersion >= 7, "the newest commands to be in force");
+        await Wait.UntilAsync(() => replica.Status.StateVersion == replica.Status.NewestStateVersion, "the newest commands to be in force");
         using (_client = await group.ConnectAsync(replica))
         {
             var (alice, bob, carol) = (await NodesAsync(), await _client.RegisterAsync(), await _client.RegisterAsync());
@@ -144,9 +144,10 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
         await AdminAsync("get_member_tags", $$""" "network_id":{{net}},"members":{"1":[],"2":[],"3":["a","b"]} """, ("network_id", net));
         static string Member(int node, string role, string tags) =>
             $$"""{"node_id":{{node}},"address":"2:0002.0000.000{{node}}","role":"{{role}}","member_tags":{{tags}},"task_exec":{{(node == 1 ? "true" : "false")}},"joined_at":"*"}""";
+        const string Tags = """ ["a","b"],"tags_set_by":"node:2" """;
         await AdminAsync(
             "list_nodes",
-            $""" "network_id":{net},"nodes":[{Member(1, "owner", "[]")},{Member(2, "admin", "[]")},{Member(3, "member", """["a","b"]""")}] """,
+            $""" "network_id":{net},"nodes":[{Member(1, "owner", "[]")},{Member(2, "admin", "[]")},{Member(3, "member", Tags)}] """,
             ("network_id", net));
     }
 
@@ -155,7 +156,7 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
         const string Backbone = """{"id":0,"name":"backbone","join_rule":"open","enterprise":false,"created":"*"}""";
         const string Plain = """{"id":1,"name":"plain","join_rule":"open","enterprise":true,"created":"*","members":1}""";
         const string Park = $$""" "id":2,"name":"park","join_rule":"token","enterprise":true,"created":"*","members":2, """
-            + $$""" "max_members":9,"description":"d","managed":true,"rules":{{Rules}},"has_expr_policy":true """;
+            + $$""" "max_members":9,"description":"d","managed":true,"rules":{{Rules}},"has_expr_policy":true,"join_token_set_by":1,"admin_token_set_by":1 """;
         await AskAsync("list_networks", $""" "networks":[{Backbone},{Plain}] """, """{"type":"list_networks"}""");
         await SignedAsync(alice, "list_networks", $$""" "networks":[{{Backbone}},{{Plain}},{{{Park}}}] """);
         await SignedAsync(alice, "get_network", $""" "network_id":{net},{Park} """, ("network_id", net));
@@ -239,6 +240,13 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
         await SignedAsync(
             carol with { Id = 0 }, "enrol_node", """ "node_id":3,"network_id":1,"address":"1:0001.0000.0003","role":"member","existing":true """,
             ("public_key", carol.PublicKey), ("key", _last.GetProperty("key").GetString()));
+
+        (string, object?)[] target = [("network_id", 1), ("target_node_id", carol.Id)];
+        await SignedAsync(alice, "kick_member", """ "network_id":1,"target_node_id":3 """, target);
+        const string Removal = """{"public_key":"*","node_id":3,"cause":"kicked","removed_at":"*","key_ids":"*"}""";
+        await SignedAsync(alice, "list_removals", $""" "network_id":1,"removals":[{Removal}] """, ("network_id", 1));
+        await AdminAsync("lift_removal", """ "network_id":1,"public_key":"*","existing":true """, ("network_id", 1), ("public_key", carol.PublicKey));
+        await AdminAsync("set_member", """ "network_id":1,"target_node_id":3,"role":"member","existing":false """, [.. target, ("role", "member")]);
     }
 
     private async Task LifetimesAsync(WireNode alice, WireNode carol)

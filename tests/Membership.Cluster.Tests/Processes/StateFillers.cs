@@ -18,6 +18,9 @@ internal static class StateFillers
         // A state has one header and at most 100 readers.
         [RecordKind.Header] = [],
         [RecordKind.Reader] = [],
+
+        // Only state version 11 has this kind.
+        [RecordKind.RemovedPair] = [],
         [RecordKind.Node] = InSteps(NewNodes(_ => [])),
         [RecordKind.FormerKey] = InSteps(NewNodes(node => Count(32).Select(i => new RotateNodeKey(node, KeyOf(node.Value, i))))),
         [RecordKind.NodeEnd] = InSteps(NewNodes(node => [new SetNodeEphemeral(node, 86_400)])),
@@ -32,7 +35,7 @@ internal static class StateFillers
         [RecordKind.Invite] = InSteps(Networks(100, id => Others(id).Select(node => new InviteToNetwork(id, new(id.Value), node)))),
         [RecordKind.JoinRequest] = InSteps(Networks(290, id => Others(id).Where(node => node.Value % 3 == id.Value % 3).Select(node => new RequestJoin(node, id)))),
         [RecordKind.JoinKey] = InSteps(Networks(1_000, id => Count(1_000).Select(i => new CreateJoinKey(id, i, Verifier) { Expiry = Day, Tags = ["guest"] }))),
-        [RecordKind.RemovedPair] = InSteps(Networks(100, id => Count(9_000).SelectMany(i => EnrolAndRemove(id, Nodes + ((id.Value - 1u) * 9_000) + i))
+        [RecordKind.Removal] = InSteps(Networks(100, id => Count(9_000).SelectMany(i => EnrolAndRemove(id, Nodes + ((id.Value - 1u) * 9_000) + i))
             .Prepend(new CreateJoinKey(id, 1, Verifier) { Enrols = true }))),
         [RecordKind.ValueDeclaration] = InSteps(Count(10_000).Select(i => new DeclareValue(new(LongName(i)) { Quiet = true }))),
         [RecordKind.Value] = InSteps(Count(int.MaxValue).Select(i => new SetValue(Scope.Cluster, $"value-{i}", "content"))),

@@ -86,6 +86,7 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         await Expect(row.Locator(".joins tbody tr")).ToContainTextAsync(["0 of 3", $"{guest.Id}"]);
         await Expect(row.Locator(".joins")).ToContainTextAsync(Markup);
         await Expect(row.Locator($"tr[data-key='{owner.Id.Value}']")).ToContainTextAsync("ends ");
+        await Expect(row.Locator($"tr[data-key='{owner.Id.Value}']")).ToContainTextAsync("expiry set by admin");
         Assert.DoesNotContain(key[^32..], await page.Page.ContentAsync(), StringComparison.Ordinal);
         Assert.Equal(0, await page["main img, main script"].CountAsync());
         Assert.Empty(page.Faults);

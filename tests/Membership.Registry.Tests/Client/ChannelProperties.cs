@@ -20,7 +20,7 @@ public sealed class ChannelProperties
     ];
 
     // These depend on the replica's clock, or on chance: sessions and the ids of join keys are random.
-    private static readonly string[] Unsteady = ["RequestId", "Time", "Hash", "PreviousHash", "Token", "expires_at", "KeyId", "key_id", "Key"];
+    private static readonly string[] Unsteady = ["RequestId", "Time", "Hash", "PreviousHash", "Token", "expires_at", "KeyId", "KeyIds", "key_id", "Key"];
 
     /// <summary>Each number picks a method of <see cref="IMembership"/> and its arguments, of which about every eighth is invalid.</summary>
     [Fact]

@@ -219,6 +219,8 @@ public sealed class CommandTests
         await client.RevokeJoinKeyAsync(ops, 7);
         await client.JoinWithKeyAsync(Bob, $"mjk_7_7_{new string('a', 32)}");
         await client.EnrolNodeAsync(Clients.Key, $"mjk_7_7_{new string('a', 32)}");
+        await client.LiftRemovalAsync(ops, Clients.Key.PublicKey);
+        await client.ListRemovalsAsync(ops, Clients.Key.PublicKey);
         await client.RequestJoinAsync(Bob, ops);
         await client.DecideJoinRequestAsync(ops, Bob, approve: false);
         await client.WithdrawJoinRequestAsync(Bob, ops);

@@ -176,6 +176,24 @@ public sealed class EnrolmentTests
         }
     }
 
+    [Fact]
+    public async Task A_cluster_that_holds_version_11_lists_no_removals_and_cannot_lift_one()
+    {
+        await using var at = await ClosedRegistry.StartAsync(Way.Remote, heldAt: 11);
+        using var machine = TestNode.NewKey();
+        var key = (await at.CreateKeyAsync(new() { Enrols = true })).Key;
+        var node = (await at.Admin.EnrolNodeAsync(machine, key)).Require().Node;
+
+        var cleanup = await at.Admin.DeregisterNodeAsync(node, allowReturn: true);
+        (await at.Admin.DeregisterNodeAsync(node, allowReturn: false)).Require();
+
+        Assert.True(cleanup is Rejected<NodeRegistration> { Code: Code.InvalidArgument, Field: "state_version" });
+        Assert.True(await at.Admin.LiftRemovalAsync(at.Network, machine.PublicKey) is Rejected<LiftedRemoval> { Field: "state_version" });
+        Assert.Empty((await at.Admin.ListRemovalsAsync(at.Network)).Require().Items);
+        Assert.Equal(Code.JoinTokenInvalid, (await at.Admin.EnrolNodeAsync(machine, key)).Code);
+        Assert.Contains("the key has admitted this machine before", at.Host.Log.Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [MemberData(nameof(Ways))]
     public async Task A_proof_is_valid_near_its_time_and_a_repetition_outlasts_it(Way way)
@@ -246,7 +264,7 @@ public sealed class EnrolmentTests
         [
             (plain.Key[..^32] + new string('0', 32), "its secret is wrong"), (plain.Key, "the key was created without 'enrols'"),
             (single.Key, "the key was removed with the cause used_up"), (revoked.Key, "the key was removed with the cause revoked"),
-            (fleet.Key, "the key has admitted this machine before"), ($"mjk_1_7_{0:x32}", "the network has no such key"),
+            (fleet.Key, "the machine has a removal with the cause kicked"), ($"mjk_1_7_{0:x32}", "the network has no such key"),
             ($"mjk_9_7_{0:x32}", "the network does not exist"),
         ];
 
@@ -266,6 +284,10 @@ public sealed class EnrolmentTests
         Assert.Contains($"key 8 of network 1 for node {node}: ", at.Host.Log.Text, StringComparison.Ordinal);
         await at.Admin.EnrolNodeAsync(machine, fleet.Key);
         Assert.Equal(2, at.Host.Log.Text.Split($"key {fleet.KeyId} of").Length);
+        (await at.Admin.JoinWithKeyAsync(node, shown.Key)).Require();
+        (await at.Admin.KickMemberAsync(at.Network, node)).Require();
+        await at.Admin.JoinWithKeyAsync(node, shown.Key);
+        Assert.Contains($"for node {node}: the machine has a removal with the cause kicked", at.Host.Log.Text, StringComparison.Ordinal);
     }
 
     private static Transaction WithAddress(Enrolment enrolment, string name = "address")

@@ -102,8 +102,14 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
     public async Task ChangeMoreAsync()
     {
         var key = await ChangeAsync("create_join_key.enrols", c => c.CreateJoinKeyAsync(Plain, new() { Enrols = true, NodeLifetime = TimeSpan.FromDays(1) }));
-        await ChangeAsync("enrol_node", c => c.EnrolNodeAsync(Keys[7], key!.Require().Key));
+        var enrolled = await ChangeAsync("enrol_node", c => c.EnrolNodeAsync(Keys[7], key!.Require().Key));
+        await ChangeAsync("kick_member.removal", c => c.KickMemberAsync(Plain, Dave));
+        await ChangeAsync("deregister_node.allow_return", c => c.DeregisterNodeAsync(enrolled!.Require().Node, allowReturn: true));
+        await ChangeAsync("lift_removal", c => c.LiftRemovalAsync(Plain, Keys[7].PublicKey));
     }
+
+    /// <summary>Asks the queries of later releases, after <see cref="ChangeMoreAsync"/>.</summary>
+    public Task AskMoreAsync() => AskAsync("list_removals", c => c.ListRemovalsAsync(Plain, Keys[4].PublicKey, new() { Limit = 5 }));
 
     private async Task NodesAsync()
     {

@@ -20,7 +20,10 @@ public sealed partial class GoldenCommandTests
 
     // The same holds for members that depend on the duration of the test, or on chance.
     private static readonly string[] Unsteady =
-        ["created", "registered_at", "joined_at", "timestamp", "time", "expires_at", "hash", "previous_hash", "certificate", "request_id", "age_ms", "cursor"];
+    [
+        "created", "registered_at", "joined_at", "timestamp", "time", "expires_at", "hash", "previous_hash", "certificate", "request_id", "age_ms", "cursor",
+        "removed_at", "key_ids",
+    ];
 
     // These requests name a join key, whose id is random. ArchivedKeyTests covers their hashes.
     private static readonly string[] WithJoinKey = ["revoke_join_key", "join_with_key", "enrol_node"];
@@ -49,6 +52,7 @@ public sealed partial class GoldenCommandTests
         await story.AskAsync();
         await story.OperateAsync(address.Id, address.RaftAddress, address.PeerAddress);
         await story.ChangeMoreAsync();
+        await story.AskMoreAsync();
 
         Assert.Empty(RequestParser.Types.Except(types));
         GoldenRows.Demand("commands", rows.Values.SelectMany(step => step));

@@ -15,7 +15,7 @@ public sealed class CommandTests(SharedReplica shared)
         "remove_member_tags", "declare_value", "set_value", "remove_value", "get_value", "find_value", "list_values", "list_value_declarations",
         "set_member", "set_member_expiry", "set_node_expiry", "set_node_ephemeral", "renew_node", "create_join_key", "revoke_join_key", "join_with_key",
         "request_join", "decide_join_request", "withdraw_join_request", "rotate_signing_key", "list_join_keys", "list_join_requests", "get_certificate",
-        "get_certificate_keys", "list_peers", "are_peers", "watch_peers", "enrol_node",
+        "get_certificate_keys", "list_peers", "are_peers", "watch_peers", "enrol_node", "lift_removal", "list_removals",
     ];
 
     private static readonly string[] Tags = ["web", "web", "eu"];

@@ -57,11 +57,13 @@ public sealed class CredentialTableTests
         revoke_join_key         signature_required network_not_found
         join_with_key           signature_required not_authorized
         enrol_node              signature_required invalid_argument
+        lift_removal            admin_required     admin_required
         request_join            signature_required not_authorized
         decide_join_request     signature_required network_not_found
         withdraw_join_request   signature_required not_authorized
         rotate_signing_key      admin_required     admin_required
         list_join_keys          signature_required network_not_found
+        list_removals           signature_required network_not_found
         list_join_requests      signature_required network_not_found
         get_certificate         signature_required not_authorized
         get_certificate_keys    ok                 ok

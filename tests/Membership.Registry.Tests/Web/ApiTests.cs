@@ -37,6 +37,43 @@ public sealed class ApiTests(SharedReplica shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_admin_lists_and_lifts_a_removal()
+    {
+        var (network, node) = (await _client.CreateAsync(await _client.RegisterAsync()), await _client.RegisterAsync());
+        var key = Ok(await _client.AdminAsync("create_join_key", ("network_id", network))).Text("key");
+        Ok(await _client.AdminAsync("join_with_key", ("node_id", node.Id), ("key", key)));
+        Ok(await _client.AdminAsync("deregister_node", ("node_id", node.Id)));
+        var pair = $$"""{"network_id":{{network}},"public_key":"{{node.PublicKey}}"}""";
+
+        var listed = Ok(await AskAsync("list_removals", pair, HttpStatusCode.OK, AdminToken));
+        var lifted = Ok(await AskAsync("lift_removal", pair, HttpStatusCode.OK, AdminToken));
+
+        Assert.Contains("\"cause\":\"deregistered\"", listed.Fields.ToString(), StringComparison.Ordinal);
+        Assert.Contains("\"existing\":true", lifted.Fields.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_refusal_of_a_guest_has_its_expiry_at_the_api_and_at_a_route_of_the_host()
+    {
+        var (admin, guest) = (_client.Handlers.CreateClient(), await _client.RegisterAsync());
+        var network = (await admin.CreateNetworkAsync(new() { Creator = guest.Id, Name = $"n{Guid.NewGuid():n}" })).Require().Network;
+        var expiry = (await admin.SetMemberExpiryAsync(network, guest.Id, TimeSpan.FromDays(1))).Require().ExpiresAt!.Value.ToUnixTimeSeconds();
+        var payload = _client.Payload(guest, "set_network_admin_token", ("network_id", network.Value), ("network_admin_token", "a-token"));
+        await using var host = await ServedApplication.StartAsync(shared.Host, web => web.MapGet("/token", SetTokenAsync).WithMembershipProblems());
+
+        var refused = await AskAsync("set_network_admin_token", Sign(guest, payload), HttpStatusCode.Forbidden);
+        using var problem = await host.GetAsync("/token");
+
+        foreach (var text in new[] { refused.Fields.ToString(), await problem.Content.ReadAsStringAsync() })
+        {
+            Assert.Contains("role required: the caller acts as a guest", text, StringComparison.Ordinal);
+            Assert.Contains($"\"expires_at\":{expiry}", text, StringComparison.Ordinal);
+        }
+
+        async Task<string> SetTokenAsync() => $"{(await admin.As(Actor.ForNode(guest.Id)).SetNetworkAdminTokenAsync(network, "a-token")).Require()}";
+    }
+
+    [Fact]
     public async Task Headers_take_the_place_of_fields_that_are_null()
     {
         var (node, key) = (await _client.RegisterAsync(), Guid.NewGuid().ToString());
