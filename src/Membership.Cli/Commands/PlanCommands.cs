@@ -14,7 +14,7 @@ internal static class PlanCommands
     private const string Stale = "the registry or the file has changed since the plan, and nothing was applied, look at a new plan";
 
     private static readonly Argument<string> File = new("FILE") { Description = "a file in the form that 'export' writes; - for the standard input" };
-    private static readonly Option<bool> Prune = new("--prune") { Description = "remove the networks and the members that the file lacks" };
+    private static readonly Option<bool> Prune = new("--prune") { Description = "remove what the file lacks, except guests and ephemeral machines" };
     private static readonly Option<string> PlanId = new("--plan") { Description = "apply only if the plan still has this id", HelpName = "ID" };
     private static readonly Option<bool> InParts = new("--in-parts") { Description = "apply a plan that is too large for one transaction network by network" };
 

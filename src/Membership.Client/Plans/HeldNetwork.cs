@@ -1,13 +1,15 @@
 namespace Membership.Client;
 
 /// <summary>A network as the registry has it.</summary>
-/// <param name="Id">The id.</param>
+/// <param name="Info">The answer about the network itself.</param>
 /// <param name="Settings">All settings, without members.</param>
 /// <param name="Members">All members, in the order in which they joined.</param>
-internal sealed record HeldNetwork(NetworkId Id, NetworkDescription Settings, IReadOnlyList<MemberInfo> Members)
+internal sealed record HeldNetwork(NetworkInfo Info, NetworkDescription Settings, IReadOnlyList<MemberInfo> Members)
 {
     /// <summary>A replica answers a limited number of queries of one connection in parallel.</summary>
     public const int ParallelReads = 16;
+
+    public NetworkId Id => Info.Network;
 
     /// <summary>Lists all networks except the backbone.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
@@ -23,9 +25,6 @@ internal sealed record HeldNetwork(NetworkId Id, NetworkDescription Settings, IR
             networks.AddRange(await Task.WhenAll(some.Select(info => ReadAsync(membership, info, options, cancel))).ConfigureAwait(false));
         return networks;
     }
-
-    /// <summary>Returns false for a temporary member, unless it is the owner. Pruning keeps such a member, because guests come and go without a description.</summary>
-    public static bool IsLasting(MemberInfo member) => !member.IsTemporary || member.Role == Role.Owner;
 
     public NetworkDescription Describe() => Settings with { Members = [.. Members.Select(Describe)] };
 
@@ -49,6 +48,6 @@ internal sealed record HeldNetwork(NetworkId Id, NetworkDescription Settings, IR
             ExprPolicy = info.HasExprPolicy ? (await membership.GetExprPolicyAsync(id, options, cancel).ConfigureAwait(false)).Require().Document ?? "" : "",
             Roles = await membership.EnumerateRbacPreassignmentsAsync(id, options, cancel).ToListAsync(cancel).ConfigureAwait(false),
         };
-        return new(id, settings, await membership.EnumerateNodesAsync(id, options, cancel).ToListAsync(cancel).ConfigureAwait(false));
+        return new(info, settings, await membership.EnumerateNodesAsync(id, options, cancel).ToListAsync(cancel).ConfigureAwait(false));
     }
 }

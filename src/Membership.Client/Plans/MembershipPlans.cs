@@ -30,7 +30,10 @@ public static class MembershipPlans
     /// <summary>Compares a description with the registry, and checks the changes by a dry run. The call changes nothing.</summary>
     /// <param name="membership">The registry.</param>
     /// <param name="networks">The networks as they should be.</param>
-    /// <param name="prune">True to remove the networks and the members that the description lacks. Temporary members stay until they expire.</param>
+    /// <param name="prune">
+    /// True to remove the networks and the members that the description lacks. Temporary members stay until they expire, and so do machines with a lease from a
+    /// join key or an admin.
+    /// </param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="PlanException">The description is invalid, or is meant for another cluster.</exception>
     /// <exception cref="MembershipRequestException">A request was rejected. With <c>condition_failed</c>, the registry has changed during the call.</exception>
@@ -50,7 +53,7 @@ public static class MembershipPlans
         var revision = await ReadRevisionAsync(membership, options: null, cancel).ConfigureAwait(false);
         var isRead = (await HeldNetwork.ListAsync(membership, options: null, cancel).ConfigureAwait(false)).ToLookup(info => prune || names.Contains(info.Name));
         var held = await HeldNetwork.ReadAsync(membership, isRead[true], options: null, cancel).ConfigureAwait(false);
-        var basis = new PlanBasis(revision, now, prune, await PlanBasis.FindGoneAsync(membership, networks, held, cancel).ConfigureAwait(false));
+        var basis = new PlanBasis(revision, now, prune, await PlanBasis.ReadNodesAsync(membership, networks, held, cancel).ConfigureAwait(false));
         var matches = NetworkMatches.Of(networks, held);
         List<NetworkPlan> parts =
         [
@@ -60,7 +63,7 @@ public static class MembershipPlans
         foreach (var some in parts.Chunk(HeldNetwork.ParallelReads)) await Task.WhenAll(some.Select(part => part.ListLossesAsync(membership, cancel))).ConfigureAwait(false);
 
         var unlisted = isRead[false].Select(info => new PlanRemark(info.Name, null, "is not listed, and stays"));
-        var plan = new Plan(membership, parts, IdOf(cluster, held, networks, parts, prune), unlisted) { Cluster = cluster };
+        var plan = new Plan(membership, parts, IdOf(cluster, held, networks, parts, basis), unlisted) { Cluster = cluster };
         await plan.CheckAsync(cancel).ConfigureAwait(false);
         return plan;
     }
@@ -99,14 +102,15 @@ public static class MembershipPlans
         return outcome.Revision;
     }
 
-    private static string IdOf(string? cluster, IEnumerable<HeldNetwork> held, IEnumerable<NetworkDescription> wanted, IEnumerable<NetworkPlan> parts, bool prune)
+    private static string IdOf(
+        string? cluster, IEnumerable<HeldNetwork> held, IEnumerable<NetworkDescription> wanted, IEnumerable<NetworkPlan> parts, PlanBasis basis)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         Add($"{cluster}");
 
-        // Guests may come and go between the review and its application. A change of a listed guest shows in the changes.
-        foreach (var network in held) Append((network with { Members = [.. network.Members.Where(HeldNetwork.IsLasting)] }).Describe(), network.Id);
-        foreach (var network in wanted) Append(network, prune);
+        // Guests and ephemeral machines may come and go between the review and its application. A change of a listed one shows in the changes.
+        foreach (var network in held) Append((network with { Members = [.. network.Members.Where(basis.IsLasting)] }).Describe(), network.Id);
+        foreach (var network in wanted) Append(network, basis.Prune);
         foreach (var change in parts.SelectMany(part => part.Changes)) Add($"{change}");
         return Convert.ToHexStringLower(hash.GetHashAndReset(), 0, 8);
 

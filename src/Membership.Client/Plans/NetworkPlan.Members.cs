@@ -60,11 +60,23 @@ internal sealed partial class NetworkPlan
         var named = described.Select(member => member.Node).ToHashSet();
         foreach (var (node, member) in _held.Where(member => !named.Contains(member.Key) && member.Key != _successor))
         {
-            if (_basis.Prune && HeldNetwork.IsLasting(member)) removed.Add(node);
-            else Remark($"is not listed, and stays as {member.Role.ToText()}{(_expiries.TryGetValue(node, out var date) ? $" until it expires at {TextOf(date)}" : "")}", node);
+            if (_basis.Prune && _basis.IsLasting(member)) removed.Add(node);
+            else Remark($"is not listed, and stays as {member.Role.ToText()}{EndOf(member)}", node);
         }
 
         return removed;
+    }
+
+    private string EndOf(MemberInfo member)
+    {
+        if (_expiries.TryGetValue(member.Address.Node, out var date)) return $" until it expires at {TextOf(date)}";
+        return _basis.IsLasting(member) ? "" : " until its lease lapses";
+    }
+
+    private void RemarkOnTokens(NodeId removed)
+    {
+        if (_info?.AdminTokenSetBy == removed) Remark("has set the network's admin token, which stays valid", removed);
+        if (_info?.JoinTokenSetBy == removed && _wanted.JoinRule is null or JoinRule.Token) Remark("has set the join token, which stays valid", removed);
     }
 
     // Sets the owner, and removes members.
@@ -86,6 +98,7 @@ internal sealed partial class NetworkPlan
             Note("loses access", node, AccessEffect.Loses);
             Removes(all => all.OfMember(node, leaves: true));
             Add("members", (all, network) => all.LeaveNetwork(node, network));
+            RemarkOnTokens(node);
         }
     }
 

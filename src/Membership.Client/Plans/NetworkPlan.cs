@@ -10,6 +10,7 @@ internal sealed partial class NetworkPlan
 {
     private readonly NetworkDescription _wanted;
     private readonly PlanBasis _basis;
+    private readonly NetworkInfo? _info;
     private readonly List<Condition> _guards = [];
 
     // The changes that may remove further records, each with the words for these records.
@@ -21,6 +22,7 @@ internal sealed partial class NetworkPlan
     private NetworkPlan(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis)
     {
         (_wanted, _basis, Id) = (wanted, basis, held?.Id ?? default);
+        _info = held?.Info;
         _now = held?.Settings ?? new(wanted.Name) { Enterprise = false, MaxMembers = 0, AllowedPorts = [], Description = "", ExprPolicy = "", Roles = [] };
         _members = held?.Members.ToDictionary(member => member.Address.Node, member => (member.Role, (IReadOnlyList<string>)member.Tags)) ?? [];
         _held = held?.Members.ToDictionary(member => member.Address.Node) ?? [];

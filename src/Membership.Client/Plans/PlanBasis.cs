@@ -4,32 +4,38 @@ namespace Membership.Client;
 /// <param name="Revision">A revision from before the networks were read.</param>
 /// <param name="Now">The time of the registry.</param>
 /// <param name="Prune">True to remove the lasting members that a description lacks.</param>
-/// <param name="GoneNodes">The nodes of optional members that are not registered.</param>
-internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune, IReadOnlySet<NodeId> GoneNodes)
+/// <param name="Nodes">The nodes of <see cref="ReadNodesAsync"/>. The value is null for a node that is not registered.</param>
+internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune, IReadOnlyDictionary<NodeId, NodeInfo?> Nodes)
 {
     /// <summary>Returns true when the description gives the member an expiry that has passed.</summary>
     public bool HasExpired(MemberDescription member) => member.Expiry is { IsDate: true } expiry && expiry.Seconds <= Now.ToUnixTimeSeconds();
 
     /// <summary>Returns true for an optional member whose node is not registered.</summary>
-    public bool IsGone(MemberDescription member) => member.IsOptional && GoneNodes.Contains(member.Node);
+    public bool IsGone(MemberDescription member) => member.IsOptional && Nodes.TryGetValue(member.Node, out var node) && node is null;
 
-    /// <summary>Returns the nodes of optional members that are not registered.</summary>
+    /// <summary>Returns false for the members that pruning keeps: guests and ephemeral machines come and go without a description.</summary>
+    public bool IsLasting(MemberInfo member) => member.Role == Role.Owner || !(member.IsTemporary || IsLeftToLease(member.Address.Node));
+
+    /// <summary>Reads the nodes that may be gone or ephemeral: those of optional members, and those that expire.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
-    public static async Task<HashSet<NodeId>> FindGoneAsync(
+    public static async Task<Dictionary<NodeId, NodeInfo?>> ReadNodesAsync(
         IMembership membership, IEnumerable<NetworkDescription> wanted, IEnumerable<HeldNetwork> held, CancellationToken cancel)
     {
+        var members = held.SelectMany(network => network.Members).ToList();
         var doubtful = wanted.SelectMany(network => network.Members ?? []).Where(member => member.IsOptional).Select(member => member.Node).ToHashSet();
-        doubtful.ExceptWith(held.SelectMany(network => network.Members).Select(member => member.Address.Node));
-        HashSet<NodeId> gone = [];
+        doubtful.ExceptWith(members.Select(member => member.Address.Node));
+        doubtful.UnionWith(members.Where(member => member is { IsTemporary: false, ExpiresAt: not null }).Select(member => member.Address.Node));
+        Dictionary<NodeId, NodeInfo?> nodes = [];
         foreach (var some in doubtful.Chunk(HeldNetwork.ParallelReads))
         {
-            foreach (var (node, outcome) in some.Zip(await Task.WhenAll(some.Select(node => membership.GetNodeAsync(node, cancel: cancel))).ConfigureAwait(false)))
-            {
-                if (outcome.Code == Code.NodeNotFound) gone.Add(node);
-                else outcome.Require();
-            }
+            var outcomes = await Task.WhenAll(some.Select(node => membership.GetNodeAsync(node, cancel: cancel))).ConfigureAwait(false);
+            foreach (var (node, outcome) in some.Zip(outcomes)) nodes[node] = outcome.Code == Code.NodeNotFound ? null : outcome.Require();
         }
 
-        return gone;
+        return nodes;
     }
+
+    // A lease that a node has chosen does not count, because any member could hide behind it. A node that has just lapsed needs no removal.
+    private bool IsLeftToLease(NodeId id) =>
+        Nodes.TryGetValue(id, out var node) && node is null or { Lifetime: not null, LifetimeSetBy: not { Kind: SetterKind.Node } };
 }

@@ -19,7 +19,7 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
         (await cluster.Client.SetMemberAsync(network, leaving.Id, Role.Member)).Require();
 
         // A node cannot hide from a plan by an end of its own.
-        (await cluster.Client.SetNodeEphemeralAsync(leaving.Id, TimeSpan.FromDays(3000))).Require();
+        (await cluster.RunAsync(leaving, $"node ephemeral {leaving.Id} 3000d")).Succeeded();
         (await cluster.RunAsync($"export {file}")).Succeeded();
         Assert.Equal("0", (await cluster.RunAsync($"plan {file} --prune")).Value("steps"));
 

@@ -70,6 +70,47 @@ public sealed class PlanTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Pruning_leaves_ephemeral_machines_to_their_leases()
+    {
+        var key = (await Admin.CreateJoinKeyAsync(Ops, new() { Enrols = true, NodeLifetime = TimeSpan.FromMinutes(1) })).Require().Key;
+        var machine = _cluster.NewKey();
+        (await Admin.EnrolNodeAsync(machine, key)).Require();
+        var export = await Admin.ExportAsync();
+        var reviewed = await Admin.PlanAsync(export, prune: true);
+
+        await _cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+        (await Admin.EnrolNodeAsync(machine, key)).Require();
+        var plan = await Admin.PlanAsync(export, prune: true);
+
+        Assert.Equal((0, reviewed.Id), (plan.Steps, plan.Id));
+        Assert.Equal(
+            ["! ops: node 4 is skipped, because it is not registered", "! ops: node 5 is not listed, and stays as member until its lease lapses"],
+            plan.Remarks.Select(remark => $"{remark}"));
+    }
+
+    [Fact]
+    public async Task Neither_a_fixed_expiry_nor_a_lease_of_its_own_hides_a_node_from_pruning()
+    {
+        (await Admin.SetMemberAsync(Ops, Other, Role.Member)).Require();
+        (await Admin.SetNodeExpiryAsync(Guest, TimeSpan.FromDays(1))).Require();
+        (await Admin.As(Actor.ForNode(Other)).SetNodeEphemeralAsync(Other, TimeSpan.FromDays(1))).Require();
+
+        Assert.Equal(["- ops: node 2 loses access", "- ops: node 3 loses access"], await ChangesAsync(Network("ops", new MemberDescription(Owner))));
+    }
+
+    [Fact]
+    public async Task A_plan_names_the_tokens_of_a_member_that_it_removes()
+    {
+        var tokens = new Transaction().SetNetworkAdminToken(Ops, "an-admin-token").SetJoinRule(Ops, JoinRule.Token, "a-join-token");
+        (await Admin.As(Actor.ForNode(Owner)).RunTransactionAsync(tokens)).Require();
+        var wanted = Network("ops", new MemberDescription(Guest, Role.Owner));
+        const string OfAdminToken = "! ops: node 1 has set the network's admin token, which stays valid";
+
+        Assert.Equal([OfAdminToken], await RemarksAsync(true, wanted));
+        Assert.Equal([OfAdminToken, "! ops: node 1 has set the join token, which stays valid"], await RemarksAsync(true, wanted with { JoinRule = null }));
+    }
+
+    [Fact]
     public async Task A_rename_keeps_the_network_and_frees_its_name()
     {
         NetworkDescription[] wanted = [Network("ops", new MemberDescription(Other, Role.Owner)), new("core") { RenamedFrom = "ops" }];
@@ -113,7 +154,8 @@ public sealed class PlanTests : IAsyncLifetime
         {
             Expiry = id == 1 ? null : Expiry.At(DateTimeOffset.MaxValue),
         });
-        var plan = NetworkPlan.Of(Network("large", [.. members]), held: null, new(1, DateTimeOffset.UnixEpoch, Prune: false, new HashSet<NodeId>()));
+        var basis = new PlanBasis(1, DateTimeOffset.UnixEpoch, Prune: false, new Dictionary<NodeId, NodeInfo?>());
+        var plan = NetworkPlan.Of(Network("large", [.. members]), held: null, basis);
         Assert.Equal(999, new PlanBatch().Fill(plan.Steps, default));
     }
 
