@@ -19,9 +19,13 @@ internal static class GoldenRows
         .SelectMany(File.ReadLines).Select(line => line.Split('\t', 2)).ToDictionary(row => row[0], row => row[1]);
 
     /// <summary>Verifies that the code yields exactly the golden rows.</summary>
-    public static void Demand(string subject, IEnumerable<(string Name, string Value)> rows)
+    /// <param name="subject">The name of the files.</param>
+    /// <param name="rows">The rows of the code.</param>
+    /// <param name="withdrawn">The released rows that a later state version has withdrawn on purpose. The code must not yield them.</param>
+    public static void Demand(string subject, IEnumerable<(string Name, string Value)> rows, params string[] withdrawn)
     {
         var (golden, actual) = (Read(subject), rows.ToDictionary(row => row.Name, row => row.Value));
+        Assert.All(withdrawn, name => Assert.True(golden.Remove(name) && !actual.ContainsKey(name), $"{name} is not a withdrawn row."));
         var changed = golden.Where(row => actual.GetValueOrDefault(row.Key) != row.Value)
             .Select(row => $"{row.Key}\n  golden: {row.Value}\n  actual: {actual.GetValueOrDefault(row.Key, "no such row")}").ToList();
         Assert.True(changed.Count == 0, $"Released programs depend on these rows of {subject}.txt:\n{string.Join('\n', changed)}");

@@ -28,6 +28,9 @@ public sealed partial class GoldenCommandTests
     // These requests name a join key, whose id is random. ArchivedKeyTests covers their hashes.
     private static readonly string[] WithJoinKey = ["revoke_join_key", "join_with_key", "enrol_node"];
 
+    // Only in state version 11 does a member inherit the expiry of its inviter's node.
+    private static readonly string[] Withdrawn = ["list_nodes answer.nodes[2].expires_at", "list_nodes answer.nodes[2].temporary"];
+
     [Fact]
     public async Task Each_command_has_the_request_the_answer_and_the_hash_of_the_releases()
     {
@@ -55,7 +58,7 @@ public sealed partial class GoldenCommandTests
         await story.AskMoreAsync();
 
         Assert.Empty(RequestParser.Types.Except(types));
-        GoldenRows.Demand("commands", rows.Values.SelectMany(step => step));
+        GoldenRows.Demand("commands", rows.Values.SelectMany(step => step), Withdrawn);
 
         async Task<string> RecordAsync(ScriptedRequest received)
         {

@@ -20,7 +20,7 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly int Runs = Seed.Number("MEMBERSHIP_WIRE_RUNS") ?? 200_000;
 
-    private static readonly MembershipState Founded = MembershipState.Founded("alpha");
+    private static readonly MembershipState Founded = AtNewestVersion();
     private readonly RequestParser _parser = new(takesStockWords: true);
     private readonly ClusterSecret _secret = new(new byte[32]);
     private readonly NodeKey _key = NodeKey.FromSeed(new byte[32]);
@@ -157,12 +157,22 @@ public sealed class HostileRequestTests(ITestOutputHelper output) : IDisposable
             Assert.Null(proposal.CheckShape());
             var entry = new ArrayBufferWriter<byte>();
             EntryFormat.Write(entry, 1_763_900_000_000, [proposal.Encode()]);
-            var outcome = Assert.Single(new MembershipStore(Founded).Apply(1, 1, new(entry.WrittenMemory)).Outcomes);
+            var outcome = Assert.Single(new MembershipStore(Founded).Apply(2, 1, new(entry.WrittenMemory)).Outcomes);
             Assert.NotEqual(Code.InvalidArgument, outcome.Code);
             Assert.NotEqual(Code.Backbone, outcome.Code);
         }
 
         return Code.Ok;
+    }
+
+    // An earlier version would reject the fields that it lacks.
+    private static MembershipState AtNewestVersion()
+    {
+        var store = new MembershipStore(MembershipState.Founded("alpha"));
+        var entry = new ArrayBufferWriter<byte>();
+        EntryFormat.WriteStateVersion(entry, MembershipState.NewestVersion);
+        store.Apply(1, 1, new(entry.WrittenMemory));
+        return store.Current;
     }
 
     private static IEnumerable<byte[]> Samples() =>
