@@ -14,7 +14,7 @@ namespace Membership.Cluster.Tests.ClientProtocol;
 internal sealed class ComparableAnswer(uint lastNode, int lastNetwork, ulong lastRevision)
 {
     private static readonly HashSet<string> Nodes =
-        ["node_id", "target_node_id", "inviter_id", "old_owner", "new_owner", "creator_node_id"];
+        ["node_id", "target_node_id", "inviter_id", "old_owner", "new_owner", "creator_node_id", "join_token_set_by", "admin_token_set_by"];
 
     private static readonly HashSet<string> Networks = ["network_id", "id", "networks"];
 
@@ -39,6 +39,8 @@ internal sealed class ComparableAnswer(uint lastNode, int lastNetwork, ulong las
         JsonObject fields => new JsonObject(fields.Select(field => KeyValuePair.Create(NameOf(field.Key), Of(KindOf(field), field.Value)))),
         JsonArray items => new JsonArray([.. items.Select(item => Of(name, item))]),
         JsonValue number when number.GetValueKind() == JsonValueKind.Number => Of(name, number.GetValue<long>()),
+        JsonValue text when name.EndsWith("_set_by", StringComparison.Ordinal) && Setter.FromText($"{text}") is { Kind: SetterKind.Node } setter =>
+            $"node:{setter.Node.Value - lastNode}",
         _ => value?.DeepClone(),
     };
 

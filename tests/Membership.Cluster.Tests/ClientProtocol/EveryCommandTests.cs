@@ -243,7 +243,7 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
 
         (string, object?)[] target = [("network_id", 1), ("target_node_id", carol.Id)];
         await SignedAsync(alice, "kick_member", """ "network_id":1,"target_node_id":3 """, target);
-        const string Removal = """{"public_key":"*","node_id":3,"cause":"kicked","removed_at":"*","key_ids":"*"}""";
+        const string Removal = """{"public_key":"*","node_id":3,"cause":"kicked","removed_at":"*","key_ids":["*"]}""";
         await SignedAsync(alice, "list_removals", $""" "network_id":1,"removals":[{Removal}] """, ("network_id", 1));
         await AdminAsync("lift_removal", """ "network_id":1,"public_key":"*","existing":true """, ("network_id", 1), ("public_key", carol.PublicKey));
         await AdminAsync("set_member", """ "network_id":1,"target_node_id":3,"role":"member","existing":false """, [.. target, ("role", "member")]);
