@@ -53,7 +53,7 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
             if (cost.Changes > 0 && (cost.Renews ? source.Budgets?.Renewals : source.Budgets?.Changes) is { } changes)
             {
                 if (cost.Changes > changes.Burst) permit.Refusal = TooManySteps(changes);
-                else wait = changes.Take(FindSender(caller, signed, source, permit), cost.Changes);
+                else wait = changes.Take(FindSender(caller, signed, source, cost, permit), cost.Changes);
             }
 
             if (permit.Refusal is not null) return permit;
@@ -89,14 +89,17 @@ internal sealed class Gate(MembershipReplica replica, RegistryOptions options, T
         ErrorAnswer.From(RequestFault.Argument(FieldNames.Steps) with { Problem = $"has more than the {changes.Burst} changes that a node may send at once" });
 
     // Anyone can repeat a recorded request. So a node pays only when it has certainly just sent the request, and otherwise the source pays.
-    private Payer FindSender(Actor caller, (RequestId Id, bool IsFresh)? signed, RequestSource source, Permit permit)
+    private Payer FindSender(Actor caller, (RequestId Id, bool IsFresh)? signed, RequestSource source, Cost cost, Permit permit)
     {
         var (payer, address) = (Payer.Of(caller, source.Address), Payer.Of(source.Address));
         if (caller.Kind != ActorKind.Node || signed is not var (id, isFresh)) return payer with { Source = address.Source };
         if (!isFresh || !_running.TryAdd((payer, id), true)) return address;
         permit.Ended += () => _running.TryRemove((payer, id), out _);
-        return replica.Read((caller, id), static (state, of) => new SessionRecords(state).IsDecided(of.caller, of.id)) ? address : payer;
+        return replica.Read((caller, id, cost), static (state, of) => IsRepetition(new(state), of.caller, of.id, of.cost)) ? address : payer;
     }
+
+    private static bool IsRepetition(SessionRecords sessions, Actor caller, RequestId id, Cost cost) =>
+        sessions.IsDecided(caller, id) || (cost.Renews && sessions.HasLaterRenewal(caller, id));
 
     // A registered node that enrols again pays for each attempt, because it would otherwise evade its own budgets.
     private TimeSpan Guess(Actor caller, Permit permit)

@@ -146,8 +146,10 @@ internal sealed class EntryRun(Draft state)
 
         _context.Begin(WithKeyVersion(header.Actor));
         var mutation = proposal.Mutation;
-        var refusal = ExactlyOnce.Admit(_context, header, mutation, out var session);
-        var (room, exemption) = refusal is null ? StateRoom.Check(_context, header, mutation, session) : default;
+        var place = ExactlyOnce.PlaceOf(state, header, mutation);
+        var refusal = ExactlyOnce.Admit(_context, header, mutation, place, out var session);
+        var needsRoom = refusal is null && place is OutcomePlace.Session or OutcomePlace.Key;
+        var (room, exemption) = needsRoom ? StateRoom.Check(_context, header, mutation, session) : default;
         if (refusal is not null || (room != Code.Ok && exemption == Exemption.None))
         {
             // Anyone who has recorded a node's request can repeat it, but only the holder of a token can send the token.
@@ -167,7 +169,7 @@ internal sealed class EntryRun(Draft state)
         }
 
         Leases.EndGraceIfRenewed(state);
-        if (room == Code.Ok || (outcome.IsOk && exemption == Exemption.Removal)) ExactlyOnce.Store(_context, header, session, outcome);
+        if (room == Code.Ok || (outcome.IsOk && exemption == Exemption.Removal)) ExactlyOnce.Store(_context, header, place, session, outcome);
         else if (outcome.IsOk) outcome = outcome with { Results = outcome.Results with { Flag = true } };
         if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, header.RequestId, mutation!), mutation);
         if (header.Actor.Kind is ActorKind.Node or ActorKind.NetworkAdmin)

@@ -1,4 +1,5 @@
 using Membership.Collections;
+using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -22,18 +23,24 @@ internal static class ExactlyOnce
     /// <param name="c">The mutation's context.</param>
     /// <param name="header">The sender and the request id.</param>
     /// <param name="mutation">The mutation; null when it is unreadable.</param>
-    /// <param name="session">The session; null when this request starts a new one.</param>
-    public static Outcome? Admit(MutationContext c, in ProposalHeader header, Mutation? mutation, out Session? session)
+    /// <param name="place">The place for the outcome.</param>
+    /// <param name="session">The session; null when there is none yet.</param>
+    public static Outcome? Admit(MutationContext c, in ProposalHeader header, Mutation? mutation, OutcomePlace place, out Session? session)
     {
         var key = SessionKey.Of(header.Actor, header.RequestId.Client);
         session = FindLive(c.State, key);
         if (session is not null && FindStoredOutcome(c, session, header) is { } stored) return stored;
-        var (hasKey, isSignature) = (IdempotencyKeys.AreUsedBy(c.State, header), UsedSignatures.AreUsedBy(c.State, header));
+        if (Renewals.Find(c, header) is { } renewed) return renewed;
+        var (hasKey, isSignature) = (place == OutcomePlace.Key, place == OutcomePlace.Signatures);
         if (isSignature) session = FindLive(c.State, key = UsedSignatures.KeyOf(header.Actor));
         if (isSignature && session is not null && UsedSignatures.Find(c, session, header) is { } used) return used;
         if (hasKey && IdempotencyKeys.Find(c, key, header) is { } keyed) return keyed;
         var code = CheckFreshness(c, header);
+
+        // A copy of a request whose outcome has expired is too old. So this request has the same id with a later time, or with none.
+        if (code == Code.Ok && header.RequestId.Sequence < session?.ExpiredBelow) code = Code.RequestSettled;
         if (code == Code.Ok && (!ActorGate.IsCurrent(c) || mutation?.HasStaleProof(c) is true)) code = Code.StaleCredential;
+        if (code == Code.Ok && place == OutcomePlace.Renewal) return Renewals.FindLater(c, header);
         if (code == Code.Ok && hasKey) return IdempotencyKeys.MakeRoom(c, key) is var room and not Code.Ok ? new Outcome(room, c.Revision) : null;
         if (code == Code.Ok && isSignature) code = UsedSignatures.CheckRoom(c, header, session);
         else if (code == Code.Ok && !HasRoomInShare(c, key, session, header.Settled)) code = Code.TooManyUnsettled;
@@ -45,39 +52,34 @@ internal static class ExactlyOnce
         return null;
     }
 
-    /// <summary>
-    /// Stores the outcome of a mutation, whether it succeeded or was rejected. Removes the settled outcomes, whose answers the client has received.
-    /// </summary>
-    public static void Store(MutationContext c, in ProposalHeader header, Session? admitted, in Outcome outcome)
+    /// <summary>Returns the place that keeps the outcome of a request.</summary>
+    public static OutcomePlace PlaceOf(Draft state, in ProposalHeader header, Mutation? mutation)
+    {
+        if (IdempotencyKeys.AreUsedBy(state, header)) return OutcomePlace.Key;
+        if (UsedSignatures.AreUsedBy(state, header)) return OutcomePlace.Signatures;
+        return Renewals.Keep(state, header, mutation) ? OutcomePlace.Renewal : OutcomePlace.Session;
+    }
+
+    /// <summary>Stores the outcome of a mutation that <see cref="Admit"/> has let run. Sessions and idempotency keys also store rejections.</summary>
+    public static void Store(MutationContext c, in ProposalHeader header, OutcomePlace place, Session? admitted, in Outcome outcome)
     {
         var key = SessionKey.Of(header.Actor, header.RequestId.Client);
         var stored = new StoredOutcome(header.Fingerprint, outcome.Revision, outcome.Code, outcome.Results) { Transaction = outcome.Transaction };
-        if (IdempotencyKeys.AreUsedBy(c.State, header))
+        switch (place)
         {
-            IdempotencyKeys.Store(c, key, header, stored);
-            return;
+            case OutcomePlace.Key:
+                IdempotencyKeys.Store(c, key, header, stored);
+                break;
+            case OutcomePlace.Signatures when outcome.IsOk:
+                StoreSignature(c, header, admitted);
+                break;
+            case OutcomePlace.Renewal when outcome.IsOk:
+                StoreRenewal(c, key, header, admitted, outcome);
+                break;
+            case OutcomePlace.Session:
+                StoreInSession(c, key, header, admitted, stored);
+                break;
         }
-
-        var isSignature = UsedSignatures.AreUsedBy(c.State, header);
-        if (isSignature && !outcome.IsOk) return;
-        if (isSignature) key = UsedSignatures.KeyOf(header.Actor);
-        var session = c.State.UseSession(key, admitted);
-        if (isSignature)
-        {
-            UsedSignatures.Store(c, header, session);
-        }
-        else
-        {
-            c.State.AddOutcome(key, session, header.RequestId.Sequence, stored);
-            c.State.RaiseFloor(session, header.Settled + 1 ?? 0);
-        }
-
-        c.State.CountOutcomes(key, session);
-        session.LastUse = c.State.SessionNow;
-        session.LastUseRevision = c.Revision;
-        if (header.IssuedAtMs is not { } issuedAt) return;
-        session.GreatestIssuedAt = Math.Max(session.GreatestIssuedAt, ToSessionTime(c, issuedAt));
-        ClusterClock.OnSignedRequest(ref c.State.Header);
     }
 
     /// <summary>Removes up to <paramref name="max"/> expired sessions. The limit bounds the work of one entry.</summary>
@@ -103,6 +105,50 @@ internal static class ExactlyOnce
 
     private static bool CreatesJoinKey(Mutation mutation) =>
         mutation is CreateJoinKey || (mutation is RunTransaction { Steps: var steps } && steps.Any(static step => step.Mutation is CreateJoinKey));
+
+    private static void StoreInSession(MutationContext c, in SessionKey key, in ProposalHeader header, Session? admitted, StoredOutcome stored)
+    {
+        // Only its age refuses the copy of a request whose outcome is gone. So the outcome of a request without a time stays as long as its session.
+        if (header.IssuedAtMs is { } issuedAt && !FormerOutcomes.ApplyTo(c.State)) stored = stored with { ExpiresAfter = ExpiryOfOutcome(c, issuedAt) };
+        var session = c.State.UseSession(key, admitted);
+        c.State.AddOutcome(key, session, header.RequestId.Sequence, stored);
+        c.State.RaiseFloor(session, header.Settled + 1 ?? 0);
+        c.State.RemoveExpiredOutcomes(session);
+        CountUse(c, key, header, session);
+    }
+
+    private static void StoreSignature(MutationContext c, in ProposalHeader header, Session? admitted)
+    {
+        var key = UsedSignatures.KeyOf(header.Actor);
+        var session = c.State.UseSession(key, admitted);
+        UsedSignatures.Store(c, header, session);
+        CountUse(c, key, header, session);
+    }
+
+    // A renewal settles outcomes in the session of its client, but does not keep the session alive.
+    private static void StoreRenewal(MutationContext c, in SessionKey key, in ProposalHeader header, Session? admitted, in Outcome outcome)
+    {
+        Renewals.Store(c, header, outcome, ExpiryOfOutcome(c, header.IssuedAtMs!.Value));
+        ClusterClock.OnSignedRequest(ref c.State.Header);
+        if (admitted is null || header.Settled is not { } settled || settled < admitted.MinSequence) return;
+        var session = c.State.UseSession(key, admitted);
+        c.State.RaiseFloor(session, settled + 1);
+        c.State.CountOutcomes(key, session);
+    }
+
+    private static void CountUse(MutationContext c, in SessionKey key, in ProposalHeader header, Session session)
+    {
+        c.State.CountOutcomes(key, session);
+        session.LastUse = c.State.SessionNow;
+        session.LastUseRevision = c.Revision;
+        if (header.IssuedAtMs is not { } issuedAt) return;
+        session.GreatestIssuedAt = Math.Max(session.GreatestIssuedAt, ToSessionTime(c, issuedAt));
+        ClusterClock.OnSignedRequest(ref c.State.Header);
+    }
+
+    // An outcome lasts as long as a session that has only this request.
+    private static long ExpiryOfOutcome(MutationContext c, long issuedAt) =>
+        Math.Min(Math.Max(c.State.SessionNow, ToSessionTime(c, issuedAt)) + c.Limits.SessionTtlMs, FieldReader.TimeMax);
 
     private static Session? FindLive(Draft state, in SessionKey key) =>
         state.TryGetSession(key, out var session) && session.ExpiresAfter(state.Limits) >= state.SessionNow ? session : null;
@@ -199,4 +245,20 @@ internal static class ExactlyOnce
         c.State.Header.SessionFloorTime = Math.Max(c.State.Header.SessionFloorTime, session.GreatestIssuedAt);
         return true;
     }
+}
+
+/// <summary>The record that recognizes the repetition of a request.</summary>
+internal enum OutcomePlace
+{
+    /// <summary>An outcome in the session of the client.</summary>
+    Session,
+
+    /// <summary>See <see cref="IdempotencyKeys"/>.</summary>
+    Key,
+
+    /// <summary>See <see cref="UsedSignatures"/>.</summary>
+    Signatures,
+
+    /// <summary>See <see cref="Renewals"/>.</summary>
+    Renewal,
 }

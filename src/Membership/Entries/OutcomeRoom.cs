@@ -1,3 +1,4 @@
+using Membership.Former;
 using Membership.Mutations;
 using Membership.State;
 
@@ -31,16 +32,23 @@ internal static class OutcomeRoom
     /// <summary>Returns the code for a caller without room. It tells a caller that holds its share from one that finds the room used up by others.</summary>
     public static Code RefusalOf(Draft state, in SessionKey key) => key.HasShare && HeldBy(state, key) > 0 ? Code.TooManySessions : Code.Overloaded;
 
-    // Admins and all other callers each have up to half of the limit, and together three quarters.
     private static bool Has(Draft state, in SessionKey key, long reserve)
     {
-        var (max, all) = (state.Header.Limit.BytesMax, state.Tables.Shares.Bytes);
-        if (Share.Allows(all, (max / 2) - all)) return true;
-        var ofAdmins = HeldBy(state, SessionKey.First(ActorKind.Admin));
-        var free = reserve + Math.Min((max / 2) - (key.Kind == ActorKind.Admin ? ofAdmins : all - ofAdmins), max - (max / 4) - all);
+        var max = state.Header.Limit.BytesMax;
+        if (Share.Allows(state.Tables.Shares.Bytes, (max / 2) - state.Tables.Shares.Bytes)) return true;
+        var held = HeldBy(state, key);
+        var free = reserve + state.Tables.Shares.FreeFor(key.Kind, max);
+        if (FormerOutcomes.ApplyTo(state)) return FormerOutcomes.IsWithinShare(key.Kind, held, free);
+        return key.Kind switch
+        {
+            ActorKind.Admin => free > 0,
 
-        // The keys of all new machines count as one caller, so they may have as much as remains free.
-        return Share.Allows(HeldBy(state, key), free, key.Kind switch { ActorKind.Admin => 0, ActorKind.Key => 1, _ => Share.Parts });
+            // The keys of all new machines count as one caller, so they may have as much as remains free.
+            ActorKind.Key => held < free,
+
+            // A bulk job needs more than a small share. It may have as much as remains free of the first half of the room, which leaves the rest to others.
+            _ => Share.Allows(held, free) || held < free - (max / 4),
+        };
     }
 
     private static long HeldBy(Draft state, in SessionKey key) => OutcomeShares.AmountOf(state.Tables.Shares.BytesByCaller, key.Caller);

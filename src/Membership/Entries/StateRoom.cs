@@ -28,7 +28,7 @@ internal static class StateRoom
     /// <summary>Checks a request that has passed <see cref="ExactlyOnce.Admit"/>. One request can exceed the limit by its own size.</summary>
     public static (Code Code, Exemption Exemption) Check(MutationContext c, in ProposalHeader header, Mutation? mutation, Session? session)
     {
-        if (c.State.Header.Limit.BytesMax == 0 || UsedSignatures.AreUsedBy(c.State, header)) return default;
+        if (c.State.Header.Limit.BytesMax == 0) return default;
         var (code, key) = (CheckSize(c, header, mutation, session), SessionKey.Of(header.Actor, header.RequestId.Client));
         if (code != Code.Ok || c.State.Header.StateVersion < StateVersions.Shares) return (code, Exemption.None);
         if (FreesItsRoom(header, mutation, session) || OutcomeRoom.TryMake(c, key)) return default;

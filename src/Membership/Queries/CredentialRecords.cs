@@ -130,10 +130,17 @@ public readonly struct SessionRecords
         return (id.IsOfKey && _state.Tables.KeyedOutcomes.ContainsKey(key))
             || (id.SignedAt is not null && _state.Tables.Sessions.TryGetValue(UsedSignatures.KeyOf(actor), out var ofNode)
                 && UsedSignatures.AreDecided(ofNode, _state.Header, id))
-            || (_state.Tables.Sessions.TryGetValue(key, out var session) && (id.Sequence < session.MinSequence || session.Outcomes.ContainsKey(id.Sequence)));
+            || (RenewalOf(actor, id) is { } latest && (id.Sequence < latest.MinSequence || id == latest.Id))
+            || (_state.Tables.Sessions.TryGetValue(key, out var session)
+                && (id.Sequence < Math.Max(session.MinSequence, session.ExpiredBelow) || session.Outcomes.ContainsKey(id.Sequence)));
     }
+
+    /// <summary>Returns true when the client has sent a later renewal, which stands for a renewal with this id.</summary>
+    internal bool HasLaterRenewal(Actor actor, RequestId id) => id.Sequence < RenewalOf(actor, id)?.Id.Sequence;
 
     /// <summary>Returns the fingerprint that is stored with an idempotency key; null when the state does not have the key.</summary>
     internal Fingerprint? FingerprintOfKey(Actor actor, RequestId id) =>
         _state.Tables.KeyedOutcomes.TryGetValue(SessionKey.Of(actor, id.Client), out var keyed) ? keyed.Outcome.Content : null;
+
+    private LatestRenewal? RenewalOf(Actor actor, RequestId id) => Renewals.Of(_state.Tables, _state.Header.SessionTime, actor, id.Client);
 }

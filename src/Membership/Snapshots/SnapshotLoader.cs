@@ -116,6 +116,10 @@ internal sealed class SnapshotLoader
                 var (idempotencyKey, keyed) = RecordFormat.ReadKeyedOutcome(ref r);
                 _draft.PutKeyedOutcome(idempotencyKey, keyed);
                 break;
+            case RecordKind.Renewal:
+                var (renewed, renewal) = RecordFormat.ReadRenewal(ref r);
+                _draft.PutRenewal(renewed, renewal);
+                break;
             case RecordKind.NodeEnd:
                 var (ending, end) = RecordFormat.ReadNodeEnd(ref r);
                 _draft.PutNodeEnd(ending, end);

@@ -38,7 +38,7 @@ public static class SnapshotWriter
             + t.Nodes.Count + t.FormerKeys.Count + t.Members.Count + t.Invites.Count + t.Sessions.Count + t.Audit.Count
             + t.Values.Declarations.Count + t.Values.Rows.Count + t.Values.Events.Count + t.KeyedOutcomes.Count
             + t.Ends.Nodes.Count + t.Ends.Members.Count + t.Joins.Keys.Count + t.Joins.Requests.Count + t.Readers.Length + t.Joins.RemovedPairs.Count
-            + t.Joins.Removals.Count;
+            + t.Joins.Removals.Count + t.Renewals.Count;
         foreach (var (_, session) in t.Sessions) records += session.Outcomes.Count;
         return new(
             state.ClusterId,
@@ -92,6 +92,13 @@ public static class SnapshotWriter
             {
                 w = blocks.Begin(RecordKind.Removal);
                 RecordFormat.Write(ref w, key, removal);
+                blocks.End(ref w);
+            }
+
+            foreach (var (node, renewal) in t.Renewals)
+            {
+                w = blocks.Begin(RecordKind.Renewal);
+                RecordFormat.Write(ref w, node, renewal);
                 blocks.End(ref w);
             }
         }

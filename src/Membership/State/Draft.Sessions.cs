@@ -71,12 +71,16 @@ internal sealed partial class Draft
     {
         if (minSequence <= session.MinSequence) return;
         session.MinSequence = minSequence;
-        while (session.Outcomes.TryGetFirst(out var first) && first.Key < minSequence)
+        while (session.Outcomes.TryGetFirst(out var first) && first.Key < minSequence) RemoveOutcome(session, first.Key, first.Value);
+    }
+
+    /// <summary>Drops the lowest sequences of a session that <see cref="UseSession"/> returned, up to the first outcome that has not expired.</summary>
+    public void RemoveExpiredOutcomes(Session session)
+    {
+        while (session.Outcomes.TryGetFirst(out var first) && first.Value.ExpiresAfter is > 0 and var last && last < SessionNow)
         {
-            Subtract(new RecordMeasure(first.Value.Hash, RecordBytes.Of(first.Value)));
-            session.Outcomes = session.Outcomes.Remove(first.Key, _mark);
-            session.Weight -= first.Value.Weight;
-            session.Bytes -= RecordBytes.Of(first.Value);
+            RemoveOutcome(session, first.Key, first.Value);
+            session.ExpiredBelow = first.Key + 1;
         }
     }
 
@@ -110,6 +114,14 @@ internal sealed partial class Draft
         Tables.Shares.RemoveKey(key, keyed, _mark);
     }
 
+    /// <summary>Adds or replaces the latest renewal of a node.</summary>
+    public void PutRenewal(NodeId node, in LatestRenewal renewal)
+    {
+        if (Tables.Renewals.TryGetValue(node, out var old)) Subtract(_hasher.Hash(node, old));
+        Add(_hasher.Hash(node, renewal));
+        Tables.Renewals = Tables.Renewals.Set(node, renewal, _mark);
+    }
+
     /// <summary>Updates the indexes and the digest for all used sessions. Must be called before anything reads the session indexes.</summary>
     public void IndexUsedSessions()
     {
@@ -127,6 +139,21 @@ internal sealed partial class Draft
         }
 
         _usedSessions.Clear();
+    }
+
+    private void RemoveOutcome(Session session, ulong sequence, in StoredOutcome outcome)
+    {
+        Subtract(new RecordMeasure(outcome.Hash, RecordBytes.Of(outcome)));
+        session.Outcomes = session.Outcomes.Remove(sequence, _mark);
+        session.Weight -= outcome.Weight;
+        session.Bytes -= RecordBytes.Of(outcome);
+    }
+
+    private void RemoveRenewalOf(NodeId node)
+    {
+        if (!Tables.Renewals.TryGetValue(node, out var old)) return;
+        Subtract(_hasher.Hash(node, old));
+        Tables.Renewals = Tables.Renewals.Remove(node, _mark);
     }
 
     private void RemoveFromIndexes(Session session)

@@ -265,6 +265,7 @@ internal sealed partial class Draft
     {
         RemoveFormerKeys(id, before: long.MaxValue);
         RemoveValuesOf(id);
+        RemoveRenewalOf(id);
         PutNodeEnd(id, NodeEnd.None);
         Subtract(_hasher.Hash(id, node));
         Tables.Nodes = Tables.Nodes.Remove(id, _mark);

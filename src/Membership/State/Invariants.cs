@@ -210,6 +210,7 @@ public static partial class Invariants
                 Require(session.LastUseRevision <= state.Revision, "I10: a session was used in the future");
             foreach (var (_, keyed) in _t.KeyedOutcomes)
                 Require(keyed.LastUseRevision <= state.Revision, "I10: an idempotency key was used in the future");
+            foreach (var (node, _) in _t.Renewals) Require(_t.Nodes.ContainsKey(node), $"I14: a renewal belongs to the unknown node {node}");
         }
 
         private void CheckAudit() => Require(
@@ -279,6 +280,7 @@ public static partial class Invariants
             }
 
             foreach (var (key, keyed) in _t.KeyedOutcomes) draft.PutKeyedOutcome(key, keyed);
+            foreach (var (node, renewal) in _t.Renewals) draft.PutRenewal(node, renewal);
             RebuildValues(draft);
             RebuildLifetimes(draft);
             foreach (var reader in _t.Readers) draft.PutReader(reader);

@@ -47,6 +47,7 @@ public sealed class MembershipState
     internal readonly long? TimeToNextEnd;
     internal readonly long Bytes;
     internal readonly bool HoldsRecords;
+    internal readonly RoomUse FullestRoom;
 
     private int _use;
 
@@ -60,6 +61,7 @@ public sealed class MembershipState
         AppliedTerm = term;
         Bytes = tables.LimitedBytes(header);
         HoldsRecords = header.Hold.KeepsAny(tables, header.Time, header.Time - limits.InviteTtlMs);
+        FullestRoom = RoomUse.Fullest(tables, header, limits);
         TimeToNextEnd = tables.TimeToNextEnd(header);
         if (TimeToNextEnd == 0 || header.Hold.IsActive) (_expiredNodes, _expiredMembers) = (tables.Ends.ExpiredNodes, tables.CountExpiredMembers());
     }

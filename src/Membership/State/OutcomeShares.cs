@@ -26,6 +26,16 @@ internal struct OutcomeShares
 
     public static long AmountOf(in OrderedMap<ulong, long> amounts, ulong caller) => amounts.TryGetValue(caller, out var amount) ? amount : 0;
 
+    /// <summary>Returns the size of the sessions, outcomes and idempotency keys of admins, or of all other callers.</summary>
+    public readonly long HeldByGroupOf(ActorKind kind)
+    {
+        var ofAdmins = AmountOf(BytesByCaller, SessionKey.First(ActorKind.Admin).Caller);
+        return kind == ActorKind.Admin ? ofAdmins : Bytes - ofAdmins;
+    }
+
+    /// <summary>Returns the free room of a group. Admins and all other callers each have up to half of the state's limit, and together three quarters.</summary>
+    public readonly long FreeFor(ActorKind kind, long limit) => Math.Min((limit / 2) - HeldByGroupOf(kind), limit - (limit / 4) - Bytes);
+
     public void AddKey(in SessionKey key, in KeyedOutcome keyed, EditMark mark)
     {
         KeysByUse = KeysByUse.Set((key.Caller, keyed.LastUseRevision), default, mark);

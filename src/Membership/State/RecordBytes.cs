@@ -13,6 +13,7 @@ internal static class RecordBytes
     public const int RemovedPair = 120;
     public const int Session = 700;
     public const int Signature = 16;
+    public const int Renewal = 120;
     public const int Reader = 1_000;
 
     /// <summary>The size of an idempotency key, and of each further unit of <see cref="KeyedOutcome.Weight"/>.</summary>

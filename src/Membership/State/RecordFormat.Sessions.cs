@@ -7,29 +7,24 @@ internal static partial class RecordFormat
 {
     private const int SessionFields = 8;
     private const int OutcomeFields = 13;
+    private const int RenewalFields = 8;
 
     public static void Write(ref FieldWriter w, in SessionKey key, Session session)
     {
-        w.WriteArrayHeader(session.Signatures.IsEmpty ? SessionFields : SessionFields + 1);
+        var optional = session.ExpiredBelow > 0 ? 2 : session.Signatures.IsEmpty ? 0 : 1;
+        w.WriteArrayHeader(SessionFields + optional);
         Write(ref w, key);
         w.Write(session.MinSequence);
         w.Write(session.LastUse);
         w.Write(session.LastUseRevision);
         w.Write(session.GreatestIssuedAt);
-        if (session.Signatures.IsEmpty) return;
-        w.WriteArrayHeader(session.Signatures.Length);
-        foreach (var (id, second, attempt) in session.Signatures)
-        {
-            w.WriteArrayHeader(3);
-            w.Write(id);
-            w.Write(second);
-            w.Write(attempt);
-        }
+        if (optional > 0) Write(ref w, session.Signatures);
+        if (optional > 1) w.Write(session.ExpiredBelow);
     }
 
     public static (SessionKey Key, Session Session) ReadSession(ref FieldReader r)
     {
-        var hasSignatures = r.ReadArrayHeaderOfOneMore(SessionFields);
+        var optional = ReadOptionalCount(ref r, SessionFields);
         var key = ReadSessionKey(ref r);
         return (key, new(owner: null)
         {
@@ -37,13 +32,15 @@ internal static partial class RecordFormat
             LastUse = r.ReadTime(),
             LastUseRevision = r.ReadUInt64(),
             GreatestIssuedAt = r.ReadTime(),
-            Signatures = hasSignatures ? ReadSignatures(ref r) : [],
+            Signatures = optional > 0 ? ReadSignatures(ref r) : [],
+            ExpiredBelow = optional > 1 ? r.ReadUInt64() : 0,
         });
     }
 
     public static void Write(ref FieldWriter w, in SessionKey key, ulong sequence, in StoredOutcome outcome)
     {
-        w.WriteArrayHeader(outcome.Transaction is null ? OutcomeFields : OutcomeFields + 1);
+        var optional = outcome.ExpiresAfter > 0 ? 2 : outcome.Transaction is null ? 0 : 1;
+        w.WriteArrayHeader(OutcomeFields + optional);
         Write(ref w, key);
         w.Write(sequence);
         w.Write(outcome.Content);
@@ -51,15 +48,18 @@ internal static partial class RecordFormat
         w.Write((ushort)outcome.Code);
         Write(ref w, outcome.Results);
         if (outcome.Transaction is { } transaction) Write(ref w, transaction);
+        else if (optional > 1) w.WriteNil();
+        if (optional > 1) w.Write(outcome.ExpiresAfter);
     }
 
     public static (SessionKey Key, ulong Sequence, StoredOutcome Outcome) ReadOutcome(ref FieldReader r)
     {
-        var isTransaction = r.ReadArrayHeaderOfOneMore(OutcomeFields);
+        var optional = ReadOptionalCount(ref r, OutcomeFields);
         var (key, sequence) = (ReadSessionKey(ref r), r.ReadUInt64());
         return (key, sequence, new(r.ReadFingerprint(), r.ReadUInt64(), (Code)r.ReadUInt16(), ReadResults(ref r))
         {
-            Transaction = isTransaction ? ReadTransaction(ref r) : null,
+            Transaction = optional == 0 || (optional > 1 && r.TryReadNil()) ? null : ReadTransaction(ref r),
+            ExpiresAfter = optional > 1 ? r.ReadTime() : 0,
         });
     }
 
@@ -76,6 +76,47 @@ internal static partial class RecordFormat
         r.ReadArrayHeaderOf(3);
         var (key, _, outcome) = ReadOutcome(ref r);
         return (key, new(outcome, r.ReadTime(), r.ReadUInt64()));
+    }
+
+    public static void Write(ref FieldWriter w, NodeId node, in LatestRenewal renewal)
+    {
+        w.WriteArrayHeader(RenewalFields);
+        w.Write(node);
+        w.Write(renewal.Id);
+        w.Write(renewal.Content);
+        w.Write(renewal.Revision);
+        w.Write(renewal.Number);
+        w.Write(renewal.MinSequence);
+        w.Write(renewal.GreatestIssuedAt);
+        w.Write(renewal.ExpiresAfter);
+    }
+
+    public static (NodeId Node, LatestRenewal Renewal) ReadRenewal(ref FieldReader r)
+    {
+        r.ReadArrayHeaderOf(RenewalFields);
+        var node = r.ReadNodeId();
+        return (node, new(r.ReadRequestId(), r.ReadFingerprint(), r.ReadUInt64(), r.ReadUInt32())
+        {
+            MinSequence = r.ReadUInt64(),
+            GreatestIssuedAt = r.ReadTime(),
+            ExpiresAfter = r.ReadTime(),
+        });
+    }
+
+    // A session and an outcome each end with up to two optional fields.
+    private static int ReadOptionalCount(ref FieldReader r, int required) =>
+        r.ReadArrayHeader(required + 2) - required is >= 0 and var optional ? optional : throw new FormatViolationException("wrong number of fields");
+
+    private static void Write(ref FieldWriter w, ImmutableArray<UsedSignature> signatures)
+    {
+        w.WriteArrayHeader(signatures.Length);
+        foreach (var (id, second, attempt) in signatures)
+        {
+            w.WriteArrayHeader(3);
+            w.Write(id);
+            w.Write(second);
+            w.Write(attempt);
+        }
     }
 
     private static ImmutableArray<UsedSignature> ReadSignatures(ref FieldReader r)

@@ -319,4 +319,5 @@ internal enum RecordKind : byte
     Reader = 21,
     RemovedPair = 22,
     Removal = 23,
+    Renewal = 24,
 }

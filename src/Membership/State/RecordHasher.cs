@@ -92,6 +92,13 @@ internal sealed class RecordHasher
         return End(ref writer);
     }
 
+    public RecordMeasure Hash(NodeId node, in LatestRenewal renewal)
+    {
+        var writer = Begin(RecordKind.Renewal);
+        RecordFormat.Write(ref writer, node, renewal);
+        return new(End(ref writer), RecordBytes.Renewal);
+    }
+
     public RecordMeasure Hash(ValueDeclaration declaration)
     {
         var writer = Begin(RecordKind.ValueDeclaration);

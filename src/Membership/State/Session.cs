@@ -21,6 +21,7 @@ internal sealed class Session
         : this(owner)
     {
         MinSequence = other.MinSequence;
+        ExpiredBelow = other.ExpiredBelow;
         LastUse = other.LastUse;
         LastUseRevision = other.LastUseRevision;
         GreatestIssuedAt = other.GreatestIssuedAt;
@@ -31,6 +32,9 @@ internal sealed class Session
 
     /// <summary>The lowest sequence that the client has not settled; 0 when it has settled none.</summary>
     public ulong MinSequence { get; set; }
+
+    /// <summary>The sequence that follows the highest one whose outcome has expired; 0 when none has.</summary>
+    public ulong ExpiredBelow { get; set; }
 
     /// <summary>The session time of the last use, in Unix ms.</summary>
     public long LastUse { get; set; }
@@ -94,6 +98,9 @@ internal readonly record struct StoredOutcome(Fingerprint Content, ulong Revisio
     /// <inheritdoc cref="Outcome.Transaction"/>
     public TransactionOutcome? Transaction { get; init; }
 
+    /// <summary>The last session time at which the outcome must be kept, in Unix ms; 0 when it lasts as long as its session or key.</summary>
+    public long ExpiresAfter { get; init; }
+
     /// <summary>The number of outcomes for which this one counts. The results of ten steps need about as much memory as a key.</summary>
     public int Weight => 1 + ((Transaction?.Steps.Length ?? 0) / 10);
 
@@ -109,6 +116,26 @@ internal readonly record struct KeyedOutcome(StoredOutcome Outcome, long LastUse
 {
     /// <inheritdoc cref="StoredOutcome.Weight"/>
     public int Weight => Outcome.Weight;
+}
+
+/// <summary>The latest renewal that a node has sent for itself. It also stands for the earlier renewals of its client.</summary>
+/// <param name="Id">The id of the request.</param>
+/// <param name="Content">The fingerprint of the request.</param>
+/// <param name="Revision">The revision of the outcome.</param>
+/// <param name="Number">The <see cref="Results.Number"/> of the outcome, which is the node's expiry.</param>
+internal readonly record struct LatestRenewal(RequestId Id, Fingerprint Content, ulong Revision, uint Number)
+{
+    /// <summary>The lowest sequence that the renewals of the client have not settled.</summary>
+    public ulong MinSequence { get; init; }
+
+    /// <summary>The newest <c>issued_at</c> of the client's renewals, in Unix seconds.</summary>
+    public long GreatestIssuedAt { get; init; }
+
+    /// <summary>The last session time at which the record is in force, in Unix ms. Afterwards, another client of the node can take it.</summary>
+    public long ExpiresAfter { get; init; }
+
+    /// <summary>Returns the answer to a repetition.</summary>
+    public Outcome ToRepeated(NodeId node) => new(Code.Ok, Revision, new(Node: node, Number: Number), Repeated: true);
 }
 
 /// <summary>

@@ -62,6 +62,9 @@ public readonly record struct StateSummary(
     /// <summary>The size of the sessions, outcomes and idempotency keys.</summary>
     public long OutcomeBytes { get; init; }
 
+    /// <summary>The shared room of which the greatest part is in use.</summary>
+    public RoomUse FullestRoom { get; init; }
+
     /// <summary>The limits of <see cref="Bytes"/>.</summary>
     public StateLimit Limit { get; init; }
 
@@ -79,6 +82,7 @@ public readonly record struct StateSummary(
             FoundingId = state.FoundingId,
             Bytes = state.Bytes,
             OutcomeBytes = state.Tables.Shares.Bytes,
+            FullestRoom = state.FullestRoom,
             Limit = state.Header.Limit,
             LeaseGraceMs = state.Header.RenewalWait,
             ExpiryHoldMs = state.HoldsRecords ? state.Header.Hold.LeftMs : 0,

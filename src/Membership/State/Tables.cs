@@ -29,6 +29,9 @@ internal struct Tables
     /// <summary>The outcomes of requests with an idempotency key.</summary>
     public OrderedMap<SessionKey, KeyedOutcome> KeyedOutcomes;
 
+    /// <summary>The latest renewal of each node that renews itself. The record lasts as long as its node.</summary>
+    public OrderedMap<NodeId, LatestRenewal> Renewals;
+
     public ValueTables Values;
 
     public EndTables Ends;

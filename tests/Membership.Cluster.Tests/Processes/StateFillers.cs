@@ -44,6 +44,7 @@ internal static class StateFillers
         [RecordKind.Session] = Count(int.MaxValue).Select(i => OfNode(new(1_000 + i, 1))),
         [RecordKind.Outcome] = Count(int.MaxValue).Select(i => OfNode(new(1_000 + (i / 1_000), 1 + (i % 1_000)))),
         [RecordKind.KeyedOutcome] = Count(int.MaxValue).Select(i => OfNode(RequestId.ForKey($"{i}"))),
+        [RecordKind.Renewal] = Count(Nodes).Select(i => RenewalOf(new(i))),
     };
 
     public static IEnumerable<Proposal> Preparation => InSteps(Count(Nodes).Select(i => new RegisterNode(KeyOf(i, 0))), client: 1);
@@ -72,6 +73,9 @@ internal static class StateFillers
 
     private static Mutation[] EnrolAndRemove(NetworkId network, uint node) =>
         [new EnrolNode(KeyOf(node, 0), network, 1, Verifier.Mac), new DeregisterNode(new(node))];
+
+    private static Proposal RenewalOf(NodeId node) =>
+        new(new(1, 1), default, Actor.ForNode(node, keyVersion: 1), new RenewNode(node)) { IssuedAt = DateTimeOffset.UtcNow.ToUnixTimeSeconds() };
 
     // Only many nodes together can fill the room of outcomes.
     private static Proposal OfNode(RequestId id)

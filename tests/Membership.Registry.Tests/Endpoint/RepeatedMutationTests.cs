@@ -31,6 +31,21 @@ public sealed class RepeatedMutationTests(SharedReplica shared)
     }
 
     [FactNeeding(Needs.SecondLoopback)]
+    public async Task A_captured_renewal_does_not_count_for_its_node_after_a_later_one()
+    {
+        var node = await _client.RegisterAsync();
+        await using var server = await StartAsync();
+        using var own = await RawClient.ConnectAsync(server.EndPoint);
+        using var thief = await RawClient.ConnectAsync(server.EndPoint, from: Elsewhere);
+        var renewals = Enumerable.Range(0, Burst).Select(_ => Sign(node, _client.Payload(node, "renew_node", ("node_id", node.Id)))).ToList();
+        foreach (var renewal in renewals[..^1]) Ok(await own.AskAsync(renewal));
+
+        foreach (var renewal in renewals[..^1]) Ok(await thief.AskAsync(renewal));
+
+        Ok(await own.AskAsync(renewals[^1]));
+    }
+
+    [FactNeeding(Needs.SecondLoopback)]
     public async Task Concurrent_copies_of_a_request_count_only_once()
     {
         var node = await _client.RegisterAsync();

@@ -3,6 +3,11 @@ namespace Membership.Tests.Model;
 // Steps (1) to (4) in section 5 of the specification: each request is applied once.
 internal sealed partial class MembershipModel
 {
+    private readonly SortedDictionary<uint, ModelRenewal> _renewals = [];
+
+    /// <summary>The latest renewal of each registered node. The id of a removed node is never used again.</summary>
+    public IEnumerable<KeyValuePair<uint, ModelRenewal>> Renewals => _renewals.Where(renewal => Node(new(renewal.Key)) is not null);
+
     private Outcome Mutate(Proposal proposal)
     {
         // `settled` must be lower than the sequence of the request.
@@ -20,14 +25,26 @@ internal sealed partial class MembershipModel
         }
 
         if (session?.Floor >= proposal.RequestId.Sequence) return Refused(Code.RequestSettled);
+        var latest = LiveRenewalOf(proposal.Actor);
+        var own = latest?.Id.Client == proposal.RequestId.Client ? latest : null;
+        if (own?.Floor >= proposal.RequestId.Sequence) return Refused(Code.RequestSettled);
+        if (own?.Id == proposal.RequestId) return own.Stored.Content == proposal.Fingerprint ? Repeat(own) : Refused(Code.RequestIdReused);
         if (HasKey(proposal) && Keys.Find(held => held.Owner == owner) is { } key) return Repeat(key, proposal);
 
         // (2) the age of a signed request
         if (FaultOfAge(proposal) is var (fault, variant)) return Refused(fault, variant);
+        if (session?.HighestExpired >= proposal.RequestId.Sequence) return Refused(Code.RequestSettled);
 
         // (3) the version of the key or token, including the join token (2.7)
         if (IsStale(proposal.Actor)) return Refused(Code.StaleCredential, proposal.Actor.Kind.ToString());
         if (HasStaleProof(proposal.Mutation)) return Refused(Code.StaleCredential, "proof");
+
+        // A node's own renewal needs no room.
+        if (IsOwnRenewal(proposal) && latest == own)
+        {
+            if (own is null || proposal.RequestId.Sequence > own.Id.Sequence) return RenewWithoutSession(proposal, session, own);
+            if (proposal.IssuedAt <= own.IssuedAt) return Repeat(own);
+        }
 
         // (4) the limits
         if (HasKey(proposal))
@@ -55,6 +72,41 @@ internal sealed partial class MembershipModel
         else Record(owner, session, proposal, outcome);
         Hits.AddDecided(proposal.Mutation, outcome, Events.Skip(eventsBefore));
         return outcome;
+    }
+
+    private bool IsOwnRenewal(Proposal proposal) => Version >= 12 && !HasKey(proposal)
+        && proposal is { Mutation: RenewNode { AuditReason: null, OnBehalfOf: null } renewal, Actor.Kind: ActorKind.Node, IssuedAt: not null }
+        && renewal.Node == proposal.Actor.Node;
+
+    private ModelRenewal? LiveRenewalOf(Actor actor) =>
+        actor.Kind == ActorKind.Node ? Renewals.FirstOrDefault(held => held.Key == actor.Id && held.Value.Stored.Until >= SessionTime).Value : null;
+
+    private Outcome RenewWithoutSession(Proposal proposal, ModelSession? session, ModelRenewal? earlier)
+    {
+        var outcome = Decide(proposal);
+        Hits.AddDecided(proposal.Mutation, outcome, []);
+        var stored = new ModelOutcome(proposal.Fingerprint, outcome) { Until = new[] { UntilOf(proposal), earlier?.Stored.Until }.Max() };
+        var floor = new[] { proposal.Settled, earlier?.Floor }.Max();
+        _renewals[proposal.Actor.Id] = new(proposal.RequestId, stored, floor, Math.Max(proposal.IssuedAt!.Value, earlier?.IssuedAt ?? 0));
+        if (session is not null) Settle(session, proposal);
+        (_lastSigned, _hasSigned) = ((Time, SessionTime), true);
+        return outcome;
+    }
+
+    private Outcome Repeat(ModelRenewal renewal)
+    {
+        Hits.Add("session", "repeated success");
+        return renewal.Stored.Outcome with { Repeated = true };
+    }
+
+    private long? UntilOf(Proposal proposal) =>
+        Version >= 12 && proposal.IssuedAt * 1000 is { } issuedAt ? SessionTime + Math.Max(0, issuedAt - Time) + Limits.SessionTtlMs : null;
+
+    private static void Settle(ModelSession session, Proposal proposal)
+    {
+        if (proposal.Settled is not { } settled || session.Floor >= settled) return;
+        session.Floor = settled;
+        foreach (var sequence in session.Outcomes.Keys.Where(sequence => sequence <= settled).ToList()) session.Outcomes.Remove(sequence);
     }
 
     private (Code Code, string? Variant)? FaultOfAge(Proposal proposal)
@@ -129,14 +181,14 @@ internal sealed partial class MembershipModel
     private void Record(ModelSessionOwner owner, ModelSession? session, Proposal proposal, Outcome outcome)
     {
         if (session is null) Sessions.Add(session = new ModelSession { Owner = owner });
-        if (proposal.Settled is { } settled && !(session.Floor >= settled))
+        Settle(session, proposal);
+        session.Outcomes.Add(proposal.RequestId.Sequence, new(proposal.Fingerprint, outcome) { Until = UntilOf(proposal) });
+        foreach (var (sequence, _) in session.Outcomes.TakeWhile(held => held.Value.Until < SessionTime).ToList())
         {
-            session.Floor = settled;
-            foreach (var sequence in session.Outcomes.Keys.Where(sequence => sequence <= settled).ToList())
-                session.Outcomes.Remove(sequence);
+            session.Outcomes.Remove(sequence);
+            session.HighestExpired = sequence;
         }
 
-        session.Outcomes.Add(proposal.RequestId.Sequence, new(proposal.Fingerprint, outcome));
         session.LastUse = SessionTime;
         session.LastUseRevision = Revision;
         if (proposal.IssuedAt * 1000 is not { } issuedAt) return;

@@ -102,7 +102,14 @@ internal sealed record ModelJoinKey(CreateJoinKey Made, uint Creator, long? End,
 
 internal sealed record ModelLeftover(ushort Network, uint Node, long? End);
 
-internal sealed record ModelOutcome(Fingerprint Content, Outcome Outcome);
+internal sealed record ModelOutcome(Fingerprint Content, Outcome Outcome)
+{
+    /// <summary>The session time after which the outcome may be dropped; null when it lasts as long as its session or key.</summary>
+    public long? Until { get; init; }
+}
+
+/// <summary>The latest renewal of a node, with the highest <c>settled</c> and the newest <c>issued_at</c> of its client's renewals.</summary>
+internal sealed record ModelRenewal(RequestId Id, ModelOutcome Stored, ulong? Floor, long IssuedAt);
 
 /// <summary>The owner of a session: the client, and the actor without its version or token id.</summary>
 internal sealed record ModelSessionOwner(ActorKind Kind, uint Id, string Key, ulong Client)
@@ -122,6 +129,7 @@ internal sealed class ModelSession
 {
     public required ModelSessionOwner Owner { get; init; }
     public ulong? Floor { get; set; }
+    public ulong? HighestExpired { get; set; }
     public long LastUse { get; set; }
     public ulong LastUseRevision { get; set; }
 

@@ -56,8 +56,14 @@ internal static class StateView
         {
             var floor = session.Floor is { } settled ? settled + 1 : 0;
             view.AddSession(
-                session.Owner, floor, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt ?? 0);
-            foreach (var (sequence, (content, outcome)) in session.Outcomes) view.AddOutcome(sequence, content, outcome);
+                session.Owner, floor, session.HighestExpired + 1 ?? 0, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt ?? 0);
+            foreach (var (sequence, stored) in session.Outcomes) view.AddOutcome(sequence, stored.Content, stored.Outcome, stored.Until ?? 0);
+        }
+
+        foreach (var (node, (id, stored, floor, issuedAt)) in model.Renewals)
+        {
+            view.Add(("renewal", node, id.Client, floor + 1 ?? 0, issuedAt));
+            view.AddOutcome(id.Sequence, stored.Content, stored.Outcome, stored.Until ?? 0);
         }
 
         foreach (var (owner, (content, outcome), lastUse) in model.Keys) view.AddKey(owner, lastUse, content, outcome);
@@ -97,8 +103,14 @@ internal static class StateView
         foreach (var (_, key) in t.SessionsByUse)
         {
             Assert.True(t.Sessions.TryGetValue(key, out var session));
-            view.AddSession(OwnerOf(key), session.MinSequence, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt);
-            foreach (var (sequence, stored) in session.Outcomes) view.AddOutcome(sequence, stored.Content, stored.ToRepeated());
+            view.AddSession(OwnerOf(key), session.MinSequence, session.ExpiredBelow, session.LastUse, session.LastUseRevision, session.GreatestIssuedAt);
+            foreach (var (sequence, stored) in session.Outcomes) view.AddOutcome(sequence, stored.Content, stored.ToRepeated(), stored.ExpiresAfter);
+        }
+
+        foreach (var (node, latest) in t.Renewals)
+        {
+            view.Add(("renewal", node.Value, latest.Id.Client, latest.MinSequence, latest.GreatestIssuedAt));
+            view.AddOutcome(latest.Id.Sequence, latest.Content, latest.ToRepeated(node), latest.ExpiresAfter);
         }
 
         foreach (var (_, key) in t.KeyedByUse)
@@ -178,16 +190,16 @@ internal static class StateView
         public void AddInvite(uint target, ushort network, uint inviter, long createdAt) =>
             Add($"invite of {target} to {network} by {inviter} at {createdAt}");
 
-        public void AddSession(ModelSessionOwner owner, ulong minSequence, long lastUse, ulong lastUseRevision, long issuedAt) =>
-            Add(("session", owner, minSequence, lastUse, lastUseRevision, issuedAt));
+        public void AddSession(ModelSessionOwner owner, ulong minSequence, ulong expiredBelow, long lastUse, ulong lastUseRevision, long issuedAt) =>
+            Add(("session", owner, minSequence, expiredBelow, lastUse, lastUseRevision, issuedAt));
 
-        public void AddOutcome(ulong sequence, Fingerprint content, Outcome outcome) =>
-            Add(("outcome", sequence, content, outcome.Code, outcome.Revision, outcome.Results, outcome.Transaction));
+        public void AddOutcome(ulong sequence, Fingerprint content, Outcome outcome, long until) =>
+            Add(("outcome", sequence, content, outcome.Code, outcome.Revision, outcome.Results, outcome.Transaction, until));
 
         public void AddKey(ModelSessionOwner owner, long lastUse, Fingerprint content, Outcome outcome)
         {
             Add(("key", owner, lastUse));
-            AddOutcome(ulong.MaxValue, content, outcome);
+            AddOutcome(ulong.MaxValue, content, outcome, until: 0);
         }
 
         /// <summary>Adds the revision since which the record of the previous line is unchanged.</summary>

@@ -104,9 +104,14 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
 
             // The state machine does not store the rejection of a stale credential.
             var isTooLate = copy.Command is Request { Issued: not null } && copy.Outcomes[0].Code == Code.RequestExpired;
-            if (first.Code != Code.StaleCredential && !isTooLate) Assert.Equal(first with { Repeated = true }, copy.Outcomes[0]);
+            if (first.Code != Code.StaleCredential && !isTooLate && !IsReplacedRenewal(copy)) Assert.Equal(first with { Repeated = true }, copy.Outcomes[0]);
         }
     }
+
+    // The copy of a renewal gets the outcome of its client's latest renewal, if the key of its sender is still in force.
+    private static bool IsReplacedRenewal(Step copy) =>
+        copy.Proposals[0] is { Mutation: RenewNode renewal } sent && copy.Outcomes[0] is { Repeated: true, IsOk: true } or { Code: Code.StaleCredential }
+        && copy.Before.Tables.Renewals.TryGetValue(renewal.Node, out var latest) && latest.Id.Sequence > sent.RequestId.Sequence;
 
     private static bool IsOldCopy(Step step) =>
         OriginalOf(step) is not null && step.After.ClusterTime - (step.Proposals[0].IssuedAt * 1000) > step.After.Limits.FreshnessBehindMs;

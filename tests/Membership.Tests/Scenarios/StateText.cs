@@ -78,6 +78,9 @@ internal sealed class StateText(ScenarioNames names)
             foreach (var (sequence, _) in session.Outcomes) sequences.Add(Number(sequence));
             yield return $"{line} outcomes={string.Join(',', sequences)}";
         }
+
+        foreach (var (node, latest) in state.Tables.Renewals)
+            yield return $"{names.TextOf(node)} client={names.ClientText(latest.Id.Client)} renewal={Number(latest.Id.Sequence)}";
     }
 
     public static IEnumerable<string> Counters(MembershipState state)

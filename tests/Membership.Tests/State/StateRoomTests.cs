@@ -118,12 +118,60 @@ public sealed class StateRoomTests
 
         Assert.Equal([Code.InviteNotFound, Code.Ok, Code.TooManySessions], codes.Distinct());
         Assert.Equal(before, Bytes);
-        Assert.InRange(OutcomeBytes, Limit / 2, Limit * 5 / 8);
+        Assert.InRange(OutcomeBytes, 2 * Limit, Limit * 17 / 8);
         Assert.Equal((Code.Ok, true), Send(new RenewNode(Owner), owner) is var own ? (own.Code, own.Results.Flag) : default);
         Assert.Equal((Code.Ok, false), Send(new RenewNode(Guest), Actor.ForNode(Guest)) is var other ? (other.Code, other.Results.Flag) : default);
         Assert.Equal(Code.Ok, Send(new KickMember(Ops, Guest), owner).Code);
         _local.Pass(5 * 60_000);
         Assert.Equal(Code.Ok, Send(new RenameNetwork(Ops, "calm"), owner).Code);
+    }
+
+    // The limit is that of a container of 256 MB.
+    [Theory]
+    [InlineData(false, 5_000)]
+    [InlineData(true, 12_000)]
+    public void A_script_may_start_thousands_of_clients_and_leaves_room_for_others(bool hasKeys, int calls)
+    {
+        _local.SetLimit(38 << 20);
+        Code Call(NodeId node, int i) =>
+            _local.Send(new Proposal(hasKeys ? RequestId.ForKey($"{i}") : new((ulong)i, 1), default, Actor.ForNode(node), new SetTaskExec(node, true))).Code;
+
+        var passed = Enumerable.Range(2, 2 * calls).TakeWhile(i => Call(Owner, i) == Code.Ok).Count();
+
+        Assert.InRange(passed, calls, calls * 1.2);
+        Assert.Equal(2_000, Enumerable.Range(2, 2_000).Count(i => Call(Guest, i) == Code.Ok));
+    }
+
+    [Theory]
+    [InlineData(ActorKind.Admin, "admin_outcomes")]
+    [InlineData(ActorKind.Key, "new_node_outcomes")]
+    [InlineData(ActorKind.Node, "caller_outcomes")]
+    public void A_room_of_outcomes_shows_as_nearly_full_before_a_new_caller_is_refused(ActorKind kind, string room)
+    {
+        _local.Register(700);
+        _local.SetLimit(16 * Limit);
+        var use = default(RoomUse);
+        for (var i = 4u; ; i++)
+        {
+            var key = new PublicKey([.. BitConverter.GetBytes(i), .. new byte[28]]);
+            var actor = kind switch { ActorKind.Admin => Actor.Admin(), ActorKind.Key => Actor.ForKey(key), _ => Actor.ForNode(new(i)) };
+            if (_local.Send(new Proposal(new(i, 1), default, actor, new SetTaskExec(Guest, true))).Code == Code.Overloaded) break;
+            use = StateSummary.Of(_local.State).FullestRoom;
+        }
+
+        Assert.Equal(new(room, 100), use);
+    }
+
+    [Fact]
+    public void Renewals_add_no_record_to_the_last_quarter_of_the_state()
+    {
+        _local.SetLimit(Limit);
+        FillUntil(Limit * 3 / 4);
+        var before = Bytes;
+        var renewal = new Proposal(new(7, 1), default, Actor.ForNode(Guest), new RenewNode(Guest)) { IssuedAt = _local.Clock / 1000 };
+
+        Assert.Equal(_local.Send(renewal) with { Repeated = true }, _local.Send(renewal));
+        Assert.Equal(before, Bytes);
     }
 
     [Fact]
