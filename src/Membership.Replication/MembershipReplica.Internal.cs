@@ -72,6 +72,9 @@ public sealed partial class MembershipReplica
     /// <summary>Lets a test cluster fail proposals. Lanes do not use it.</summary>
     internal ProposalInterceptor? Intercept { get; set; }
 
+    /// <summary>Returns the used part of the connections or streams of clients, in percent. Null while the replica has no endpoint for clients.</summary>
+    internal Func<int>? MeasureConnections { get; set; }
+
     /// <summary>Sets the credentials that are accepted from clients.</summary>
     internal void Accept(IClientCredentials accepted)
     {

@@ -341,7 +341,10 @@ public sealed partial class MembershipReplica : IAsyncDisposable
         try
         {
             Raft.PackageVersion.Report(Raft.PackageVersion.Loaded, _loggers.CreateLogger<MembershipReplica>());
-            var context = new ReplicaContext(_options, _time, _loggers, Meter, Certificates, applied => Applied?.Invoke(applied));
+            var context = new ReplicaContext(_options, _time, _loggers, Meter, Certificates, applied => Applied?.Invoke(applied))
+            {
+                ConnectionsPercent = () => MeasureConnections?.Invoke(),
+            };
             _engine = await ReplicaEngine.StartAsync(context, _accepted, token).ConfigureAwait(false);
             _engine.Clients.Own = _clientAddress;
         }

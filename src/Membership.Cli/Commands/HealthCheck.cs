@@ -115,9 +115,16 @@ internal sealed record HealthCheck(string Name, string Subject, string? Problem)
             // These are advice, because they must not hold up the restarts that give the voters more memory.
             var limits = replicas.Where(one => one.IsVoter).Select(one => new VoterLimit(one.Replica, one.OwnStateBytesMax, one.Progress is null)).ToList();
             var size = StateWarnings.OfSize(newest.StateBytes ?? 0, newest.StateBytesMax ?? 0, limits);
-            yield return new("state_has_room", Cluster, size) { IsAdvice = true };
+            var room = newest.FullestRoom is { } name ? StateWarnings.OfRoom(new(name, newest.FullestRoomPercent ?? 0)) : null;
+            yield return new("state_has_room", Cluster, size ?? room) { IsAdvice = true };
             yield return new("leases_expire", Cluster, StateWarnings.OfLeaseGrace(newest.LeaseGraceMs ?? 0)) { IsAdvice = true };
             yield return new("expired_are_removed", Cluster, StateWarnings.OfExpiryHold(newest.ExpiryHoldMs ?? 0)) { IsAdvice = true };
+        }
+
+        foreach (var replica in replicas)
+        {
+            if (StateWarnings.OfConnections(replica.ConnectionsPercent ?? 0) is { } crowded)
+                yield return new("clients_have_room", replica.Replica, crowded) { IsAdvice = true };
         }
 
         foreach (var replica in replicas.Where(replica => replica.HeldVersion is not null))

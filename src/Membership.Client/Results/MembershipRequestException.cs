@@ -21,6 +21,7 @@ public sealed class MembershipRequestException : Exception
         ExpiresAt = reason.ExpiresAt;
         MayRetry = reason.MayRetry;
         Failures = reason.Failures;
+        RetryAfter = reason.RetryAfter;
         RequestId = requestId;
     }
 
@@ -55,7 +56,7 @@ public sealed class MembershipRequestException : Exception
     public RequestId? RequestId { get; }
 
     /// <inheritdoc cref="ErrorAnswer.RetryAfter"/>
-    internal TimeSpan? RetryAfter { get; init; }
+    internal TimeSpan? RetryAfter { get; }
 }
 
 /// <summary>The reason why a request was rejected.</summary>
@@ -75,6 +76,9 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
 
     /// <summary>The expiry of a refused guest.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <inheritdoc cref="ErrorAnswer.RetryAfter"/>
+    public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>Details in addition to the code; null for none.</summary>
     public string? Details
@@ -114,6 +118,7 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
         Step = error.Step,
         Condition = error.Condition,
         ExpiresAt = error.ExpiresAt,
+        RetryAfter = error.RetryAfter,
     };
 
     public static Rejection From(Code code) => new(code, code.ToName(), null);

@@ -30,7 +30,7 @@ internal static class Remedies
         Code.RequestIdReused => "An idempotency key belongs to one change: use a new key for each change.",
         Code.RequestSettled => "The replicas no longer keep the outcome: read the state to find it out.",
         Code.TooManyUnsettled or Code.TooManySessions =>
-            "A caller has a limit of open requests and sessions: share one client, and send fewer changes at once.",
+            "The recent changes of this caller fill its share: try again in four minutes, and send many changes through one client or in a transaction.",
         Code.TlsRequired => "Tokens are accepted only over TLS: set Tls in the client's options.",
         Code.AdminRequired or Code.AdminTokenInvalid => "Only a registry admin may do this: use a valid admin token, or the host's IMembership without As.",
         Code.AdminDisabled => "The replicas have no admin token: set Registry:AdminTokens.",

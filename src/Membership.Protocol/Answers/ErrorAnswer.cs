@@ -43,11 +43,14 @@ public sealed record ErrorAnswer(Code Code)
     /// <summary>Says more than the code can, such as the replica that keeps a change of the cluster from happening.</summary>
     internal string? Detail { get; init; }
 
-    /// <summary>For <see cref="Code.RateLimited"/>: the time that the caller must wait.</summary>
+    /// <summary>The time that the caller must wait; null when it is not known.</summary>
     internal TimeSpan? RetryAfter { get; init; }
 
     /// <summary>For the refusal of a guest: the expiry of its membership.</summary>
     internal DateTimeOffset? ExpiresAt { get; init; }
+
+    // After this time, each present outcome has expired, and each present idempotency key can give up its room.
+    private static TimeSpan RoomWait => TimeSpan.FromMilliseconds(Limits.Production.SessionTtlMs + Limits.Production.FreshnessAheadMs + 1_000);
 
     /// <summary>Returns the answer to an invalid request.</summary>
     public static ErrorAnswer From(RequestFault fault) => new(fault.Code)
@@ -62,6 +65,9 @@ public sealed record ErrorAnswer(Code Code)
     internal static ErrorAnswer Of(in Outcome outcome)
     {
         var error = new ErrorAnswer(outcome.Code) { Step = outcome.Transaction?.FailedStep, Condition = outcome.Transaction?.FailedCondition };
+
+        // An outcome without a revision comes from a full queue, and not from the room of outcomes.
+        if (outcome is { Code: Code.TooManySessions or Code.TooManyUnsettled or Code.Overloaded, Revision: > 0 }) return error with { RetryAfter = RoomWait };
         if (outcome is not { Code: Code.RoleRequired, Results.Number: > 0 }) return error;
         var expiry = DateTimeOffset.FromUnixTimeSeconds(outcome.Results.Number);
         return error with { ExpiresAt = expiry, Detail = $"the caller acts as a guest that expires at {expiry:u}, and cannot give access beyond that time" };

@@ -120,6 +120,15 @@ public sealed record ReplicaAnswer
     /// <summary>The limit that this replica asks for. <see cref="StateBytesMax"/> is the lowest one of the voters.</summary>
     public long? OwnStateBytesMax { get; init; }
 
+    /// <summary>The <see cref="State.RoomUse.Name"/> of the state's fullest shared room; null when the replica does not report it.</summary>
+    public string? FullestRoom { get; init; }
+
+    /// <summary>The used part of <see cref="FullestRoom"/>, in percent.</summary>
+    public int? FullestRoomPercent { get; init; }
+
+    /// <summary>The used part of the replica's connections, or of its streams if that is greater, in percent; null when the replica does not report it.</summary>
+    public int? ConnectionsPercent { get; init; }
+
     /// <summary>The remaining grace period of ephemeral nodes after an outage, in ms; null when there is none.</summary>
     public long? LeaseGraceMs { get; init; }
 

@@ -1,10 +1,13 @@
 using System.Globalization;
+using Membership.State;
 
 namespace Membership.Protocol.Answers;
 
 /// <summary>The warnings about the replicated state, for the health checks of a replica and of the tool. Each method returns null when all is well.</summary>
 public static class StateWarnings
 {
+    private const int NearlyFullPercent = 80;
+
     /// <summary>Warns when the state has four fifths of its limit.</summary>
     /// <param name="bytes">The size of the state.</param>
     /// <param name="bytesMax">The limit; 0 for none.</param>
@@ -34,6 +37,16 @@ public static class StateWarnings
         ? null
         : string.Create(CultureInfo.InvariantCulture, $"The state has {100 * bytes / bytesMax} % of its limit: {OfLimit(bytesMax, voters)}.");
 
+    /// <summary>Warns when four fifths of a shared room of the state are in use.</summary>
+    internal static string? OfRoom(RoomUse room) => room.Percent < NearlyFullPercent
+        ? null
+        : string.Create(CultureInfo.InvariantCulture, $"The room '{room.Name}' is {room.Percent} % full: {RemedyFor(room.Name)}.");
+
+    /// <summary>Warns when clients use four fifths of a replica's connections or streams.</summary>
+    internal static string? OfConnections(int percent) => percent < NearlyFullPercent
+        ? null
+        : string.Create(CultureInfo.InvariantCulture, $"Clients use {percent} % of the replica's connections or streams: raise ConnectionsMax, or add a reader.");
+
     /// <summary>Returns the remedy for a full state. A voter that reports no limit counts as limiting, because the limit rises only when all answer.</summary>
     internal static string OfLimit(long bytesMax, IReadOnlyList<VoterLimit> voters)
     {
@@ -48,6 +61,14 @@ public static class StateWarnings
         [] => "every voter",
         [var only] => $"voter {only}",
         _ => $"the voters {string.Join(", ", ids)}",
+    };
+
+    private static string RemedyFor(string room) => room switch
+    {
+        RoomUse.OfCallers or RoomUse.OfAdmins or RoomUse.OfNewNodes =>
+            "send fewer changes in a minute, or raise StateBytesMax (--state-bytes) of every voter, by default a fifth of the heap",
+        RoomUse.OfSessions => "let each client send many changes, and send fewer changes with an idempotency key",
+        _ => "remove unused ones",
     };
 
     private static string Minutes(long ms) => string.Create(CultureInfo.InvariantCulture, $"{(ms + 59_999) / 60_000} min");

@@ -61,6 +61,8 @@ internal static class Field
     public static readonly NamedField Conditions = new("conditions", "The transaction takes effect only if all of these hold.", "[]");
     public static readonly Field<bool> Confirm = new(
         "confirm", FieldTypes.Flag, "True to confirm that the clocks are right. The cluster then removes the expired records that it holds.", "false");
+    public static readonly Field<int> ConnectionsPercent = new(
+        "connections_percent", FieldTypes.Int, "The used part of the replica's connections or streams, in percent.", "40");
     public static readonly Field<string> ConnectionId = new(
         "connection_id", FieldTypes.Text, "The id of the connection, which only clients of the wire protocol ask for.", Quoted("5d0c1a7e"));
     public static readonly Field<string> Consistency = new(
@@ -106,6 +108,8 @@ internal static class Field
         "former_keys", new ListType<PublicKey>(FieldTypes.Key), "The replaced keys of the node.", """["jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4="]""");
     public static readonly Field<string> FoundingId = new("founding_id", FieldTypes.Text, "The random id of the cluster's founding.", Quoted("9c41d07be2a3f568"));
     public static readonly Field<ulong> FromRevision = new("from_revision", FieldTypes.ULong, "The first revision to include.", "1");
+    public static readonly Field<string> FullestRoom = new("fullest_room", FieldTypes.Text, "The fullest shared room of the state.", Quoted("caller_outcomes"));
+    public static readonly Field<int> FullestRoomPercent = new("fullest_room_percent", FieldTypes.Int, "The used part of that room, in percent.", "12");
     public static readonly Field<bool> Gone = new(
         "gone", FieldTypes.Flag, "True when the replica no longer holds the events. Read the present state, and watch from its revision.", "true");
     public static readonly Field<string> Grace = new("grace", FieldTypes.Text, "The time for which a new link is not pruned.", Quoted("1h"));
@@ -195,7 +199,8 @@ internal static class Field
     public static readonly Field<ulong> Number = new("number", FieldTypes.ULong, "The position of the record in the audit trail.", "7");
     public static readonly Field<long> Offset = new("offset", FieldTypes.Long, "The position in the snapshot.", "0");
     public static readonly Field<NodeId> OldOwner = new("old_owner", FieldTypes.AnyNode, "The former owner.", "1");
-    public static readonly Field<ulong> RetryAfterMs = new("retry_after_ms", FieldTypes.ULong, "With rate_limited: the time to wait, in ms.", "250");
+    public static readonly Field<ulong> RetryAfterMs = new(
+        "retry_after_ms", FieldTypes.ULong, "With rate_limited, too_many_sessions and too_many_unsettled: the time to wait, in ms.", "250");
     public static readonly Field<ulong> Oldest = new("oldest", FieldTypes.ULong, "The oldest revision whose records or events the replica holds completely.", "5");
     public static readonly Field<long> OwnExpiresAt = new(
         "own_expires_at", FieldTypes.Seconds, "The expiry of the membership itself, in Unix seconds. Present only when its node expires earlier.", "1795436000");

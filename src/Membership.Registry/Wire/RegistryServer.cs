@@ -54,6 +54,8 @@ public sealed class RegistryServer : IAsyncDisposable
         meter.CreateObservableGauge(
             "membership.wire.connections", () => ConnectionCount, "{connection}", "Connections over TCP and HTTP, including those in a TLS handshake.");
         meter.CreateObservableGauge("membership.wire.held", () => BufferedBytes, "By", "Memory of unanswered requests and unsent answers.");
+        meter.CreateObservableGauge("membership.wire.usage", () => ConnectionsPercent() / 100d, "1", "The used part of the connections, or of the streams.");
+        handlers.Replica.MeasureConnections = ConnectionsPercent;
         if (_certificate is { } certificate) handlers.Certificates.Add(() => certificate.StateFor(CertificateState.Clients));
     }
 
@@ -118,6 +120,8 @@ public sealed class RegistryServer : IAsyncDisposable
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         }),
     });
+
+    private int ConnectionsPercent() => (int)(100L * Math.Max(ConnectionCount, Services.Limits.Budgets.Streams.Count) / _options.ConnectionsMax);
 
     private async Task ListenAsync(CancellationToken token)
     {

@@ -15,6 +15,9 @@ namespace Membership.Replication.Engine;
 internal sealed record ReplicaContext(
     MembershipReplicaOptions Options, TimeProvider Time, ILoggerFactory Loggers, ReplicaMeter Meter, CertificateWatch Certificates, Action<AppliedEntry> Applied)
 {
+    /// <summary>Measures the used part of the connections or streams of clients. Returns null while the replica has no endpoint for clients.</summary>
+    public required Func<int?> ConnectionsPercent { get; init; }
+
     /// <summary>The logger of the replica.</summary>
     public ILogger Logger { get; } = Loggers.CreateLogger(typeof(MembershipReplicaOptions).Namespace + ".MembershipReplica");
 }

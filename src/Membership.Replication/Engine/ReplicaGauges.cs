@@ -75,6 +75,8 @@ internal static class ReplicaGauges
         meter.CreateObservableGauge("membership.state.size", () => engine.Store.Summary.Bytes, "By", "The size of the state that counts towards its limit.");
         meter.CreateObservableGauge(
             "membership.outcomes.size", () => engine.Store.Summary.OutcomeBytes, "By", "The size of all sessions, outcomes and idempotency keys.");
+        meter.CreateObservableGauge(
+            "membership.rooms.usage", () => engine.Store.Summary.FullestRoom.Percent / 100d, "1", "The used part of the state's fullest shared room.");
         meter.CreateObservableGauge("membership.audit.window", MeasureWindow, "s", "The age of the oldest audit record, once the trail has dropped records.");
         meter.CreateObservableGauge(
             "membership.state.limit", () => engine.Store.Summary.Limit.BytesMax, "By", "The size at which the state refuses to grow; 0 before state version 9.");

@@ -93,6 +93,12 @@ public sealed record ReplicaReport
     /// <summary>The limit that this replica asks for. <see cref="StateBytesMax"/> is the lowest one of the voters.</summary>
     public long? OwnStateBytesMax { get; init; }
 
+    /// <summary>The fullest shared room of the replica's state; null when the replica does not report it.</summary>
+    public RoomUse? FullestRoom { get; init; }
+
+    /// <summary>The used part of the replica's connections, or of its streams if that is greater, in percent; null when the replica does not report it.</summary>
+    public int? ConnectionsPercent { get; init; }
+
     /// <summary>The remaining grace period of ephemeral nodes after an outage; null when there is none.</summary>
     public TimeSpan? LeaseGrace { get; init; }
 
@@ -191,6 +197,8 @@ internal sealed class ClusterReport(ReplicaDirectory directory, PeerSet peers, F
             StateBytes = answered.StateBytesMax > 0 ? answered.StateBytes : null,
             StateBytesMax = answered.StateBytesMax > 0 ? answered.StateBytesMax : null,
             OwnStateBytesMax = answered.OwnBytesMax > 0 ? answered.OwnBytesMax : null,
+            FullestRoom = answered.FullestRoom is { } room ? new(room, answered.FullestRoomPercent) : null,
+            ConnectionsPercent = answered.ConnectionsPercent,
             LeaseGrace = answered.LeaseGraceMs > 0 ? TimeSpan.FromMilliseconds(answered.LeaseGraceMs) : null,
             ExpiryHold = answered.ExpiryHoldMs > 0 ? TimeSpan.FromMilliseconds(answered.ExpiryHoldMs) : null,
             CertificateUntil = answered.CertificateUntil is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,

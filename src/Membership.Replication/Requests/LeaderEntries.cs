@@ -14,6 +14,10 @@ internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrad
     private const long PauseMinMs = 50;
     private const long PauseMaxMs = 5_000;
 
+    // No caller is refused while all outcomes together are smaller than this size, and smaller than this part of the state's limit.
+    private const long FewOutcomesBytes = 1 << 20;
+    private const int FewOutcomesPart = 32;
+
     private volatile ReaderChange? _reader;
 
     /// <summary>The cluster time in Unix ms; 0 before the first entry.</summary>
@@ -22,10 +26,14 @@ internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrad
     /// <summary>True while deleted networks still have members, or expired records wait. The next entries remove them.</summary>
     public bool HasLeftovers => store.Summary is { MembersOfDeleted: > 0 } or { TimeToNextEnd: 0 };
 
-    /// <summary>Returns true when a node, a membership or a join key has reached its end, or when running time must advance.</summary>
+    /// <summary>Returns true when a node, a membership or a join key has reached its end, or when running time or session time must advance.</summary>
     /// <param name="now">The leader's time in Unix ms.</param>
-    public bool IsTimeDue(long now) =>
-        store.Summary is { TimeToNextEnd: > 0 and var left } state && now - state.ClusterTime >= Math.Clamp(left, PauseMinMs, PauseMaxMs);
+    public bool IsTimeDue(long now)
+    {
+        var state = store.Summary;
+        if (state.TimeToNextEnd is > 0 and var left) return now - state.ClusterTime >= Math.Clamp(left, PauseMinMs, PauseMaxMs);
+        return HasManyOutcomes(state) && now - state.ClusterTime >= PauseMaxMs;
+    }
 
     /// <summary>True when the leader has to write such an entry.</summary>
     public bool AreDue => upgrade.IsDue(store.Summary) || DueReader is not null || checkpoints.IsDue(store.Summary);
@@ -51,4 +59,8 @@ internal sealed class LeaderEntries(MembershipStore store, VersionUpgrade upgrad
         else return false;
         return true;
     }
+
+    // An entry ages outcomes by at most 10 s. With one entry a minute, a refused caller would wait six times as long as its answer says.
+    private static bool HasManyOutcomes(in StateSummary state) =>
+        state.OutcomeBytes >= FewOutcomesBytes || (state.Limit.BytesMax > 0 && state.OutcomeBytes >= state.Limit.BytesMax / FewOutcomesPart);
 }

@@ -66,6 +66,8 @@ tests:
       - { series: 'membership_backup_age_seconds{otel_scope_membership_replica_id="a"}', values: "90000+60x90" }
       - { series: 'membership_state_size_bytes{otel_scope_membership_replica_id="a"}', values: "85x90" }
       - { series: 'membership_state_limit_bytes{otel_scope_membership_replica_id="a"}', values: "100x90" }
+      - { series: 'membership_rooms_usage{otel_scope_membership_replica_id="a"}', values: "0.85x90" }
+      - { series: 'membership_wire_usage{otel_scope_membership_replica_id="a"}', values: "0.85x90" }
       - { series: 'membership_expiry_hold_seconds{otel_scope_membership_replica_id="a"}', values: "86400-60x90" }
       - { series: 'membership_lease_grace_seconds{otel_scope_membership_replica_id="a"}', values: "0x90" }
       - { series: 'membership_certificate_remaining_seconds{otel_scope_membership_replica_id="a",membership_certificate="peers"}', values: "600000-60x90" }
@@ -82,6 +84,8 @@ tests:
           - { labels: '{alertname="MembershipCredentialsGuessed"}', value: 1 }
           - { labels: '{alertname="MembershipBackupOld"}', value: 1 }
           - { labels: '{alertname="MembershipStateNearlyFull"}', value: 1 }
+          - { labels: '{alertname="MembershipRoomNearlyFull"}', value: 1 }
+          - { labels: '{alertname="MembershipConnectionsNearlyFull"}', value: 1 }
           - { labels: '{alertname="MembershipExpiryDelayed"}', value: 1 }
 
   - name: a healthy replica
@@ -98,6 +102,8 @@ tests:
       - { series: 'membership_backup_age_seconds{otel_scope_membership_replica_id="a"}', values: "0+60x30" }
       - { series: 'membership_state_size_bytes{otel_scope_membership_replica_id="a"}', values: "70x30" }
       - { series: 'membership_state_limit_bytes{otel_scope_membership_replica_id="a"}', values: "0x10 100x19" }
+      - { series: 'membership_rooms_usage{otel_scope_membership_replica_id="a"}', values: "0.7x30" }
+      - { series: 'membership_wire_usage{otel_scope_membership_replica_id="a"}', values: "0.7x30" }
       - { series: 'membership_certificate_remaining_seconds{otel_scope_membership_replica_id="a",membership_certificate="peers"}', values: "5000000-60x30" }
     promql_expr_test:
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 25m, exp_samples: [] }

@@ -76,6 +76,22 @@ groups:
           summary: The state of replica {{ $labels.otel_scope_membership_replica_id }} has {{ $value | humanizePercentage }} of its limit.
           description: Delete records, or raise the lowest limit of the voters. From 87.5 % on, nodes cannot add records, and from 100 % on, admins cannot.
 
+      - alert: MembershipRoomNearlyFull
+        expr: membership_rooms_usage >= 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A shared room in the state of replica {{ $labels.otel_scope_membership_replica_id }} is {{ $value | humanizePercentage }} full.
+          description: The command 'membership health' names the room and the remedy. A full room refuses the changes of all callers that need it.
+
+      - alert: MembershipConnectionsNearlyFull
+        expr: membership_wire_usage >= 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Clients use {{ $value | humanizePercentage }} of the connections or streams of replica {{ $labels.otel_scope_membership_replica_id }}.
+          description: Raise ConnectionsMax, or add a reader.
+
       - alert: MembershipExpiryDelayed
         expr: membership_expiry_hold_seconds + membership_lease_grace_seconds > 0
         for: 5m

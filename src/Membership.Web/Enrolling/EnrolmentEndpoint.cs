@@ -63,7 +63,7 @@ internal sealed class EnrolmentEndpoint(IServiceProvider services, Func<Enrolmen
         var sources = _admission.Limits.Sources;
         using (var alone = new SemaphoreSlim(1)) await sources.WaitToCheckAsync(source.Address, alone, isProven: static () => false, context.RequestAborted);
         using var permit = await _admission.Gate.EnterAsync(Actor.ForKey(machine), signed: null, source, Cost.OfEnrolment, context.RequestAborted);
-        if (permit.Refusal is { } refused) throw new MembershipRequestException(Rejection.From(refused), requestId: null) { RetryAfter = refused.RetryAfter };
+        if (permit.Refusal is { } refused) throw new MembershipRequestException(Rejection.From(refused), requestId: null);
 
         // A caller must not escape the count of its wrong keys by closing the connection.
         var outcome = await context.RequestServices.GetRequiredService<IMembership>().RunTransactionAsync(change, CancellationToken.None);

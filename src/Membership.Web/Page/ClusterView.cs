@@ -74,6 +74,8 @@ internal sealed record ReplicaView(
     private static IEnumerable<string> WarningsOf(ReplicaReport report)
     {
         if (StateWarnings.OfSize(report.StateBytes ?? 0, report.StateBytesMax ?? 0) is not null) yield return "state_nearly_full";
+        if (StateWarnings.OfRoom(report.FullestRoom ?? default) is not null) yield return "room_nearly_full";
+        if (StateWarnings.OfConnections(report.ConnectionsPercent ?? 0) is not null) yield return "connections_nearly_full";
         if (report.LeaseGrace is not null) yield return "leases_do_not_expire";
         if (report.ExpiryHold is not null) yield return "expired_records_held";
     }

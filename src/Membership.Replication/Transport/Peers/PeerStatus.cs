@@ -143,6 +143,15 @@ internal sealed record PeerStatus
     /// <summary>The limit that the state has; 0 when there is none, or when not reported.</summary>
     public long StateBytesMax { get; init; }
 
+    /// <summary>The name of the state's fullest shared room; null when not reported.</summary>
+    public string? FullestRoom { get; init; }
+
+    /// <inheritdoc cref="State.RoomUse.Percent"/>
+    public int FullestRoomPercent { get; init; }
+
+    /// <summary>The used part of the connections or streams of clients, in percent; null when not reported.</summary>
+    public int? ConnectionsPercent { get; init; }
+
     /// <inheritdoc cref="State.StateSummary.LeaseGraceMs"/>
     public long LeaseGraceMs { get; init; }
 
@@ -195,7 +204,10 @@ internal sealed record PeerStatus
         .With("LeaseGraceMs", I64, s => s.LeaseGraceMs, (s, value) => s with { LeaseGraceMs = value })
         .With("ExpiryHoldMs", I64, s => s.ExpiryHoldMs, (s, value) => s with { ExpiryHoldMs = value })
         .With("HasUnusableCertificate", Flag, s => s.HasUnusableCertificate, (s, value) => s with { HasUnusableCertificate = value })
-        .With("OtherSecretId", OptionalText, s => s.OtherSecretId, (s, value) => s with { OtherSecretId = value });
+        .With("OtherSecretId", OptionalText, s => s.OtherSecretId, (s, value) => s with { OtherSecretId = value })
+        .With("FullestRoom", OptionalText, s => s.FullestRoom, (s, value) => s with { FullestRoom = value })
+        .With("FullestRoomPercent", I32, s => s.FullestRoomPercent, (s, value) => s with { FullestRoomPercent = value })
+        .With("ConnectionsPercent", OptionalNumber(I32), s => s.ConnectionsPercent, (s, value) => s with { ConnectionsPercent = value });
 
     /// <summary>The wire format.</summary>
     public static readonly PeerValue<PeerStatus> Format = Members.Build(FindProblem);
