@@ -1,0 +1,48 @@
+using Xunit.Abstractions;
+
+namespace Membership.Registry.Tests.Limiting;
+
+/// <summary>An <see cref="OrdinaryDay"/> passes. <c>MEMBERSHIP_MACHINES</c> (a multiple of 10, from 70 on) and <c>MEMBERSHIP_HOURS</c> set its size.</summary>
+public sealed class OrdinaryDayTests(ITestOutputHelper output)
+{
+    private const int FewMachines = 70;
+
+    [Fact]
+    public async Task No_honest_request_fails_and_memory_levels_off()
+    {
+        await using var day = await OrdinaryDay.StartAsync(Seed.Number("MEMBERSHIP_MACHINES") ?? FewMachines);
+        var sizes = await RunAsync(day, Seed.Number("MEMBERSHIP_HOURS") ?? 2);
+
+        Assert.Empty(day.Failures);
+        Assert.InRange(sizes.Max(), 0, sizes[0] * 1.1);
+        Assert.InRange(day.FullestRoom.Percent, 0, 79);
+    }
+
+    [Trait("Category", "Nightly")]
+    [Fact]
+    public async Task State_version_11_fails_the_small_day()
+    {
+        await using var day = await OrdinaryDay.StartAsync(FewMachines, heldVersion: 11);
+        await RunAsync(day, hours: 2);
+
+        Assert.Contains("a machine has lost its place or its tags", day.Failures);
+        Assert.Contains($"endpoint: {Code.TooManySessions}", day.Failures);
+        Assert.InRange(day.FullestRoom.Percent, 80, 200);
+    }
+
+    // Returns the size of the state with its outcomes after each hour.
+    private async Task<List<long>> RunAsync(OrdinaryDay day, int hours)
+    {
+        var sizes = new List<long>();
+        for (var hour = 0; hour < hours; hour++)
+        {
+            await day.RunHourAsync(hour);
+            var state = day.State;
+            sizes.Add(state.Bytes + state.OutcomeBytes);
+            output.WriteLine($"hour {hour + 1}: {day.Requests} requests, state {state.Bytes >> 10} KiB, outcomes {state.OutcomeBytes >> 10} KiB, "
+                + $"heap of the process {GC.GetGCMemoryInfo(GCKind.Any).HeapSizeBytes >> 20} MiB, {day.FullestRoom}, failures: {string.Join(", ", day.Failures)}");
+        }
+
+        return sizes;
+    }
+}
