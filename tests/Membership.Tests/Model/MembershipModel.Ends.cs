@@ -68,10 +68,11 @@ internal sealed partial class MembershipModel
         if (network.Member(m.Target.Value) is not { } member) return Code.NotAMember;
         if (member.Role != Role.Member && ActsAsAdminOf(network)) return Code.RoleRequired;
         var end = EndIn(left) ?? long.MaxValue;
-        if (end > member.End && end > ImposedEndOfActor(network)) return Code.RoleRequired;
+        if (end > member.End && end > ImposedEndOfActor(network)) return RefuseGuest(network);
 
         _results = new(Number: DateOf(EndIn(left)));
         member.HasChosenEnd = HasDates && _actor.Is(m.Target) && (member.End is null || member.HasChosenEnd);
+        member.ExpirySetter = Caller;
         if (member.End != EndIn(left)) GiveEnd(network, member, EndIn(left));
         RevokeTokensOf(member.Node);
         return Code.Ok;
@@ -107,6 +108,7 @@ internal sealed partial class MembershipModel
         if (!IsAdmin && node.LifetimeMaxS > 0 && (lifetime == 0 || lifetime > node.LifetimeMaxS)) return Code.NotAuthorized;
         if (lifetime > 0 && MembershipsOf(node.Id) > Limits.EphemeralMembershipsMax) return Code.TooManyMemberships;
 
+        if (lifetime is not null && (IsAdmin || lifetime != node.LifetimeS)) node.LifetimeSetter = Caller;
         if (lifetime is { } seconds && seconds != node.LifetimeS)
         {
             node.LifetimeS = seconds;
@@ -146,7 +148,7 @@ internal sealed partial class MembershipModel
         foreach (var node in nodes)
         {
             Own("node.deregistered", ("node_id", node.Id), ("cause", "expired"));
-            Forget(node, isRemoved: false);
+            Forget(node, new(EndsNode: true));
             PublishAsSystem();
         }
 
@@ -157,7 +159,7 @@ internal sealed partial class MembershipModel
     private void Expire(ModelNetwork network, uint node)
     {
         Own("network.left", ("node_id", node), ("network_id", network.Id), ("cause", "expired"));
-        TakeOut(network, node, isRemoved: false);
+        TakeOut(network, node, new(EndsNode: Node(new(node))!.End <= NowOfEnds));
         DropSentIn(network, node, "inviter_left");
         PublishAsSystem();
     }

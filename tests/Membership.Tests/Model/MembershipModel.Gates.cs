@@ -22,6 +22,13 @@ internal sealed partial class MembershipModel
 
     private bool IsNetworkAdminOf(NetworkId network) => _actor.Kind == ActorKind.NetworkAdmin && _actor.Network == network;
 
+    /// <summary>The member for which the actor acts. Since state version 12, a network's admin token acts for its setter.</summary>
+    private uint Sponsor => (HasGuests && _actor.Kind == ActorKind.NetworkAdmin ? Network(_actor.Network)!.AdminToken!.Value.Setter : _actor.Node).Value;
+
+    private Setter Caller => Recorded(IsAdmin ? SetterKind.Admin : _actor.Kind == ActorKind.Node ? SetterKind.Node : SetterKind.NetworkToken, _actor.Node);
+
+    private Setter Recorded(SetterKind kind, NodeId node = default) => HasGuests ? new(kind, node) : default;
+
     private Code OwnerGate(NetworkId network, NodeId? claimed) => RoleGate(network, claimed, Role.Owner);
 
     private Code ManagerGate(NetworkId network, NodeId? claimed) => RoleGate(network, claimed, Role.Owner, Role.Admin);

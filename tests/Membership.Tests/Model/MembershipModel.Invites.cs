@@ -13,6 +13,8 @@ internal sealed partial class MembershipModel
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (!network.HasInvites) return Code.NotInviteNetwork;
         if (_actor.Kind == ActorKind.Node && InviterRole(network) is not Code.Ok and var refusal) return refusal;
+        var isOfGuest = HasGuests && ImposedEndOfActor(network) is not null;
+        if (isOfGuest && m.Inviter.Value != Sponsor) return RefuseGuest(network);
         if (Node(m.Target) is null) return Code.NodeNotFound;
         if (network.Member(m.Target.Value) is not null) return Code.AlreadyMember;
         if (LiveInvite(m.Network, m.Target) is not null)
@@ -35,7 +37,7 @@ internal sealed partial class MembershipModel
         }
 
         Own("invite.created", ("network_id", network.Id), ("inviter_id", m.Inviter), ("target_node_id", m.Target));
-        Invites.Add(new(m.Network.Value, m.Target.Value, m.Inviter.Value, Time, IsByInviter: Version >= 11 && _actor.Is(m.Inviter)));
+        Invites.Add(new(m.Network.Value, m.Target.Value, m.Inviter.Value, Time, IsByInviter: isOfGuest || (Version >= 11 && _actor.Is(m.Inviter))));
         return Code.Ok;
     }
 

@@ -81,7 +81,112 @@ internal sealed partial class MembershipModel
         if (m.Verdict == Code.KeyInvalid) return Code.KeyInvalid;
         if (m.Verdict == Code.SignatureInvalid && IsAdmin) return Code.SignatureInvalid;
         if (Nodes.Any(held => held.FormerKeys.Contains(m.PublicKey))) return Code.KeyInUse;
+        if (!HasGuests) return EnrolBefore12(m);
 
+        var node = Nodes.Find(held => held.Key == m.PublicKey);
+        if (Network(m.Network) is not { } network) return Code.JoinTokenInvalid;
+        if (node is not null && network.Member(node.Id) is not null) return EnrolAgain(m, network, node);
+        if (ShownKey(m.Network, m.KeyId, m.Proof, m.PublicKey, node) is not { Made.Enrols: true } key) return Code.JoinTokenInvalid;
+        if (network.IsFull) return Code.NetworkFull;
+        if (node is not null && IsAtItsLimit(new(node.Id))) return Code.TooManyMemberships;
+        if (node is null)
+        {
+            if (Register(new(m.PublicKey)) is not Code.Ok and var refusal) return refusal;
+            node = Nodes[^1];
+            if (key.Made.NodeLifetimeS > 0) ReplaceLifetime(key, node);
+            node.FixedEnd = ModelRemovals.Find(network, m.PublicKey, m.KeyId)?.NodeEnd;
+            if (node.FixedEnd is not null) Own("node.expiry_set", ("node_id", node.Id), ("expires_at", DateOf(node.FixedEnd)));
+        }
+
+        Spend(network, key, node);
+        var isApplied = OfferLifetime(network, key, node) is not false;
+        Remember(network, key, node, isApplied);
+        return Enrolled(network, node, wasMember: false, isApplied);
+    }
+
+    private Code EnrolAgain(EnrolNode m, ModelNetwork network, ModelNode node)
+    {
+        var member = network.Member(node.Id)!;
+        var used = node.UsedKeys.FindAll(held => held.Network == network.Id);
+        var key = LiveKey(m.Network, m.KeyId) is { Made.Enrols: true } live && live.Made.Verifier.Mac == m.Proof ? live : null;
+        if (key is not null && !used.Exists(held => held.Id == m.KeyId))
+        {
+            bool?[] terms = [OfferLifetime(network, key, node), OfferTags(network, key, member), OfferExpiry(network, key, member)];
+            if (terms.Contains(true) || !terms.Contains(false)) CountUse(network, key, node);
+            Remember(network, key, node, isApplied: !terms.Contains(false));
+            return Enrolled(network, node, wasMember: true, isApplied: !terms.Contains(false));
+        }
+
+        if (!used.Exists(held => held.Enrols)) return Code.JoinTokenInvalid;
+        var last = used.FindLast(held => held.Enrols);
+        if (last.Id != m.KeyId || last.End is null || key is null) return Enrolled(network, node, wasMember: true, last.Id == m.KeyId && last.End is null);
+
+        bool?[] again = [OfferLifetime(network, key, node), OfferTags(network, key, member), HasExpiryOf(key, member) || MayReplaceExpiry(member)];
+        if (!again.Contains(false)) Remember(network, key, node);
+        return Enrolled(network, node, wasMember: true, isApplied: !again.Contains(false));
+    }
+
+    private Code Enrolled(ModelNetwork network, ModelNode node, bool wasMember, bool isApplied)
+    {
+        RenewLease(node);
+        var member = network.Member(node.Id)!;
+        _results = new(Node: new(node.Id), Role: member.Role, Number: DateOf(EndOf(node.Id, member.End)), Flag: wasMember);
+        if (!isApplied) _results = _results with { Network = new(network.Id) };
+        return Code.Ok;
+    }
+
+    // Each offer returns true if the key's term replaces the setting, false if another setting stays, and null if both are equal.
+    private bool? OfferLifetime(ModelNetwork network, ModelJoinKey key, ModelNode node)
+    {
+        // A node may shorten an imposed lifetime, which then still is the key's.
+        if (key.Made.NodeLifetimeS == 0 ? node.LifetimeS == 0 : node.LifetimeMaxS == key.Made.NodeLifetimeS) return null;
+        if (node.LifetimeSetter.Kind is not (SetterKind.Nobody or SetterKind.JoinKey) || network.Member(node.Id)!.Role != Role.Member) return false;
+        if (Networks.Count(other => other.Member(node.Id) is not null) > 1 || MembershipsOf(node.Id) > Limits.EphemeralMembershipsMax) return false;
+        ReplaceLifetime(key, node);
+        return true;
+    }
+
+    private void ReplaceLifetime(ModelJoinKey key, ModelNode node)
+    {
+        GiveLifetime(key, node);
+        node.LifetimeSetter = new(SetterKind.JoinKey);
+    }
+
+    private bool? OfferTags(ModelNetwork network, ModelJoinKey key, ModelMember member)
+    {
+        if (member.Tags.SequenceEqual(key.Tags)) return null;
+        if (member.TagsSetter.Kind is not (SetterKind.Nobody or SetterKind.JoinKey)) return false;
+        member.Tags = key.Tags;
+        member.TagsSetter = new(SetterKind.JoinKey);
+        Own("member_tags.changed", ("network_id", network.Id), ("target_node_id", member.Node), ("tags", key.Tags));
+        return true;
+    }
+
+    private bool? OfferExpiry(ModelNetwork network, ModelJoinKey key, ModelMember member)
+    {
+        if (HasExpiryOf(key, member)) return null;
+        if (!MayReplaceExpiry(member)) return false;
+        GiveEnd(network, member, EndIn(key.Made.MemberLifetimeS * 1000L));
+        return true;
+    }
+
+    private bool HasExpiryOf(ModelJoinKey key, ModelMember member) => member.End == EndIn(key.Made.MemberLifetimeS * 1000L);
+
+    private static bool MayReplaceExpiry(ModelMember member) => member is { Role: Role.Member, ExpirySetter.Kind: SetterKind.JoinKey };
+
+    private Code Lift(LiftRemoval m)
+    {
+        if (Fields(m.Network) is not Code.Ok and var fault) return fault;
+        if (!IsAdmin) return Code.AdminRequired;
+        if (Network(m.Network) is not { } network) return Code.NetworkNotFound;
+
+        _results = new(Flag: Removals.Lift(network, m.PublicKey));
+        if (_results.Flag) Own("removal.lifted", ("network_id", network.Id), ("public_key", m.PublicKey.ToString()));
+        return Code.Ok;
+    }
+
+    private Code EnrolBefore12(EnrolNode m)
+    {
         var (node, network) = (Nodes.Find(held => held.Key == m.PublicKey), Network(m.Network));
         var isMember = node is not null && network?.Member(node.Id) is not null;
         var key = ShownKey(m.Network, m.KeyId, m.Proof, m.PublicKey, node) is { Made.Enrols: true } shown ? shown : null;
@@ -107,11 +212,7 @@ internal sealed partial class MembershipModel
             if (isApplied && Version >= 11) GiveLifetime(key, node);
         }
 
-        RenewLease(node!);
-        var member = network!.Member(node!.Id)!;
-        _results = new(Node: new(node.Id), Role: member.Role, Number: DateOf(EndOf(node.Id, member.End)), Flag: isMember);
-        if (!isApplied && Version >= 11) _results = _results with { Network = m.Network };
-        return Code.Ok;
+        return Enrolled(network!, node!, isMember, isApplied || Version < 11);
     }
 
     private bool TakeEffect(ModelNetwork network, ModelJoinKey key, ModelNode node)
@@ -147,12 +248,29 @@ internal sealed partial class MembershipModel
     private void Spend(ModelNetwork network, ModelJoinKey key, ModelNode node)
     {
         var id = key.Made.KeyId;
+        var former = ModelRemovals.Find(network, node.Key, id);
         var member = Admit(network, node, key: id);
         member.Tags = key.Tags;
+        member.TagsSetter = member.ExpirySetter = Recorded(SetterKind.JoinKey);
         if (key.Tags.Count > 0) Own("member_tags.changed", ("network_id", network.Id), ("target_node_id", node.Id), ("tags", key.Tags));
-        Inherit(network, member, key.Creator, EndIn(key.Made.MemberLifetimeS * 1000L), RefusesFrom(network.Id, key, node.Key, node));
+        if (HasGuests) LimitByKey(network, key, member, former);
+        else Inherit(network, member, key.Creator, EndIn(key.Made.MemberLifetimeS * 1000L), RefusesFrom(network.Id, key, node.Key, node));
         _results = new(Role: member.Role, Number: DateOf(member.End));
         if (network.Keys.ContainsKey(id)) CountUse(network, key, node);
+    }
+
+    /// <summary>Gives a new member the earliest of the key's expiry, its own former ones, and that of the guest behind the key.</summary>
+    private void LimitByKey(ModelNetwork network, ModelJoinKey key, ModelMember member, ModelRemoval? former)
+    {
+        (long? End, Setter Setter)[] ends =
+        [
+            (EndIn(key.Made.MemberLifetimeS * 1000L), new(SetterKind.JoinKey)),
+            (former?.MemberEnd, former?.MemberEndSetter ?? default),
+            (Node(new(member.Node))!.FixedEnd is null ? former?.NodeEnd : null, new(SetterKind.Admin)),
+        ];
+        var earliest = ends.MinBy(one => one.End ?? long.MaxValue);
+        member.ExpirySetter = earliest.Setter;
+        Inherit(network, member, key.Creator == 0 ? key.TokenSetter : key.Creator, [earliest.End]);
     }
 
     private void CountUse(ModelNetwork network, ModelJoinKey key, ModelNode node)
@@ -164,7 +282,10 @@ internal sealed partial class MembershipModel
     }
 
     private ModelJoinKey? ShownKey(NetworkId network, uint id, TokenMac proof, PublicKey pair, ModelNode? node) =>
-        LiveKey(network, id) is { } key && key.Made.Verifier.Mac == proof && !(RefusesFrom(network.Value, key, pair, node) <= Time) ? key : null;
+        LiveKey(network, id) is { } key && key.Made.Verifier.Mac == proof && !Refuses(Network(network)!, key, pair, node) ? key : null;
+
+    private bool Refuses(ModelNetwork network, ModelJoinKey key, PublicKey pair, ModelNode? node) =>
+        HasGuests ? Removals.Refuses(network, pair, key.Made.KeyId) : RefusesFrom(network.Id, key, pair, node) <= Time;
 
     private bool IsLive(KeyValuePair<uint, ModelJoinKey> key) => !(key.Value.End <= Time);
 
@@ -211,7 +332,7 @@ internal sealed partial class MembershipModel
         if (m.Approve && IsAtItsLimit(m.Target)) return Code.TooManyMemberships;
 
         DropRequest(network, m.Target.Value, m.Approve ? "approved" : "declined");
-        if (m.Approve) Inherit(network, Admit(network, Node(m.Target)!), _actor.Node.Value);
+        if (m.Approve) Inherit(network, Admit(network, Node(m.Target)!), Sponsor);
         return Code.Ok;
     }
 

@@ -15,7 +15,8 @@ internal sealed partial class MembershipModel
         if (network.IsFull) return Code.NetworkFull;
         if (IsAtItsLimit(m.Node)) return Code.TooManyMemberships;
 
-        Admit(network, node);
+        var member = Admit(network, node);
+        if (HasGuests) Inherit(network, member, network.JoinToken?.Setter.Value ?? 0);
         return Code.Ok;
     }
 
@@ -24,7 +25,8 @@ internal sealed partial class MembershipModel
     {
         var isFirst = network.Members.Count == 0;
         var role = isFirst ? Role.Owner : given ?? PreAssigned(network, node) ?? Role.Member;
-        network.Members.Add(new ModelMember { Node = node.Id, Role = role, JoinedAt = Time });
+        network.Members.Add(NewMember(node.Id, role));
+        ModelRemovals.Admit(network, node);
         _results = new(Role: role);
 
         List<(string, object)> attributes = [("node_id", node.Id), ("network_id", network.Id), ("role", role)];
@@ -37,6 +39,9 @@ internal sealed partial class MembershipModel
         return network.Members[^1];
     }
 
+    private ModelMember NewMember(uint node, Role role) =>
+        new() { Node = node, Role = role, JoinedAt = Time, TagsSetter = Recorded(SetterKind.Nobody), ExpirySetter = Recorded(SetterKind.Nobody) };
+
     private Code Leave(LeaveNetwork m)
     {
         if (Fields(m.Network, m.Node) is not Code.Ok and var fault) return fault;
@@ -47,7 +52,7 @@ internal sealed partial class MembershipModel
         if (member.Role == Role.Owner && network.Enterprise) return Code.CannotLeave;
 
         Own("network.left", ("node_id", node.Id), ("network_id", network.Id));
-        TakeOut(network, node.Id, isRemoved: IsAdmin);
+        TakeOut(network, node.Id, IsAdmin ? new(RemovalCause.Kicked) : new(IsChosen: true));
         DropSentIn(network, node.Id, "inviter_left");
         return Code.Ok;
     }
@@ -63,25 +68,30 @@ internal sealed partial class MembershipModel
         if (target.Role == Role.Admin && ActsAsAdminOf(network)) return Code.CannotKickAdmin;
 
         Own("member.kicked", ("target_node_id", target.Node), ("network_id", network.Id), ("role", target.Role));
-        TakeOut(network, target.Node, isRemoved: true);
+        TakeOut(network, target.Node, new(RemovalCause.Kicked));
         DropSentIn(network, target.Node, "inviter_kicked");
         return Code.Ok;
     }
 
-    /// <summary>Removes a member. The successor of an owner is the first admin, or else the first member. Members without an expiry come first.</summary>
-    private void TakeOut(ModelNetwork network, uint node, bool isRemoved)
+    private void TakeOut(ModelNetwork network, uint node, ModelDeparture departure)
     {
         var member = network.Member(node)!;
-        RememberEnd(network, Node(new(node))!, isRemoved);
+        if (HasGuests) Removals.Depart(network, Node(new(node))!, departure);
+        else RememberEnd(network, Node(new(node))!, departure.IsByCaller);
+        if (DoTokensEndWith(network, member)) EndTokens(network, node);
         network.Members.Remove(member);
         DropKeysOf(network, node, "creator_left");
-        var staying = network.Members.FindAll(left => !IsExpired(left));
-        if (member.Role != Role.Owner || staying.Count == 0) return;
-        var lasting = staying.FindAll(left => EndOf(left.Node, left.End) is null);
-        if (HasDates && lasting.Count > 0) staying = lasting;
-        var heir = staying.Find(left => left.Role == Role.Admin) ?? staying[0];
+        if (member.Role != Role.Owner || network.Members.Where(left => !IsExpired(left)).MinBy(RankAsHeir) is not { } heir) return;
         heir.Role = Role.Owner;
         OwnerChanged(network, node, heir.Node, "succession");
+    }
+
+    /// <summary>The member with the lowest rank succeeds an owner. Among equals, the first member wins.</summary>
+    private (bool, bool, bool) RankAsHeir(ModelMember member)
+    {
+        var expires = EndOf(member.Node, member.End) is not null;
+        var isPlain = member.Role != Role.Admin;
+        return HasGuests ? (member.ImposedEnd is not null, isPlain, expires) : (HasDates && expires, isPlain, false);
     }
 
     private void OwnerChanged(ModelNetwork network, uint oldOwner, uint newOwner, string cause) =>
@@ -98,7 +108,7 @@ internal sealed partial class MembershipModel
         if (network.Member(m.Target.Value) is not { } target) return Code.NotAMember;
         if (target.Role == Role.Owner) return Code.CannotChangeOwner;
         if (target.Role == Role.Admin) return Code.AlreadyAdmin;
-        if (OutlastsActor(network, target)) return Code.RoleRequired;
+        if (OutlastsActor(network, target)) return RefuseGuest(network);
 
         ChangeRole(network, target, Role.Admin);
         _results = new(Role: Role.Admin);
@@ -144,7 +154,7 @@ internal sealed partial class MembershipModel
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (network.Member(m.NewOwner.Value) is not { } successor) return Code.NotAMember;
         if (successor.Role == Role.Owner) return Code.AlreadyOwner;
-        if (OutlastsActor(network, successor)) return Code.RoleRequired;
+        if (!HasGuests && OutlastsActor(network, successor)) return Code.RoleRequired;
 
         _results = new(Node: new(network.Owner!.Node));
         HandOver(network, successor);
@@ -171,6 +181,7 @@ internal sealed partial class MembershipModel
         var tags = change(target.Tags).Distinct().ToList();
         if (tags.Count > Limits.TagsMax) return Code.TooManyTags;
 
+        target.TagsSetter = Caller;
         if (tags.SequenceEqual(target.Tags)) return Code.Ok;
         target.Tags = tags;
         Own("member_tags.changed", ("network_id", network), ("target_node_id", target.Node), ("tags", tags));

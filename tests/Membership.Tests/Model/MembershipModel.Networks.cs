@@ -32,7 +32,7 @@ internal sealed partial class MembershipModel
             Rules = m.Rules,
             ExprPolicy = m.ExprPolicy.ToArray(),
         };
-        created.Members.Add(new ModelMember { Node = m.Creator.Value, Role = Role.Owner, JoinedAt = Time });
+        created.Members.Add(NewMember(m.Creator.Value, Role.Owner));
         Networks.Add(created);
         _results = new(Network: new(created.Id));
         Own(
@@ -119,7 +119,7 @@ internal sealed partial class MembershipModel
         if (m.JoinRule == JoinRule.Token && m.Token is null && oldRule != JoinRule.Token) return Code.TokenRequired;
         if (m.JoinRule is JoinRule.Invite or JoinRule.Approval && !network.Enterprise) return Code.EnterpriseRequired;
         var opens = (m.JoinRule == JoinRule.Open && oldRule != JoinRule.Open) || (m.JoinRule == JoinRule.Token && m.Token is not null);
-        if (Version >= 11 && opens && ImposedEndOfActor(network) is not null) return Code.RoleRequired;
+        if (Version >= 11 && opens && ImposedEndOfActor(network) is not null) return RefuseGuest(network);
 
         network.JoinRule = m.JoinRule;
         if (m.JoinRule != JoinRule.Token) network.JoinToken = null;
@@ -140,7 +140,7 @@ internal sealed partial class MembershipModel
         if (OwnerGate(m.Network, m.Node) is not Code.Ok and var refusal) return refusal;
 
         var network = Network(m.Network)!;
-        if (m.Token is not null && ImposedEndOfActor(network) is not null) return Code.RoleRequired;
+        if (m.Token is not null && ImposedEndOfActor(network) is not null) return RefuseGuest(network);
         if (m.Token is null && network.AdminToken is null) return Code.Ok;
         network.AdminToken = m.Token is { } verifier ? TokenOfActor(network, verifier) : null;
         Own("network.admin_token_changed", ("network_id", network.Id));

@@ -21,6 +21,7 @@ internal sealed partial class MembershipModel
 
         var id = ++LastNodeId;
         Nodes.Add(new ModelNode { Id = id, Key = m.PublicKey, ExternalId = m.ExternalId ?? "", RegisteredAt = Time });
+        Nodes[^1].LifetimeSetter = Recorded(SetterKind.Nobody);
         _results = new(Node: new(id));
         Own("node.registered", ("node_id", id));
         return Code.Ok;
@@ -35,22 +36,23 @@ internal sealed partial class MembershipModel
 
         if (Version < 9) Own("node.deregistered", ("node_id", node.Id));
         else Own("node.deregistered", ("node_id", node.Id), ("networks", 1 + Networks.Count(network => network.Member(node.Id) is not null)));
-        Forget(node, isRemoved: IsAdmin);
+        Forget(node, new(IsAdmin && !m.AllowReturn ? RemovalCause.Deregistered : RemovalCause.None, EndsNode: true, IsChosen: !IsAdmin));
         return Code.Ok;
     }
 
-    private void Forget(ModelNode node, bool isRemoved)
+    private void Forget(ModelNode node, ModelDeparture departure)
     {
         foreach (var network in Networks.Where(network => network.Member(node.Id) is not null).OrderBy(network => network.Id))
         {
             Own("network.left", ("node_id", node.Id), ("network_id", network.Id));
-            TakeOut(network, node.Id, isRemoved);
+            TakeOut(network, node.Id, departure);
         }
 
         foreach (var invite in Invites.Where(invite => invite.Target == node.Id || invite.Inviter == node.Id).ToList())
             Drop(invite, "node_deregistered");
         foreach (var network in Networks.OrderBy(network => network.Id)) DropRequest(network, node.Id, "node_deregistered");
-        RememberPairs(node, isRemoved);
+        if (HasGuests) Removals.EndNode(node, departure);
+        else RememberPairs(node, departure.IsByCaller);
         Nodes.Remove(node);
         Leftovers.RemoveAll(member => member.Node == node.Id);
     }
@@ -64,6 +66,7 @@ internal sealed partial class MembershipModel
         if (m.Verdict == Code.SignatureInvalid) return Code.SignatureInvalid;
         if (Nodes.Any(held => held.Key == m.PublicKey || held.FormerKeys.Contains(m.PublicKey))) return Code.KeyInUse;
 
+        Removals.Rotate(node, m.PublicKey);
         node.FormerKeys.Add(node.Key);
         while (Version >= 4 && node.FormerKeys.Count > Limits.FormerKeysMax) node.FormerKeys.RemoveAt(0);
         node.Key = m.PublicKey;

@@ -50,7 +50,7 @@ internal sealed partial class MembershipModel
             if (!outcome.IsOk)
             {
                 restore();
-                return Rejected(outcome.Code, new() { FailedStep = i });
+                return Rejected(outcome.Code, new() { FailedStep = i }) with { Results = outcome.Results };
             }
 
             results.Add(outcome.Results);

@@ -10,6 +10,7 @@ internal sealed partial class MembershipModel(Limits limits)
     private bool _isAudited;
     private string _actorRole = "";
     private Results _results;
+    private Results _refusal;
     private readonly List<string> _ownEvents = [];
     private readonly List<(ushort Network, uint Target, string Event)> _inviteEvents = [];
     private readonly List<(ushort Network, string Event)> _successionEvents = [];
@@ -47,6 +48,10 @@ internal sealed partial class MembershipModel(Limits limits)
     public List<ModelEvent> Events { get; } = [];
 
     public HitTable Hits { get; init; } = new();
+
+    public ModelRemovals Removals => new(this);
+
+    private bool HasGuests => Version >= 12;
 
     public ModelNode? Node(NodeId id) => Nodes.Find(node => node.Id == id.Value);
 
@@ -150,6 +155,8 @@ internal sealed partial class MembershipModel(Limits limits)
         RunTransaction or SetValue or RemoveValue or DeclareValue or AddMemberTags or RemoveMemberTags when Version < 5 => Code.UnknownCommand,
         { Kind: >= MutationKind.SetMember } when Version < 7 => Code.UnknownCommand,
         EnrolNode when Version < 10 => Code.UnknownCommand,
+        LiftRemoval when Version < 12 => Code.UnknownCommand,
+        DeregisterNode { AllowReturn: true } when Version < 12 => Code.InvalidArgument,
         RegisterNode { RequireNew: true } when Version < 11 => Code.InvalidArgument,
         CreateJoinKey { Enrols: true } when Version < 10 => Code.InvalidArgument,
         DeclareValue { Declaration.Scopes: not ScopeKinds.Any } when Version < 9 => Code.InvalidArgument,
@@ -165,10 +172,11 @@ internal sealed partial class MembershipModel(Limits limits)
     {
         _actorRole = RoleOfKind;
         _results = default;
+        _refusal = default;
 
         var code = Row(mutation);
         var texts = TakeEvents();
-        if (code != Code.Ok) return new(code, Revision);
+        if (code != Code.Ok) return new(code, Revision, _refusal);
         events.AddRange(texts.Select(text => (_actorRole, text)));
         EndValuesWithoutScope();
         NoteChanges();
@@ -239,6 +247,7 @@ internal sealed partial class MembershipModel(Limits limits)
         RevokeJoinKey m => RevokeKey(m),
         JoinWithKey m => UseKey(m),
         EnrolNode m => Enrol(m),
+        LiftRemoval m => Lift(m),
         RequestJoin m => Ask(m),
         DecideJoinRequest m => DecideRequest(m),
         WithdrawJoinRequest m => Withdraw(m),

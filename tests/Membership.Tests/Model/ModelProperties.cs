@@ -38,6 +38,11 @@ public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties
             () => SpecPairs.Required.Where(pair => pair.Row is not ("sweep" or "time" or "any command")).Select(pair => (pair.Row, hits.Count(pair.Row, pair.Outcome))));
     });
 
+    [SeededProperty(50)]
+    public Property The_state_machine_matches_the_model_for_fleets_and_guests() => Prop.ForAll(FleetLogs.All, log => Verify(
+        () => EquivalenceRun.Compare(log, new()),
+        () => FleetLogs.HardCases.Select(hard => (hard.Name, log.History.Steps.Count(hard.Occurs)))));
+
     // The shrinker creates logs that the generators rarely do. If the model differed on such a log, a real fault would shrink to this unrelated difference.
     [SeededProperty(10)]
     public Property The_model_also_matches_the_logs_that_the_shrinker_tries() => Prop.ForAll(Logs.Of(60), log =>

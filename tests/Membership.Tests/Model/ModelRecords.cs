@@ -20,11 +20,16 @@ internal sealed class ModelNode
 
     public uint LifetimeMaxS { get; set; }
 
+    public Setter LifetimeSetter { get; set; }
+
     public long? End => new[] { FixedEnd, RenewedEnd }.Min();
 
     public List<PublicKey> FormerKeys { get; private set; } = [];
 
-    /// <summary>The join keys with which the node has joined or enrolled, and the time from which each refuses it.</summary>
+    /// <summary>
+    /// The join keys with which the node has joined or enrolled. In state version 11, each has the time from which it refuses the node. Later, a time only
+    /// marks a key that has not taken effect wholly.
+    /// </summary>
     public ImmutableList<(ushort Network, uint Id, bool Enrols, long? End)> UsedKeys { get; set; } = [];
 
     public ModelNode Copy()
@@ -45,6 +50,12 @@ internal sealed class ModelMember
     public long? End { get; set; }
 
     public bool HasChosenEnd { get; set; }
+
+    public long? ImposedEnd => HasChosenEnd ? null : End;
+
+    public Setter TagsSetter { get; set; }
+
+    public Setter ExpirySetter { get; set; }
 
     public ModelMember Copy() => (ModelMember)MemberwiseClone();
 }
@@ -69,6 +80,8 @@ internal sealed class ModelNetwork
     public List<ModelMember> Members { get; private set; } = [];
 
     public ImmutableSortedDictionary<uint, ModelJoinKey> Keys { get; set; } = ImmutableSortedDictionary<uint, ModelJoinKey>.Empty;
+
+    public ImmutableSortedDictionary<PublicKey, ModelRemoval> Removals { get; set; } = ImmutableSortedDictionary<PublicKey, ModelRemoval>.Empty;
 
     /// <summary>The time at which each node has asked to join.</summary>
     public ImmutableSortedDictionary<uint, long> Requests { get; set; } = ImmutableSortedDictionary<uint, long>.Empty;
@@ -98,6 +111,29 @@ internal sealed record ModelJoinKey(CreateJoinKey Made, uint Creator, long? End,
 
     public ImmutableSortedDictionary<PublicKey, (long End, ulong Revision)> RemovedPairs { get; init; } =
         ImmutableSortedDictionary<PublicKey, (long, ulong)>.Empty;
+}
+
+/// <summary>A removal. With the cause <see cref="RemovalCause.None"/>, the record only remembers the keys of a pair.</summary>
+internal sealed record ModelRemoval(RemovalCause Cause, uint Node, long At, ulong Revision, ImmutableList<(uint Id, bool Enrols)> Keys)
+{
+    public long? MemberEnd { get; init; }
+
+    public Setter MemberEndSetter { get; init; }
+
+    public long? NodeEnd { get; init; }
+
+    public bool IsByCaller => Cause is RemovalCause.Kicked or RemovalCause.Deregistered or RemovalCause.Removed;
+
+    public long? End => IsByCaller ? 0 : new[] { MemberEnd, NodeEnd }.Min();
+}
+
+/// <summary>The way in which a member or a node goes.</summary>
+/// <param name="Cause">The cause if another caller removes the machine; otherwise <see cref="RemovalCause.None"/>.</param>
+/// <param name="EndsNode">True when the node ends, too.</param>
+/// <param name="IsChosen">True when the node itself has asked for it.</param>
+internal sealed record ModelDeparture(RemovalCause Cause = RemovalCause.None, bool EndsNode = false, bool IsChosen = false)
+{
+    public bool IsByCaller => Cause != RemovalCause.None;
 }
 
 internal sealed record ModelLeftover(ushort Network, uint Node, long? End);

@@ -87,6 +87,7 @@ internal static class SpecPairs
         .. Row(
             "enrol_node", "ok unknown_command backbone not_authorized key_invalid signature_invalid key_in_use join_token_invalid network_full too_many_nodes",
             "ok, existing"),
+        .. Row("lift_removal", "unknown_command backbone admin_required network_not_found", "ok", "ok, no change"),
         .. Row(
             "request_join",
             $"unknown_command {Fields} not_authorized node_not_found network_not_found not_approval_network already_member too_many_join_requests",
@@ -97,7 +98,7 @@ internal static class SpecPairs
         .. Row("any command", "too_many_memberships"),
         .. Row("reason", "kept invalid"),
         .. Row("event", "member.expiry_set node.expiry_set node.ephemeral_set join_key.created join_request.created signing_key.rotated request.recorded"),
-        .. Row("event", "", "network.left (expired)", "node.deregistered (expired)", "invite.revoked (joined)"),
+        .. Row("event", "removal.lifted", "network.left (expired)", "node.deregistered (expired)", "invite.revoked (joined)"),
         .. Words("revoked used_up expired creator_left creator_demoted").Select(cause => ("event", $"join_key.removed ({cause})")),
         .. from cause in Words("approved declined withdrawn expired joined node_deregistered join_rule_changed network_deleted")
            select ("event", $"join_request.removed ({cause})"),

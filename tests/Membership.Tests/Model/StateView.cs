@@ -34,10 +34,12 @@ internal static class StateView
                 foreach (var (pair, removed) in network.Keys[id].RemovedPairs) view.Add(("removed pair", pair, removed.End, removed.Revision));
             }
 
+            foreach (var (pair, removal) in network.Removals) view.AddRemoval(pair, removal);
             foreach (var (node, time) in network.Requests) view.Add(("request", node, time));
             foreach (var member in network.Members)
             {
                 view.AddMember(member.Node, member.Role, member.JoinedAt, member.Tags, member.End ?? EndTables.Never);
+                view.Add(("set by", member.TagsSetter, member.ExpirySetter, member.ImposedEnd));
                 view.AddChange(model.UnchangedSince(Scope.Of(new(network.Id), new(member.Node))));
             }
         }
@@ -46,6 +48,7 @@ internal static class StateView
         {
             view.AddNode(node.Id, node.Key, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, node.FormerKeys);
             foreach (var used in node.UsedKeys) view.Add(new UsedJoinKey(new(new(used.Network), used.Id), used.Enrols, used.End ?? EndTables.Never));
+            view.Add(node.LifetimeSetter);
             view.Add(new NodeEnd(node.FixedEnd ?? EndTables.Never, node.LifetimeS, node.RenewedEnd ?? EndTables.Never) { LifetimeMaxS = node.LifetimeMaxS });
             view.AddChange(model.UnchangedSince(new NodeId(node.Id)));
         }
@@ -89,6 +92,7 @@ internal static class StateView
             foreach (var (_, key) in t.FormerKeys.Between(from, to)) former.Add(key);
             view.AddNode(id.Value, node.PublicKey, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, former);
             foreach (var used in node.UsedJoinKeys) view.Add(used);
+            view.Add(node.LifetimeSetter);
             view.Add(t.Ends.Nodes.TryGetValue(id, out var end) ? end : NodeEnd.None);
             view.AddChange(Math.Max(node.ChangedAt, header.ChangesKnownSince));
         }
@@ -143,15 +147,27 @@ internal static class StateView
                 view.Add(("removed pair", pair.Pair, removed.End, removed.Revision));
         }
 
+        foreach (var (key, removal) in t.Joins.Removals.CopyRange(RemovalKey.RangeOf(id))) view.AddRemoval(key.Pair, ToModel(removal));
         foreach (var (key, time) in t.Joins.RequestsByNetwork.CopyRange(Ranges.Members(id))) view.Add(("request", key.Node.Value, time));
         var (first, last) = Ranges.ByJoin(id);
         foreach (var (_, node) in t.MembersByJoin.Between(first, last))
         {
             Assert.True(t.Members.TryGetValue(id, node, out var member));
             view.AddMember(node.Value, member.Role, member.JoinedAt, member.Tags, t.Ends.OwnEndOf(id, node));
+            view.Add(("set by", member.TagsSetter, member.ExpirySetter, EndOrNull(t.Ends.ImposedEndOf(id, node))));
             view.AddChange(Math.Max(Math.Max(member.JoinRevision, member.ChangedAt), knownSince));
         }
     }
+
+    private static ModelRemoval ToModel(Removal removal) =>
+        new(removal.Cause, removal.Node.Value, removal.At, removal.Revision, [.. removal.Keys.Select(used => (used.Name.Id, used.Enrols))])
+        {
+            MemberEnd = EndOrNull(removal.MemberEnd),
+            MemberEndSetter = removal.MemberEndSetter,
+            NodeEnd = EndOrNull(removal.NodeEnd),
+        };
+
+    private static long? EndOrNull(long end) => end == EndTables.Never ? null : end;
 
     private static List<TValue> Values<TKey, TValue>(in OrderedMap<TKey, TValue> map)
         where TKey : IComparable<TKey>
@@ -186,6 +202,8 @@ internal static class StateView
 
         public void AddJoinKey(uint id, JoinKeyRow key) =>
             Add(("join key", id, key.Verifier, key.Label, key.Creator, key.End, key.UsesMax, key.Used, string.Join(',', key.Tags), key.MemberLifetimeS, key.Enrols, key.NodeLifetimeS));
+
+        public void AddRemoval(PublicKey pair, ModelRemoval removal) => Add(("removal", pair, removal with { Keys = [] }, string.Join(',', removal.Keys)));
 
         public void AddInvite(uint target, ushort network, uint inviter, long createdAt) =>
             Add($"invite of {target} to {network} by {inviter} at {createdAt}");
