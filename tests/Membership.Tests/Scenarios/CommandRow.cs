@@ -89,6 +89,7 @@ internal sealed record CommandRow(MutationKind Kind, bool MayChangeNothing, Immu
             MutationKind.EnrolNode,
             [UnknownCommand, Backbone, NotAuthorized, KeyInvalid, SignatureInvalid, KeyInUse, JoinTokenInvalid, NetworkFull, TooManyNodes],
             mayChangeNothing: true),
+        Row(MutationKind.LiftRemoval, [UnknownCommand, Backbone, AdminRequired, NetworkNotFound], mayChangeNothing: true),
         Row(
             MutationKind.RequestJoin,
             [UnknownCommand, InvalidArgument, Backbone, NotAuthorized, NodeNotFound, NetworkNotFound, NotApprovalNetwork, AlreadyMember, TooManyJoinRequests],

@@ -22,6 +22,7 @@ internal sealed class OutcomeText(ScenarioNames names)
             { Transaction: null } => $"ok{Results(request.Kind, outcome.Results)}",
             _ => $"ok revision={outcome.Revision}{string.Concat(request.Parts(outcome).Select(step => $" [{Results(step.Kind, step.Results).Trim()}]"))}",
         };
+        if (!outcome.IsOk) text += ShownEnd(outcome.Results);
         return outcome.Repeated ? string.Create(CultureInfo.InvariantCulture, $"{text} (stored at revision {outcome.Revision})") : text;
     }
 
@@ -75,7 +76,7 @@ internal sealed class OutcomeText(ScenarioNames names)
         MutationKind.CorrectClusterTime => string.Create(CultureInfo.InvariantCulture, $" set_back_s={r.Number}"),
         MutationKind.SetRbacPreassignments => string.Create(CultureInfo.InvariantCulture, $" count={r.Number}"),
         MutationKind.JoinNetwork or MutationKind.RespondInvite or MutationKind.DecideJoinRequest or MutationKind.PromoteMember or MutationKind.DemoteMember =>
-            r.Role == Role.None ? "" : $" role={r.Role.ToText()}",
+            r.Role == Role.None ? "" : $" role={r.Role.ToText()}{ShownEnd(r)}",
         MutationKind.TransferOwnership => $" old_owner={names.TextOf(r.Node)}",
         MutationKind.SetValue or MutationKind.RemoveValue or MutationKind.RequestJoin or MutationKind.LiftRemoval =>
             $" existing={(r.Flag ? "true" : "false")}",
@@ -88,6 +89,9 @@ internal sealed class OutcomeText(ScenarioNames names)
         MutationKind.CreateJoinKey or MutationKind.RotateSigningKey => string.Create(CultureInfo.InvariantCulture, $" key_id={r.Number}"),
         _ => r == default ? "" : $" {r}",
     };
+
+    // Some results have an expiry only if a guest is involved.
+    private static string ShownEnd(Results results) => results.Number == 0 ? "" : $" expires_at={End(results.Number)}";
 
     private static string End(ulong seconds) => seconds == 0 ? "never" : ScenarioTime.ToText((long)seconds * 1000);
 
@@ -103,6 +107,8 @@ internal sealed class OutcomeText(ScenarioNames names)
                 var items = ImmutableArray.CreateBuilder<string>();
                 for (var left = r.ReadArrayHeader(); left > 0; left--) items.Add(Value("", ref r));
                 return $"[{string.Join(',', items)}]";
+            case MessagePackType.String when name == "public_key":
+                return names.TextOf(PublicKey.Parse(r.ReadString()!));
             default:
                 return Quoted(r.ReadString()!);
         }

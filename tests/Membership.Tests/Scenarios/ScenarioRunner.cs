@@ -191,13 +191,15 @@ internal sealed class ScenarioRunner
     private IEnumerable<string> Show(Arguments a)
     {
         var text = new StateText(_names);
-        var what = a.Next("a network, 'node', 'values', 'sessions' or 'counters'");
+        var what = a.Next("a network, 'node', 'removals', 'setters', 'values', 'sessions' or 'counters'");
         var shown = what switch
         {
             "sessions" => text.Sessions(_cluster.State),
             "values" => text.Values(_cluster.State),
             "counters" => StateText.Counters(_cluster.State),
             "node" => text.Node(_cluster.State, _names.Node(a.Next("the node"))),
+            "removals" => text.Removals(_cluster.State, _names.Network(a.Next("the network"))),
+            "setters" => text.Setters(_cluster.State, _names.Network(a.Next("the network"))),
             _ => text.Network(_cluster.State, _names.Network(what)),
         };
         return shown.DefaultIfEmpty("nothing");

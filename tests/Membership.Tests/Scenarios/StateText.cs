@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Membership.Queries;
 using Membership.State;
 using Membership.Testing.Rules;
 using Membership.Tests.Properties;
@@ -61,6 +62,25 @@ internal sealed class StateText(ScenarioNames names)
         return lines;
     }
 
+    /// <summary>Formats an admin's answer to <c>list_removals</c>, ordered by the names of the keys.</summary>
+    public IEnumerable<string> Removals(MembershipState state, NetworkId network) =>
+        (state.AsAdmin().ListRemovals(network).Answer?.Items ?? []).Select(RemovalLine).Order(StringComparer.Ordinal);
+
+    /// <summary>Formats the setters that an admin's queries show for a network, its members and their nodes.</summary>
+    public IEnumerable<string> Setters(MembershipState state, NetworkId id)
+    {
+        var admin = state.AsAdmin();
+        var network = admin.GetNetwork(id).Answer!;
+        if (network.JoinTokenSetBy is { } join) yield return $"join token: {names.TextOf(join)}";
+        if (network.AdminTokenSetBy is { } token) yield return $"admin token: {names.TextOf(token)}";
+        foreach (var member in state.Members(id))
+        {
+            var lifetime = admin.GetNode(member.Address.Node).Answer!.LifetimeSetBy;
+            var setters = SetterText("tags", member.TagsSetBy) + SetterText("expiry", member.ExpirySetBy) + SetterText("lifetime", lifetime);
+            if (setters.Length > 0) yield return $"{names.TextOf(member.Address.Node)}:{setters}";
+        }
+    }
+
     public IEnumerable<string> Values(MembershipState state) =>
         from value in state.Values()
         let network = value.Scope.Network is { } id ? $" network={names.TextOf(id)}" : ""
@@ -92,6 +112,21 @@ internal sealed class StateText(ScenarioNames names)
         if (c.StateVersion >= 2) yield return $"  session_time={TimeOrNone(c.SessionTime)} time_floor={TimeOrNone(c.TimeFloor)}";
         foreach (var (revision, id) in state.Tables.FreedIds) yield return $"  free #{id} since revision {Number(revision)}";
     }
+
+    private string RemovalLine(RemovalAnswer removal)
+    {
+        var line = $"{names.TextOf(removal.PublicKey)} cause={removal.Cause.ToText()} keys=[{string.Join(',', removal.KeyIds)}]";
+        if (removal.Node is { } node) line += $" node=#{node}";
+        if (removal.RemovedAt is { } at) line += $" at={ScenarioTime.ToText(at)}";
+        return removal.RefusedFrom is { } from ? $"{line} refused_from={ScenarioTime.ToText(from)}" : line;
+    }
+
+    private string SetterText(string setting, Setter? setter) => setter switch
+    {
+        null => "",
+        { Kind: SetterKind.Node, Node: var node } => $" {setting}={names.TextOf(node)}",
+        _ => $" {setting}={setter}",
+    };
 
     private string MemberLine(Tables t, NetworkId network, NodeId node)
     {
