@@ -56,6 +56,7 @@ internal static class GoldenEvents
         ["join_key.created"] = new JoinKeyCreated(Net, 2_000_000_000, "one räck", 1_763_903_600, 5, ["web", "db"], 86_400),
         ["join_key.created.enrols"] = new JoinKeyCreated(Net, 7, "", 0, 0, [], 0) { Enrols = true, NodeLifetimeS = 300 },
         ["join_key.removed"] = new JoinKeyRemoved(Net, 7, JoinKeyCause.UsedUp),
+        ["removal.lifted"] = new RemovalLifted(Net, GoldenValues.Key(7)),
         ["join_request.created"] = new JoinRequestCreated(Net, Bob),
         ["join_request.removed"] = new JoinRequestRemoved(Net, Bob, JoinRequestCause.Declined),
         ["signing_key.rotated"] = new SigningKeyRotated(1, true),

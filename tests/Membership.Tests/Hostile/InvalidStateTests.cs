@@ -64,6 +64,8 @@ public sealed class InvalidStateTests
         ["I12 declaration permits too large values"] = d => d.PutDeclaration(new("a") { MaxBytes = 65_537 }),
         ["I13 node and network with one content"] = d => PutUniqueValues(d, Owner, One),
         ["I13 two members with one content"] = d => PutUniqueValues(d, Scope.Of(One, Owner), Scope.Of(One, Admin)),
+        ["I15 removal without network"] = d => PutRemoval(d, network: new(2), ofKey: new(2)),
+        ["I15 removal with a key of another network"] = d => PutRemoval(d, One, ofKey: new(2)),
     };
 
     public static TheoryData<string> Names => [.. Damages.Keys];
@@ -160,6 +162,9 @@ public sealed class InvalidStateTests
 
     private static void PutKey(Draft d, int client, ulong lastUse) =>
         d.PutKeyedOutcome(new(ActorKind.Admin, 0, default, (ulong)client), new(default, d.SessionNow, lastUse));
+
+    private static void PutRemoval(Draft d, NetworkId network, NetworkId ofKey) =>
+        d.PutRemoval(new(network, NodeOf(d, Invited).PublicKey), new(RemovalCause.Kicked, Invited, 1, 1, [new(new(ofKey, 1), true, EndTables.Never)]));
 
     private static void PutValue(Draft d, Scope scope, string name, int bytes = 1) => d.PutValue(new(scope, name), new(ValueKind.Bytes, new byte[bytes], 1));
 

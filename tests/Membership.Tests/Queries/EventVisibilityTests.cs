@@ -110,6 +110,7 @@ public sealed class EventVisibilityTests
     {
         foreach (var access in Enum.GetValues<DirectoryAccess>())
         {
+            Assert.Equal("owner net admin", SeenBy(new RemovalLifted(Hidden, GoldenValues.Key(7)), access));
             Assert.Equal("guest owner net admin", SeenBy(new InviteCreated(Hidden, Owner, Guest), access));
             Assert.Equal("guest owner net admin", SeenBy(new InviteRevoked(Hidden, Guest, InviteRevokeCause.Revoked), access));
             Assert.Equal("guest owner net admin", SeenBy(new InviteExpired(Hidden, Guest), access));

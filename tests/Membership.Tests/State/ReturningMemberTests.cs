@@ -15,9 +15,9 @@ public sealed class ReturningMemberTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void A_key_of_its_own_token_is_revoked_once_when_it_gives_an_end(uint uses)
+    public void In_state_version_11_a_key_of_its_own_token_is_revoked_once_when_it_gives_an_end(uint uses)
     {
-        var local = new LocalState();
+        var local = new LocalState(version: StateVersions.ImposedEnds);
         local.Register(2);
         local.Change(new CreateNetwork { Creator = Former, Name = "net", Enterprise = true }, new SetMember(Net, Owner, Role.Member));
         var token = local.Send(new SetNetworkAdminToken(Net, Plays.Secret(1)), Actor.ForNode(Former, 1)).Revision;
