@@ -37,7 +37,7 @@ public sealed partial class MembershipClient
     /// <remarks>
     /// An enrolled member can repeat the call, even when the join key no longer exists. This renews the lease of an ephemeral node, and does not count as a
     /// use. A join key refuses a machine that it has admitted and that has a removal: see <see cref="ListRemovalsAsync"/>. A new join key replaces the tags,
-    /// the expiry and the lifetime that a key has given. Those that a caller has set stay, and the answer then has <see cref="EnrolledNode.KeyNotApplied"/>.
+    /// the expiry and the lifetime that a key has given. A caller's settings stay, and the answer then has <see cref="EnrolledNode.KeyNotApplied"/>.
     /// <see cref="Transaction.EnrolNode"/> lets a host enrol a machine together with other changes.
     /// </remarks>
     /// <param name="key">The key pair of the machine.</param>

@@ -30,7 +30,7 @@ internal sealed record NodeView(
     /// <summary>The lifetime of an ephemeral node in seconds; 0 for other nodes.</summary>
     public uint LifetimeS { get; init; }
 
-    /// <summary>Who has set or removed the lifetime; null when that is unknown or nobody has.</summary>
+    /// <summary>The setter of the lifetime; null when it is unknown or there is none.</summary>
     public string? LifetimeSetBy { get; init; }
 
     /// <summary>The join requests of the node.</summary>

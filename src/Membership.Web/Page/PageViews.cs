@@ -49,7 +49,7 @@ internal sealed record MemberView(uint Node, string? Name, string Address, strin
     /// <summary>The origin of the tags; null when it is unknown or there is none.</summary>
     public string? TagsSetBy { get; init; }
 
-    /// <summary>Who has set or removed the expiry of the membership; null when that is unknown or nobody has.</summary>
+    /// <summary>The setter of the membership's expiry; null when it is unknown or there is none.</summary>
     public string? ExpirySetBy { get; init; }
 
     public static MemberView Of(MemberAnswer member, Limits limits, Names names) => new(

@@ -4,7 +4,7 @@ using Membership.Testing;
 
 namespace Membership.Registry.Tests.Client;
 
-/// <summary>Answers show the expiry of a guest, and who has set what.</summary>
+/// <summary>Answers show the expiry of a guest, and the setters of tokens, tags and expiries.</summary>
 [Collection(SharedReplicaCollection.Name)]
 public sealed class GuestTests(SharedReplica shared)
 {
@@ -79,7 +79,7 @@ public sealed class GuestTests(SharedReplica shared)
 
     [Theory]
     [MemberData(nameof(Ways))]
-    public async Task Those_who_manage_a_network_see_the_setters_and_equality_ignores_them(Way way)
+    public async Task The_managers_of_a_network_see_the_setters_and_equality_ignores_them(Way way)
     {
         await using var at = await Entrance.OpenAsync(shared.Host, way);
         var (network, owner) = await at.CreateAsync();

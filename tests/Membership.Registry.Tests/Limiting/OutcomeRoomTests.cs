@@ -45,7 +45,7 @@ public sealed class OutcomeRoomTests
         async Task<HttpResponseMessage> CallAsync()
         {
             var id = hasKeys ? ("idempotency_key", $"{++calls}") : ("request_id", $"{new RequestId((ulong)++calls, 1)}");
-            var body = Fields("set_member_tags", ("network_id", network), ("target_node_id", owner.Id), ("tags", new[] { "a" }), id);
+            var body = Fields("set_member_tags", ("network_id", network), ("target_node_id", owner.Id), ("tags", new List<string> { "a" }), id);
             using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/set_member_tags") { Content = JsonContent.Create(body) };
             request.Headers.Authorization = new("Bearer", token);
             return await web.Http.SendAsync(request);
