@@ -95,7 +95,7 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
         var (me, isKeyApplied) = await service.EnrolAsync(cluster, joinKey, stop);
         _hasShownKey = true;
         _me = me;
-        if (!isKeyApplied) machine.Report("The join key has not taken effect. The machine keeps its tags and lifetimes.");
+        if (!isKeyApplied) machine.Report("The join key has not taken full effect. The machine keeps tags or lifetimes that differ from those of the key.");
         await service.PublishAsync(machine.Tunnel, stop);
     }
 
