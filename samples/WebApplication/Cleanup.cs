@@ -18,11 +18,11 @@ internal sealed class Cleanup(IMembership membership, IConfiguration settings) :
             {
                 if (DateTimeOffset.UtcNow - DateTimeOffset.Parse(seen.Content.ToString(), CultureInfo.InvariantCulture) < lifetime) continue;
 
-                // The host stays if it has just reported, or if this replica no longer leads.
+                // The host stays if it has just reported, or if this replica no longer leads. A silent host may return with its join key.
                 var removal = new Transaction()
                     .Require(leadership.Fence)
                     .Require(Condition.UnchangedSince(seen.Revision, seen.Scope, Hosts.LastSeen))
-                    .DeregisterNode(seen.Scope.Node!.Value);
+                    .DeregisterNode(seen.Scope.Node!.Value, allowReturn: true);
                 await membership.RunTransactionAsync(removal, leadership.Ended);
             }
         }
