@@ -19,21 +19,39 @@ public sealed class ReleaseProperties(ITestOutputHelper output) : SeededProperti
     [SeededProperty(40)]
     public Property Ordinary_use_has_the_results_of_each_earlier_release() => Prop.ForAll(OrdinaryUse.Histories, history =>
     {
+        var differences = EarlierVersions.SelectMany(version => ReleaseComparison.Play(history, (uint)version, MembershipState.NewestVersion));
         var reached = new HashSet<IntendedDifference>();
         Verify(
-            () => reached.UnionWith(EarlierVersions.SelectMany(version => ReleaseComparison.Play(history, (uint)version))),
+            () => reached.UnionWith(differences.Select(Explain)),
             () => IntendedDifferences.All.Select(entry => (entry.Name, reached.Contains(entry) ? 1 : 0)));
     });
+
+    [Fact]
+    public void The_comparison_finds_that_version_11_erases_tags_and_ends_members()
+    {
+        var unexplained = Enumerable.Range(0, 100)
+            .SelectMany(i => OrdinaryUse.Histories.Generator.Sample(1, new Rnd((ulong)(Seed.Value + i)), size: 1))
+            .SelectMany(history => ReleaseComparison.Play(history, older: 10, newer: 11))
+            .Where(difference => IntendedDifferences.Find(difference) is null);
+
+        Assert.Contains(unexplained, difference => difference is { Mutation: EnrolNode, Fact.Aspect: Aspect.Tags, Old: "[quarantine]" });
+        Assert.Contains(unexplained, difference => difference is { Mutation: RespondInvite, Fact.Aspect: Aspect.MemberExpiry, Old: null });
+    }
 
     [Fact]
     public void The_manual_lists_the_intended_differences()
     {
         var rows = File.ReadLines(Path.Combine(SourceTree.Root, "src/docs/operate/upgrade.md"))
-            .SkipWhile(line => !line.StartsWith("| Since | Difference |", StringComparison.Ordinal))
-            .Skip(2)
-            .TakeWhile(line => line.StartsWith('|'))
-            .Select(line => line.Split('|', StringSplitOptions.TrimEntries));
+            .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
+            .Where(cells => cells is ["", [>= '0' and <= '9', ..], _, _, _, ""]);
 
-        Assert.Equal(IntendedDifferences.All.Select(entry => $"{entry.Since}: {entry.Name}"), rows.Select(cells => $"{cells[1]}: {cells[2]}"));
+        Assert.Equal(IntendedDifferences.All.Select(entry => $"{entry.Versions}: {entry.Name}"), rows.Select(cells => $"{cells[1]}: {cells[2]}"));
+    }
+
+    private static IntendedDifference Explain(Difference difference)
+    {
+        var entry = IntendedDifferences.Find(difference);
+        if (entry is null) Assert.Fail($"No intended difference explains the result of '{difference.Newest}'. {difference}");
+        return entry;
     }
 }

@@ -1,3 +1,4 @@
+using Membership.State;
 using Membership.Testing.FsCheck;
 
 namespace Membership.Tests.Properties.Releases;
@@ -16,10 +17,18 @@ internal sealed record Difference(Step Released, Step Newest, Fact Fact, object?
     /// <summary>The node that has sent the request; node 0 for other callers.</summary>
     public NodeId Caller => Newest.Proposals[0].Actor.Node;
 
-    /// <summary>Compares the results of a command that has succeeded in the earlier release. A refusal is the only difference of its command.</summary>
+    /// <summary>True when the command has changed the fact only in the earlier release.</summary>
+    public bool IsKept => Fact.Aspect != Aspect.Outcome && Equals(New, Facts.Of(Newest.Before).FirstOrDefault(pair => pair.Fact == Fact).Value);
+
+    public long OldExpiry => Old as long? ?? EndTables.Never;
+
+    public long NewExpiry => New as long? ?? EndTables.Never;
+
+    /// <summary>Compares the results of a command. A refusal by only one side is the only difference of its command.</summary>
     public static List<Difference> Between(Step released, Step newest)
     {
-        if (newest.Outcomes is [{ IsOk: false } refusal]) return [new(released, newest, new(Aspect.Outcome), Code.Ok, refusal.Code)];
+        if ((CodeOf(released) == Code.Ok) != (CodeOf(newest) == Code.Ok)) return [new(released, newest, new(Aspect.Outcome), CodeOf(released), CodeOf(newest))];
+        if (CodeOf(released) != Code.Ok) return [];
         if (Facts.Of(released.After).SequenceEqual(Facts.Of(newest.After))) return [];
 
         var oldFacts = Facts.Of(released.After).ToDictionary();
@@ -29,6 +38,9 @@ internal sealed record Difference(Step Released, Step Newest, Fact Fact, object?
         return [.. pairs.Where(pair => !Equals(pair.Old, pair.New))];
     }
 
+    /// <summary>Returns the end of a lifetime that begins with the command.</summary>
+    public long EndIn(uint lifetimeS) => lifetimeS == 0 ? EndTables.Never : Newest.After.ClusterTime + (lifetimeS * 1000L);
+
     public override string ToString()
     {
         var names = Released.Earlier.Names;
@@ -37,4 +49,6 @@ internal sealed record Difference(Step Released, Step Newest, Fact Fact, object?
         var key = Fact.Key == 0 ? "" : $" key={Fact.Key}";
         return $"{Fact.Aspect}{network}{node}{key}: {Old ?? "none"} in version {Released.After.Version}, but {New ?? "none"} in {Newest.After.Version}";
     }
+
+    private static Code CodeOf(Step step) => step.Outcomes is [var outcome] ? outcome.Code : Code.Ok;
 }

@@ -1,72 +1,77 @@
-using Membership.State;
+using Membership.Events;
 using Membership.Testing.Rules;
 
 namespace Membership.Tests.Properties.Releases;
 
-/// <summary>Recognizes the intended differences for a known machine that shows a join key.</summary>
+/// <summary>Recognizes the intended differences for a registered node that enrols with a join key.</summary>
 internal static class KeyDifferences
 {
     public static bool ReplacesTags(Difference d) =>
-        NewKeyOfMember(d) is { } use && d.Fact == new Fact(Aspect.Tags, use.Network, use.Node) && Equals(d.New, Facts.Text(use.Key.Tags));
+        Enrolment(d) is { } use && IsOfMember(d, use, Aspect.Tags) && MayReplaceTags(use) && Equals(d.New, Facts.Text(use.Key.Tags));
 
-    public static bool ReplacesExpiry(Difference d)
-    {
-        if (NewKeyOfMember(d) is not { } use || d.Fact != new Fact(Aspect.MemberExpiry, use.Network, use.Node)) return false;
-        return IsPlainMember(use) && NewExpiry(d) == After(d, use.Key.MemberLifetimeS);
-    }
+    public static bool ReplacesExpiry(Difference d) =>
+        Enrolment(d) is { } use && IsOfMember(d, use, Aspect.MemberExpiry) && MayReplaceExpiry(use) && d.NewExpiry == d.EndIn(use.Key.MemberLifetimeS);
 
-    public static bool ReplacesLease(Difference d)
-    {
-        if (NewKey(d) is not { } use || d.Fact.Node != use.Node || !IsPlainMember(use)) return false;
-        if (d.Newest.After.Networks().Count(network => d.Newest.After.Member(network.Id, use.Node) is not null) > 1) return false;
-        return d.Fact.Aspect switch
-        {
-            Aspect.Lifetime => Equals(d.New, use.Key.NodeLifetimeS),
-            Aspect.NodeExpiry => NewExpiry(d) == Math.Min(After(d, use.Key.NodeLifetimeS), ImposedExpiries.OfNodeIn(d.Newest.Before, use.Node).Fixed),
-            _ => false,
-        };
-    }
+    public static bool ReplacesLease(Difference d) => Enrolment(d) is { } use && MayReplaceLease(use) && HasLifetime(d, use, use.Key.NodeLifetimeS);
 
     public static bool SpendsUse(Difference d)
     {
-        if (NewKeyOfMember(d) is not { Key.Uses: > 0 } use || d.Fact.Key != use.Key.Id) return false;
+        if (Enrolment(d) is not { IsOfMember: true, Key.Uses: > 0 } use || d.Fact.Key != use.Key.Id) return false;
+        if (use.Admissions.Any(earlier => earlier.Node == use.Node) || HasNoEffect(use)) return false;
         var left = use.Key.Uses - use.Key.Used - 1;
         return left == 0 ? d.New is null : Equals(d.New, left);
     }
 
-    public static bool ForgetsUnapplied(Difference d)
+    public static bool KeepsSetting(Difference d)
     {
-        if (d is not { New: Code.JoinTokenInvalid, Mutation: EnrolNode request } || KeyUse.Of(d.Newest) is not null) return false;
-        var node = d.Released.Outcomes[0].Results.Node;
-        var uses = d.Newest.Earlier.Steps.Select(KeyUse.Of).OfType<KeyUse>()
-            .Where(use => use.Key.Enrols && use.Network == request.Network && use.Node == node)
-            .ToList();
-        return uses.Count > 0 && !uses.Exists(use => use.IsSpent);
+        // A key of version 11 has imposed the lifetime that the node had chosen itself.
+        if (d.Old is Code.NotAuthorized)
+            return NodeExpiryDifferences.ExceedsImposedLease(d, d.Released.Before) && !NodeExpiryDifferences.ExceedsImposedLease(d, d.Newest.Before);
+        if (Enrolment(d) is not { } use || !KeyUse.Of(d.Released)!.IsSpent) return false;
+
+        // A key that has admitted the machine before takes no second use, and no longer replaces another key.
+        var isKnown = use.IsOfMember && use.Admissions.Any();
+        if (IsOfMember(d, use, Aspect.Tags)) return d.IsKept && (isKnown || !MayReplaceTags(use));
+        if (IsOfMember(d, use, Aspect.MemberExpiry)) return d.IsKept && (isKnown || !MayReplaceExpiry(use));
+        if (d.Fact.Key == use.Key.Id) return d.IsKept && (isKnown || HasNoEffect(use));
+        return d.Newest.Before.AsAdmin().GetNode(use.Node).Answer is { } node && HasLifetime(d, use, node.LifetimeS) && (isKnown || !MayReplaceLease(use));
     }
 
-    public static bool RefusesRemoved(Difference d) => d.New is Code.JoinTokenInvalid && KeyUse.Of(d.Newest)?.LastDeparture() is { IsRemoval: true };
+    public static bool AppliesSomeTerms(Difference d) =>
+        KeyUse.Of(d.Released) is { IsSpent: false } && (ReplacesTags(d) || ReplacesExpiry(d) || ReplacesLease(d) || SpendsUse(d));
 
-    public static bool RefusesExpired(Difference d) =>
-        d.New is Code.JoinTokenInvalid && KeyUse.Of(d.Newest)?.LastDeparture()?.Expiry <= d.Newest.After.ClusterTime;
+    private static KeyUse? Enrolment(Difference d) => d.Fact.Aspect != Aspect.Outcome && d.Mutation is EnrolNode ? KeyUse.Of(d.Newest) : null;
 
-    public static bool KeepsExpiry(Difference d)
+    private static bool IsOfMember(Difference d, KeyUse use, Aspect aspect) => use.IsOfMember && d.Fact == new Fact(aspect, use.Network, use.Node);
+
+    private static bool HasNoEffect(KeyUse use) => !use.Step.Outcomes[0].Results.Network.IsBackbone
+        && !use.Step.Emitted<Event>().Any(one => one is MemberTagsChanged or MemberExpirySet or NodeEphemeralSet);
+
+    private static bool HasLifetime(Difference d, KeyUse use, uint lifetimeS) => d.Fact.Node == use.Node && d.Fact.Aspect switch
     {
-        if (KeyUse.Of(d.Newest) is not { } use || d.Fact != new Fact(Aspect.MemberExpiry, use.Network, use.Node)) return false;
-        return NewExpiry(d) == use.LastDeparture()?.Expiry && NewExpiry(d) < After(d, use.Key.MemberLifetimeS);
+        Aspect.Lifetime => Equals(d.New, lifetimeS),
+        Aspect.NodeExpiry => d.NewExpiry == Math.Min(d.EndIn(lifetimeS), ImposedExpiries.OfNodeIn(d.Newest.Before, use.Node).Fixed),
+        _ => false,
+    };
+
+    // A record from before state version 12 does not show who has set it, so it stays.
+    private static bool MayReplaceTags(KeyUse use) => DecisionsOf(use) is { HasSetTags: false, Admission.After.Version: >= StateVersions.Guests };
+
+    private static bool MayReplaceExpiry(KeyUse use)
+    {
+        if (!IsPlainMember(use)) return false;
+        if (DecisionsOf(use) is not { HasSetExpiry: false, Admission: { After.Version: >= StateVersions.Guests } admission }) return false;
+        return KeyUse.Of(admission) is not null && admission.After.Member(use.Network, use.Node)!.ExpirySetBy is null or { Kind: SetterKind.JoinKey };
     }
 
-    /// <summary>Returns the enrolment of a node that the key has not admitted before.</summary>
-    private static KeyUse? NewKey(Difference d)
+    private static bool MayReplaceLease(KeyUse use)
     {
-        if (!d.Newest.Had<EnrolNode>(Code.Ok) || KeyUse.Of(d.Newest) is not { } use) return null;
-        return use.Admissions.Any(earlier => earlier.Node == use.Node) ? null : use;
+        var registration = use.Step.Earlier.Steps.Find(step => step.Emitted<NodeRegistered>().Any(registered => registered.Node == use.Node));
+        if (registration is not { After.Version: >= StateVersions.Guests } || DecisionsOf(use).HasSetLifetime || !IsPlainMember(use)) return false;
+        return use.Step.After.Networks().Count(network => use.Step.After.Member(network.Id, use.Node) is not null) == 1;
     }
-
-    private static KeyUse? NewKeyOfMember(Difference d) => NewKey(d) is { } use && d.Newest.Before.Member(use.Network, use.Node) is not null ? use : null;
 
     private static bool IsPlainMember(KeyUse use) => use.Step.After.Member(use.Network, use.Node)?.Role == Role.Member;
 
-    private static long NewExpiry(Difference d) => d.New as long? ?? EndTables.Never;
-
-    private static long After(Difference d, uint lifetimeS) => lifetimeS == 0 ? EndTables.Never : d.Newest.After.ClusterTime + (lifetimeS * 1000L);
+    private static Decisions DecisionsOf(KeyUse use) => new(use.Step.Earlier, use.Network, use.Node);
 }

@@ -22,14 +22,17 @@ internal static class OrdinaryUse
         Request.PreAssign("lab", "operator", Role.Admin), Request.Declare("endpoint", unique: false),
     ];
 
-    // The company has learned its routines with the previous state version.
-    private static readonly History Start = Founded(MembershipState.NewestVersion - 1);
+    private static readonly History Start = Founded(MembershipState.NewestVersion);
 
     public static Arbitrary<History> Histories { get; } = Arb.From(
-        Continue(Play(Start, Company), Weeks),
+        Gen.Frequency((3, Continue(Play(Start, Company), Weeks)), (1, RisingMidway())),
         history => Shrink.Commands([.. history.Commands.Skip(Start.Steps.Count)]).Select(commands => Play(Start, commands)));
 
     public static History Founded(uint version) => History.Of(Running, version > 1 ? [new Upgrade(version)] : []);
+
+    // The rise changes nothing in the generated history. It tells the comparison to play the earlier weeks on the release.
+    private static Gen<History> RisingMidway() =>
+        Continue(Play(Start, Company), Weeks / 3).SelectMany(early => Continue(early.Then(new Upgrade(MembershipState.NewestVersion)), Weeks - (Weeks / 3)));
 
     private static Gen<History> Continue(History history, int weeks) =>
         weeks == 0 ? Gen.Constant(history) : Week(history).SelectMany(next => Continue(next, weeks - 1));

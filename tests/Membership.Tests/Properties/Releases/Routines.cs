@@ -28,7 +28,8 @@ internal sealed class Routines(Staff staff)
         (int Weight, Func<Gen<Request[]>> Generate)[] routines =
         [
             (3, Hire), (2, AddMachine), (2, ReplaceFleetKey), (7, RestartMachine), (5, ReplaceToken), (3, ChangeTags), (3, ChangeRole), (4, ChangeExpiry),
-            (3, ChangeLease), (3, CleanUp), (2, Maintain), (2, LendMachine), (3, WorkWithExpiry), (1, RetireOwner), (1, InstallAgent),
+            (3, ChangeLease), (3, CleanUp), (2, Maintain), (3, LendMachine), (2, WorkWithExpiry), (3, RetireOwner), (1, InstallAgent),
+            (2, AdjustMachine), (2, ReturnMachine), (1, ReinstallMachine), (3, EndContract),
         ];
         return Gen.Frequency(routines.Select(row => (row.Weight, Gen.Constant(row.Generate)))).SelectMany(generate => generate());
     }
@@ -72,6 +73,54 @@ internal sealed class Routines(Staff staff)
             [By(Admin, Deregister(node)), Register(node), SetMember(Net, node, Role.Member)])
         select (Request[])[.. before, machine.Start];
 
+    /// <summary>An admin adjusts a new machine, and the fleet gets its next key.</summary>
+    private Gen<Request[]> AdjustMachine() =>
+        from first in NewFleetKey()
+        let node = staff.NewNode
+        from lifetime in Lifetimes
+        from changes in Gen.SubListOf(
+            Tag(Net, node, "quarantine"), SetMemberExpiry(Net, node, TimeSpan.FromDays(20)), By(Admin, SetEphemeral(node, lifetime)), Promote(Net, node))
+        from next in NewFleetKey(staff.SecondSerial)
+        select (Request[])[first, Enrol(Net, node, staff.Serial), .. changes, next, Enrol(Net, node, staff.SecondSerial)];
+
+    /// <summary>A cleanup deregisters an idle machine, or an admin lifts a mistaken removal. The machine then starts again.</summary>
+    private Gen<Request[]> ReturnMachine() =>
+        from key in NewFleetKey()
+        let node = staff.NewNode
+        from absence in OneOf(
+            [By(Admin, Deregister(node).With(Field.AllowReturn))],
+            [By(Admin, Deregister(node).With(Field.AllowReturn))],
+            [By(Admin, Deregister(node)), LiftRemoval(Net, node)],
+            [Kick(Net, node), LiftRemoval(Net, node)])
+        let start = Enrol(Net, node, staff.Serial)
+        select (Request[])[key, start, .. absence, start];
+
+    /// <summary>A machine is installed again with another key. After its kick, it starts from the former image.</summary>
+    private Gen<Request[]> ReinstallMachine() =>
+        from first in NewFleetKey()
+        from next in NewFleetKey(staff.SecondSerial)
+        let node = staff.NewNode
+        let start = Enrol(Net, node, staff.Serial)
+        select new[] { first, start, Deregister(node), next, Enrol(Net, node, staff.SecondSerial), Kick(Net, node), start };
+
+    /// <summary>A contractor runs the network, often with its own token. It gets an expiry, works on, and hands the network back.</summary>
+    private Gen<Request[]> EndContract() =>
+        from limit in Expire(staff.NewNode, TimeSpan.FromDays(30))
+        let node = staff.NewNode
+        let helper = $"{node}b"
+        from token in OneOf([], [], [SetAdminToken(Net, node)], [SetAdminToken(Net, node)], [SetJoinRule(Net, JoinRule.Token, node)])
+        from member in staff.PlainMember
+        from key in NewKey()
+        let extension = SetMemberExpiry(Net, member, TimeSpan.FromDays(365))
+        from farewell in OneOf([], [Leave(Net, node)])
+        select (Request[])
+        [
+            Register(node), SetMember(Net, node, Role.Owner), .. token.Select(request => By(node, request)), limit,
+            SetMemberExpiry(Net, member, TimeSpan.FromDays(20)), By(staff.AdminToken, extension), By(node, extension), By(node, Promote(Net, member)),
+            By(node, key), Register(helper), JoinWithKey(Net, helper, staff.Serial),
+            By(node, Transfer(Net, staff.Owner)), .. farewell,
+        ];
+
     /// <summary>An existing member begins to enrol at each start, and its key is revoked after the installation.</summary>
     private Gen<Request[]> InstallAgent() =>
         from node in staff.Member
@@ -84,7 +133,7 @@ internal sealed class Routines(Staff staff)
         from key in NewFleetKey()
         let start = Enrol(Net, staff.NewNode, staff.Serial)
         from limit in Expire(staff.NewNode, TimeSpan.FromDays(5))
-        from restart in OneOf([], [Deregister(staff.NewNode), start])
+        from restart in OneOf([], [Deregister(staff.NewNode), start], [Deregister(staff.NewNode), start])
         select (Request[])[key, start, limit, .. restart];
 
     /// <summary>The owner's contract or laptop gets a distant expiry, and the owner continues its work.</summary>
@@ -92,13 +141,19 @@ internal sealed class Routines(Staff staff)
         from limit in Expire(staff.Owner, TimeSpan.FromDays(300))
         from node in staff.PlainMember
         let extension = new[] { SetMemberExpiry(Net, node, TimeSpan.FromDays(20)), By(staff.Owner, SetMemberExpiry(Net, node, TimeSpan.FromDays(365))) }
-        from work in Gen.OneOf(ReplaceToken(), ChangeRole(), Gen.Constant(extension))
+        from work in Gen.OneOf(ReplaceToken(), ChangeRole(), Hire(), Gen.Constant(extension))
         select (Request[])[limit, .. work];
 
-    /// <summary>The owner's laptop is deregistered while a contractor is an admin of the network.</summary>
+    /// <summary>The owner names new admins, of which the first one has an expiry. Then its laptop is deregistered.</summary>
     private Gen<Request[]> RetireOwner() =>
         from limit in Expire(staff.NewNode, TimeSpan.FromDays(90))
-        select new[] { Register(staff.NewNode), SetMember(Net, staff.NewNode, Role.Admin), limit, By(Admin, Deregister(staff.Owner)) };
+        let deputy = $"{staff.NewNode}b"
+        from second in OneOf([], [Register(deputy), SetMember(Net, deputy, Role.Admin)])
+        select (Request[])
+        [
+            .. staff.Admins.Select(admin => Demote(Net, admin)), Register(staff.NewNode), SetMember(Net, staff.NewNode, Role.Admin), limit, .. second,
+            By(Admin, Deregister(staff.Owner)),
+        ];
 
     private Gen<Request[]> ReplaceToken() =>
         from caller in Gen.Elements(staff.Owner, staff.Owner, Admin)
@@ -147,6 +202,7 @@ internal sealed class Routines(Staff staff)
             [By(manager, Kick(Net, node))],
             [By(Admin, Leave(Net, node))],
             [By(Admin, Deregister(node))],
+            [By(Admin, Deregister(node).With(Field.AllowReturn))],
             [.. staff.Keys.SkipLast(1).Select(key => By(manager, RevokeKey(Net, key.Id)))])
         select requests;
 
@@ -163,18 +219,18 @@ internal sealed class Routines(Staff staff)
 
     private Gen<Request> Expire(string node, Expiry expiry) => Gen.Elements(SetMemberExpiry(Net, node, expiry), SetNodeExpiry(node, expiry));
 
-    private Gen<Request> NewKey() =>
+    private Gen<Request> NewKey(uint? id = null) =>
         from expiry in Expiries
         from uses in Gen.Elements(0u, 0u, 1u, 5u)
         from tag in Gen.Elements("staff", "staff", "ci")
         from lifetime in Lifetimes
-        select CreateKey(Net, staff.Serial, expiry)
+        select CreateKey(Net, id ?? staff.Serial, expiry)
             .With(Field.Of<CreateJoinKey>($"uses={uses}", key => key with { Uses = uses }))
             .With(Field.Of<CreateJoinKey>($"tags={tag}", key => key with { Tags = [tag] }))
             .With(Field.Of<CreateJoinKey>($"member_lifetime={lifetime}s", key => key with { MemberLifetimeS = lifetime }));
 
-    private Gen<Request> NewFleetKey() =>
-        from request in NewKey()
+    private Gen<Request> NewFleetKey(uint? id = null) =>
+        from request in NewKey(id)
         from lifetime in Lifetimes
         select request.With(Field.Of<CreateJoinKey>($"enrols node_lifetime={lifetime}s", key => key with { Enrols = true, NodeLifetimeS = lifetime }));
 

@@ -14,6 +14,9 @@ internal sealed class Staff(History history, string network)
     /// <summary>A number that no earlier routine has used in a name, a token or the id of a key.</summary>
     public uint Serial => (uint)history.Steps.Count;
 
+    /// <summary>The id of a second key. A routine with two keys has more than two steps, so the next routine has a higher serial.</summary>
+    public uint SecondSerial => Serial + 1;
+
     public string NewNode => $"n{Serial}";
 
     public string Owner => Members(Role.Owner).FirstOrDefault(NewNode);
@@ -23,6 +26,8 @@ internal sealed class Staff(History history, string network)
     public Gen<string> PlainMember => OneOf(Members(Role.Member));
 
     public Gen<string> OwnerOrAdmin => OneOf(Members(Role.Owner, Role.Admin));
+
+    public IEnumerable<string> Admins => Members(Role.Admin);
 
     /// <summary>A caller that may manage the members.</summary>
     public Gen<string> Manager => Gen.OneOf(OwnerOrAdmin, Gen.Elements(Request.Admin, HasAdminToken ? AdminToken : Request.Admin));

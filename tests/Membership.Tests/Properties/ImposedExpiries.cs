@@ -1,15 +1,17 @@
 using Membership.State;
 
-namespace Membership.Tests.Properties.Releases;
+namespace Membership.Tests.Properties;
 
-/// <summary>The expiries that other callers have set for a member, in Unix ms. No query shows who has set an expiry, so they come from the tables.</summary>
+/// <summary>The expiries that other callers have set for a member, in Unix ms. They come from the tables, because old records show no setters.</summary>
 internal sealed record ImposedExpiries(long OfMembership, long OfNode, long OfLease)
 {
+    public bool IsGuest => OfMembership != EndTables.Never;
+
     public long Fixed => Math.Min(OfMembership, OfNode);
 
-    public long Earliest => Math.Min(Fixed, OfLease);
+    public long OfMachine => Math.Min(OfNode, OfLease);
 
-    public bool Exist => Earliest != EndTables.Never;
+    public long Earliest => Math.Min(Fixed, OfLease);
 
     public static ImposedExpiries Of(MembershipState state, NetworkId network, NodeId node)
     {
