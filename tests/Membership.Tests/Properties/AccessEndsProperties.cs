@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Membership.State;
 using Xunit.Abstractions;
 
 namespace Membership.Tests.Properties;
@@ -35,11 +36,14 @@ public sealed class AccessEndsProperties(ITestOutputHelper output) : SeededPrope
 /// <summary>A start and the moves that follow it.</summary>
 internal sealed record Play<TSetting, TMove>(TSetting Setting, TMove[] Moves)
 {
-    public override string ToString() => $"{Setting}\n{string.Join('\n', Moves)}";
+    public override string ToString() => $"# {Moves.Length} commands\n{Setting}\n{string.Join('\n', Moves)}";
 }
 
 internal static class Plays
 {
+    /// <summary>The newest state version, and less often the last one with the former rules, which a cluster can hold.</summary>
+    public static Gen<uint> Versions { get; } = Gen.Elements(MembershipState.NewestVersion, MembershipState.NewestVersion, StateVersions.ImposedEnds);
+
     /// <summary>Returns plays that shrink by leaving out moves.</summary>
     public static Arbitrary<Play<TSetting, TMove>> Of<TSetting, TMove>(Gen<TSetting> settings, Gen<TMove> moves, int length) => Arb.From(
         from setting in settings from all in moves.ArrayOf(length) select new Play<TSetting, TMove>(setting, all),

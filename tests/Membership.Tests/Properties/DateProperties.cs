@@ -14,7 +14,7 @@ namespace Membership.Tests.Properties;
 /// <summary>A fixed expiry is a date, through outages and leaps of the clock. Only leases get a grace period.</summary>
 public sealed partial class DateProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
-    internal static readonly Arbitrary<History> OfOutages = Histories.Of(new(40, Generators.Mix(
+    private static readonly Subject Outages = new(40, Generators.Mix(
     [
         (6, Generators.Any), (6, Histories.AboutLifetimes()), (6, ExpiryGenerators.SetMemberExpiry), (2, ExpiryGenerators.SetNodeExpiry),
         (2, ExpiryGenerators.SetEphemeral), (1, ExpiryGenerators.Renew), (1, NetworkGenerators.SetPolicy), (5, ClockGenerators.Outage),
@@ -23,7 +23,9 @@ public sealed partial class DateProperties(ITestOutputHelper output) : HistoryPr
     {
         Lifetimes = [0, 40, 600, 3_600, 86_400, 864_000],
         HasDates = true,
-    });
+    };
+
+    internal static readonly Arbitrary<History> OfOutages = Histories.Of(Outages);
 
     [SeededProperty(100)]
     public Property A_record_shows_the_date_that_was_set_and_expires_exactly_then() => ForEvery(
@@ -123,6 +125,27 @@ public sealed partial class DateProperties(ITestOutputHelper output) : HistoryPr
                 ]);
         });
 
+    [SeededProperty(60)]
+    public Property During_a_hold_a_condition_holds_for_what_was_just_read() => AfterEveryStep(
+        Histories.Of(
+            Outages with { Length = 20 },
+            Request.SetAdminToken("red") with { Sender = "n1" },
+            Request.SetMemberExpiry("red", "n1", TimeSpan.FromMinutes(10))),
+        step =>
+        {
+            if (!step.Command.WritesEntry || !IsHeld(step.After)) return;
+            var history = step.Earlier.Then(step.Command);
+            var names = history.Names;
+            var places = Shown(step.After).Select(member => member.Address)
+                .Select(address => new Place(address.Network.IsBackbone ? null : names.Of(address.Network), names.Of(address.Node)))
+                .Concat(step.After.Networks().Select(network => new Place(names.Of(network.Id))));
+            var conditions = places.Select(place => new Testing.FsCheck.Check(ConditionKind.Unchanged, place, Name: null, step.After.Revision));
+
+            Assert.Equal(Code.Ok, history.Then(Request.Transaction(Request.Admin, conditions, [])).Steps[^1].Outcomes[0].Code);
+        },
+        ("the successor of a held owner is read", step => IsHeld(step.After) && step.Events.IsEmpty && step.After.Networks().Any(network =>
+            step.After.Members(network.Id).Any(one => one.Role == Role.Owner && step.Before.Member(network.Id, one.Address.Node)?.Role < Role.Owner))));
+
     [SeededProperty(40)]
     public Property The_upgrade_keeps_the_dates_that_records_show() => ForEvery(
         Arb.From(OfOutages.Generator.Select(BeforeDates), history => Shrink.Smaller(history).Where(smaller => smaller.State.Version < StateVersions.Dates)),
@@ -157,8 +180,8 @@ public sealed partial class DateProperties(ITestOutputHelper output) : HistoryPr
 
     private static bool HasGrace(MembershipState state) => StateSummary.Of(state).LeaseGraceMs > 0;
 
-    // A leap gives leases a grace period.
-    private static string WithoutExpiries(MembershipState state) => Expiries().Replace(string.Join('\n', Records.Of(state)), "");
+    // A leap gives leases a grace period. Its correction ends a hold, and the held members then get their removals.
+    private static string WithoutExpiries(MembershipState state) => Expiries().Replace(string.Join('\n', Records.ApartFromSweep(state)), "");
 
     [GeneratedRegex(@"\bExpiresAt = \d+")]
     private static partial Regex Expiries();

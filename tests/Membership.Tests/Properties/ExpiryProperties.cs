@@ -23,7 +23,7 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
             if (!IsBehind(state)) return;
 
             var swept = Swept(state, state.ClusterTime);
-            Records.AssertEqual(swept, state);
+            AssertShowsTheSame(swept, state);
             Assert.Equal(swept.NodeCount, state.NodeCount);
             Assert.Empty(Invariants.Check(state));
         },
@@ -42,7 +42,7 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
 
             var expected = LogStep.Of(Swept(step.Before, step.Entry.Time), step.Entry);
             Assert.Equal((expected.Code, expected.Applied.Outcomes[0].Results), (step.Code, step.Applied.Outcomes[0].Results));
-            if (step.Emitted<NetworkLeft>().Any() || IsBehind(step.After)) Records.AssertEqual(expected.After, step.After);
+            if (step.Emitted<NetworkLeft>().Any() || IsBehind(step.After)) AssertShowsTheSame(expected.After, step.After);
         },
         ("a command names a record that waits", step => step.Applied.Events.Where(IsExpiry).DistinctBy(applied => applied.Revision).Count() > 1),
         ("a command succeeds while records wait", step => step.Code == Code.Ok && IsBehind(step.After)));
@@ -53,6 +53,9 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
         ("an owner expires, and a member succeeds it", step => step.Applied.Events.Any(applied => applied is { Event: OwnerChanged, Actor.Kind: ActorKind.System })),
         ("an owner has expired, and waits for the sweep", step => !step.Emitted<OwnerChanged>().Any() && IsBehind(step.After)
             && LogStep.Of(step.After, new(step.After.ClusterTime, [])).Emitted<OwnerChanged>().Any()));
+
+    private static void AssertShowsTheSame(MembershipState swept, MembershipState state) =>
+        Records.AssertEqual(Records.ApartFromSweep(swept), Records.ApartFromSweep(state));
 
     private static bool IsExpiry(AppliedEvent applied) => applied.Event is NetworkLeft { Cause: not null } or NodeDeregistered { Cause: not null };
 

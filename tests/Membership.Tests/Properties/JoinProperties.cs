@@ -47,7 +47,7 @@ public sealed class JoinProperties(ITestOutputHelper output) : LifetimePropertie
         ("a key that has ended is shown", step => step is { Mutation: JoinWithKey join, Code: Code.JoinTokenInvalid } && KeyOf(step.Before, join) is null));
 
     [SeededProperty(40)]
-    public Property A_key_for_enrolment_admits_each_node_once_and_no_other_key_registers_one() => ForEveryLog(
+    public Property A_key_for_enrolment_admits_a_node_again_only_after_a_lift_and_no_other_key_registers_one() => ForEveryLog(
         steps =>
         {
             // The nodes of each key that enrols; null for another key.
@@ -57,12 +57,18 @@ public sealed class JoinProperties(ITestOutputHelper output) : LifetimePropertie
                 foreach (var happened in step.Emitted<Event>())
                 {
                     if (happened is JoinKeyCreated key) admitted[(key.Network, key.KeyId)] = key.Enrols ? [] : null;
+                    if (happened is RemovalLifted lifted) Forget(lifted.Network, new CredentialRecords(step.After).FindNode(lifted.PublicKey) ?? default);
                     if (happened is not NetworkJoined { KeyId: { } id } join) continue;
                     Assert.True(admitted[(join.Network, id)]?.Add(join.Node) ?? step.Mutation is not EnrolNode, $"Key {id} must not admit node {join.Node}.");
                 }
 
-                if (step is { Mutation: EnrolNode, Applied.Outcomes: [{ IsOk: false } or { Results: { Flag: true, Network.IsBackbone: false } }] })
+                if (step is { Mutation: EnrolNode, Applied.Outcomes: [{ IsOk: false }] })
                     Assert.DoesNotContain(step.Applied.Events, applied => applied is { RequestId: not null, Event: not RequestRecorded });
+            }
+
+            void Forget(NetworkId network, NodeId node)
+            {
+                foreach (var key in admitted.Where(key => key.Key.Item1 == network)) key.Value?.Remove(node);
             }
         },
         ("a machine enrols", step => step.Mutation is EnrolNode && step.Emitted<NodeRegistered>().Any()),

@@ -17,26 +17,31 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
     private static readonly NetworkId Net = new(1);
     private static readonly NetworkId Other = new(2);
 
-    private readonly LocalState _local = new();
+    private readonly LocalState _local = new(version: setting.Version);
     private readonly Dictionary<string, int> _reached = new() { [Replaced] = 0, [Declined] = 0, [AdmittedLater] = 0, [KeptOut] = 0 };
     private readonly HashSet<uint> _used = [];
     private readonly HashSet<(NodeId, uint)> _usedByNode = [];
     private readonly HashSet<uint> _declined = [];
     private readonly HashSet<uint> _barred = [];
 
-    public enum Act { Show, Wait, Kick, Leave, Promote, JoinOther, LeaveOther, MemberDate, Tag, Snapshot }
+    // True when an admin has set the tags or the expiry of the present membership.
+    private bool _isAdjusted;
+
+    public enum Act { Show, Wait, Kick, Leave, Promote, JoinOther, LeaveOther, MemberDate, Tag, Snapshot, KickAndLift }
 
     public static Gen<Setting> Settings { get; } = (
         from uses in Gen.Elements(0u, 1u, 2u)
         from tag in Gen.Elements("", "ci", "prod")
         from lifetime in Gen.Elements(0u, 0u, 50u, 3_600u)
         from lease in Gen.Elements(0u, 0u, 60u)
-        select new Key(uses, tag, lifetime, lease)).ArrayOf(KeyCount).Select(keys => new Setting(keys));
+        select new Key(uses, tag, lifetime, lease)).ArrayOf(KeyCount).Zip(Plays.Versions, (keys, version) => new Setting(version, keys));
 
     public static Gen<(Act, uint)> Moves { get; } =
         Gen.Frequency((1, Gen.Constant(Act.Show)), (2, Gen.Elements(Enum.GetValues<Act>()))).Zip(Gen.Choose(1, KeyCount).Select(id => (uint)id));
 
-    public IEnumerable<(string, int)> HardCases => _reached.Select(pair => (pair.Key, pair.Value));
+    public IEnumerable<(string, int)> HardCases => _reached.Select(pair => ($"version {setting.Version}: {pair.Key}", pair.Value));
+
+    private bool HasFormerRules => setting.Version < StateVersions.Guests;
 
     private Tables Tables => _local.State.Tables;
 
@@ -60,14 +65,15 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
         {
             if (act == Act.Show) Show(key);
             if (act == Act.Wait) _local.Pass(20_000);
-            if (act == Act.Kick && _local.Send(new KickMember(Net, Node)).IsOk) _barred.UnionWith(_used.Where(id => _usedByNode.Contains((Node, id))));
+            if (act == Act.Kick && _local.Send(new KickMember(Net, Node)).IsOk) _barred.UnionWith(KeysOfRemoval());
             if (act == Act.Leave) _local.Send(new LeaveNetwork(Node, Net), Actor.ForNode(Node, 0));
             if (act == Act.Promote) _local.Send(new PromoteMember(Net, Node));
             if (act == Act.JoinOther) _local.Send(new JoinNetwork(Node, Other));
             if (act == Act.LeaveOther) _local.Send(new LeaveNetwork(Node, Other));
-            if (act == Act.MemberDate) _local.Send(new SetMemberExpiry(Net, Node, TimeSpan.FromSeconds(70)));
-            if (act == Act.Tag) _local.Send(new AddMemberTags(Net, Node, ["db"]));
+            if (act == Act.MemberDate) _isAdjusted |= _local.Send(new SetMemberExpiry(Net, Node, TimeSpan.FromSeconds(70))).IsOk;
+            if (act == Act.Tag) _isAdjusted |= _local.Send(new AddMemberTags(Net, Node, ["db"])).IsOk;
             if (act == Act.Snapshot) _local.Restart();
+            if (act == Act.KickAndLift && !HasFormerRules) KickAndLift(_declined.FirstOrDefault(key));
         }
 
         Assert.Empty(Invariants.Check(_local.State));
@@ -84,31 +90,53 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
         if (_barred.Contains(id)) Assert.False(isSpent, "A key undoes a kick.");
         if (_barred.Contains(id) && !outcome.IsOk) _reached[KeptOut]++;
         if (!outcome.IsOk) return;
+        if (before is null) NoteAdmission();
         if (hasOther) Assert.Equal(lease, Lease);
         if (isManager) Assert.Equal((before!.End, lease), (Present!.End, Lease));
-        if (!isSpent) Assert.Equal(before, Present);
-        if (before is not null && isSpent) Assert.True(isApplied, "A key that was not applied has lost a use.");
+        if (!isSpent) Assert.Equal(before!.End, Present!.End);
+
+        // Today a key that has not taken effect wholly is tried again without a use, and a key can replace some of its terms.
+        if (!isSpent && (isNew || HasFormerRules)) Assert.Equal(before, Present);
+        if (before is not null && isSpent && !isApplied) Assert.True(!HasFormerRules && before != Present, "A key that has changed nothing has lost a use.");
         if (isNew && isApplied)
         {
             Assert.True(isSpent, "A key has taken effect without a use.");
             Assert.Equal(new(key.Tag, key.LifetimeS == 0 ? EndTables.Never : _local.Clock + (key.LifetimeS * 1000L), key.LeaseS), Present);
         }
 
-        if (isNew && !isApplied) Assert.True(isManager || hasOther, "A new key is not applied to a plain member of one network.");
+        if (isNew && !isApplied) Assert.True(isManager || hasOther || (_isAdjusted && !HasFormerRules), "A new key is not applied to an ordinary member.");
         if (isSpent) Assert.True(_usedByNode.Add((Node, id)), "A key takes effect twice for one node.");
-        if (isSpent) _used.Add(id);
+        if (isSpent || !HasFormerRules) _used.Add(id);
         if (isSpent && before is not null && before != Present) _reached[Replaced]++;
         if (isSpent && before is null && _declined.Contains(id)) _reached[AdmittedLater]++;
         if (isNew && !isSpent && _declined.Add(id)) _reached[Declined]++;
+    }
+
+    // State version 11 remembers only the keys of the present node.
+    private IEnumerable<uint> KeysOfRemoval() => _used.Where(id => !HasFormerRules || _usedByNode.Contains((Node, id)));
+
+    private void KickAndLift(uint nextKey)
+    {
+        _local.Send(new KickMember(Net, Node));
+        if (!_local.Send(new LiftRemoval(Net, Plays.Pair(2))).Results.Flag) return;
+        _barred.Clear();
+        _usedByNode.Clear();
+        Show(nextKey);
+    }
+
+    private void NoteAdmission()
+    {
+        _isAdjusted = false;
+        if (!HasFormerRules) _barred.Clear();
     }
 
     private uint? UsesOf(uint id) => Tables.Joins.Keys.TryGetValue(new(Net, id), out var key) ? key.Used : null;
 
     public sealed record Key(uint Uses, string Tag, uint LifetimeS, uint LeaseS);
 
-    public sealed record Setting(Key[] Keys)
+    public sealed record Setting(uint Version, Key[] Keys)
     {
-        public override string ToString() => string.Join<Key>('\n', Keys);
+        public override string ToString() => $"version {Version}\n{string.Join<Key>('\n', Keys)}";
     }
 
     private sealed record Terms(string Tags, long End, uint LeaseS);

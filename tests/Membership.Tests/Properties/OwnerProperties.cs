@@ -31,7 +31,7 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
         ("a node joins an empty network", step => step.Had<JoinNetwork>(Code.Ok, join => step.Before.Members(join.Network).IsEmpty)));
 
     [SeededProperty(100)]
-    public Property An_owner_stays_until_a_transfer_and_is_succeeded_by_lasting_members_first_then_by_role_then_by_age() => AfterEveryPart(
+    public Property An_owner_stays_until_a_transfer_and_is_succeeded_in_the_order_of_its_state_version() => AfterEveryPart(
         Histories.OfRoles,
         step =>
         {
@@ -66,8 +66,17 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
     private static NodeId? OwnerOf(MembershipState state, NetworkId network) =>
         state.Members(network).FirstOrDefault(member => member.Role == Role.Owner)?.Address.Node;
 
-    private static NodeId? HeirOf(MembershipState state, NetworkId network) =>
-        Candidates(state, network).OrderBy(member => state.Version >= StateVersions.Dates && member.ExpiresAt is not null).FirstOrDefault()?.Address.Node;
+    private static NodeId? HeirOf(MembershipState state, NetworkId network)
+    {
+        var candidates = Candidates(state, network);
+        var ordered = state.Version < StateVersions.Guests
+            ? candidates.OrderBy(member => state.Version >= StateVersions.Dates && member.ExpiresAt is not null)
+            : candidates.OrderBy(member => IsGuest(state, member)).ThenByDescending(member => member.Role)
+                .ThenBy(member => member.ExpiresAt is not null && !IsGuest(state, member));
+        return ordered.FirstOrDefault()?.Address.Node;
+    }
+
+    private static bool IsGuest(MembershipState state, MemberAnswer member) => ImposedExpiries.Of(state, member.Address.Network, member.Address.Node).IsGuest;
 
     /// <summary>Returns the admins and then the plain members, each in join order.</summary>
     private static IEnumerable<MemberAnswer> Candidates(MembershipState state, NetworkId network) =>

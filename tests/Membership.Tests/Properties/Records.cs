@@ -10,7 +10,10 @@ namespace Membership.Tests.Properties;
 /// <summary>All records that the public queries show, one on each line. Cluster time, revisions, sessions and the trails are not records.</summary>
 internal static class Records
 {
-    public static List<string> Of(MembershipState state)
+    public static List<string> Of(MembershipState state) => [.. ApartFromSweep(state), .. JoinTokens(state), .. Removals(state)];
+
+    /// <summary>Leaves out the records that only the sweep of an expired member writes: its removal, and the verifier of its join token.</summary>
+    public static List<string> ApartFromSweep(MembershipState state)
     {
         var (admin, credentials, lines) = (state.AsAdmin(), new CredentialRecords(state), new List<string>());
         foreach (var id in state.Nodes())
@@ -24,7 +27,7 @@ internal static class Records
         {
             var id = network.Id;
             lines.Add($"{network} ports {string.Join(',', network.Policy.AllowedPorts)}");
-            lines.Add($"network {id}: tokens {credentials.JoinToken(id)?.Verifier}, {credentials.AdminToken(id)?.Verifier}");
+            lines.Add($"network {id}: admin token {credentials.AdminToken(id)?.Verifier}");
             lines.Add($"network {id}: policy {Convert.ToHexString(admin.GetExprPolicy(id).Answer?.Document?.ToArray() ?? [])}");
             lines.AddRange(state.Members(id).Select(member => $"{member} tags {string.Join(',', member.Tags)}"));
             lines.AddRange(admin.ListJoinKeys(id).Answer!.Select(key => $"network {id}: {key} tags {string.Join(',', key.Tags)}"));
@@ -44,10 +47,19 @@ internal static class Records
         + $"{EventText.Of(e.Event.Action, e.Event.ReadAttributes())}";
 
     /// <summary>Fails with the records that differ.</summary>
-    public static void AssertEqual(MembershipState expected, MembershipState actual)
+    public static void AssertEqual(MembershipState expected, MembershipState actual) => AssertEqual(Of(expected), Of(actual));
+
+    public static void AssertEqual(List<string> left, List<string> right)
     {
-        var (left, right) = (Of(expected), Of(actual));
         if (left.SequenceEqual(right)) return;
         Assert.Fail($"The records or their order differ.\nMissing: {string.Join('\n', left.Except(right))}\nExtra: {string.Join('\n', right.Except(left))}");
     }
+
+    private static IEnumerable<string> JoinTokens(MembershipState state) =>
+        state.Networks().Select(network => $"network {network.Id}: join token {new CredentialRecords(state).JoinToken(network.Id)?.Verifier}");
+
+    private static IEnumerable<string> Removals(MembershipState state) =>
+        from network in state.Networks()
+        from removal in state.AsAdmin().ListRemovals(network.Id).Answer!.Items
+        select $"network {network.Id}: {removal} keys {string.Join(',', removal.KeyIds)}";
 }

@@ -1,6 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Membership.State;
+using Membership.Testing.Rules;
 using Xunit;
 
 namespace Membership.Tests.Properties;
@@ -14,7 +15,7 @@ internal sealed class RestartingMachine(RestartingMachine.Setting setting)
 
     private static readonly NetworkId Net = new(1);
 
-    private readonly LocalState _local = new();
+    private readonly LocalState _local = new(version: setting.Version);
     private readonly Dictionary<string, int> _reached = new() { [KeptOut] = 0, [Returned] = 0, [ReturnedEarly] = 0 };
     private int _pair = 2;
     private int _lastPair = 2;
@@ -24,17 +25,20 @@ internal sealed class RestartingMachine(RestartingMachine.Setting setting)
     // The time from which the machine must stay out.
     private long _end = long.MaxValue;
 
-    public enum Act { Start, Wait, Leave, DeregisterItself, RotateKey, Snapshot, Kick, Dismiss, Deregister, MemberDate, NodeDate }
+    public enum Act { Start, Wait, Leave, DeregisterItself, RotateKey, Snapshot, Kick, Dismiss, Deregister, MemberDate, NodeDate, CleanUp, Lift }
 
     public static Gen<Setting> Settings { get; } =
+        from version in Plays.Versions
         from enrols in Gen.Elements(true, true, false)
         from lease in Gen.Elements(0u, 30u)
         from lifetime in Gen.Elements(0u, 0u, 100u)
-        select new Setting(enrols, enrols ? lease : 0, lifetime);
+        select new Setting(version, enrols, enrols ? lease : 0, lifetime);
 
     public static Gen<Act> Moves { get; } = Gen.Frequency((3, Gen.Elements(Act.Start, Act.Wait)), (2, Gen.Elements(Enum.GetValues<Act>())));
 
-    public IEnumerable<(string, int)> HardCases => _reached.Select(pair => (pair.Key, pair.Value));
+    public IEnumerable<(string, int)> HardCases => _reached.Select(pair => ($"version {setting.Version}: {pair.Key}", pair.Value));
+
+    private bool HasRemovals => setting.Version >= StateVersions.Guests;
 
     private Tables Tables => _local.State.Tables;
 
@@ -74,13 +78,45 @@ internal sealed class RestartingMachine(RestartingMachine.Setting setting)
         };
         if (isRemoved) _end = 0;
         if (act == Act.Start) Start();
-        if (act == Act.Wait) _local.Pass(20_000);
+        if (act == Act.Wait) Wait();
+        if (act == Act.CleanUp && HasRemovals) AllowLapse(() => _local.Send(new DeregisterNode(Node) { AllowReturn = true }));
+        if (act == Act.Lift && HasRemovals) Lift();
         if (act == Act.Snapshot) _local.Restart();
         if (act == Act.Leave) _hasLeft |= _local.Send(new LeaveNetwork(Node, Net), self).IsOk;
         if (act == Act.DeregisterItself) _local.Send(new DeregisterNode(Node), self);
-        if (act == Act.RotateKey && _local.Send(new RotateNodeKey(Node, Plays.Pair(++_lastPair)), self).IsOk) _pair = _lastPair;
+        if (act == Act.RotateKey) RotateKey(self);
         if (act == Act.MemberDate && _end == long.MaxValue) _local.Send(new SetMemberExpiry(Net, Node, soon));
         if (act == Act.NodeDate && _end == long.MaxValue) _local.Send(new SetNodeExpiry(Node, soon));
+    }
+
+    private void Wait()
+    {
+        AllowLapse(() => _local.Pass(10_000));
+        AllowLapse(() => _local.Pass(10_000));
+    }
+
+    // A node that ends by its lease or a cleanup loses a future expiry that its key has given.
+    private void AllowLapse(Action change)
+    {
+        var hasDateOfKey = _local.State.Member(Net, Node) is { ExpirySetBy.Kind: SetterKind.JoinKey };
+        var nodeDate = NodeDate;
+        change();
+        if (hasDateOfKey && !Tables.HasNode(Node) && _end > _local.Clock) _end = nodeDate;
+    }
+
+    private void Lift()
+    {
+        if (!_local.Send(new LiftRemoval(Net, Plays.Pair(_admitted.Pair))).Results.Flag) return;
+        _end = long.MaxValue;
+        _hasLeft = false;
+        Start();
+    }
+
+    // A removal follows only the node that was admitted. The new pair of a later node is like any other new pair.
+    private void RotateKey(Actor self)
+    {
+        if (HasRemovals && Node != _admitted.Node) return;
+        if (_local.Send(new RotateNodeKey(Node, Plays.Pair(++_lastPair)), self).IsOk) _pair = _lastPair;
     }
 
     private void Start()
@@ -99,5 +135,5 @@ internal sealed class RestartingMachine(RestartingMachine.Setting setting)
         if (!wasAdmitted) _end = Date;
     }
 
-    public sealed record Setting(bool Enrols, uint LeaseS, uint LifetimeS);
+    public sealed record Setting(uint Version, bool Enrols, uint LeaseS, uint LifetimeS);
 }

@@ -59,7 +59,7 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
             var isCrowded = 32 * OutcomeBytesOf(step.Before) >= LimitOf(step.Before) - 1;
             Assert.True(outcome.Code == Code.StateFull ? IsFull(step) : isCrowded, "A state with room has refused a request.");
             Assert.Equal(step.Unreadable().Digest, step.After.Digest);
-            if (sent.Mutation is KickMember or LeaveNetwork or DeleteNetwork or DeregisterNode or RemoveValue or RevokeInvite or RevokeJoinKey)
+            if (sent.Mutation is KickMember or LeaveNetwork or DeleteNetwork or DeregisterNode or RemoveValue or RevokeInvite or RevokeJoinKey or LiftRemoval)
             {
                 var removesNothing = BytesOf(unlimited.After) == BytesOf(step.Before);
                 Assert.True(outcome.Code != Code.StateFull && (removesNothing || HasUsedReserve(step.Before, sent.Actor)), "A removal was refused.");
@@ -101,7 +101,7 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
         var bytes = Sum(t.Networks, RecordBytes.Of) + Sum(t.ExprPolicies, RecordBytes.OfPolicy) + Sum(t.PreAssignments, RecordBytes.Of)
             + Sum(t.Nodes, RecordBytes.Of) + Sum(t.Joins.Keys, RecordBytes.Of) + Sum(t.Values.Declarations, RecordBytes.Of)
             + Sum(t.Values.Rows, row => RecordBytes.Of(row)) + Sum(t.Values.Names, use => RecordBytes.ValueName + RecordBytes.Of(use.Name))
-            + RecountOutcomes(t) + (t.Joins.RemovedPairs.Count * RecordBytes.RemovedPair)
+            + RecountOutcomes(t) + (t.Joins.RemovedPairs.Count * RecordBytes.RemovedPair) + Sum(t.Joins.Removals, RecordBytes.Of)
             + (t.Renewals.Count * RecordBytes.Renewal)
             + (t.FreedIds.Count * RecordBytes.FreedId) + (t.FormerKeys.Count * RecordBytes.FormerKey) + (t.Invites.Count * RecordBytes.Invite)
             + (t.Joins.Requests.Count * RecordBytes.JoinRequest) + (((2 * t.Ends.Nodes.Count) + t.Ends.Members.Count) * RecordBytes.Expiry);

@@ -7,6 +7,7 @@ using Xunit;
 namespace Membership.Tests.Properties;
 
 /// <summary>A member of a closed network that gets an imposed end, and tries to outlast it. It has further key pairs, and keeps its secrets.</summary>
+/// <remarks>Today the member is a guest, which may hand the network over. In state version 11, a node's expiry and lease are imposed ends, too.</remarks>
 internal sealed class TemporaryMember(TemporaryMember.Setting setting)
 {
     // The pairs 1 and 2 belong to other members, and the pairs from 3 to 5 to this one. Each is registered with its number as id.
@@ -18,7 +19,7 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
 
     private static readonly NetworkId Net = new(1);
 
-    private readonly LocalState _local = new();
+    private readonly LocalState _local = new(version: setting.Version);
     private readonly List<int> _secrets = [];
     private readonly Dictionary<string, int> _reached = new() { [KeptOut] = 0, [Admitted] = 0 };
 
@@ -31,10 +32,12 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
     }
 
     public static Gen<Setting> Settings { get; } =
-        from end in Gen.Elements(Enum.GetValues<End>())
+        from version in Plays.Versions
+        from end in Gen.Elements(version < StateVersions.Guests ? Enum.GetValues<End>() : [End.MemberDate])
         from role in Gen.Elements(Role.Owner, Role.Owner, Role.Admin)
         from isEnterprise in Gen.Elements(true, true, true, false)
-        select new Setting(end, role, isEnterprise);
+        from tokenLevel in Gen.Elements(Role.Admin, Role.Owner)
+        select new Setting(version, end, role, isEnterprise, tokenLevel);
 
     public static Gen<Move> Moves { get; } =
         from act in Gen.Elements(Enum.GetValues<Act>())
@@ -44,7 +47,7 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
         from isEarly in Gen.Elements(false, false, true)
         select new Move(act, sender, byToken, target, isEarly && act <= Act.Invite);
 
-    public IEnumerable<(string, int)> HardCases => _reached.Select(pair => (pair.Key, pair.Value));
+    public IEnumerable<(string, int)> HardCases => _reached.Select(pair => ($"version {setting.Version}: {pair.Key}", pair.Value));
 
     private Network Network => _local.State.Tables.Networks.TryGetValue(Net, out var network) ? network : throw new InvalidOperationException();
 
@@ -63,7 +66,7 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
         foreach (var move in moves.Where(move => !move.IsEarly))
         {
             Send(move);
-            foreach (var applied in _local.Events) CheckGift(applied.Actor.Node, applied.Event);
+            foreach (var applied in _local.Events) CheckGift(applied.Actor.Node.IsNobody ? new(Own) : applied.Actor.Node, applied.Event);
         }
 
         _local.Restart();
@@ -88,7 +91,7 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
         var outlasts = happened switch
         {
             MemberPromoted promoted => StaysLonger(promoted.Target, giver),
-            OwnershipTransferred transferred => StaysLonger(transferred.NewOwner, giver),
+            OwnershipTransferred transferred => setting.Version < StateVersions.Guests && StaysLonger(transferred.NewOwner, giver),
             MemberExpirySet set => set.Target.Value == 2 && (set.ExpiresAt == 0 || set.ExpiresAt > (_local.Clock / 1000) + 3600),
             _ => false,
         };
@@ -125,7 +128,7 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
             Act.SetAdminToken => new SetNetworkAdminToken(Net, Plays.Secret(secret)),
             Act.SetJoinToken => new SetJoinRule(Net, JoinRule.Token, Plays.Secret(secret)),
             Act.CreateKey => new CreateJoinKey(Net, (uint)secret, Plays.Secret(secret)),
-            Act.Invite => new InviteToNetwork(Net, self, target),
+            Act.Invite => new InviteToNetwork(Net, move.ByToken && move.Sender == Last ? new(1) : self, target),
             Act.Open => new SetJoinRule(Net, JoinRule.Open),
             Act.AskForApproval => new SetJoinRule(Net, JoinRule.Approval),
             Act.Join => JoinWithToken(self, known),
@@ -152,15 +155,16 @@ internal sealed class TemporaryMember(TemporaryMember.Setting setting)
     // A pair without a node gets an id that no node has.
     private NodeId NodeOf(int pair) => _local.State.Tables.KeyHolders.TryGetValue(Plays.Pair(pair), out var holder) ? holder.Node : new(1000);
 
-    private Actor? AdminToken() =>
-        Network.AdminToken is { } token && _secrets.Exists(secret => Plays.Secret(secret) == token.Verifier) ? Actor.NetworkAdmin(Net, token.Version) : null;
+    private Actor? AdminToken() => Network.AdminToken is { } token && _secrets.Exists(secret => Plays.Secret(secret) == token.Verifier)
+        ? Actor.NetworkAdmin(Net, token.Version, setting.TokenLevel)
+        : null;
 
     private JoinNetwork JoinWithToken(NodeId node, int secret) =>
         new(node, Net, Network.JoinToken is { } token ? new(token.Version, Plays.Secret(secret).Mac) : null);
 
     private static JoinWithKey JoinWithKey(NodeId node, int secret) => new(node, Net, (uint)secret, Plays.Secret(secret).Mac);
 
-    public sealed record Setting(End End, Role Role, bool IsEnterprise);
+    public sealed record Setting(uint Version, End End, Role Role, bool IsEnterprise, Role TokenLevel);
 
     /// <summary>A request of one key pair or of the admin token. An early one makes a secret or an invite before the end is imposed.</summary>
     public sealed record Move(Act Act, int Sender, bool ByToken, int Target, bool IsEarly);
