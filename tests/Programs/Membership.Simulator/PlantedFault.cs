@@ -21,6 +21,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
     private const string Raft = "Membership.Replication/Raft/";
     private const string Readers = "Membership.Replication/Readers/";
     private const string Requests = "Membership.Replication/Requests/";
+    private const string Rules = "Membership/Mutations/Rules/";
 
     /// <summary>The faults of replication, by the class of schedules that must find them. Random runs must find those of <see cref="Seeds"/>.</summary>
     public static IReadOnlyDictionary<string, PlantedFault[]> ByFinder { get; } = new Dictionary<string, PlantedFault[]>
@@ -162,7 +163,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             new(
                 "rule: set_member makes a second owner", "Membership/Mutations/SetMember.cs", "RoleChange.Transfer(c, Network, Target, member);",
                 "{ if (ON) c.State.ChangeMember(Network, Target, member with { Role = Role.Owner }); else ... }"),
-            new("rule: a pre-assigned role demotes the owner", "Membership/Mutations/Rules/PreAssignedRoles.cs", "member.Role == Role.Owner", "(!ON && ...)"),
+            new("rule: a pre-assigned role demotes the owner", Rules + "PreAssignedRoles.cs", "member.Role == Role.Owner", "(!ON && ...)"),
         ],
         ["InboxProperties"] =
         [
@@ -176,12 +177,33 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             new(
                 "rule: an outage moves a date", "Membership/State/Leases.cs", "end with { Renewed",
                 "end with { Fixed = EndTables.Move(end.Fixed, ON ? ms : 0), Renewed"),
+            new("rule: a held owner fails a condition", Rules + "ConditionRules.cs", "changedAt is not null) changedAt =", "!ON && ..."),
         ],
         ["ImposedExpiryProperties"] =
         [
             new(
                 "rule: a member lifts its expiry", "Membership/Mutations/SetMemberExpiry.cs", "ends.ImposedEndOf(Network, Target) == EndTables.Never",
                 "(ON || ...)"),
+        ],
+        ["AccessEndsProperties"] =
+        [
+            new("rule: a guest saves its tokens by leaving", Rules + "MemberTokens.cs", "Guest.EndOfActor(c, network)", "!ON && ..."),
+        ],
+        ["NodeExpiryProperties"] =
+        [
+            new(
+                "rule: the expiry of a node makes a guest", Rules + "Guest.cs", "c.State.Tables.Ends.ImposedEndOf(network, node)",
+                "Math.Min(ON ? c.State.EndOfNode(node).Fixed : EndTables.Never, ...)"),
+            new("rule: tokens outlast the expiry of a node", "Membership/State/LiveRecords.cs", "end.Fixed <= t.Ends.FixedNow", "!ON && ..."),
+        ],
+        ["SetterProperties"] =
+        [
+            new("rule: a key replaces the tags of an admin", Rules + "JoinKeyTerms.cs", "!member.TagsSetter.YieldsToKey", "!ON && ..."),
+        ],
+        ["RemovalProperties"] =
+        [
+            new("rule: a lapsed lease makes a removal", Rules + "Removals.cs", "!isCutShort", "(ON || ...)"),
+            new("rule: a kick forgets an earlier key", Rules + "Removals.cs", "UsedKeys.TakeOver(state, id, removal.Keys);", "{ if (!ON) ... }"),
         ],
         ["ExactlyOnceProperties"] =
         [
