@@ -126,7 +126,7 @@ public sealed record ReplicaAnswer
     /// <summary>The used part of <see cref="FullestRoom"/>, in percent.</summary>
     public int? FullestRoomPercent { get; init; }
 
-    /// <summary>The used part of the replica's connections, or of its streams if that is greater, in percent; null when the replica does not report it.</summary>
+    /// <summary>The used part of the replica's connections, or of its streams if that is greater, in percent; null when not reported.</summary>
     public int? ConnectionsPercent { get; init; }
 
     /// <summary>The remaining grace period of ephemeral nodes after an outage, in ms; null when there is none.</summary>

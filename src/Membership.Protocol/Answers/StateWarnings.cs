@@ -45,7 +45,7 @@ public static class StateWarnings
     /// <summary>Warns when clients use four fifths of a replica's connections or streams.</summary>
     internal static string? OfConnections(int percent) => percent < NearlyFullPercent
         ? null
-        : string.Create(CultureInfo.InvariantCulture, $"Clients use {percent} % of the replica's connections or streams: raise ConnectionsMax, or add a reader.");
+        : string.Create(CultureInfo.InvariantCulture, $"Clients use {percent} % of the connections or streams: raise ConnectionsMax, or add a reader.");
 
     /// <summary>Returns the remedy for a full state. A voter that reports no limit counts as limiting, because the limit rises only when all answer.</summary>
     internal static string OfLimit(long bytesMax, IReadOnlyList<VoterLimit> voters)

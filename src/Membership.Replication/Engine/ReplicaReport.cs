@@ -96,7 +96,7 @@ public sealed record ReplicaReport
     /// <summary>The fullest shared room of the replica's state; null when the replica does not report it.</summary>
     public RoomUse? FullestRoom { get; init; }
 
-    /// <summary>The used part of the replica's connections, or of its streams if that is greater, in percent; null when the replica does not report it.</summary>
+    /// <summary>The used part of the replica's connections, or of its streams if that is greater, in percent; null when not reported.</summary>
     public int? ConnectionsPercent { get; init; }
 
     /// <summary>The remaining grace period of ephemeral nodes after an outage; null when there is none.</summary>

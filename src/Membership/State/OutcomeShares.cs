@@ -33,7 +33,7 @@ internal struct OutcomeShares
         return kind == ActorKind.Admin ? ofAdmins : Bytes - ofAdmins;
     }
 
-    /// <summary>Returns the free room of a group. Admins and all other callers each have up to half of the state's limit, and together three quarters.</summary>
+    /// <summary>Returns the free room of a group. Admins and all other callers each have up to half of the limit, and together three quarters.</summary>
     public readonly long FreeFor(ActorKind kind, long limit) => Math.Min((limit / 2) - HeldByGroupOf(kind), limit - (limit / 4) - Bytes);
 
     public void AddKey(in SessionKey key, in KeyedOutcome keyed, EditMark mark)

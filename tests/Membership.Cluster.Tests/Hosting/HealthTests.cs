@@ -64,6 +64,30 @@ public sealed class HealthTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_nearly_full_room_degrades_the_check()
+    {
+        await using var group = new ReplicaGroup(output, 1, Real.Sockets);
+        using var host = ReplicaHosts.Build(ReplicaHosts.SettingsOf(group, "r1"));
+        await host.StartAsync();
+        var replica = host.Services.GetRequiredService<MembershipReplica>();
+        await Wait.UntilAsync(() => replica.State.Version == State.MembershipState.NewestVersion, "the newest state version");
+        foreach (var names in Enumerable.Range(0, 8_000).Chunk(1_000))
+        {
+            var declarations = new RunTransaction([.. names.Select(i => new TransactionStep(new DeclareValue(new($"name-{i}") { Quiet = true })))]);
+            Assert.True((await replica.ProposeAsync(declarations, Actor.Admin())).IsOk);
+        }
+
+        replica.MeasureConnections = () => 80;
+
+        var ready = await CheckAsync(host, "ready");
+
+        Assert.Equal(HealthStatus.Degraded, ready.Status);
+        Assert.Contains("'declarations' is 80 % full", (string)ready.Data["state_has_room"], StringComparison.Ordinal);
+        Assert.Contains("raise ConnectionsMax", (string)ready.Data["clients_have_room"], StringComparison.Ordinal);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_replica_without_a_leader_is_alive_but_not_ready()
     {
         await using var group = new ReplicaGroup(output, 3, Real.Sockets);

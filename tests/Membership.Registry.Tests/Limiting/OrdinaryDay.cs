@@ -178,7 +178,8 @@ internal sealed class OrdinaryDay : IAsyncDisposable
 
     private async Task CheckMembersAsync()
     {
-        var tags = await _admin.EnumerateNodesAsync(_fleetKey.Network).ToDictionaryAsync(member => member.Address.Node, member => string.Join(',', member.Tags));
+        var members = _admin.EnumerateNodesAsync(_fleetKey.Network);
+        var tags = await members.ToDictionaryAsync(member => member.Address.Node, member => string.Join(',', member.Tags));
         foreach (var machine in _machines)
         {
             if (tags.GetValueOrDefault(machine.Node) != (machine.IsGateway ? "gateway" : "staff")) Fail("a machine has lost its place or its tags");

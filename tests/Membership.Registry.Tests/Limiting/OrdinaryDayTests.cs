@@ -38,9 +38,10 @@ public sealed class OrdinaryDayTests(ITestOutputHelper output)
         {
             await day.RunHourAsync(hour);
             var state = day.State;
+            var heap = GC.GetTotalMemory(forceFullCollection: false);
             sizes.Add(state.Bytes + state.OutcomeBytes);
             output.WriteLine($"hour {hour + 1}: {day.Requests} requests, state {state.Bytes >> 10} KiB, outcomes {state.OutcomeBytes >> 10} KiB, "
-                + $"heap of the process {GC.GetGCMemoryInfo(GCKind.Any).HeapSizeBytes >> 20} MiB, {day.FullestRoom}, failures: {string.Join(", ", day.Failures)}");
+                + $"heap of the process {heap >> 20} MiB, {day.FullestRoom}, failures: {string.Join(", ", day.Failures)}");
         }
 
         return sizes;

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Membership.Tests.Properties;
 
-/// <summary>Honest clients keep only their recent changes in the state, and no request of theirs takes effect twice (command specification, section 5).</summary>
+/// <summary>Honest clients keep only their recent changes in the state, and no request of theirs takes effect twice.</summary>
 public sealed class RepetitionProperties
 {
     private const long Limit = 1 << 20;
