@@ -71,8 +71,7 @@ internal sealed class ModelRemovals(MembershipModel model)
     /// <summary>Keeps the latest removals by callers, the latest other ones, and a tenth as many records that only remember keys.</summary>
     public void Store(ModelNetwork network, PublicKey pair, ModelRemoval removal)
     {
-        if (removal.Cause == RemovalCause.None) removal = removal with { Keys = removal.Keys.RemoveAll(used => !network.Keys.ContainsKey(used.Id)) };
-        network.Removals = removal.Keys.IsEmpty ? network.Removals.Remove(pair) : network.Removals.SetItem(pair, removal);
+        network.Removals = network.Removals.SetItem(pair, removal);
         var max = (int)Math.Ceiling(model.Limits.RemovedKeyPairsMax / (removal.Cause == RemovalCause.None ? 10.0 : 1));
         var group = network.Removals.Where(held => GroupOf(held.Value) == GroupOf(removal)).OrderBy(held => held.Value.Revision);
         network.Removals = network.Removals.RemoveRange(group.SkipLast(max).Select(held => held.Key));

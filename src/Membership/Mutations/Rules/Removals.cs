@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Membership.State;
 
 namespace Membership.Mutations;
@@ -99,13 +98,6 @@ internal static class Removals
     /// <summary>Stores a record, and forgets the oldest one of a full group. Forgetting gives a machine no more than a new key pair does.</summary>
     public static void Store(Draft state, RemovalKey key, Removal removal)
     {
-        if (removal.Cause == RemovalCause.None) removal = removal with { Keys = KeysThatExist(state, removal) };
-        if (removal.Keys.IsEmpty)
-        {
-            state.TakeRemoval(key);
-            return;
-        }
-
         state.PutRemoval(key, removal);
         var group = RemovalAgeKey.RangeOf(key.Network, removal.Group);
         var max = removal.Group == RemovalGroup.OnlyKeys ? (state.Limits.RemovedKeyPairsMax + 9) / 10 : state.Limits.RemovedKeyPairsMax;
@@ -113,9 +105,6 @@ internal static class Removals
         var oldest = state.Tables.Joins.RemovalsByAge.CopyRange(group, 1)[0].Key;
         state.TakeRemoval(new(key.Network, oldest.Pair));
     }
-
-    private static ImmutableArray<UsedJoinKey> KeysThatExist(Draft state, Removal removal) =>
-        removal.Keys.RemoveAll(used => !state.TryGetJoinKey(used.Name, out _));
 
     private static RemovalCause CauseByDates(Removal removal) =>
         removal.MemberEnd == EndTables.Never && removal.NodeEnd == EndTables.Never ? RemovalCause.None : RemovalCause.Expired;
