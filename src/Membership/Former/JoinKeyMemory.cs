@@ -56,7 +56,7 @@ internal static class JoinKeyMemory
         : [pair];
 
     // Before state version 11, a node also remembered the keys that it had only shown.
-    private static bool HasAdmittedNobody(JoinKeyRow key) => key.Used == 0;
+    internal static bool HasAdmittedNobody(JoinKeyRow key) => key.Used == 0;
 
     private static long EndAfter(MutationContext c, JoinKeyName name, NodeId id, long date) =>
         !c.State.TryGetJoinKey(name, out var key) || HasAdmittedNobody(key) ? EndTables.Never

@@ -9,14 +9,17 @@ internal static class RemovalMigration
     public static void Run(Draft state)
     {
         List<(NodeId Id, Node Node, NetworkId Network)> departed = [];
+        List<(NodeId Id, Node Node)> showing = [];
         foreach (var (id, node) in state.Tables.Nodes)
         {
+            if (node.UsedJoinKeys.Any(used => WasOnlyShown(state, used))) showing.Add((id, node));
             foreach (var network in UsedKeys.NetworksOf(node))
             {
                 if (!state.IsMember(network, id)) departed.Add((id, node, network));
             }
         }
 
+        foreach (var (id, node) in showing) state.PutNode(id, WithShownKeysUnapplied(state, node));
         foreach (var (id, node, network) in departed) MigrateNode(state, id, node, network);
         while (state.Tables.Joins.RemovedPairs.TryGetFirst(out var first))
         {
@@ -25,13 +28,21 @@ internal static class RemovalMigration
         }
     }
 
+    // In state version 10, a node also remembered a key that had no effect on it.
+    private static bool WasOnlyShown(Draft state, UsedJoinKey used) => state.TryGetJoinKey(used.Name, out var key) && JoinKeyMemory.HasAdmittedNobody(key);
+
+    private static Node WithShownKeysUnapplied(Draft state, Node node) =>
+        node with { UsedJoinKeys = [.. node.UsedJoinKeys.Select(used => WasOnlyShown(state, used) ? used with { IsApplied = false } : used)] };
+
     // A node that is still registered has the time from which each key refuses it.
     private static void MigrateNode(Draft state, NodeId id, Node node, NetworkId network)
     {
         var existing = node.UsedJoinKeys.Where(used => used.Name.Network == network && state.TryGetJoinKey(used.Name, out _)).ToList();
+        existing.RemoveAll(used => WasOnlyShown(state, used));
         if (existing.Count == 0) return;
 
-        var removal = WithEnd(new(RemovalCause.None, id, At: 0, state.Header.Revision, UsedKeys.In(node, network)), existing.Min(static used => used.End));
+        var keys = UsedKeys.In(node, network).RemoveAll(used => WasOnlyShown(state, used));
+        var removal = WithEnd(new(RemovalCause.None, id, At: 0, state.Header.Revision, keys), existing.Min(static used => used.End));
         if (removal.End > state.Now && existing.Exists(static used => used.Enrols)) removal = removal with { Cause = RemovalCause.Left };
         if (removal.Cause != RemovalCause.None) Removals.Store(state, new(network, node.PublicKey), removal);
     }

@@ -27,14 +27,17 @@ internal sealed class ModelMigration(MembershipModel model)
 
     private void MigrateNode(ModelNetwork network, ModelNode node)
     {
+        node.UsedKeys = node.UsedKeys.ConvertAll(used => used.Network == network.Id && WasOnlyShown(used.Id) ? used with { End = 0 } : used);
         if (network.Member(node.Id) is not null) return;
 
-        var keys = ModelRemovals.KeysOf(network, node);
+        var keys = ModelRemovals.KeysOf(network, node).RemoveAll(used => WasOnlyShown(used.Id));
         var removal = new ModelRemoval(RemovalCause.None, node.Id, At: 0, model.Revision, keys);
-        var refusing = node.UsedKeys.FindAll(used => used.Network == network.Id && network.Keys.ContainsKey(used.Id));
+        var refusing = node.UsedKeys.FindAll(used => used.Network == network.Id && network.Keys.GetValueOrDefault(used.Id) is { Used: > 0 });
         removal = From(removal, refusing.Min(used => used.End));
         if (!(removal.End <= model.Time) && refusing.Exists(used => used.Enrols)) removal = removal with { Cause = RemovalCause.Left };
         if (removal.Cause != RemovalCause.None) model.Removals.Store(network, node.Key, removal);
+
+        bool WasOnlyShown(uint key) => network.Keys.GetValueOrDefault(key) is { Used: 0 };
     }
 
     // The pair may belong to a new node. If the key has admitted this node, too, the node's memory counts.
