@@ -29,6 +29,8 @@ public sealed class GoldenTests
         ["story.version8"] = GoldenStory.LogOfVersion8,
         ["story.version9"] = [.. GoldenStory.LogOfVersion8, Founding],
         ["story.version10"] = [.. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment],
+        ["story.version11"] = [.. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines],
+        ["story.version12"] = [.. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals],
     };
 
     public static TheoryData<string> StoryNames => [.. Stories.Keys];
@@ -263,6 +265,23 @@ public sealed class GoldenTests
         Assert.True(t.Nodes.TryGetValue(holder.Node, out var node));
         Assert.True(t.Joins.Keys.TryGetValue(Assert.Single(node.UsedJoinKeys).Name, out var key));
         Assert.Equal((true, 300u), (key.Enrols, key.NodeLifetimeS));
+    }
+
+    [Fact]
+    public void The_story_of_version_11_has_a_key_that_remembers_a_pair()
+    {
+        var t = Play(Stories["story.version11"]).Tables;
+        Assert.Equal((1, 0), (t.Joins.RemovedPairs.Count, t.Joins.Removals.Count));
+    }
+
+    [Fact]
+    public void The_story_of_version_12_has_removals_and_setters()
+    {
+        var t = Play(Stories["story.version12"]).Tables;
+        var causes = t.Joins.Removals.CopyRange(RemovalKey.RangeOf(new(1))).Select(held => held.Value.Cause);
+        Assert.Equal([RemovalCause.None, RemovalCause.Removed, RemovalCause.Expired], causes);
+        Assert.True(t.Members.TryGetValue(new(1), new(11), out var member));
+        Assert.Equal((new Setter(SetterKind.Node, new(1)), new Setter(SetterKind.JoinKey)), (member.TagsSetter, member.ExpirySetter));
     }
 
     [Fact]
