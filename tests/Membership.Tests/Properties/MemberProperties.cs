@@ -36,7 +36,7 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
         ("an invited node becomes a member", step => step.Had<RespondInvite>(Code.Ok, answer => answer.Accept)));
 
     [SeededProperty(60)]
-    public Property Only_members_have_tags_and_a_new_member_has_none() => AfterEveryPart(
+    public Property Only_members_have_tags_and_a_new_member_has_only_those_of_its_key() => AfterEveryPart(
         Histories.OfMembers,
         step =>
         {
@@ -44,9 +44,10 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
             {
                 foreach (var node in step.Earlier.Names.Nodes.Values)
                 {
-                    if (step.After.AsAdmin().GetMemberTags(network, node).Answer!.Tags.IsEmpty) continue;
-                    Assert.NotNull(step.Before.Member(network, node));
+                    var tags = step.After.AsAdmin().GetMemberTags(network, node).Answer!.Tags;
+                    if (tags.IsEmpty) continue;
                     Assert.NotNull(step.After.Member(network, node));
+                    if (step.Before.Member(network, node) is null) Assert.Equal(TagsOfKey(step, network, node), tags);
                 }
             }
         },
@@ -54,4 +55,12 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
         ("a tagged member leaves", step => step.Emitted<NetworkLeft>().Any(e => step.Before.Member(e.Network, e.Node) is { Tags.IsEmpty: false })),
         ("a node that had tags joins again", step => step.Emitted<NetworkJoined>().Any(joined => step.Earlier.Steps
             .SelectMany(earlier => earlier.Emitted<MemberTagsChanged>()).Any(e => (e.Network, e.Target) == (joined.Network, joined.Node)))));
+
+    private static IEnumerable<string> TagsOfKey(Step step, NetworkId network, NodeId node) =>
+        from joined in step.Emitted<NetworkJoined>()
+        where joined.Network == network && joined.Node == node
+        from key in step.Before.AsAdmin().ListJoinKeys(network).Answer ?? []
+        where key.Id == joined.KeyId
+        from tag in key.Tags
+        select tag;
 }
