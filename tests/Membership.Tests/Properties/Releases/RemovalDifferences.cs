@@ -18,7 +18,7 @@ internal static class RemovalDifferences
         return d.Fact.Aspect == Aspect.MemberExpiry && (d.NewExpiry == absence.MemberExpiry || d.NewExpiry == absence.NodeExpiry);
     }
 
-    public static bool IsLifted(Difference d) => Returns(d) is { IsLifted: true };
+    public static bool IsLifted(Difference d) => Returns(d) is { IsLifted: true } || IsLiftedByRise(d);
 
     /// <summary>An admission has ended the removal of the machine, which is a member now, or has left again without a removal.</summary>
     public static bool IsReadmitted(Difference d)
@@ -54,6 +54,10 @@ internal static class RemovalDifferences
         if (d.NewExpiry <= d.OldExpiry || d.NewExpiry > Math.Min(latest, absence?.MemberExpiry ?? EndTables.Never)) return false;
         return d.NewExpiry == latest || d.NewExpiry == absence?.MemberExpiry || d.NewExpiry == absence?.NodeExpiry;
     }
+
+    // In state version 10, a key also refused a node that had only shown it. The rise drops this, if no node has used the key.
+    private static bool IsLiftedByRise(Difference d) => d.Old is Code.JoinTokenInvalid && Absence.Of(d.Newest) is { Use: { Key.Used: 0 } use }
+        && use.Admissions.All(shown => shown.Step.After.Version == StateVersions.Enrolment);
 
     /// <summary>Returns the absence of a machine that may return, if the earlier release refuses it or gives it an earlier expiry.</summary>
     private static Absence? Returns(Difference d)
