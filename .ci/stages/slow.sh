@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# The second tier of tests: many processes, a browser, traced system calls.
+# The second tier of tests: many processes, traced system calls.
 
-# Tests play clients in other languages by openssl and npm, and hold the writes of a replica by strace. They look at the page by chromium, complete a command
-# line in fish, try the alerts by promtool, and run the manual's settings for nginx and Caddy.
-require openssl strace chromium fc-list=fontconfig fish npm nginx caddy
+# Tests play clients in other languages by openssl and npm, and hold the writes of a replica by strace. They try the alerts by promtool, and run the
+# manual's settings for nginx and Caddy.
+require openssl strace npm nginx caddy
 
 # Debian's package of promtool would also start a server, so the program is unpacked alone.
 PATH=$PATH:$PWD/artifacts/promtool/usr/bin

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Live upgrades from the oldest and the latest release. The stage "release" has the others, and the stage "test" opens the stored data of all releases.
+# A live upgrade from the latest release. The stage "release" has the others, and the stage "test" opens the stored data of all releases.
 
 . tests/Scripts/releases.sh
-try_upgrades "${releases[0]}" "${releases[-1]}"
+try_upgrades "${releases[-1]}"

@@ -15,13 +15,15 @@ registry_suites=(
   "Registry.Tests OrdinaryDayTests MEMBERSHIP_MACHINES=5000 MEMBERSHIP_HOURS=8"
 )
 cluster_suites=(
-  "Cluster.Tests Category=Nightly"
-  "EndToEnd Category=Nightly"
+  "Cluster.Tests Category=Nightly&FullyQualifiedName!~FiveProcesses"
   "Cluster.Tests Damage|HostileBytes|OutcomeFormat|EventRing MEMBERSHIP_DAMAGES=500 MEMBERSHIP_FILE_DAMAGES=3 MEMBERSHIP_HOSTILE_INPUTS=200000"
   "Cluster.Tests KillLoop MEMBERSHIP_KILLS=60"
   "Cluster.Tests FiveProcesses MEMBERSHIP_KILLS=25 MEMBERSHIP_CASES=3"
 )
-suites=("${properties_suites[@]}" "${state_suites[@]}" "${registry_suites[@]}" "${cluster_suites[@]}")
+programs_suites=(
+  "EndToEnd Category=Nightly"
+)
+suites=("${programs_suites[@]}" "${properties_suites[@]}" "${state_suites[@]}" "${registry_suites[@]}" "${cluster_suites[@]}")
 
 new_seed() { echo $((RANDOM * 32768 + RANDOM)); }
 

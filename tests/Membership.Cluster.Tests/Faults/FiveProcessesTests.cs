@@ -18,7 +18,7 @@ public sealed class FiveProcessesTests(ITestOutputHelper output)
 
     private readonly Random _random = new(Seed.Value);
 
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [Fact]
     public Task Any_two_can_be_killed()
     {

@@ -7,7 +7,7 @@ namespace Membership.EndToEnd.Commands;
 /// <remarks>The tool gives up the search for names after a second, which includes its start. So no other test runs at the same time.</remarks>
 [Collection(nameof(CompletionTests))]
 [CollectionDefinition(nameof(CompletionTests), DisableParallelization = true)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
 public sealed class CompletionTests(RunningCluster cluster) : IClassFixture<RunningCluster>
 {
     private const string InBash = """

@@ -9,7 +9,7 @@ namespace Membership.EndToEnd.Files;
 [Collection(RunningCluster.Name)]
 public sealed class PipeTests(RunningCluster cluster)
 {
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [TheoryNeeding("sh")]
     [InlineData("\"$@\" -")]
     [InlineData("\"$@\" /dev/stdout")]
@@ -23,7 +23,7 @@ public sealed class PipeTests(RunningCluster cluster)
         Assert.Contains(backup.Sha256, saved.Error, StringComparison.Ordinal);
     }
 
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [FactNeeding("sh")]
     public async Task Backup_from_a_pipe()
     {
@@ -37,7 +37,7 @@ public sealed class PipeTests(RunningCluster cluster)
         (await RunAsync($"head -c 99 {file} | \"$@\" -", "snapshot", "verify")).Failed(ExitCode.Corrupt, "snapshot_damaged");
     }
 
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [FactNeeding("sh")]
     public async Task Restore_from_a_pipe()
     {
@@ -50,7 +50,7 @@ public sealed class PipeTests(RunningCluster cluster)
         Assert.Equal(ExitCode.Ok, replayed.ExitCode);
     }
 
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [FactNeeding("sh", "mkfifo")]
     public async Task Named_pipe_is_not_replaced()
     {
@@ -86,7 +86,7 @@ public sealed class PipeTests(RunningCluster cluster)
         Assert.Equal(RunningCluster.ClusterId, Backup.Read(file).State.ClusterId);
     }
 
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [FactNeeding("sh", "openssl")]
     public async Task Export_and_key_through_a_pipe()
     {
@@ -98,7 +98,7 @@ public sealed class PipeTests(RunningCluster cluster)
         Assert.Contains("public_key", key.Error, StringComparison.Ordinal);
     }
 
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [FactNeeding("sh")]
     public async Task Document_from_a_pipe_can_start_with_a_byte_order_mark()
     {

@@ -47,7 +47,7 @@ public sealed class FrontSettingsTests : IDisposable
     [InlineData("--replicas=127.0.0.1:7001,10.0.0.2:7001", "replicas-tls: missing, so 10.0.0.2:7001 would receive the admin token in plain text")]
     public void Wrong_setting_is_named(string argument, string error) => Assert.Equal(error, Assert.Throws<FormatException>(() => Read(default, argument)).Message);
 
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Nightly")]
     [Fact]
     public async Task Missing_setting_and_unreachable_side_end_the_start_with_one_line()
     {

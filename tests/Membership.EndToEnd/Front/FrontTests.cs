@@ -12,7 +12,7 @@ using Xunit;
 namespace Membership.EndToEnd.Front;
 
 /// <summary>The front of samples/PilotFront, between clients of the Pilot registry, a cluster and the old registry.</summary>
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
 public sealed class FrontTests
 {
     [FactNeeding(Needs.SecondLoopback)]

@@ -5,7 +5,7 @@ using Xunit;
 namespace Membership.EndToEnd.Front;
 
 /// <summary>The front before an old registry of July 2026 or later, and the report that a return needs.</summary>
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
 public sealed class LaterRegistryTests
 {
     [Fact]

@@ -11,7 +11,7 @@ namespace Membership.EndToEnd.Page;
 
 /// <summary>The page within a web application.</summary>
 [Collection(PageBrowser.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
 public sealed class EmbeddedPageTests(PageBrowser browser)
 {
     private const string Token = "open-sesame-42";

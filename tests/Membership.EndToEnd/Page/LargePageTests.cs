@@ -6,7 +6,7 @@ namespace Membership.EndToEnd.Page;
 
 /// <summary>The page of a cluster with 10 000 networks.</summary>
 [Collection(PageBrowser.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
 public sealed class LargePageTests(RunningCluster cluster, PageBrowser browser) : IClassFixture<RunningCluster>
 {
     [BrowserFact]

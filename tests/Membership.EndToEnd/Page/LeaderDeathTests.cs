@@ -7,7 +7,7 @@ namespace Membership.EndToEnd.Page;
 
 /// <summary>The page during the failure of a replica.</summary>
 [Collection(PageBrowser.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
 public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser browser) : IClassFixture<RunningProcesses>
 {
     private const string Name = "gateways-west";

@@ -10,7 +10,7 @@ namespace Membership.EndToEnd.Page;
 
 /// <summary>The operator's page in a browser.</summary>
 [Collection(PageBrowser.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
 public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : IClassFixture<RunningCluster>
 {
     private const string Markup = "<script>document.title = 'run'</script><img src=x onerror=\"document.title = 'run'\">";

@@ -9,7 +9,7 @@ using Xunit;
 namespace Membership.EndToEnd.Replica;
 
 /// <summary>A reader and its voters as real processes, with TLS and the cluster's secret.</summary>
-[Trait("Category", "Slow")]
+[Trait("Category", "Nightly")]
 public sealed class ReaderTests
 {
     private const string Cluster = "read";

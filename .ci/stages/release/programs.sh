@@ -1,0 +1,7 @@
+# shellcheck shell=bash disable=SC2154
+# The long tests of the server and the tool: the page in a browser, shell completion, pipes, readers and the front for Pilot.
+
+require chromium fc-list=fontconfig fish
+
+. tests/Scripts/suites.sh
+try_suites "${programs_suites[@]}"
