@@ -66,8 +66,8 @@ public sealed record ErrorAnswer(Code Code)
     {
         var error = new ErrorAnswer(outcome.Code) { Step = outcome.Transaction?.FailedStep, Condition = outcome.Transaction?.FailedCondition };
 
-        // An outcome without a revision comes from a full queue, and not from the room of outcomes.
-        if (outcome is { Code: Code.TooManySessions or Code.TooManyUnsettled or Code.Overloaded, Revision: > 0 }) return error with { RetryAfter = RoomWait };
+        // Only a caller at its own share must wait. The room that others hold can become free at any time, and clients retry for it.
+        if (outcome.Code == Code.TooManySessions) return error with { RetryAfter = RoomWait };
         if (outcome is not { Code: Code.RoleRequired, Results.Number: > 0 }) return error;
         var expiry = DateTimeOffset.FromUnixTimeSeconds(outcome.Results.Number);
         return error with { ExpiresAt = expiry, Detail = $"the caller acts as a guest that expires at {expiry:u}, and cannot give access beyond that time" };
