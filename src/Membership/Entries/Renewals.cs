@@ -19,7 +19,7 @@ internal static class Renewals
         if (!state.Tables.Renewals.TryGetValue(node, out var latest)) return HasRoom(state);
         if (latest.ExpiresAfter < state.SessionNow) return true;
 
-        // A lower sequence with a later time is no copy of an earlier renewal. It must renew the lease, so it needs an outcome of its own.
+        // A lower sequence with a later time is not a copy of an earlier renewal. It must renew the lease, so it needs its own outcome.
         return latest.Id.Client == header.RequestId.Client && (header.RequestId.Sequence > latest.Id.Sequence || issuedAt <= latest.GreatestIssuedAt);
     }
 

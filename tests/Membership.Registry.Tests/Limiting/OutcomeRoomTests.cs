@@ -19,7 +19,7 @@ public sealed class OutcomeRoomTests
     [Theory]
     [InlineData(Token, true, HttpStatusCode.TooManyRequests)]
     [InlineData(AdminToken, false, HttpStatusCode.ServiceUnavailable)]
-    public async Task A_refused_script_passes_after_the_stated_wait_in_an_idle_cluster(string token, bool hasKeys, HttpStatusCode refusal)
+    public async Task A_refused_script_passes_after_four_minutes_in_an_idle_cluster(string token, bool hasKeys, HttpStatusCode refusal)
     {
         await using var host = await StartAsync();
         var admin = host.Client();
@@ -32,8 +32,12 @@ public sealed class OutcomeRoomTests
         while (answer.IsSuccessStatusCode) answer = await CallAsync();
         Assert.Equal(refusal, answer.StatusCode);
 
+        // Only a caller at its own share is told the whole wait, because clients must keep retrying for the room of others.
+        var wait = TimeSpan.FromSeconds(241);
+        Assert.Equal(refusal == HttpStatusCode.TooManyRequests ? wait : TimeSpan.FromSeconds(1), answer.Headers.RetryAfter?.Delta);
+
         // The leader must keep up by itself, because a longer gap between two entries would not count.
-        for (var left = answer.Headers.RetryAfter!.Delta!.Value; left > TimeSpan.Zero; left -= TimeSpan.FromSeconds(9))
+        for (var left = wait; left > TimeSpan.Zero; left -= TimeSpan.FromSeconds(9))
         {
             host.Time.Advance(TimeSpan.FromSeconds(9));
             var now = host.Time.GetUtcNow().ToUnixTimeMilliseconds();
