@@ -156,6 +156,7 @@ internal sealed partial class MembershipModel
     {
         if (member.Tags.SequenceEqual(key.Tags)) return null;
         if (member.TagsSetter.Kind is not (SetterKind.Nobody or SetterKind.JoinKey)) return false;
+        if (key.Made.MemberLifetimeS > 0 && !MayReplaceExpiry(member)) return false;
         member.Tags = key.Tags;
         member.TagsSetter = new(SetterKind.JoinKey);
         Own("member_tags.changed", ("network_id", network.Id), ("target_node_id", member.Node), ("tags", key.Tags));

@@ -57,6 +57,9 @@ internal static class JoinKeyTerms
         c.State.TryGetMember(network, id, out var member);
         if (member.Tags.AsSpan().SequenceEqual(key.Tags.AsSpan())) return Term.Equal;
         if (!member.TagsSetter.YieldsToKey) return Term.Kept;
+
+        // The tags of a key for guests must not outlast the lifetime that comes with them.
+        if (key.MemberLifetimeS > 0 && !MayReplaceExpiry(c, network, id)) return Term.Kept;
         TagChange.Set(c, network, id, member, key.Tags, new(SetterKind.JoinKey));
         return Term.Replaced;
     }

@@ -55,7 +55,11 @@ internal static class KeyDifferences
     };
 
     // A record from before state version 12 does not show who has set it, so it stays.
-    private static bool MayReplaceTags(KeyUse use) => DecisionsOf(use) is { HasSetTags: false, Admission.After.Version: >= StateVersions.Guests };
+    private static bool MayReplaceTags(KeyUse use)
+    {
+        if (DecisionsOf(use) is not { HasSetTags: false, Admission.After.Version: >= StateVersions.Guests }) return false;
+        return use.Key.MemberLifetimeS == 0 || MayReplaceExpiry(use);
+    }
 
     private static bool MayReplaceExpiry(KeyUse use)
     {
