@@ -12,18 +12,24 @@ state_suites=(
 registry_suites=(
   "Registry.Tests Membership.Registry.Tests.Hostile MEMBERSHIP_WIRE_RUNS=2000000 MEMBERSHIP_AUTH_RUNS=400000"
   "Registry.Tests IsolationProperties MEMBERSHIP_CASES=10"
+)
+day_suites=(
   "Registry.Tests OrdinaryDayTests MEMBERSHIP_MACHINES=5000 MEMBERSHIP_HOURS=8"
 )
 cluster_suites=(
   "Cluster.Tests Category=Nightly&FullyQualifiedName!~FiveProcesses"
   "Cluster.Tests Damage|HostileBytes|OutcomeFormat|EventRing MEMBERSHIP_DAMAGES=500 MEMBERSHIP_FILE_DAMAGES=3 MEMBERSHIP_HOSTILE_INPUTS=200000"
+)
+kills_suites=(
   "Cluster.Tests KillLoop MEMBERSHIP_KILLS=60"
   "Cluster.Tests FiveProcesses MEMBERSHIP_KILLS=25 MEMBERSHIP_CASES=3"
 )
 programs_suites=(
   "EndToEnd Category=Nightly"
 )
-suites=("${programs_suites[@]}" "${properties_suites[@]}" "${state_suites[@]}" "${registry_suites[@]}" "${cluster_suites[@]}")
+suites=(
+  "${properties_suites[@]}" "${state_suites[@]}" "${registry_suites[@]}" "${day_suites[@]}" "${cluster_suites[@]}" "${kills_suites[@]}" "${programs_suites[@]}"
+)
 
 new_seed() { echo $((RANDOM * 32768 + RANDOM)); }
 
