@@ -34,12 +34,13 @@ suites=(
 new_seed() { echo $((RANDOM * 32768 + RANDOM)); }
 
 # Runs a suite with a new seed, after a build with "-c Release". The further arguments are the command that runs tests.
+# Only two classes run at once, because the replicas of more would starve each other.
 run_suite() (
   read -r project filter sizes <<<"$1"
   read -r -a settings <<<"MEMBERSHIP_SEED=$(new_seed) $sizes"
   echo "== ${settings[*]} dotnet test tests/Membership.$project --filter '$filter'"
   export "${settings[@]}"
-  "${@:2}" "tests/Membership.$project" -c Release --no-build --filter "$filter"
+  "${@:2}" "tests/Membership.$project" -c Release --no-build --filter "$filter" -- xUnit.MaxParallelThreads=2
 )
 
 # Builds and runs these suites as steps of a stage.
