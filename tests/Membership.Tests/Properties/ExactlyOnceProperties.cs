@@ -26,7 +26,7 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
         ("a copy of a rejection", step => step.Outcomes is [{ Repeated: true, IsOk: false }]),
         ("a copy would take effect with a new id", step => step.Outcomes is [{ Repeated: true }] && WouldTakeEffect(step)));
 
-    [SeededProperty(60)]
+    [SeededProperty(150)]
     public Property Copies_of_signed_requests_change_no_record_after_any_delay() => ForEvery(
         WithCopies(Histories.OfEverything, isSigned: true),
         EqualsHistoryWithoutCopies,
