@@ -45,7 +45,13 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
             var wanted = unlimited.Outcomes[0];
             if (outcome.Code is Code.TooManyInvites or Code.TooManyJoinKeys && outcome.Code != wanted.Code)
             {
-                Assert.True(!sent.Actor.IsAdmin && BytesOf(step.Before) > LimitOf(step.Before) / 2, "A share has shrunk too early.");
+                // With a tiny limit, even the whole share can be too small.
+                var held = unlimited.After.Tables;
+                var needed = outcome.Code == Code.TooManyInvites
+                    ? held.Invites.Count * RecordBytes.Invite
+                    : held.Joins.Keys.Count * Mutations.RecordShares.JoinKeyBytes;
+                var mayRefuse = BytesOf(step.Before) > LimitOf(step.Before) / 2 || needed > LimitOf(step.Before) / 16;
+                Assert.True(!sent.Actor.IsAdmin && mayRefuse, "A share has shrunk too early.");
                 return;
             }
 
