@@ -101,7 +101,8 @@ internal sealed class EntryRun(Draft state)
         if (state.Header.Hold.IsActive)
         {
             if (mutation is null || !Sweep.NamesExpired(header.Actor, mutation)) return null;
-            _context.ChangesBeforeRemoval = ConditionRules.FindLastChanges(state, mutation);
+            if (mutation is RunTransaction transaction && !_context.HasFormerRules)
+                _context.ChangesBeforeRemoval = ConditionRules.FindLastChanges(state, transaction.Conditions);
             var saved = state.Save();
             Sweep.RemoveThoseOf(header.Actor, mutation);
             state.Header.Revision++;

@@ -36,6 +36,17 @@ internal sealed partial class Draft
         joins.RemovalsByAge = joins.RemovalsByAge.Set(RemovalAgeKey.Of(key, removal), default, _mark);
     }
 
+    /// <summary>Stores a removal, and forgets the oldest one of a full group. Forgetting gives a machine no more than a new key pair does.</summary>
+    public void StoreRemoval(RemovalKey key, Removal removal)
+    {
+        PutRemoval(key, removal);
+        var group = RemovalAgeKey.RangeOf(key.Network, removal.Group);
+        var max = removal.Group == RemovalGroup.OnlyKeys ? (Limits.RemovedKeyPairsMax + 9) / 10 : Limits.RemovedKeyPairsMax;
+        if (Tables.Joins.RemovalsByAge.CountBetween(group.From, group.To) <= max) return;
+        var oldest = Tables.Joins.RemovalsByAge.CopyRange(group, 1)[0].Key;
+        TakeRemoval(new(key.Network, oldest.Pair));
+    }
+
     /// <summary>Deletes a removal, and returns it; null when there is none.</summary>
     public Removal? TakeRemoval(in RemovalKey key)
     {

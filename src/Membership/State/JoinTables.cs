@@ -39,7 +39,11 @@ internal readonly record struct KeyAndPair(JoinKeyName Key, PublicKey Pair) : IC
 /// <summary>The memory that a join key has of a key pair.</summary>
 /// <param name="End">The time from which the key refuses the pair.</param>
 /// <param name="Revision">The revision that removed its node.</param>
-internal readonly record struct RemovedPair(long End, ulong Revision);
+internal readonly record struct RemovedPair(long End, ulong Revision)
+{
+    /// <summary>The end of a pair that another caller has removed.</summary>
+    public const long AtOnce = 0;
+}
 
 /// <summary>A join key.</summary>
 /// <param name="Verifier">The verifier of the secret.</param>
@@ -64,6 +68,9 @@ internal sealed record JoinKeyRow(
 
     /// <summary>The node that had set the network's admin token, if that token created the key; otherwise node 0. Such a key never enrols.</summary>
     public NodeId TokenSetter { get; init; }
+
+    /// <summary>True until the key counts its first use. Before state version 11, a node also remembered the keys that it had only shown.</summary>
+    public bool HasAdmittedNobody => Used == 0;
 
     /// <summary>The member that has created the key, itself or by its token; node 0 for none.</summary>
     public NodeId Sponsor => Creator.IsNobody ? TokenSetter : Creator;

@@ -198,7 +198,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["SetterProperties"] =
         [
-            new("rule: a key replaces the tags of an admin", Rules + "JoinKeyTerms.cs", "!member.TagsSetter.YieldsToKey", "!ON && ..."),
+            new("rule: a key replaces the tags of an admin", "Membership/Mutations/JoinKeyTerms.cs", "!member.TagsSetter.YieldsToKey", "!ON && ..."),
         ],
         ["RemovalProperties"] =
         [

@@ -55,12 +55,10 @@ internal static class ConditionRules
         return holds ? Code.Ok : Code.ConditionFailed;
     }
 
-    /// <summary>Returns the last change for each condition of a mutation, before the held records that it names are removed.</summary>
+    /// <summary>Returns the last change for each condition of a transaction, before the held records that it names are removed.</summary>
     /// <remarks>Queries show the effects of this removal already, and a rejection undoes it. If it counted as a change, no retry could ever succeed.</remarks>
-    public static ulong?[]? FindLastChanges(Draft state, Mutation mutation) =>
-        mutation is RunTransaction transaction && state.Header.StateVersion >= StateVersions.Guests
-            ? [.. transaction.Conditions.Select(condition => FindLastChange(state, condition))]
-            : null;
+    public static ulong?[] FindLastChanges(Draft state, IEnumerable<Condition> conditions) =>
+        [.. conditions.Select(condition => FindLastChange(state, condition))];
 
     // A condition must not reveal more than a query. Nodes and the existence of a network are public.
     private static bool MayKnow(MutationContext c, Condition condition)

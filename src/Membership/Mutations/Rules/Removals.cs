@@ -24,7 +24,8 @@ internal static class Removals
         var removal = new Removal(RemovalCause.None, id, c.Now, c.Revision, keys);
         if (IsByAnotherCaller(c, id, ending))
         {
-            Store(c.State, new(network, node.PublicKey), removal with { Cause = ending == Ending.Node ? RemovalCause.Deregistered : RemovalCause.Kicked });
+            var cause = ending == Ending.Node ? RemovalCause.Deregistered : RemovalCause.Kicked;
+            c.State.StoreRemoval(new(network, node.PublicKey), removal with { Cause = cause });
             return;
         }
 
@@ -37,7 +38,7 @@ internal static class Removals
         if (!staysRegistered) removal = removal with { NodeEnd = c.State.EndOfNode(id).Fixed };
         var hasLeft = staysRegistered && removal.End > c.Now && keys.Any(static used => used.Enrols);
         removal = removal with { Cause = hasLeft ? RemovalCause.Left : CauseByDates(removal) };
-        if (removal.Cause != RemovalCause.None) Store(c.State, new(network, node.PublicKey), removal);
+        if (removal.Cause != RemovalCause.None) c.State.StoreRemoval(new(network, node.PublicKey), removal);
     }
 
     /// <summary>Records the end of a node in each network whose join keys it has used. Its memberships must have ended.</summary>
@@ -60,9 +61,9 @@ internal static class Removals
                 removal = removal with { Cause = CauseByDates(removal) };
             }
 
-            Store(c.State, new(network, node.PublicKey), removal);
+            c.State.StoreRemoval(new(network, node.PublicKey), removal);
             if (removal.Cause == RemovalCause.None) continue;
-            foreach (var (_, former) in c.State.Tables.FormerKeys.CopyRange(Ranges.FormerKeys(id))) Store(c.State, new(network, former), removal);
+            foreach (var (_, former) in c.State.Tables.FormerKeys.CopyRange(Ranges.FormerKeys(id))) c.State.StoreRemoval(new(network, former), removal);
         }
     }
 
@@ -85,7 +86,7 @@ internal static class Removals
     public static bool TryLift(Draft state, RemovalKey key)
     {
         if (state.FindRemoval(key) is not { Cause: not RemovalCause.None } removal) return false;
-        Store(state, key, new(RemovalCause.None, removal.Node, state.Now, state.Header.Revision, removal.Keys));
+        state.StoreRemoval(key, new(RemovalCause.None, removal.Node, state.Now, state.Header.Revision, removal.Keys));
         return true;
     }
 
@@ -93,17 +94,6 @@ internal static class Removals
     public static void RemoveAll(Draft state, NetworkId network)
     {
         foreach (var (key, _) in state.Tables.Joins.Removals.CopyRange(RemovalKey.RangeOf(network))) state.TakeRemoval(key);
-    }
-
-    /// <summary>Stores a record, and forgets the oldest one of a full group. Forgetting gives a machine no more than a new key pair does.</summary>
-    public static void Store(Draft state, RemovalKey key, Removal removal)
-    {
-        state.PutRemoval(key, removal);
-        var group = RemovalAgeKey.RangeOf(key.Network, removal.Group);
-        var max = removal.Group == RemovalGroup.OnlyKeys ? (state.Limits.RemovedKeyPairsMax + 9) / 10 : state.Limits.RemovedKeyPairsMax;
-        if (state.Tables.Joins.RemovalsByAge.CountBetween(group.From, group.To) <= max) return;
-        var oldest = state.Tables.Joins.RemovalsByAge.CopyRange(group, 1)[0].Key;
-        state.TakeRemoval(new(key.Network, oldest.Pair));
     }
 
     private static RemovalCause CauseByDates(Removal removal) =>

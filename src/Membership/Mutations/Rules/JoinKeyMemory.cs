@@ -7,14 +7,14 @@ namespace Membership.Former;
 /// <remarks>The record of a node holds this memory. When the node is removed, the memory passes to its key pairs.</remarks>
 internal static class JoinKeyMemory
 {
-    public const long Removed = 0;
+    private const long Removed = RemovedPair.AtOnce;
 
     /// <summary>Returns the time from which a key refuses a machine. The node is null when the key pair is not registered.</summary>
     public static long EndOf(MutationContext c, JoinKeyName name, JoinKeyRow key, PublicKey pair, Node? node)
     {
         foreach (var used in node?.UsedJoinKeys ?? [])
         {
-            if (used.Name == name) return !ImposedEnd.Binds(c) ? Removed : HasAdmittedNobody(key) ? EndTables.Never : key.Enrols ? Removed : used.End;
+            if (used.Name == name) return !ImposedEnd.Binds(c) ? Removed : key.HasAdmittedNobody ? EndTables.Never : key.Enrols ? Removed : used.End;
         }
 
         return PairsOf(c, pair).Min(held => c.State.Tables.Joins.RemovedPairs.TryGetValue(new(name, held), out var removed) ? removed.End : EndTables.Never);
@@ -43,7 +43,7 @@ internal static class JoinKeyMemory
         if (!ImposedEnd.Binds(c)) return;
         foreach (var (name, _, left) in node.UsedJoinKeys)
         {
-            if (!c.State.TryGetJoinKey(name, out var key) || HasAdmittedNobody(key)) continue;
+            if (!c.State.TryGetJoinKey(name, out var key) || key.HasAdmittedNobody) continue;
             var removed = new RemovedPair(Math.Min(left, EndAfter(c, name, id, c.State.EndOfNode(id).Fixed)), c.Revision);
             foreach (var pair in PairsOf(c, node.PublicKey)) c.State.PutRemovedPair(new(name, pair), removed);
             ForgetOldest(c, name.Network);
@@ -55,11 +55,8 @@ internal static class JoinKeyMemory
         ? [pair, .. c.State.Tables.FormerKeys.CopyRange(Ranges.FormerKeys(holder.Node)).Select(former => former.Value)]
         : [pair];
 
-    // Before state version 11, a node also remembered the keys that it had only shown.
-    internal static bool HasAdmittedNobody(JoinKeyRow key) => key.Used == 0;
-
     private static long EndAfter(MutationContext c, JoinKeyName name, NodeId id, long date) =>
-        !c.State.TryGetJoinKey(name, out var key) || HasAdmittedNobody(key) ? EndTables.Never
+        !c.State.TryGetJoinKey(name, out var key) || key.HasAdmittedNobody ? EndTables.Never
         : c.Actor.Kind != ActorKind.System && !c.Actor.Is(id) ? Removed
         : date;
 

@@ -1,9 +1,8 @@
-using Membership.Mutations;
 using Membership.State;
 
 namespace Membership.Former;
 
-/// <summary>Turns the memory of join keys (<see cref="JoinKeyMemory"/>) into removals, when the state rises to version 12.</summary>
+/// <summary>Turns the memory of join keys into removals, when the state rises to version 12.</summary>
 internal static class RemovalMigration
 {
     public static void Run(Draft state)
@@ -29,7 +28,7 @@ internal static class RemovalMigration
     }
 
     // In state version 10, a node also remembered a key that had no effect on it.
-    private static bool WasOnlyShown(Draft state, UsedJoinKey used) => state.TryGetJoinKey(used.Name, out var key) && JoinKeyMemory.HasAdmittedNobody(key);
+    private static bool WasOnlyShown(Draft state, UsedJoinKey used) => state.TryGetJoinKey(used.Name, out var key) && key.HasAdmittedNobody;
 
     private static Node WithShownKeysUnapplied(Draft state, Node node) =>
         node with { UsedJoinKeys = [.. node.UsedJoinKeys.Select(used => WasOnlyShown(state, used) ? used with { IsApplied = false } : used)] };
@@ -44,7 +43,7 @@ internal static class RemovalMigration
         var keys = UsedKeys.In(node, network).RemoveAll(used => WasOnlyShown(state, used));
         var removal = WithEnd(new(RemovalCause.None, id, At: 0, state.Header.Revision, keys), existing.Min(static used => used.End));
         if (removal.End > state.Now && existing.Exists(static used => used.Enrols)) removal = removal with { Cause = RemovalCause.Left };
-        if (removal.Cause != RemovalCause.None) Removals.Store(state, new(network, node.PublicKey), removal);
+        if (removal.Cause != RemovalCause.None) state.StoreRemoval(new(network, node.PublicKey), removal);
     }
 
     // The pair of a removed node can belong to a new node, which may have replaced it since.
@@ -65,7 +64,7 @@ internal static class RemovalMigration
         var place = new RemovalKey(old.Key.Network, node?.PublicKey ?? old.Pair);
         var removal = state.FindRemoval(place) ?? new(RemovalCause.None, holder.Node, At: 0, removed.Revision, []);
         if (!removal.Keys.Contains(used)) removal = removal with { Keys = removal.Keys.Add(used) };
-        Removals.Store(state, place, removed.End < removal.End ? WithEnd(removal, removed.End) : removal);
+        state.StoreRemoval(place, removed.End < removal.End ? WithEnd(removal, removed.End) : removal);
     }
 
     private static Node WithEarlierKey(Node node, UsedJoinKey used) =>
@@ -73,7 +72,7 @@ internal static class RemovalMigration
 
     private static Removal WithEnd(Removal removal, long end) => end switch
     {
-        JoinKeyMemory.Removed => removal with { Cause = RemovalCause.Removed, MemberEnd = EndTables.Never },
+        RemovedPair.AtOnce => removal with { Cause = RemovalCause.Removed, MemberEnd = EndTables.Never },
         EndTables.Never => removal,
         _ => removal with { Cause = RemovalCause.Expired, MemberEnd = end },
     };

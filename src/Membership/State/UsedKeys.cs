@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using Membership.State;
 
-namespace Membership.Mutations;
+namespace Membership.State;
 
 /// <summary>Keeps the join keys that have admitted a node. They are in the node's record, so that they survive a new key pair.</summary>
 internal static class UsedKeys
