@@ -4,8 +4,10 @@
 . tests/Scripts/native.sh
 if prepare_native; then
   step "publish the native server" compile publish src/Membership.Server --use-current-runtime -p:Native=true -o artifacts/native
+  beside check "drill" timeout 300 tests/Scripts/drill.sh artifacts/native/membership-server src/Membership.Cli/bin/Debug/net10.0/Membership.Cli
+
+  # The drill must not inherit this variable, because a server refuses unknown settings.
   export MEMBERSHIP_SERVER=$PWD/artifacts/native/membership-server
-  beside check "drill" timeout 300 tests/Scripts/drill.sh "$MEMBERSHIP_SERVER" src/Membership.Cli/bin/Debug/net10.0/Membership.Cli
   try_native_server
   wait
 else
