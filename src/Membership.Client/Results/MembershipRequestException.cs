@@ -91,15 +91,10 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
         }
     }
 
-    public bool MayRetry => Code is Membership.Code.NotLeader or Membership.Code.Unavailable
-        or Membership.Code.Overloaded or Membership.Code.RateLimited;
+    public bool MayRetry => Code.Row().MayRetry;
 
-    /// <summary>True when the code is the outcome of the request. Other codes say only that one attempt had no effect.</summary>
-    /// <remarks>
-    /// The replicas store the outcome of a request, and return it again when the request is repeated. They send other codes before they look for a stored
-    /// outcome. See section 5 of the command specification.
-    /// </remarks>
-    public bool IsOutcome => Code is (>= Membership.Code.NotAuthorized and < Membership.Code.NotLeader) or >= Membership.Code.ConditionFailed;
+    /// <inheritdoc cref="CodeRow.IsOutcome"/>
+    public bool IsOutcome => Code.Row().IsOutcome;
 
     /// <summary>True when another attempt of the same request may have another answer.</summary>
     public bool IsTransient => MayRetry || Code == Membership.Code.OutcomeUnknown;

@@ -50,9 +50,7 @@ internal readonly record struct Cost
 
     /// <summary>Returns the units of <see cref="Budgets.Refusals"/> for an answer: 0 unless the request was refused for a fault of its sender.</summary>
     public static int OfAnswer(Code code, Request? request, int bytes) =>
-        code is (> Code.Ok and < Code.NotAuthorized) or Code.RateLimited or Code.StateFull or Code.JoinTokenInvalid
-            ? Math.Max(1, (request?.Command as MutationCommand)?.Steps.Count ?? 0) + (bytes >> 10)
-            : 0;
+        code.Row().IsCharged ? Math.Max(1, (request?.Command as MutationCommand)?.Steps.Count ?? 0) + (bytes >> 10) : 0;
 
     /// <summary>Returns the units of <see cref="Budgets.Refusals"/> for a request without room in memory, whose bytes must be discarded.</summary>
     public static int OfDiscarded(int bytes) => 1 + (bytes >> 10);

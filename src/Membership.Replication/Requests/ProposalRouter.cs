@@ -143,13 +143,7 @@ internal sealed class ProposalRouter(
         Code.NotLeader or Code.OutcomeUnknown => null,
         Code.Overloaded => mayHaveHappened ? null : answer,
         // These codes mean only that this attempt did nothing. An earlier one may have succeeded.
-        Code.RequestExpired
-            or Code.RequestFromFuture
-            or Code.RequestSettled
-            or Code.StateFull
-            or Code.TooManySessions
-            or Code.TooManyUnsettled
-            or Code.Unavailable when mayHaveHappened => new(Code.OutcomeUnknown, 0),
+        var code when mayHaveHappened && code.Row().Kind is CodeKind.Untimely or CodeKind.Busy => new(Code.OutcomeUnknown, 0),
         _ => answer,
     };
 }

@@ -100,7 +100,7 @@ public sealed class PeopleTests(SharedReplica shared)
         {
             var message = Assert.Throws<MembershipRequestException>(() => ClientOutcome.Rejected<int>(code).Require()).Message;
             Assert.Matches($@"^The request ended with {code.ToName()}\. .+: .+\.$", message);
-            Assert.DoesNotContain(Remedies.OfUnknownCode, message, StringComparison.Ordinal);
+            Assert.DoesNotContain(CodeTable.Row(null).Remedy, message, StringComparison.Ordinal);
         }
     }
 }

@@ -98,6 +98,7 @@ public sealed class RetryTests
     [InlineData(Code.UnknownSigner)]
     [InlineData(Code.StaleCredential)]
     [InlineData(Code.TooManyUnsettled)]
+    [InlineData(Code.ReadOnly)]
     public async Task Error_of_a_later_attempt_does_not_decide_an_earlier_one(Code code)
     {
         await using var replica = ScriptedReplica.Start(r => r.Connection == 1 ? ScriptedReplica.Close : ScriptedRequest.Error(code));

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using Membership.Protocol.Answers;
 using Membership.Registry.Tests.Requests;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 
@@ -131,6 +132,8 @@ public sealed class CredentialTableTests
         var rows = new StringBuilder();
         foreach (var command in CommandTable.Commands.Keys)
         {
+            var mayRead = command is "dry_run" or "status" or "watch" or "cluster_status" or "snapshot_read" or "are_peers" or "watch_peers"
+                || command.Split('_')[0] is "get" or "list" or "find" or "poll";
             rows.Append(CultureInfo.InvariantCulture, $"{command,-24}{await AskAsync("nobody"),-19}{await AskAsync("stranger")}\n");
 
             // The signature of a node cannot register another node.
@@ -138,15 +141,13 @@ public sealed class CredentialTableTests
             foreach (var (kind, code) in Wrong.Where(wrong => isSigned || wrong.Key.EndsWith("token", StringComparison.Ordinal)))
                 Assert.Equal((command, kind, code.ToName()), (command, kind, await AskAsync(kind)));
 
-            var mayRead = command is "dry_run" or "status" or "watch" or "cluster_status" or "snapshot_read" or "are_peers" or "watch_peers"
-                || command.Split('_')[0] is "get" or "list" or "find" or "poll";
-            var (asReader, isRefused) = (await client.SendAsync(WithToken(ReadOnlyToken)), !mayRead || command == "get_certificate");
+            var (asReader, isRefused) = (await SendAsync(WithToken(ReadOnlyToken)), !mayRead || command == "get_certificate");
             Assert.Equal((command, isRefused), (command, asReader.Code == Code.ReadOnly));
             Assert.True(asReader.Code is not (Code.AdminRequired or Code.AdminTokenInvalid or Code.NotAuthorized), $"{command}: {asReader.Code}");
 
             async Task<string> AskAsync(string kind)
             {
-                var answer = await client.SendAsync(kind switch
+                var answer = await SendAsync(kind switch
                 {
                     "nobody" => Request().ToJsonString(),
                     "stranger" => Signed(stranger),
@@ -164,6 +165,16 @@ public sealed class CredentialTableTests
                 Assert.DoesNotContain(ClosedName, text, StringComparison.Ordinal);
                 Assert.DoesNotContain(ClosedTag, text, StringComparison.Ordinal);
                 return answer.Code?.ToName() ?? "none";
+            }
+
+            // A change that is refused before the log cannot know of an earlier attempt, so its code must not count as the outcome.
+            async Task<Answer> SendAsync(string request)
+            {
+                var revision = RevisionOf(host);
+                var answer = await client.SendAsync(request);
+                var isBeforeLog = !mayRead && RevisionOf(host) == revision;
+                Assert.False(isBeforeLog && answer.Code.Row().IsOutcome, $"{command} got {answer.CodeName} before the log.");
+                return answer;
             }
 
             string Signed(TestNode node, params (string Name, object Value)[] changed)
@@ -187,6 +198,8 @@ public sealed class CredentialTableTests
         Assert.Equal(Table, rows.ToString().TrimEnd());
         Assert.Equal(before, await DescribeAsync(client, closed));
     }
+
+    private static ulong RevisionOf(ReplicaHost host) => host.Replica.Read(0, static (state, _) => state.Revision);
 
     // Returns the command with fields that refer to the closed network and its owner.
     private static JsonObject Aimed(string command, int closed, TestNode owner, TestNode member)

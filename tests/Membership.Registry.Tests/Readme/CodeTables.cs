@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry.Tests.Readme;
 
-/// <summary>Makes the tables of options, metrics and log events from the code.</summary>
+/// <summary>Makes the tables of options, metrics, log events and codes from the code.</summary>
 internal static class CodeTables
 {
     public static IReadOnlyList<MarkdownTable> All()
@@ -29,6 +29,7 @@ internal static class CodeTables
             new("reference/metrics.md", "metrics", ["Name", "Kind", "Unit", "Meaning"], Metrics()),
             new("reference/log-events.md", "log events", log, [.. LogEvents(typeof(ReplicaLog)), .. LogEvents(typeof(RegistryLog))]),
             new("call/http.md", "statuses", ["Status", "Codes"], Statuses()),
+            new("reference/codes.md", "codes", ["Code", "HTTP status", "Kind", "Text", "Remedy"], Codes()),
         ];
     }
 
@@ -81,6 +82,15 @@ internal static class CodeTables
            group $"`{code.ToName()}`" by code.ToHttpStatus() into codes
            orderby codes.Key
            select new[] { $"{codes.Key}", string.Join(' ', codes.Distinct()) },
+    ];
+
+    private static List<string[]> Codes() =>
+    [
+        .. from code in Enum.GetValues<Code>()
+           where code != Code.Ok
+           let row = code.Row()
+           let kind = row.Kind.ToString().ToLowerInvariant()
+           select new[] { $"`{row.Name}`", $"{row.HttpStatus}", row.IsCharged ? $"{kind}, charged" : kind, $"`{row.Text}`", row.Remedy },
     ];
 
     private static List<string[]> Metrics()

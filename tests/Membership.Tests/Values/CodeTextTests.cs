@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Membership.Tests.Values;
 
-/// <summary>Compares the names and texts of the codes with the table in the command specification, section 8.</summary>
+/// <summary>Compares the names and texts of the codes with the words that stock clients search for.</summary>
 public sealed class CodeTextTests
 {
     // The name, and the words that the text must contain because existing clients match on them.
@@ -143,7 +143,7 @@ public sealed class CodeTextTests
         Assert.Equal(Code.NotAMember.ToText(), Code.ActorNotAMember.ToText());
     }
 
-    // Section 8 forbids texts that look like a success and texts with placeholders for input.
+    // A text never repeats input of the caller.
     [Fact]
     public void Texts_have_no_placeholders() =>
         Assert.All(Enum.GetValues<Code>(), code => Assert.False(code.ToText().AsSpan().ContainsAny("{}%\n\"")));

@@ -1,0 +1,65 @@
+namespace Membership;
+
+/// <summary>What a code tells about the request.</summary>
+public enum CodeKind
+{
+    /// <summary>The request was decided. The replicas store the outcome of a mutation, and return it again when the request is repeated.</summary>
+    Outcome,
+
+    /// <summary>This attempt did nothing, because the request or its credential is wrong.</summary>
+    Fault,
+
+    /// <summary>This attempt did nothing, because it came at the wrong time, or because there was no room for its outcome.</summary>
+    Untimely,
+
+    /// <summary>This attempt did nothing, because the replica could not serve it. The same request can be sent again.</summary>
+    Busy,
+
+    /// <summary>The request took effect once or not at all.</summary>
+    Unknown,
+}
+
+/// <summary>All facts about one <see cref="Membership.Code"/>. <see cref="CodeTable.Row(Membership.Code)"/> returns it.</summary>
+public sealed class CodeRow
+{
+    internal CodeRow(Code code, string name, CodeKind kind, int status, string text, string remedy, string advice)
+    {
+        Code = code;
+        Name = name;
+        Kind = kind;
+        HttpStatus = status;
+        Text = text;
+        Remedy = remedy;
+        Advice = advice;
+        IsCharged = kind is CodeKind.Fault or CodeKind.Untimely;
+    }
+
+    /// <summary>The name on the wire, such as <c>name_taken</c>.</summary>
+    public string Name { get; }
+
+    /// <summary>The sentence that explains the code. It never contains input of the caller.</summary>
+    public string Text { get; }
+
+    /// <summary>The status of an HTTP answer with this code.</summary>
+    public int HttpStatus { get; }
+
+    /// <summary>The rule behind the code, and what a program can do about it.</summary>
+    public string Remedy { get; }
+
+    /// <summary>The remedy in the commands and flags of the tool.</summary>
+    public string Advice { get; }
+
+    /// <summary>What the code tells about the request.</summary>
+    public CodeKind Kind { get; }
+
+    /// <summary>True when the code is the outcome of the request. After another code, an earlier attempt without an answer may still have succeeded.</summary>
+    public bool IsOutcome => Kind == CodeKind.Outcome;
+
+    /// <summary>True when this attempt did nothing, and the same request can be sent again.</summary>
+    public bool MayRetry => Kind == CodeKind.Busy;
+
+    /// <summary>True when the sender pays for the answer from its budget of refusals.</summary>
+    public bool IsCharged { get; internal init; }
+
+    internal Code Code { get; }
+}
