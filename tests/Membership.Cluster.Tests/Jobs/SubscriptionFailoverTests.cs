@@ -10,13 +10,13 @@ using Xunit.Abstractions;
 namespace Membership.Cluster.Tests.Jobs;
 
 /// <summary>A subscription delivers every event in order while the leader changes.</summary>
-[Trait("Category", "Slow")]
 public sealed class SubscriptionFailoverTests(ITestOutputHelper output)
 {
     private const int Failovers = 50;
 
     private readonly ConcurrentQueue<ulong> _acknowledged = [];
 
+    [Trait("Category", "Nightly")]
     [Fact]
     public async Task Every_event_arrives_in_order_through_fifty_kills_and_hand_overs()
     {
@@ -67,6 +67,7 @@ public sealed class SubscriptionFailoverTests(ITestOutputHelper output)
         Assert.True(deliveries > events && snapshots.Count > 2, "The run had no repeats, or too few snapshots.");
     }
 
+    [Trait("Category", "Slow")]
     [Fact]
     public async Task Whole_hosts_continue_a_subscription_when_the_leader_s_host_stops()
     {

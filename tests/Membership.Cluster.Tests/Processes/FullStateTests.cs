@@ -17,10 +17,6 @@ public sealed class FullStateTests(ITestOutputHelper output)
     [Fact]
     public void Each_kind_of_record_has_a_row() => Assert.Empty(Enum.GetValues<RecordKind>().Except(StateFillers.All.Keys));
 
-    [Trait("Category", "Slow")]
-    [Fact]
-    public Task A_replica_that_is_full_of_members_keeps_working() => A_full_replica_deletes_backs_up_and_restarts(nameof(RecordKind.Member));
-
     [Trait("Category", "Nightly")]
     [Theory]
     [MemberData(nameof(Kinds))]
