@@ -1,6 +1,6 @@
 namespace Membership.Registry.Tests.Readme;
 
-/// <summary>The first program in the README is the sample <c>Quickstart</c>. The sample uses the packages, so it runs after they are built.</summary>
+/// <summary>The complete program in the README is the sample <c>Quickstart</c>. The sample uses the packages, so it runs after they are built.</summary>
 public sealed class QuickstartTests
 {
     private const int LinesMax = 20;
@@ -14,6 +14,15 @@ public sealed class QuickstartTests
         var readme = File.ReadAllText(Path.Combine(SourceTree.Root, "README.md"));
         Assert.Contains($"```csharp\n{Read("Program.cs")}\n```", readme, StringComparison.Ordinal);
         Assert.Contains($"```\n{Read("Output.txt")}\n```", readme, StringComparison.Ordinal);
+    }
+
+    // ExampleTests runs the examples of the manual.
+    [Fact]
+    public void The_first_screen_of_the_readme_shows_an_example_of_the_manual()
+    {
+        var example = File.ReadAllText(Path.Combine(SourceTree.Root, "README.md")).Split("```")[1];
+        Assert.StartsWith("csharp\n", example, StringComparison.Ordinal);
+        Assert.Contains($"```{example}```", File.ReadAllText(Path.Combine(SourceTree.Root, "src", "docs", "embed", "choices.md")), StringComparison.Ordinal);
     }
 
     [Fact]
