@@ -134,6 +134,35 @@ public sealed class RepairedBehaviourTests(SharedReplica shared)
         Assert.Equal(0, await InboxAsync(guest));
     }
 
+    [Difference("The audit log has one `invite.expired_cleanup` with the number of a node's expired invites")]
+    [Fact]
+    public async Task Each_expired_invite_has_an_audit_record()
+    {
+        var (owner, guest) = (await _client.RegisterAsync(), await _client.RegisterAsync());
+        int[] networks = [await InvitingAsync(owner, guest), await InvitingAsync(owner, guest)];
+        shared.Host.Time.Advance(TimeSpan.FromDays(30) + TimeSpan.FromSeconds(2));
+        await _client.RegisterAsync();
+
+        // The leap of the clock has begun a hold.
+        Ok(await _client.AdminAsync("correct_cluster_time", ("confirm", true)));
+        await _client.RegisterAsync();
+        var audit = Ok(await _client.AdminAsync("get_audit", ("node_id", guest.Id), ("action", "invite.expired")));
+        var records = audit.Fields.GetProperty("records").EnumerateArray();
+        Assert.Equal(networks, records.Select(record => record.GetProperty("attributes").GetProperty("network_id").GetInt32()).Order());
+    }
+
+    [Difference("The audit entry `member_tags.changed` names the member in `target_node`")]
+    [Fact]
+    public async Task The_audit_record_of_tags_names_its_member_as_other_records_do()
+    {
+        var owner = await _client.RegisterAsync();
+        var net = await _client.CreateAsync(owner);
+        Ok(await _client.AdminAsync("set_member_tags", ("network_id", net), ("target_node_id", owner.Id), ("tags", Tag)));
+        var audit = Ok(await _client.AdminAsync("get_audit", ("network_id", net), ("action", "member_tags.changed")));
+        var attributes = Assert.Single(audit.Fields.GetProperty("records").EnumerateArray()).GetProperty("attributes");
+        Assert.Equal(owner.Id.Value, attributes.GetProperty("target_node_id").GetUInt32());
+    }
+
     [Difference("Pre-assigned roles have no effect on accepted invites or on a new external id, and stay when the network is deleted")]
     [Fact]
     public async Task Role_preassignments_apply_to_invites_and_new_external_ids()
