@@ -1,12 +1,11 @@
 using Membership.Events;
 using Membership.State;
 using Membership.Tests.Golden;
-using Membership.Tests.Model;
 using Xunit;
 
 namespace Membership.Tests;
 
-/// <summary>The specification, the model and the page for operators know each mutation and event.</summary>
+/// <summary>The specification and the page for operators know each event.</summary>
 public sealed class SpecificationTests
 {
     [Fact]
@@ -15,10 +14,6 @@ public sealed class SpecificationTests
         var page = Read("src", "docs", "reference", "events.md");
         Assert.All(GoldenEvents.All.Values, e => Assert.Contains($"`{e.Action}`", page, StringComparison.Ordinal));
     }
-
-    [Fact]
-    public void The_model_has_outcomes_for_each_mutation() =>
-        Assert.Empty(MutationTable.Rows.Select(row => row.Name).Except(SpecPairs.Required.Select(pair => pair.Row)));
 
     // The events of values have a trail of their own.
     [Fact]

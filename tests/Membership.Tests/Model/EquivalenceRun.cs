@@ -12,14 +12,16 @@ internal sealed class EquivalenceRun(Limits limits, HitTable hits)
 
     private MembershipState State { get; set; } = MembershipState.Founded("model", limits);
 
-    /// <summary>Fails at the first difference, and for a pair of command and outcome that the specification does not have.</summary>
+    /// <summary>Fails at the first difference, and for a pair of command and outcome that the catalogue does not have.</summary>
     public static void Compare(Log log, HitTable hits)
     {
         var run = new EquivalenceRun(log.Limits, hits);
         if (log.History.Failure is { } failure) Assert.Fail($"The state machine threw an exception: {failure}");
         var differences = log.History.Steps.Where(step => step.Command.WritesEntry).Select(run.Apply);
         if ((differences.FirstOrDefault(found => found is not null) ?? run.CompareAudit()) is { } difference) Assert.Fail(difference);
-        Assert.Empty(hits.Pairs.Except(SpecPairs.Required));
+
+        var unlisted = hits.Pairs.Where(pair => !SpecPairs.Possible.Contains(pair)).ToList();
+        Assert.True(unlisted.Count == 0, $"The log has outcomes or events that the catalogue lacks: {string.Join(", ", unlisted)}");
     }
 
     /// <summary>Applies an entry to the model. Returns the first difference from the state machine; null when there is none.</summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using Membership.TestSupport.Catalogue;
 
 namespace Membership.Tests.Model;
 
@@ -14,7 +15,7 @@ internal sealed class HitTable
     }
 
     /// <summary>Counts the outcome of a command, and each event with its cause.</summary>
-    public void AddDecided(Mutation mutation, Outcome outcome, IEnumerable<ModelEvent> events)
+    public void AddDecided(Mutation mutation, Outcome outcome, IEnumerable<ModelEvent> events, bool isNewestVersion)
     {
         if (mutation is UnknownMutation or MalformedMutation)
         {
@@ -27,6 +28,7 @@ internal sealed class HitTable
         {
             changed = true;
             Add("event", EventName(e.Text));
+            if (isNewestVersion && mutation is not RunTransaction) Add(mutation.Kind.ToText(), EventName(e.Text));
         }
 
         if ((mutation.AuditReason ?? mutation.OnBehalfOf) is not null && outcome.Code is Code.Ok or Code.InvalidArgument)
@@ -35,12 +37,10 @@ internal sealed class HitTable
             return;
         }
 
-        var row = outcome is { Code: Code.TooManyMemberships, Transaction: null } ? "any command" : mutation.Kind.ToText();
-        Add(row, outcome.IsOk ? Success(mutation, outcome, changed) : Rejection(outcome));
+        Add(mutation.Kind.ToText(), outcome.IsOk ? Success(mutation, outcome, changed) : RejectionRow.KeyOf(outcome));
+        if (outcome.Code == Code.TooManyMemberships) Add("any command", outcome.Code.ToName());
+        if (Culprit(outcome) is { } culprit) Add("culprit", culprit);
     }
-
-    /// <summary>Returns the name of a code. Two codes have the name <c>not_a_member</c>, so the code of the role check gets another name here.</summary>
-    public static string Name(Code code) => code == Code.ActorNotAMember ? "actor_not_a_member" : code.ToName();
 
     public int Count(string row, string outcome) =>
         _rows.TryGetValue(row, out var hits) ? hits.GetValueOrDefault(outcome) : 0;
@@ -55,13 +55,13 @@ internal sealed class HitTable
         return text.ToString();
     }
 
-    /// <summary>Returns the code, and the culprit in a transaction. The rows of the commands have the codes that their own checks return.</summary>
-    private static string Rejection(Outcome outcome) => outcome switch
+    /// <summary>Returns the part of a transaction that was rejected; null for any other outcome.</summary>
+    private static string? Culprit(Outcome outcome) => outcome switch
     {
-        { Transaction.FailedCondition: not null } => $"{Name(outcome.Code)} (condition)",
-        { Transaction.FailedStep: not null, Code: Code.InvalidArgument or Code.Backbone } => $"{Name(outcome.Code)} (step)",
+        { Transaction.FailedCondition: not null } => $"{outcome.Code.ToName()} (condition)",
+        { Transaction.FailedStep: not null, Code: Code.InvalidArgument or Code.Backbone } => $"{outcome.Code.ToName()} (step)",
         { Transaction.FailedStep: { } step } => step == 0 ? "first step rejected" : "later step rejected",
-        _ => Name(outcome.Code),
+        _ => null,
     };
 
     /// <summary>Returns the kind of success that a caller can distinguish.</summary>
@@ -84,6 +84,6 @@ internal sealed class HitTable
         var at = text.IndexOf(marker, StringComparison.Ordinal);
         if (at < 0) return action;
         var cause = text[(at + marker.Length)..];
-        return $"{action} ({cause[..cause.IndexOf('"', StringComparison.Ordinal)]})";
+        return EventRow.KeyOf(action, cause[..cause.IndexOf('"', StringComparison.Ordinal)]);
     }
 }

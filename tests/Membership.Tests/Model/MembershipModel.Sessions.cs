@@ -70,7 +70,7 @@ internal sealed partial class MembershipModel
         var outcome = Decide(proposal);
         if (HasKey(proposal)) Keep(owner, proposal, outcome);
         else Record(owner, session, proposal, outcome);
-        Hits.AddDecided(proposal.Mutation, outcome, Events.Skip(eventsBefore));
+        Hits.AddDecided(proposal.Mutation, outcome, Events.Skip(eventsBefore), Version == Limits.KnownStateVersion);
         return outcome;
     }
 
@@ -84,7 +84,7 @@ internal sealed partial class MembershipModel
     private Outcome RenewWithoutSession(Proposal proposal, ModelSession? session, ModelRenewal? earlier)
     {
         var outcome = Decide(proposal);
-        Hits.AddDecided(proposal.Mutation, outcome, []);
+        Hits.AddDecided(proposal.Mutation, outcome, [], Version == Limits.KnownStateVersion);
         var stored = new ModelOutcome(proposal.Fingerprint, outcome) { Until = new[] { UntilOf(proposal), earlier?.Stored.Until }.Max() };
         var floor = new[] { proposal.Settled, earlier?.Floor }.Max();
         _renewals[proposal.Actor.Id] = new(proposal.RequestId, stored, floor, Math.Max(proposal.IssuedAt!.Value, earlier?.IssuedAt ?? 0));

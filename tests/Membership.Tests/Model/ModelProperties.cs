@@ -11,10 +11,6 @@ namespace Membership.Tests.Model;
 public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties(output)
 {
     [Fact]
-    public void No_pair_is_both_required_and_impossible() =>
-        Assert.Empty(SpecPairs.Required.Intersect(SpecPairs.Impossible.Select(pair => (pair.Row, pair.Outcome))));
-
-    [Fact]
     public void A_correction_of_time_that_cannot_be_decoded_needs_a_free_session()
     {
         Command[] commands =

@@ -97,7 +97,7 @@ internal sealed class ScenarioRunner
         {
             revision += (ulong)RevisionsOf(outcome);
             var events = applied.Events.Where(e => e.Revision == revision).ToList();
-            _runs.Add(new(request.Kind, outcome, events.Count, _cluster.State.Version));
+            _runs.Add(new(request.Kind, outcome, [.. events.Where(e => e.Actor.Kind != ActorKind.System).Select(e => e.Event)], _cluster.State.Version));
             output.Add(text.Of(request, outcome));
             output.AddRange(events.Select(e => $"  {text.Of(e.Event)}"));
         }
@@ -236,5 +236,5 @@ internal sealed class ScenarioRunner
     ];
 }
 
-/// <summary>A mutation of a scenario, its outcome, the number of its events, and the state version that decided it.</summary>
-internal readonly record struct MutationRun(MutationKind Kind, Outcome Outcome, int EventCount, uint Version);
+/// <summary>A mutation of a scenario, its outcome, its events, and the state version that decided it.</summary>
+internal readonly record struct MutationRun(MutationKind Kind, Outcome Outcome, ImmutableArray<Events.Event> Events, uint Version);

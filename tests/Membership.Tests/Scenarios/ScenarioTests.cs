@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Membership.Tests.Scenarios;
 
-/// <summary>Runs every scenario file. Together the files must cover every command of the specification.</summary>
+/// <summary>Runs every scenario file.</summary>
 public sealed class ScenarioTests
 {
     private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Scenarios");
@@ -13,8 +13,6 @@ public sealed class ScenarioTests
     public static TheoryData<string> Files => Find(SearchOption.AllDirectories);
 
     public static TheoryData<string> CurrentFiles => Find(SearchOption.TopDirectoryOnly);
-
-    public static TheoryData<MutationKind> Kinds => [.. Enum.GetValues<MutationKind>()];
 
     [Theory]
     [MemberData(nameof(Files))]
@@ -52,25 +50,6 @@ public sealed class ScenarioTests
     }
 
     [Theory]
-    [MemberData(nameof(Kinds))]
-    public void Each_mutation_has_a_scenario_with_all_rejections_in_order(MutationKind kind)
-    {
-        var row = CommandRow.All.Single(row => row.Kind == kind);
-        var file = $"{kind.ToText()}.txt";
-        Assert.True(File.Exists(Path.Combine(Folder, file)), $"no scenario Scenarios/{file}");
-
-        // A stale credential is rejected before the command's own checks.
-        var runs = Run(file).Runner.Runs
-            .Where(run => run.Kind == kind && !run.Outcome.Repeated && run.Outcome.Code != Code.StaleCredential)
-            .Where(run => run.Version == MembershipState.NewestVersion || run.Outcome.Code == Code.UnknownCommand)
-            .ToList();
-        var rejections = runs.Where(run => !run.Outcome.IsOk).Select(run => run.Outcome.Code).Distinct();
-        Assert.Equal(row.Rejections, rejections);
-        Assert.Equal(kind != MutationKind.RenewNode, runs.Exists(run => run.Outcome.IsOk && run.EventCount > 0));
-        Assert.Equal(row.MayChangeNothing, runs.Exists(run => run.Outcome.IsOk && run.EventCount == 0));
-    }
-
-    [Theory]
     [MemberData(nameof(Files))]
     public void A_snapshot_and_a_replay_reproduce_the_final_state(string file)
     {
@@ -86,6 +65,10 @@ public sealed class ScenarioTests
         var text = File.ReadAllText(Path.Combine(Folder, file));
         Assert.Equal(text, ScenarioFile.Parse(file, text).Rewrite(block => block.Expected));
     }
+
+    /// <summary>Returns the mutations of each scenario outside the folder <c>Former</c>, by the name of its file.</summary>
+    internal static Dictionary<string, IReadOnlyList<MutationRun>> RunCurrentFiles() =>
+        Directory.GetFiles(Folder, "*.txt").Select(file => Path.GetFileName(file)).ToDictionary(file => file, file => Run(file).Runner.Runs);
 
     private static TheoryData<string> Find(SearchOption depth) =>
         [.. Directory.GetFiles(Folder, "*.txt", depth).Select(file => Path.GetRelativePath(Folder, file)).Order(StringComparer.Ordinal)];

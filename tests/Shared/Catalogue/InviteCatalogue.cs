@@ -1,0 +1,132 @@
+using static Membership.Code;
+using static Membership.TestSupport.Catalogue.SharedEffects;
+using static Membership.TestSupport.Catalogue.SharedRejections;
+
+namespace Membership.TestSupport.Catalogue;
+
+/// <summary>The commands for invites.</summary>
+internal static class InviteCatalogue
+{
+    public static CommandEntry[] Entries { get; } =
+    [
+        new("invite_to_network")
+        {
+            Purpose = "The node finds the invite with [`poll_invites`](poll_invites.md), and answers it with [`respond_invite`](respond_invite.md).",
+            Callers = "the inviter if it is the network's owner or has the role `admin`, the network's admin token, and registry admins",
+            Methods = ["InviteToNetworkAsync"],
+            Tool = ["invite send"],
+            Fields = new()
+            {
+                ["inviter_id"] = "The node in whose name the invite is sent. A token can name any registered node.",
+                ["target_node_id"] = "The invited node.",
+            },
+            Rejections =
+            [
+                BadField,
+                NamesBackbone,
+                new(SelfInvite, "The inviter and the target are the same node."),
+                new(NotAuthorized, "The caller is not the inviter, the network's admin token or a registry admin."),
+                new(NodeNotFound, "The inviter is not registered."),
+                new(NetworkNotFound, "The network does not exist. A caller that may not see the network also gets this code in place of the next three."),
+                NotEnterprise,
+                new(NotInviteNetwork, "The join rule is neither `invite` nor `approval`."),
+                new(ActorNotAMember, "The inviter sends the request itself, and is not a member."),
+                new(RoleRequired, "The inviter sends the request itself, and is a plain member."),
+                AsGuest("the inviter is not this guest"),
+                new(NodeNotFound, "The target is not registered."),
+                new(AlreadyMember, "The target is a member of the network already."),
+                new(InboxFull, "The invite is new, and the target has 100 live invites."),
+                new(
+                    TooManyInvites,
+                    "The invite is new, and the inviter has 10 000 invites in this network, expired ones included. Or the network's invites exceed its "
+                    + "[share](../shares.md), and the caller is not a registry admin."),
+            ],
+            Effects = """
+                - The target gets an invite, which expires when it is more than 30 days old.
+                - If the target has a live invite to the network, from any inviter, the command succeeds and changes nothing.
+                - The invite ends when its inviter leaves the network or is demoted.
+                - If a [guest](../admission.md#guests) or its admin token sends the invite, the new member inherits the guest's expiry.
+                """,
+            Events = [new("invite.created", "The target had no live invite to the network.")],
+            MayYieldNoEvent = true,
+            Answer = new() { ["target_node_id"] = "The invited node.", ["status"] = "`already_invited` if the target had a live invite." },
+        },
+        new("respond_invite")
+        {
+            Purpose = "A registry admin cannot respond for a node, but can add it with [`set_member`](set_member.md).",
+            Callers = "the invited node only",
+            Methods = ["RespondInviteAsync"],
+            Tool = ["invite respond"],
+            Fields = new() { ["node_id"] = "The invited node." },
+            Rejections =
+            [
+                BadField,
+                NamesBackbone,
+                new(NotAuthorized, "The caller is not the node in `node_id`."),
+                new(InviteNotFound, "The node has no live invite to the network, or the network does not exist."),
+                .. Room("This check applies only if `accept` is true. The invite is kept."),
+            ],
+            WhenFull = $"{FullState.Growth} A request that declines still passes.",
+            Effects = $"""
+                - The invite is removed. If `accept` is true, the node becomes a member.
+                {NewRole}
+                {Admitted}
+                - If the inviter is a [guest](../admission.md#guests), and it or its admin token has sent the invite, the new member inherits its expiry.
+                """,
+            Events =
+            [
+                new("invite.responded", "Always."),
+                new("network.joined", "The node accepts."),
+                RequestEndsByJoining,
+                InheritedExpiry,
+                FirstJoiner,
+            ],
+            Answer = new()
+            {
+                ["address"] = "The address of the node in the network. Absent if the node declines.",
+                ["role"] = "The role of the new member. Absent if the node declines.",
+                ["expires_at"] = "The expiry that the member has inherited from a guest, in Unix seconds.",
+            },
+        },
+        new("revoke_invite")
+        {
+            Purpose = "The caller need not be the inviter.",
+            Callers = Allowed.Managers,
+            Methods = ["RevokeInviteAsync"],
+            Tool = ["invite revoke"],
+            Fields = new() { ["target_node_id"] = "The invited node." },
+            Rejections = [.. ManagerGate, new(InviteNotFound, "The target has no live invite to the network.")],
+            WhenFull = null,
+            Effects = "- The invite is removed.",
+            Events = [new("invite.revoked", "Always.", "revoked")],
+            Answer = new() { ["target_node_id"] = "The invited node." },
+        },
+        new("poll_invites")
+        {
+            Purpose = "The query does not remove them.",
+            Callers = Allowed.NodeOrAdmins,
+            Methods = ["PollInvitesAsync"],
+            Tool = ["invite inbox"],
+            Rejections = [BadField, NotNodeOrAdmin, UnknownNode],
+            Answer = new()
+            {
+                ["invites"] = "The live invites, in the order of their arrival.",
+                ["invites[].timestamp"] = "The time of the invite, in Unix seconds.",
+            },
+        },
+        new("list_invites")
+        {
+            Purpose = "These invites wait for an answer.",
+            Callers = Allowed.Managers,
+            Methods = ["ListInvitesAsync"],
+            Tool = ["invite list"],
+            Rejections = [BadField, .. ManagerQuery, ListTooLarge],
+            Answer = new()
+            {
+                ["invites"] = "The live invites, ordered by target.",
+                ["invites[].target_node_id"] = "The invited node.",
+                ["invites[].timestamp"] = "The time of the invite, in Unix seconds.",
+            },
+        },
+    ];
+}
