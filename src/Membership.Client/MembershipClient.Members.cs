@@ -9,102 +9,77 @@ namespace Membership.Client;
 
 public sealed partial class MembershipClient
 {
-    /// <summary>Adds a node to a network. Allowed for the node itself and registry admins.</summary>
+    /// <summary>Adds a node to a network.</summary>
     /// <param name="node">The node.</param>
     /// <param name="network">The network.</param>
     /// <param name="token">The join token, if the join rule of the network is <see cref="JoinRule.Token"/>. Admins need it, too.</param>
     /// <param name="cancel">Ends the wait.</param>
-    /// <returns>
-    /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>join_token_invalid</c>, <c>invite_only</c>,
-    /// <c>already_member</c>, <c>network_full</c>.
-    /// </returns>
+    /// <returns><include file="Commands.xml" path="commands/join_network/*"/></returns>
     public Task<ClientOutcome<Admission>> JoinNetworkAsync(NodeId node, NetworkId network, string? token = null, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.JoinNetwork.With((node, network, token)), cancel);
 
-    /// <summary>Ends a node's membership of a network. Allowed for the node itself and registry admins.</summary>
-    /// <returns>
-    /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>, <c>cannot_leave</c>.
-    /// </returns>
+    /// <summary>Ends a node's membership of a network.</summary>
+    /// <returns><include file="Commands.xml" path="commands/leave_network/*"/></returns>
     public Task<ClientOutcome<NetworkId>> LeaveNetworkAsync(NodeId node, NetworkId network, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.LeaveNetwork.With((node, network)), cancel);
 
-    /// <summary>Removes a member from an enterprise network. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <summary>Removes a member from an enterprise network.</summary>
     /// <remarks>
     /// The join keys that have admitted the machine then refuse it: see <see cref="ListRemovalsAsync"/>. The tokens that the member has set stay valid, unless
     /// a guest kicks a guest. <see cref="NetworkInfo"/> shows who has set them.
     /// </remarks>
-    /// <returns>
-    /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>,
-    /// <c>cannot_kick_owner</c>, <c>cannot_kick_admin</c>.
-    /// </returns>
+    /// <returns><include file="Commands.xml" path="commands/kick_member/*"/></returns>
     public Task<ClientOutcome<TargetOfNetwork>> KickMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.KickMember.With((network, target)), cancel);
 
-    /// <summary>Promotes a member of an enterprise network to admin. Allowed for the network's owner and registry admins.</summary>
+    /// <summary>Promotes a member of an enterprise network to admin.</summary>
     /// <remarks>An owner that is a guest can promote only a member that cannot outlast it. See <see cref="Rejected{T}.ExpiresAt"/>.</remarks>
-    /// <returns>
-    /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>,
-    /// <c>cannot_change_owner</c>, <c>already_admin</c>.
-    /// </returns>
+    /// <returns><include file="Commands.xml" path="commands/promote_member/*"/></returns>
     public Task<ClientOutcome<MemberRole>> PromoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.PromoteMember.With((network, target)), cancel);
 
-    /// <summary>Demotes an admin of an enterprise network to a plain member. Allowed for the network's owner and registry admins.</summary>
-    /// <returns>
-    /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>,
-    /// <c>cannot_change_owner</c>, <c>already_plain_member</c>.
-    /// </returns>
+    /// <summary>Demotes an admin of an enterprise network to a plain member.</summary>
+    /// <returns><include file="Commands.xml" path="commands/demote_member/*"/></returns>
     public Task<ClientOutcome<MemberRole>> DemoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.DemoteMember.With((network, target)), cancel);
 
-    /// <summary>
-    /// Makes another member the owner of an enterprise network. The old owner becomes an admin. Allowed for the old owner and registry admins.
-    /// </summary>
+    /// <summary>Makes another member the owner of an enterprise network. The old owner becomes an admin.</summary>
     /// <remarks>Ownership can pass to any member, even if the old owner is a guest.</remarks>
-    /// <returns>
-    /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>enterprise_required</c>, <c>already_owner</c>.
-    /// </returns>
+    /// <returns><include file="Commands.xml" path="commands/transfer_ownership/*"/></returns>
     public Task<ClientOutcome<OwnershipTransfer>> TransferOwnershipAsync(NetworkId network, NodeId newOwner, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.TransferOwnership.With((network, newOwner)), cancel);
 
-    /// <summary>Makes a node a member with a role, under any join rule. A former owner becomes an admin. Registry admins only.</summary>
+    /// <summary>Makes a node a member with a role, under any join rule. A former owner becomes an admin.</summary>
     /// <remarks>The request succeeds if the member has this role already, so a script can send it again. An admission lifts a removal.</remarks>
-    /// <returns>Rejected: <c>admin_required</c>, <c>network_not_found</c>, <c>node_not_found</c>, <c>cannot_change_owner</c>, <c>network_full</c>.</returns>
+    /// <returns><include file="Commands.xml" path="commands/set_member/*"/></returns>
     public Task<ClientOutcome<MemberRole>> SetMemberAsync(NetworkId network, NodeId target, Role role, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.SetMember.With((network, target, role)), cancel);
 
-    /// <summary>Replaces a member's tags. An empty list removes them. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <summary>Replaces a member's tags. An empty list removes them.</summary>
     /// <remarks>
     /// A member has up to 10 tags. Each has 1 to 32 characters of <c>a-z 0-9 -</c>, and neither starts nor ends with <c>-</c>. After any command for tags, a
     /// new join key no longer replaces the member's tags.
     /// </remarks>
-    /// <returns>
-    /// Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.
-    /// </returns>
+    /// <returns><include file="Commands.xml" path="commands/set_member_tags/*"/></returns>
     public Task<ClientOutcome<MemberTags>> SetMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.SetMemberTags.With((network, target, Copy(tags))), cancel);
 
-    /// <summary>Adds tags to a member, and keeps its other tags. Allowed for the network's owner and admins, and registry admins.</summary>
+    /// <summary>Adds tags to a member, and keeps its other tags.</summary>
     /// <remarks><see cref="SetMemberTagsAsync"/> has the rules for tags.</remarks>
-    /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.</returns>
+    /// <returns><include file="Commands.xml" path="commands/add_member_tags/*"/></returns>
     public Task<ClientOutcome<TargetOfNetwork>> AddMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.AddMemberTags.With((network, target, Copy(tags))), cancel);
 
-    /// <summary>Removes tags from a member, if it has them. Allowed for the network's owner and admins, and registry admins.</summary>
-    /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>, <c>role_required</c>, <c>too_many_tags</c>, <c>tag_invalid</c>.</returns>
+    /// <summary>Removes tags from a member, if it has them.</summary>
+    /// <returns><include file="Commands.xml" path="commands/remove_member_tags/*"/></returns>
     public Task<ClientOutcome<TargetOfNetwork>> RemoveMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.RemoveMemberTags.With((network, target, Copy(tags))), cancel);
 
-    /// <summary>
-    /// Lists the members of a network in the order in which they joined. The caller must be able to see the network. For the backbone (network 0), the method
-    /// lists all nodes, and only registry admins may call it.
-    /// </summary>
-    /// <returns>
-    /// Rejected: <c>network_not_found</c>, <c>admin_required</c>, <c>answer_too_large</c> (only if <see cref="ListOptions.Limit"/> is null).
-    /// </returns>
+    /// <summary>Lists the members of a network in the order in which they joined. For the backbone (network 0), the method lists all nodes.</summary>
+    /// <returns><include file="Commands.xml" path="commands/list_nodes/*"/></returns>
     public Task<ClientOutcome<ListPage<MemberInfo>>> ListNodesAsync(
         NetworkId network, ListOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(MemberCommands.ListNodes.With((network, null)), options, cancel);
@@ -131,7 +106,7 @@ public sealed partial class MembershipClient
         AskAsync(MemberCommands.ListNodes.With((NetworkId.Backbone, selection)).Select(page => Selected(page, selection)), options, cancel);
 
     /// <summary>Reads the role of a member, in a network that the caller can see.</summary>
-    /// <returns>Rejected: <c>network_not_found</c>, <c>not_a_member</c>.</returns>
+    /// <returns><include file="Commands.xml" path="commands/get_member_role/*"/></returns>
     public Task<ClientOutcome<MemberRole>> GetMemberRoleAsync(
         NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(MemberCommands.GetMemberRole.With((network, target)), options, cancel);
@@ -141,7 +116,7 @@ public sealed partial class MembershipClient
     /// <param name="target">The node, not 0.</param>
     /// <param name="options">The required consistency.</param>
     /// <param name="cancel">Ends the wait.</param>
-    /// <returns>Rejected: <c>network_not_found</c>.</returns>
+    /// <returns><include file="Commands.xml" path="commands/get_member_tags/*"/></returns>
     /// <exception cref="ArgumentException">The node is 0. In a request, 0 would mean all members.</exception>
     public Task<ClientOutcome<MemberTags>> GetMemberTagsAsync(
         NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default)
@@ -150,8 +125,8 @@ public sealed partial class MembershipClient
         return AskAsync(MemberCommands.GetMemberTags.With((network, target)).Select(TagsOfOne), options, cancel);
     }
 
-    /// <summary>Lists the tags of all members of a network, in the order in which the members joined. The caller must be able to see the network.</summary>
-    /// <returns>Rejected: <c>network_not_found</c>, <c>answer_too_large</c> (only if <see cref="ListOptions.Limit"/> is null).</returns>
+    /// <summary>Lists the tags of all members of a network, in the order in which the members joined.</summary>
+    /// <returns><include file="Commands.xml" path="commands/get_member_tags/*"/></returns>
     public Task<ClientOutcome<ListPage<MemberTags>>> ListMemberTagsAsync(
         NetworkId network, ListOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(MemberCommands.GetMemberTags.With((network, null)), options, cancel);

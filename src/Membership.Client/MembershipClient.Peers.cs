@@ -11,8 +11,8 @@ public sealed partial class MembershipClient
 {
     private const int ListAttemptsMax = 3;
 
-    /// <summary>Returns all peers of a node at one revision, ordered by id. Allowed for the node itself and registry admins.</summary>
-    /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>not_a_member</c>.</returns>
+    /// <summary>Returns all peers of a node at one revision, ordered by id.</summary>
+    /// <returns><include file="Commands.xml" path="commands/list_peers/*"/></returns>
     public async Task<ClientOutcome<ImmutableArray<Peer>>> GetPeersAsync(PeerSelection selection, QueryOptions? options = null, CancellationToken cancel = default)
     {
         var first = new ListOptions { Consistency = options?.Consistency ?? default, MaxLagMs = options?.MaxLagMs, MinRevision = options?.MinRevision };
@@ -30,23 +30,24 @@ public sealed partial class MembershipClient
     }
 
     /// <summary>Lists one page of the peers of a node, ordered by id. A page can be short although more pages follow. Each page has its own revision.</summary>
-    /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>not_a_member</c>.</returns>
+    /// <returns><include file="Commands.xml" path="commands/list_peers/*"/></returns>
     public Task<ClientOutcome<ListPage<Peer>>> ListPeersAsync(PeerSelection selection, ListOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(PeerCommands.ListPeers.With(Required(selection)), options, cancel);
 
-    /// <summary>Returns true when two different nodes share a network other than the backbone. Allowed for both nodes and registry admins.</summary>
-    /// <returns>Rejected: <c>not_authorized</c>.</returns>
+    /// <summary>Returns true when two different nodes share a network other than the backbone.</summary>
+    /// <returns><include file="Commands.xml" path="commands/are_peers/*"/></returns>
     public Task<ClientOutcome<bool>> ArePeersAsync(NodeId node, NodeId other, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(PeerCommands.ArePeers.With((node, other)), options, cancel);
 
     /// <summary>
-    /// Returns the peers of a node, and then their changes. The first item comes at once. A slow caller gets merged changes, or a new list. To keep the
-    /// list, use <see cref="PeerList"/>. Allowed for the node itself and registry admins.
+    /// Returns the peers of a node, and then their changes. The first item comes at once. A slow caller gets merged changes, or a new list. To keep the list,
+    /// use <see cref="PeerList"/>.
     /// </summary>
     /// <remarks>A remote stream has its own connection. If its replica fails, the stream continues at another one.</remarks>
     /// <param name="selection">The node, and the values to include. They must not be <see cref="ValueDeclaration.Quiet"/>.</param>
     /// <param name="cursor">The <see cref="PeerUpdate.Cursor"/> of the last item of an earlier stream; null to begin with the list.</param>
     /// <param name="cancel">Ends the stream with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns><include file="Commands.xml" path="commands/watch_peers/*"/></returns>
     /// <exception cref="MembershipRequestException">
     /// The node is gone, has left the selected network, or has replaced the caller's key. With <see cref="MembershipRequestException.MayRetry"/>, no replica
     /// answered in time: continue with the last cursor.

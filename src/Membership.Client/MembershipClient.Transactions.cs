@@ -9,8 +9,9 @@ public sealed partial class MembershipClient
 {
     /// <summary>Makes all changes of a transaction, or none. Each step requires the same rights as the single command.</summary>
     /// <returns>
-    /// Rejected: <c>condition_failed</c> with <see cref="Rejected{T}.Condition"/>, or the code of a step with <see cref="Rejected{T}.Step"/>. The code is
-    /// <c>unknown_command</c> until all replicas have version 0.3.0.
+    /// A rejection names its cause in <see cref="Rejected{T}.Condition"/> or <see cref="Rejected{T}.Step"/>. The code is <c>unknown_command</c> until all
+    /// replicas have version 0.3.0.
+    /// <include file="Commands.xml" path="commands/run_transaction/*"/>
     /// </returns>
     public Task<ClientOutcome<TransactionResult>> RunTransactionAsync(Transaction transaction, CancellationToken cancel = default) =>
         MutateAsync(
@@ -19,7 +20,10 @@ public sealed partial class MembershipClient
             cancel);
 
     /// <summary>Returns the outcome and the events that a transaction would have now. The call changes nothing.</summary>
-    /// <returns>The same codes as <see cref="RunTransactionAsync"/>. The revision is that of the state before the steps, so a condition can use it.</returns>
+    /// <returns>
+    /// The revision is that of the state before the steps, so a condition can use it.
+    /// <include file="Commands.xml" path="commands/dry_run/*"/>
+    /// </returns>
     public Task<ClientOutcome<DryRunResult>> DryRunAsync(Transaction transaction, CancellationToken cancel = default) =>
         AskAsync(
             Required(transaction).ToCall(

@@ -8,30 +8,27 @@ namespace Membership.Client;
 
 public sealed partial class MembershipClient
 {
-    /// <summary>Sets the rules for all values with one name. Registry admins only. The same declaration can be sent again, such as at each start.</summary>
-    /// <returns>Rejected: <c>admin_required</c>, <c>value_name_invalid</c>, <c>value_name_in_use</c>, <c>too_many_values</c>.</returns>
+    /// <summary>Sets the rules for all values with one name. The same declaration can be sent again, such as at each start.</summary>
+    /// <returns><include file="Commands.xml" path="commands/declare_value/*"/></returns>
     public Task<ClientOutcome<ValueDeclaration>> DeclareValueAsync(ValueDeclaration declaration, CancellationToken cancel = default) =>
         MutateAsync(ValueCommands.DeclareValue.With(Required(declaration)), cancel);
 
-    /// <summary>Creates or replaces a value. Allowed for registry admins, and for the <see cref="ValueDeclaration.Writers"/> of the name.</summary>
+    /// <summary>Creates or replaces a value.</summary>
     /// <param name="scope">The node, network, member or cluster. The value is removed with it.</param>
     /// <param name="name">1 to 128 characters of <c>a-z 0-9 . _ - / :</c>.</param>
     /// <param name="content">Text, JSON or bytes.</param>
     /// <param name="cancel">Ends the wait.</param>
-    /// <returns>
-    /// Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>, <c>value_name_invalid</c>, <c>value_invalid</c>,
-    /// <c>value_too_large</c>, <c>value_taken</c>, <c>too_many_values</c>, <c>values_full</c>.
-    /// </returns>
+    /// <returns><include file="Commands.xml" path="commands/set_value/*"/></returns>
     public Task<ClientOutcome<ValueChange>> SetValueAsync(Scope scope, string name, ValueContent content, CancellationToken cancel = default) =>
         MutateAsync(ValueCommands.SetValue.With((scope, Required(name), content)), cancel);
 
-    /// <summary>Removes a value. The request also succeeds if the scope has no such value. Allowed for the callers that may set the value.</summary>
-    /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>, <c>value_name_invalid</c>.</returns>
+    /// <summary>Removes a value. The request also succeeds if the scope has no such value.</summary>
+    /// <returns><include file="Commands.xml" path="commands/remove_value/*"/></returns>
     public Task<ClientOutcome<ValueChange>> RemoveValueAsync(Scope scope, string name, CancellationToken cancel = default) =>
         MutateAsync(ValueCommands.RemoveValue.With((scope, Required(name))), cancel);
 
-    /// <summary>Reads a value. Allowed for registry admins, and for the <see cref="ValueDeclaration.Readers"/> of the name.</summary>
-    /// <returns>Rejected: <c>not_authorized</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>, <c>value_not_found</c>.</returns>
+    /// <summary>Reads a value.</summary>
+    /// <returns><include file="Commands.xml" path="commands/get_value/*"/></returns>
     public Task<ClientOutcome<StoredValue>> GetValueAsync(Scope scope, string name, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(ValueCommands.GetValue.With((scope, Required(name))), options, cancel);
 
@@ -41,13 +38,16 @@ public sealed partial class MembershipClient
     /// <param name="network">The network among whose members to search; null to search the values of nodes, networks and the cluster.</param>
     /// <param name="options">The required consistency.</param>
     /// <param name="cancel">Ends the wait.</param>
-    /// <returns>Rejected: <c>network_not_found</c>, <c>value_not_unique</c>, <c>value_not_found</c> (also for a value that the caller may not read).</returns>
+    /// <returns>
+    /// A value that the caller may not read counts as absent.
+    /// <include file="Commands.xml" path="commands/find_value/*"/>
+    /// </returns>
     public Task<ClientOutcome<StoredValue>> FindValueAsync(
         string name, ValueContent content, NetworkId? network = null, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(ValueCommands.FindValue.With((Required(name), content, network)), options, cancel);
 
     /// <summary>Lists the values that the caller may read, ordered by network, node and name. A page can be short or empty although more pages follow.</summary>
-    /// <returns>Rejected: <c>admin_required</c>, <c>node_not_found</c>, <c>network_not_found</c>, <c>not_a_member</c>.</returns>
+    /// <returns><include file="Commands.xml" path="commands/list_values/*"/></returns>
     public Task<ClientOutcome<ListPage<StoredValue>>> ListValuesAsync(ValueSelection selection, ListOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(ValueCommands.ListValues.With(Required(selection)), options, cancel);
 
@@ -56,8 +56,8 @@ public sealed partial class MembershipClient
     public IAsyncEnumerable<StoredValue> EnumerateValuesAsync(ValueSelection selection, QueryOptions? options = null, CancellationToken cancel = default) =>
         EnumerateAsync(async (page, stop) => (await ListValuesAsync(selection, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
-    /// <summary>Lists the declarations of values, ordered by name. Registry admins only.</summary>
-    /// <returns>Rejected: <c>admin_required</c>.</returns>
+    /// <summary>Lists the declarations of values, ordered by name.</summary>
+    /// <returns><include file="Commands.xml" path="commands/list_value_declarations/*"/></returns>
     public Task<ClientOutcome<ImmutableArray<ValueDeclaration>>> ListValueDeclarationsAsync(QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(ValueCommands.ListValueDeclarations.With(default), options, cancel);
 }

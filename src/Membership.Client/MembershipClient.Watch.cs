@@ -20,6 +20,7 @@ public sealed partial class MembershipClient
     /// </param>
     /// <param name="filter">Selects the events; null for all.</param>
     /// <param name="cancel">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns><include file="Commands.xml" path="commands/watch/*"/></returns>
     /// <exception cref="MembershipRequestException">
     /// The registry refused the watch (<c>network_not_found</c> after the watched network was deleted or hidden), or no replica answered within the time
     /// limit of a request. In the second case, start a new watch that continues after the last item. The time limit can also pass while the client reads a

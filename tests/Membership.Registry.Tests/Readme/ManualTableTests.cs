@@ -1,3 +1,5 @@
+using Membership.Registry.Tests.Catalogue;
+
 namespace Membership.Registry.Tests.Readme;
 
 /// <summary>The tables in the manual match the code. With <c>MEMBERSHIP_REWRITE=1</c> the tests write them.</summary>
@@ -19,6 +21,18 @@ public sealed class ManualTableTests
         if (present == $"{table}") return;
         if (SourceTree.IsRewriting) File.WriteAllText(file, text.Replace(present, $"{table}", StringComparison.Ordinal));
         else Assert.Fail($"{file} has another table than the code. Set {SourceTree.RewriteVariable}=1 to have this written:\n{table}");
+    }
+
+    [Fact]
+    public async Task The_pages_of_the_commands_match_the_catalogue()
+    {
+        var files = (await CommandPages.MakeAsync()).ToDictionary(file => Path.GetFullPath(file.Key, SourceTree.Root), file => file.Value);
+        var folder = Directory.CreateDirectory(Path.Combine(SourceTree.Root, CommandPages.Folder));
+        Assert.Empty(folder.GetFiles().Select(file => file.FullName).Except(files.Keys));
+
+        var outdated = files.Keys.Where(file => !File.Exists(file) || Example.Steady(File.ReadAllText(file)) != Example.Steady(files[file])).ToList();
+        if (SourceTree.IsRewriting) outdated.ForEach(file => File.WriteAllText(file, files[file]));
+        else Assert.True(outdated.Count == 0, $"Set {SourceTree.RewriteVariable}=1 to have these files written:\n{string.Join('\n', outdated)}");
     }
 
     [Fact]

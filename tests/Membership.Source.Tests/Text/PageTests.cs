@@ -41,6 +41,9 @@ public sealed partial class PageTests
         const string Manual = "src/docs/";
         var index = File.ReadAllText(Path.Combine(SourceTree.Root, Manual, "README.md"));
         var pages = SourceFiles.Read(Manual, "*.md").Select(page => page.Name[Manual.Length..]).Where(page => page != "README.md");
+
+        // The pages of the commands have their own index, which is made together with them.
+        pages = pages.Where(page => !page.StartsWith("reference/commands/", StringComparison.Ordinal));
         Assert.All(pages, page => Assert.Contains($"]({page})", index, StringComparison.Ordinal));
     }
 
