@@ -38,10 +38,12 @@ internal sealed class Authenticator(MembershipReplica replica, RegistryOptions o
     /// Returns true when the request has a token that was not accepted on the same connection before. Such a token may be a guess. Signatures cannot be
     /// guessed.
     /// </summary>
-    public static bool MayBeGuess(Request request, ConnectionHistory connection) => request switch
+    public static bool MayBeGuess(Request request, ConnectionHistory? connection) => request switch
     {
         { Command: MutationCommand { ShowsJoinToken: true } } => true,
-        { AdminToken: { } shown } => shown != connection.ValidToken,
+
+        // Stock clients send an empty token when they have none.
+        { AdminToken: { Length: > 0 } shown } => shown != connection?.ValidToken,
         _ => false,
     };
 

@@ -67,7 +67,7 @@ internal sealed class MutationHandler(
         var change = new RequestedChange(request, command, actor, replica, secret);
         if (command.IsDryRun)
         {
-            await DryRunAsync(change, actor, source.Budgets, writer, token).ConfigureAwait(false);
+            await DryRunAsync(change, actor, gate.BudgetsOf(source), writer, token).ConfigureAwait(false);
             permit.End(new(writer.Code, 0));
             return identity;
         }
@@ -85,7 +85,7 @@ internal sealed class MutationHandler(
         var lane = position is null ? null : source.History?.OrderedLane(replica);
 
         // A caller must not end its turn early by closing the connection.
-        var proposing = ProposeAsync(change, actor, lane, cost.TakesTurn && source.Budgets is not null ? CancellationToken.None : token);
+        var proposing = ProposeAsync(change, actor, lane, permit.HoldsBackOthers ? CancellationToken.None : token);
         position?.MarkProposed();
         var outcome = await proposing.ConfigureAwait(false);
         if (outcome.Code == Code.StaleCredential)

@@ -17,7 +17,8 @@ namespace Membership.Registry.Handling;
 /// Source: command specification, section 6. The replica confirms its state before the first page, and before each empty one. Each page waits for its turn
 /// among all streams. Thread-safe.
 /// </remarks>
-internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler queries, Authenticator authenticator, TimeProvider time, ILogger logger)
+internal sealed class PeerWatchHandler(
+    MembershipReplica replica, QueryHandler queries, Authenticator authenticator, Gate gate, TimeProvider time, ILogger logger)
 {
     // A stream holds its page until the client has taken it, and thousands may receive their lists at once. Further pages cost such a stream no request.
     private const int FollowedListBytes = 48 * 1024;
@@ -35,7 +36,7 @@ internal sealed class PeerWatchHandler(MembershipReplica replica, QueryHandler q
 
         // The answer may be far away, and until then the connection would count as one without a credential.
         if (identity.IsProven) source.History?.SetAuthenticated(identity.Actor);
-        using var permit = Gate.EnterStream(identity.Actor, source);
+        using var permit = gate.EnterStream(identity.Actor, source);
         if (permit.Refusal is { } refused) return End(writer, refused, identity);
         if (watch.Consistency == Consistency.Stale) writer.Age = replica.StateAge;
         try

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Runtime.CompilerServices;
 using Membership.Client;
 using Membership.Protocol.Answers;
@@ -40,6 +39,7 @@ public sealed partial class RegistryHandlers
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly LogThrottle _refusals;
+    private readonly bool _limitsOwnEndpoint;
 
     /// <summary>Creates the handlers of a replica.</summary>
     /// <param name="replica">
@@ -60,6 +60,7 @@ public sealed partial class RegistryHandlers
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(secret);
         _replica = replica;
+        _limitsOwnEndpoint = options.LimitOwnEndpoint;
         _logger = GuardedLoggers.Guard(logger);
         _time = time ??= TimeProvider.System;
         _instruments = new(replica, time);
@@ -71,13 +72,13 @@ public sealed partial class RegistryHandlers
         replica.Accept(tokens);
         _authenticator = new(replica, options, tokens);
         _queries = new(replica, options, _authenticator, time);
-        Gate = new(replica, options, time);
+        Gate = new(replica, options, time, new LimitLog(_logger, time).Report);
         Proofs = new(replica, options, time);
         _mutations = new(replica, options, secret, _authenticator, _queries, Gate, Proofs, new(replica, secret, time, _logger), time);
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
-        _peers = new(replica, _queries, _authenticator, time, _logger);
-        _watches = new(replica, options, _queries, _authenticator, time);
+        _peers = new(replica, _queries, _authenticator, Gate, time, _logger);
+        _watches = new(replica, options, _queries, _authenticator, Gate, time);
     }
 
     /// <summary>The replica.</summary>
@@ -112,11 +113,11 @@ public sealed partial class RegistryHandlers
 
     /// <summary>Answers the content of one frame.</summary>
     /// <param name="content">The content. It must not change until the method returns.</param>
-    /// <param name="source">The origin of the request.</param>
+    /// <param name="source">The origin of the request. With an address, the request has the rate limits of the registry's port.</param>
     /// <param name="token">Cancels the wait. A proposed mutation may still be applied.</param>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<RegistryAnswer> HandleAsync(ReadOnlyMemory<byte> content, RequestSource source, CancellationToken token = default) =>
-        HandleAsync(ReadRequest.Of(content, Parser), source, position: null, command: null, token);
+        HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), position: null, command: null, token);
 
     /// <summary>Answers a parsed request at its position among the requests of its connection.</summary>
     internal ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, PipelinePosition? position, CancellationToken token) =>
@@ -124,7 +125,7 @@ public sealed partial class RegistryHandlers
 
     /// <summary>Answers a request if it has the given command. The answer to any other command is <see cref="Code.UnknownCommand"/>.</summary>
     internal ValueTask<RegistryAnswer> HandleAsync(ReadOnlyMemory<byte> content, RequestSource source, string command, CancellationToken token) =>
-        HandleAsync(ReadRequest.Of(content, Parser), source, position: null, command, token);
+        HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), position: null, command, token);
 
     /// <summary>Answers a parsed request. If <paramref name="command"/> is given, the request must have this command.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -157,6 +158,9 @@ public sealed partial class RegistryHandlers
         return default;
     }
 
+    private RequestSource AtOwnEndpoint(RequestSource source) =>
+        source is { Address: not null } && !_limitsOwnEndpoint ? source with { IsLimitedByHost = true } : source;
+
     private void RefuseUnreadable(ErrorAnswer fault, AnswerWriter writer)
     {
         var measure = _instruments.Begin(request: null);
@@ -174,8 +178,7 @@ public sealed partial class RegistryHandlers
         Code? code = null;
         try
         {
-            if (source is { Limits: { } limits, History: { } connection } && Authenticator.MayBeGuess(request, connection))
-                await WaitToCheckAsync(request, source.Address, limits, connection, token).ConfigureAwait(false);
+            if (FindSlowedChecks(request, source) is { } checks) await WaitToCheckAsync(request, source, checks, token).ConfigureAwait(false);
             if (FindRefusal(request, source, command, writer) is not { } identity)
             {
                 // A query waits here and not in its handler, because each further method that waits costs a tenth of a read.
@@ -208,9 +211,20 @@ public sealed partial class RegistryHandlers
         writer.Caller = identity.Actor;
     }
 
+    // Returns null unless the request may be a guess from a source that has failed often.
+    private TokenChecks? FindSlowedChecks(Request request, RequestSource source)
+    {
+        if (Gate.BudgetsOf(source) is not { Tokens: var checks }) return null;
+        if (!Authenticator.MayBeGuess(request, source.History)) return null;
+        return checks.MayCheckAtOnce(source.Address) ? null : checks;
+    }
+
     // This is a method of its own, so that other requests do not allocate its closure.
-    private static Task WaitToCheckAsync(Request request, IPAddress? address, SourceLimits limits, ConnectionHistory connection, CancellationToken token) =>
-        limits.WaitToCheckAsync(address, connection.TokenCheck, () => !Authenticator.MayBeGuess(request, connection), token).AsTask();
+    private static ValueTask WaitToCheckAsync(Request request, RequestSource source, TokenChecks checks, CancellationToken token)
+    {
+        if (source.History is not { } connection) return checks.WaitToCheckAsync(source.Address, token);
+        return checks.WaitToCheckAsync(source.Address, connection.TokenCheck, () => !Authenticator.MayBeGuess(request, connection), token);
+    }
 
     // Returns null for a request that its handler may see.
     private Identity? FindRefusal(Request request, RequestSource source, string? command, AnswerWriter writer)
@@ -267,7 +281,7 @@ public sealed partial class RegistryHandlers
     {
         if (identity.IsFailure)
         {
-            source.Limits?.CountFailure(source.Address);
+            Gate.BudgetsOf(source)?.Tokens.CountFailure(source.Address);
             _instruments.CountRefused(identity.Code);
         }
 

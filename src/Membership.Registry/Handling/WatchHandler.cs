@@ -15,7 +15,8 @@ namespace Membership.Registry.Handling;
 /// Source: command specification, section 6. Any replica can answer, because each replica has the events of its own state. Before a replica returns an empty
 /// page, it checks that its state is as fresh as the request demands. Thread-safe.
 /// </remarks>
-internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions options, QueryHandler queries, Authenticator authenticator, TimeProvider time)
+internal sealed class WatchHandler(
+    MembershipReplica replica, RegistryOptions options, QueryHandler queries, Authenticator authenticator, Gate gate, TimeProvider time)
 {
     /// <summary>The minimum wait for events before the replica sends a further page without events. It limits the rate of such pages.</summary>
     public const int FollowedWaitMinMs = 1_000;
@@ -37,7 +38,7 @@ internal sealed class WatchHandler(MembershipReplica replica, RegistryOptions op
 
         // The answer may be far away, and until then the connection would count as one without a credential.
         if (identity.IsProven) source.History?.SetAuthenticated(identity.Actor);
-        using var permit = Gate.EnterStream(identity.Actor, source);
+        using var permit = gate.EnterStream(identity.Actor, source);
         if (permit.Refusal is { } refused)
         {
             writer.WriteError(refused);

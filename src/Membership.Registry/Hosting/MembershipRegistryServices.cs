@@ -120,12 +120,7 @@ public static class MembershipRegistryServices
         });
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<RegistryOptions>, RegistryOptionsValidator>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<WireSetup>, RegistryOptionsValidator>());
-        services.AddSingleton(provider => new RegistryHandlers(
-            provider.GetRequiredService<MembershipReplica>(),
-            provider.GetRequiredService<IOptions<RegistryOptions>>().Value,
-            provider.GetRequiredService<ClusterSecret>(),
-            provider.GetService<TimeProvider>(),
-            provider.GetService<ILogger<RegistryHandlers>>()));
+        services.AddSingleton(CreateHandlers);
         services.AddSingleton(provider => new RegistryServer(
             provider.GetRequiredService<RegistryHandlers>(),
             provider.GetRequiredService<IOptions<WireSetup>>().Value.Wire,
@@ -134,6 +129,18 @@ public static class MembershipRegistryServices
         services.TryAddSingleton<IMembership>(provider => provider.GetRequiredService<RegistryHandlers>().CreateClient());
         if (listens) services.AddSingleton<IHostedService, RegistryServerService>();
         return services;
+    }
+
+    private static RegistryHandlers CreateHandlers(IServiceProvider provider)
+    {
+        var handlers = new RegistryHandlers(
+            provider.GetRequiredService<MembershipReplica>(),
+            provider.GetRequiredService<IOptions<RegistryOptions>>().Value,
+            provider.GetRequiredService<ClusterSecret>(),
+            provider.GetService<TimeProvider>(),
+            provider.GetService<ILogger<RegistryHandlers>>());
+        handlers.Gate.Budgets.TryUse(provider.GetRequiredService<IOptions<WireSetup>>().Value.Wire);
+        return handlers;
     }
 
     private sealed record AddedReplica(IConfigurationSection Section);

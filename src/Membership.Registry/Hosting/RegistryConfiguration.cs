@@ -28,6 +28,7 @@ internal static class RegistryConfiguration
             ["LegacySignatures"] = (o, s) => o.LegacySignatures = Flag(s),
             ["Registration"] = (o, s) => o.Registration = Word<RegistrationMode>(s),
             ["RegistrationsPerMinute"] = (o, s) => o.RegistrationsPerMinute = Number<int>(s),
+            ["LimitOwnEndpoint"] = (o, s) => o.LimitOwnEndpoint = Flag(s),
             ["NetworkAdminCountsAsOwner"] = (o, s) => o.NetworkAdminCountsAsOwner = Flag(s),
             ["StockWords"] = (o, s) => o.StockWords = Flag(s),
             ["InsecurePlaintext"] = (o, s) => o.InsecurePlaintext = Flag(s),

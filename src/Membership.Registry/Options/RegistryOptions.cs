@@ -38,6 +38,13 @@ public sealed class RegistryOptions
     public int RegistrationsPerMinute { get; set; } = RegistrationsPerMinuteMax;
 
     /// <summary>
+    /// True to apply the rate limits of the registry's port to each request that the host passes to <see cref="RegistryHandlers"/> with an address. Set it to
+    /// false if your endpoint has its own limiter. Only the budgets of registrations and guesses then remain there. The library's port and routes keep all
+    /// limits.
+    /// </summary>
+    public bool LimitOwnEndpoint { get; set; } = true;
+
+    /// <summary>
     /// True to give a network's admin token the rights of the network's owner. Otherwise the token has the rights of an admin of the network.
     /// </summary>
     public bool NetworkAdminCountsAsOwner { get; set; }

@@ -6,20 +6,22 @@ using Membership.Registry.Throttling;
 namespace Membership.Registry;
 
 /// <summary>The origin of a request.</summary>
-/// <param name="Address">The client's address; null for a caller within the process, which counts as loopback.</param>
+/// <param name="Address">
+/// The client's address, by which the rate limits apply. Null for a caller within the process, which counts as loopback and has no rate limits.
+/// </param>
 /// <param name="IsEncrypted">True when the connection uses TLS.</param>
 public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
 {
     /// <summary>A caller within the process.</summary>
     public static RequestSource InProcess { get; } = new(null, IsEncrypted: false);
 
-    /// <summary>The budgets of remote callers; null for a caller within the process.</summary>
-    internal Budgets? Budgets { get; init; }
+    /// <summary>The budgets of a further port, whose options differ from those of the handlers; null for every other source.</summary>
+    internal Budgets? BudgetsOfPort { get; init; }
 
-    /// <summary>Limits the connections and requests of each address; null for a caller within the process.</summary>
-    internal SourceLimits? Limits { get; init; }
+    /// <summary>True for a request at the host's own endpoint, if <see cref="RegistryOptions.LimitOwnEndpoint"/> is off.</summary>
+    internal bool IsLimitedByHost { get; init; }
 
-    /// <summary>The history of the connection; null for a caller within the process.</summary>
+    /// <summary>The history of the connection; null for a request that the host passes to the handlers.</summary>
     internal ConnectionHistory? History { get; init; }
 
     /// <summary>The remembered signer; null unless the request came over a TLS connection of the wire protocol.</summary>

@@ -59,4 +59,9 @@ internal static partial class RegistryLog
     [OperatorAction("Repair the function of the route, or the values of the node.")]
     [LoggerMessage(309, LogLevel.Error, "The host could not render node {Node}, so its peers see it as removed.")]
     public static partial void PeerNotRendered(this ILogger logger, NodeId node, Exception exception);
+
+    /// <summary>A limit has refused or slowed a client.</summary>
+    [OperatorAction("If the client is yours, raise the option. Let a proxy pass on the addresses of its clients. The same line is logged once a minute.")]
+    [LoggerMessage(310, LogLevel.Warning, "A client at {Address} has reached the limit {Limit}.")]
+    public static partial void ClientAtLimit(this ILogger logger, object address, string limit);
 }

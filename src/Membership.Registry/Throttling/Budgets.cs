@@ -15,7 +15,7 @@ internal sealed class Budgets : IDisposable
 
     private readonly MembershipReplica? _replica;
 
-    public Budgets(WireOptions options, TimeProvider time, MembershipReplica? replica = null)
+    public Budgets(WireOptions options, TimeProvider time, MembershipReplica? replica = null, LimitReached? report = null)
     {
         var (perSecond, burst) = options.GetWorkLimits();
         Changes = new(options.NodeMutationsPerSecond, options.NodeMutationsBurst, time);
@@ -28,6 +28,7 @@ internal sealed class Budgets : IDisposable
         Trail = new(Math.Max(perSecond, options.NodeMutationsPerSecond), records * Math.Max(1, (double)burst / WireOptions.UsualWorkBurst), time);
         Refusals = new(RefusalsPerSecond, RefusalsBurst, time);
         Streams = new(options.ConnectionsMax);
+        Tokens = new(options, time, report);
         _replica = replica;
         replica?.Applied += OnApplied;
     }
@@ -49,12 +50,15 @@ internal sealed class Budgets : IDisposable
 
     public Shares<Payer> Streams { get; }
 
+    public TokenChecks Tokens { get; }
+
     /// <summary>Charges the work of an entry or of a dry run.</summary>
     public void Charge(ImmutableArray<CallerWork> done, bool isDryRun = false)
     {
         foreach (var work in done)
         {
-            var (payer, age) = (Payer.Of(work.Actor), TimeSpan.FromMilliseconds(_replica?.ClockMs - work.Time ?? 0));
+            var payer = Payer.Of(work.Actor);
+            var age = TimeSpan.FromMilliseconds(_replica?.ClockMs - work.Time ?? 0);
             Work.ChargeLate(payer, work.Units, age);
             if (!isDryRun) Trail.ChargeLate(payer, work.TrailRecords, age);
         }

@@ -1,13 +1,17 @@
+using System.Net;
 using Membership.Protocol.Frames;
+using Membership.Registry.Wire;
 
 namespace Membership.Registry.Throttling;
 
 /// <summary>Limits the memory that requests and answers of all clients use together, and gives each caller its <see cref="Share"/> of it.</summary>
 /// <param name="max">The limit in bytes.</param>
+/// <param name="report">Logs that a client has reached the limit.</param>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class BufferedBytes(long max)
+internal sealed class BufferedBytes(long max, LimitReached report)
 {
     private readonly Lock _sync = new();
+    private readonly LimitReached _report = report;
     private readonly Dictionary<Payer, HashSet<Account>> _accounts = [];
 
     // The largest frame must not keep its caller's next requests out.
@@ -41,13 +45,19 @@ internal sealed class BufferedBytes(long max)
     }
 
     /// <summary>The bytes of one connection, or of one request over HTTP. They count for its latest caller. Thread-safe.</summary>
-    internal sealed class Account(BufferedBytes all) : IDisposable
+    internal sealed class Account(BufferedBytes all, IPAddress? address) : IDisposable
     {
         private volatile Tuple<Payer>? _caller;
         private long _held;
         private bool _isDisposed;
 
         public long Held => Interlocked.Read(ref _held);
+
+        /// <summary>The client's address.</summary>
+        public IPAddress? Address => address;
+
+        /// <summary>Logs that a request or an answer of the client had no room.</summary>
+        public void ReportRefusal() => all._report(nameof(WireOptions.UnansweredBytesMax), address);
 
         /// <summary>Counts further bytes. Returns false, and does not count them, if the sum would exceed the limit or the caller has its share.</summary>
         /// <param name="bytes">The number of bytes.</param>

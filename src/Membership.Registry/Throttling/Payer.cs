@@ -25,6 +25,9 @@ internal readonly record struct Payer(ActorKind Kind, uint Id, IPAddress? Source
     public static Payer Of(IPAddress? address)
     {
         if (address?.AddressFamily != AddressFamily.InterNetworkV6) return new(default, 0, address);
+
+        // A socket for both families reports IPv4 clients in this form, and all of them lie in one /64 network.
+        if (address.IsIPv4MappedToIPv6) return new(default, 0, address.MapToIPv4());
         var bytes = address.GetAddressBytes();
         bytes.AsSpan(NetworkBytes).Clear();
         return new(default, 0, new(bytes));

@@ -19,7 +19,8 @@ internal sealed class Shares<TKey>(int places, double parts = Share.Parts)
         lock (_sync)
         {
             if (_held.TryGetValue(holder, out var held) && !Share.Allows(held, places - Count, parts)) return false;
-            (_held[holder], Count) = (held + 1, Count + 1);
+            _held[holder] = held + 1;
+            Count++;
             return true;
         }
     }

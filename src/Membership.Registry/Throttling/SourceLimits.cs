@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using Membership.Registry.Wire;
 
@@ -7,29 +6,16 @@ namespace Membership.Registry.Throttling;
 /// <summary>Limits the connections, and the use by each source address.</summary>
 /// <param name="options">The limits.</param>
 /// <param name="time">The clock; null for the system clock.</param>
-/// <remarks>Thread-safe. Sources without connections and without recent failures are removed. A request without an address has no limit.</remarks>
-internal sealed class SourceLimits(WireOptions options, TimeProvider? time = null)
+/// <param name="report">Logs that a client has reached a limit; null for no log.</param>
+/// <remarks>Thread-safe. Sources without connections are removed. A request without an address has no limit.</remarks>
+internal sealed class SourceLimits(WireOptions options, TimeProvider? time = null, LimitReached? report = null)
 {
     /// <summary>The reason for aborting a connection that had to make room.</summary>
     public const string Evicted = "The place of the connection is needed. It has shown no credential, or is beyond its caller's share.";
 
-    // After too many failures, the replica checks only 100 tokens a second for a source. Guessing a random token of eight lower-case letters then takes
-    // decades.
-    private const int ChecksPerSecond = 100;
-    private const int ChecksBurst = 10;
-
-    // The source stays limited for this time, so that a pause does not allow another burst of guesses. The limit does not delay a source that sends few
-    // tokens.
-    private static readonly TimeSpan SlowFor = TimeSpan.FromMinutes(10);
-
     private readonly Lock _sync = new();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly Dictionary<Payer, SourceUse> _connected = [];
-    private readonly Budget _failures = new(options.FailedCredentialsPerMinute / 60.0, options.FailedCredentialsPerMinute, time ?? TimeProvider.System);
-
-    // This budget runs in real time, because waiting checks must go on while a test's clock stands still.
-    private readonly Budget _checks = new(ChecksPerSecond, ChecksBurst, TimeProvider.System, debtMax: double.MaxValue);
-    private readonly ConcurrentDictionary<Payer, long> _slowed = [];
 
     // The connections that may have to make room, oldest first.
     private readonly LinkedList<SourceLease> _spare = [];
@@ -103,51 +89,6 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
             _connections--;
             if (--lease.Use.Connections == 0) _connected.Remove(lease.Use.Source);
         }
-    }
-
-    /// <summary>
-    /// Waits until the replica may check another token from the source. The wait ends at once unless many tokens of the source have failed lately. A valid
-    /// token waits, too, because a faster answer would reveal that the token is valid. Each connection waits for one check at a time, so that no connection
-    /// uses up the checks of the whole source.
-    /// </summary>
-    /// <param name="address">The source.</param>
-    /// <param name="oneAtATime">The semaphore of the connection.</param>
-    /// <param name="isProven">Returns true when another request has proven the token on the same connection in the meantime. The wait then ends.</param>
-    /// <param name="token">Cancels the wait.</param>
-    public ValueTask WaitToCheckAsync(IPAddress? address, SemaphoreSlim oneAtATime, Func<bool> isProven, CancellationToken token) =>
-        address is null || MayCheckAtOnce(address) ? default : WaitForTurnAsync(address, oneAtATime, isProven, token);
-
-    private async ValueTask WaitForTurnAsync(IPAddress address, SemaphoreSlim oneAtATime, Func<bool> isProven, CancellationToken token)
-    {
-        await oneAtATime.WaitAsync(token).ConfigureAwait(false);
-        try
-        {
-            if (isProven()) return;
-            var turn = Task.Delay(_checks.Charge(Payer.Of(address), 1), TimeProvider.System, token);
-            await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (turn.IsCanceled) _checks.Charge(Payer.Of(address), -1);
-            token.ThrowIfCancellationRequested();
-        }
-        finally
-        {
-            oneAtATime.Release();
-        }
-    }
-
-    /// <summary>Returns true when few credentials of the source have failed lately.</summary>
-    public bool MayCheckAtOnce(IPAddress address) =>
-        !_slowed.TryGetValue(Payer.Of(address), out var since) || _time.GetElapsedTime(since) >= SlowFor;
-
-    /// <summary>Counts an invalid credential.</summary>
-    public void CountFailure(IPAddress? address)
-    {
-        if (address is null || _failures.Take(Payer.Of(address)) == TimeSpan.Zero) return;
-        foreach (var (source, since) in _slowed)
-        {
-            if (_time.GetElapsedTime(since) >= SlowFor) _slowed.TryRemove(source, out _);
-        }
-
-        _slowed[Payer.Of(address)] = _time.GetTimestamp();
     }
 
     private static int KeptMax(WireOptions options) => options.ConnectionsMax - (options.ConnectionsMax / 8);

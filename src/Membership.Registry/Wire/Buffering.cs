@@ -32,6 +32,7 @@ internal static class Buffering
         if (request.Request?.Command is Query && answer.Content.Length > SmallBytes)
         {
             if (account.TryAddAnswer(answer.Content.Length, caller)) return answer;
+            account.ReportRefusal();
             answer = ErrorContent.Of(new(Code.Overloaded), call: request.Call);
         }
 
@@ -43,8 +44,16 @@ internal static class Buffering
     /// <exception cref="ReplicaUnavailableException">The memory is used up. The watcher continues later, or at another replica.</exception>
     public static HeldBytes HoldPage(this BufferedBytes.Account account, ReadOnlyMemory<byte> page, Payer? caller)
     {
-        if (page.Length <= SmallBytes) account.Add(page.Length);
-        else if (!account.TryAddAnswer(page.Length, caller)) throw new ReplicaUnavailableException("The memory for answers is used up.");
+        if (page.Length <= SmallBytes)
+        {
+            account.Add(page.Length);
+        }
+        else if (!account.TryAddAnswer(page.Length, caller))
+        {
+            account.ReportRefusal();
+            throw new ReplicaUnavailableException("The memory for answers is used up.");
+        }
+
         return new(account, page.Length);
     }
 }

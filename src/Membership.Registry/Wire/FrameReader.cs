@@ -124,6 +124,7 @@ internal sealed class FrameReader(
         {
             case FrameStatus.Invalid:
                 ReceivedTls = IsTls(read);
+                if (!ReceivedTls && AnnouncedBytes(read) != 0) limits.ReportTooLarge(history.IsAuthenticated, buffers.Address);
                 input.AdvanceTo(read.Start, read.End);
                 frame = ReceivedFrame.Refused(limits.TooLarge);
                 return true;
@@ -154,6 +155,7 @@ internal sealed class FrameReader(
         if (bytes <= _heldBytes) return true;
         if (!buffers.TryHoldRequest(_heldBytes, bytes, history.Caller, isOnly: pending.AreAllSent))
         {
+            buffers.ReportRefusal();
             Dispose();
             return false;
         }

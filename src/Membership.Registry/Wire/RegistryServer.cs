@@ -42,12 +42,12 @@ public sealed class RegistryServer : IAsyncDisposable
 
     /// <summary>Creates an endpoint. It does not listen yet.</summary>
     /// <param name="handlers">The handlers that answer requests.</param>
-    /// <param name="options">The address and the limits.</param>
+    /// <param name="options">The address and the limits. Handlers without limits of their own take their rate limits from the first endpoint.</param>
     /// <param name="loggers">The loggers; null for none.</param>
     /// <param name="time">The clock; null for the system clock.</param>
     /// <exception cref="ArgumentException">A limit is out of range.</exception>
     public RegistryServer(RegistryHandlers handlers, WireOptions options, ILoggerFactory? loggers = null, TimeProvider? time = null)
-        : this((handlers ?? throw new ArgumentNullException(nameof(handlers))).HandleAsync, handlers.Parser, options, loggers, time, handlers.Replica)
+        : this((handlers ?? throw new ArgumentNullException(nameof(handlers))).HandleAsync, handlers.Parser, options, loggers, time, handlers)
     {
         _announce = endPoint => handlers.Replica.ServeClientsAt(endPoint, options.ClientAddress);
         var meter = handlers.Meter.Meter;
@@ -61,7 +61,7 @@ public sealed class RegistryServer : IAsyncDisposable
 
     internal RegistryServer(
         HandleRequest handle, RequestParser parser, WireOptions options, ILoggerFactory? loggers = null, TimeProvider? time = null,
-        MembershipReplica? replica = null)
+        RegistryHandlers? handlers = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
@@ -72,7 +72,9 @@ public sealed class RegistryServer : IAsyncDisposable
         var logger = loggers.CreateLogger<RegistryServer>();
         time ??= TimeProvider.System;
         var tlsFailures = new TlsFailureLog(new EndpointLoggers(loggers), time, logger);
-        Services = new(parser, handle, new(options, time, replica), logger, tlsFailures);
+        var shared = handlers?.Gate.Budgets.ShareWith(options, time);
+        var limits = new ClientLimits(options, time, new LimitLog(logger, time).Report, shared, handlers?.Replica);
+        Services = new(parser, handle, limits, logger, tlsFailures);
         _endpoint = new(Services);
     }
 

@@ -54,7 +54,7 @@ internal sealed class WireConnection : IDisposable
         _services = services;
         _history = source.History ?? new();
         _pending = new(services.Options.InFlightMax);
-        _buffers = new(services.Buffers);
+        _buffers = new(services.Buffers, source.Address);
         _frames = new(context.Transport.Input, services.Limits, _buffers, _history, _pending, context.Features.Get<IConnectionSocketFeature>()?.Socket);
         _sender = new(context.Transport.Output, services.Limits, () => Abort(AnswerSender.Stalled));
         _slots = new(services.Options.InFlightMax);
@@ -162,7 +162,7 @@ internal sealed class WireConnection : IDisposable
     // The rest of a refused frame must still be received. A sender that repeats the frame on new connections would otherwise keep a core busy. HTTP has no
     // such delay, because an unread body would block the other requests of an HTTP/2 connection.
     private Task DelayDiscardAsync(int bytes) =>
-        Gate.DelayAsync(_history.Caller ?? Payer.Of(_source.Address), _source.Budgets, Cost.OfDiscarded(bytes), _services.Time, _broken.Token);
+        Gate.DelayAsync(_history.Caller ?? Payer.Of(_source.Address), _services.Limits.Budgets, Cost.OfDiscarded(bytes), _services.Time, _broken.Token);
 
     // Accepts mutations again when the client received the rejection before it sent another request. The client then knows about the rejection.
     private void StopRejectingIfQuiet()

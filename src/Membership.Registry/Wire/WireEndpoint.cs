@@ -52,8 +52,7 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         var isEncrypted = connection.Features.Get<ITlsHandshakeFeature>() is not null;
         var source = new RequestSource(AddressOf(connection), isEncrypted)
         {
-            Budgets = _services.Limits.Budgets,
-            Limits = _services.Limits.Sources,
+            BudgetsOfPort = _services.Limits.OwnBudgets,
             History = new(),
             Signer = isEncrypted ? new() : null,
         };

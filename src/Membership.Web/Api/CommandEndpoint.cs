@@ -51,8 +51,6 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         var history = new ConnectionHistory { ValidToken = connection.ValidToken };
         var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps)
         {
-            Budgets = Limits.Budgets,
-            Limits = Limits.Sources,
             History = history,
             Rendering = route?.Rendering,
             OnStream = () =>
@@ -63,7 +61,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         };
         try
         {
-            using var buffers = new BufferedBytes.Account(Limits.Buffers);
+            using var buffers = new BufferedBytes.Account(Limits.Buffers, source.Address);
             using var body = new RequestBody(context.Request, Limits, buffers);
             var shown = RequestBody.ReadToken(context);
             var refusal = route is null ? await body.ReadAsync(() => ProveAsync(context, shown, source, token), token) : null;
@@ -86,8 +84,10 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     // A large body is accepted only with a valid credential, like a large frame at the registry's own endpoint. So a small request checks the token first.
     private async ValueTask<Payer?> ProveAsync(HttpContext context, string? shown, RequestSource source, CancellationToken token)
     {
-        if (shown is null || await _handlers.Value.HandleAsync(RequestBody.ComposeStatus(shown), source, token) is not { HasShownCredential: true } answer)
-            return null;
+        if (shown is null) return null;
+        var status = ReadRequest.Of(RequestBody.ComposeStatus(shown), _handlers.Value.Parser);
+        var answer = await _handlers.Value.HandleAsync(status, source, position: null, token);
+        if (!answer.HasShownCredential) return null;
         HttpAdmission.SetAuthenticated(context, Payer.Of(answer.Caller));
         return Payer.Of(answer.Caller);
     }

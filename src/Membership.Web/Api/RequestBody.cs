@@ -67,7 +67,7 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
             {
                 var refusal = TryHold(_held + read, proof.Caller);
                 if (refusal is not null && !proof.IsKnown && (proof = (await prove(), true)).Caller is not null) refusal = TryHold(_held + read, proof.Caller);
-                if (refusal is not null) return refusal;
+                if (refusal is { } final) return Report(final, proof.Caller);
                 _content.Write(piece, 0, read);
             }
         }
@@ -161,6 +161,13 @@ internal sealed class RequestBody(HttpRequest request, ClientLimits limits, Buff
         if (!buffers.TryHoldRequest(_held, bytes, caller, isOnly: true)) return ErrorContent.Overloaded;
         _held = bytes;
         return null;
+    }
+
+    private RegistryAnswer Report(RegistryAnswer refusal, Payer? caller)
+    {
+        if (refusal.Code == Code.Overloaded) buffers.ReportRefusal();
+        else if (limits.RequestBytesMax(caller is not null) < BytesMax) limits.ReportTooLarge(caller is not null, buffers.Address);
+        return refusal;
     }
 
     private static string Field(string name, string value) => $"\"{name}\":\"{JsonEncodedText.Encode(value)}\"";

@@ -20,7 +20,7 @@ internal sealed class EnrolmentEndpoint(IServiceProvider services, Func<Enrolmen
 
     public Task AnswerAsync(HttpContext context) => _admission.ServeAsync(context, async _ =>
     {
-        var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps) { Budgets = _admission.Limits.Budgets };
+        var source = new RequestSource(RequestOrigin.AddressOf(context), context.Request.IsHttps);
         var (result, code) = await FindAnswerAsync(context, source);
         if (Cost.OfAnswer(code, request: null, bytes: 0) is > 0 and var units)
             await _admission.Gate.DelayAsync(caller: null, source, units, context.RequestAborted);
@@ -37,7 +37,7 @@ internal sealed class EnrolmentEndpoint(IServiceProvider services, Func<Enrolmen
 
     private async Task<(IResult Result, Code Code)> FindAnswerAsync(HttpContext context, RequestSource source)
     {
-        using var buffers = new BufferedBytes.Account(_admission.Limits.Buffers);
+        using var buffers = new BufferedBytes.Account(_admission.Limits.Buffers, source.Address);
         using var body = new RequestBody(context.Request, _admission.Limits, buffers) { BytesMax = EnrolmentBody.BytesMax };
         if (await body.ReadAsync(prove: static () => default, context.RequestAborted) is { Code: var code })
         {
@@ -60,15 +60,15 @@ internal sealed class EnrolmentEndpoint(IServiceProvider services, Func<Enrolmen
 
     private async Task<TransactionResult> RunAsync(Transaction change, PublicKey machine, HttpContext context, RequestSource source)
     {
-        var sources = _admission.Limits.Sources;
-        using (var alone = new SemaphoreSlim(1)) await sources.WaitToCheckAsync(source.Address, alone, isProven: static () => false, context.RequestAborted);
+        var checks = _admission.Gate.Budgets.Value.Tokens;
+        await checks.WaitToCheckAsync(source.Address, context.RequestAborted);
         using var permit = await _admission.Gate.EnterAsync(Actor.ForKey(machine), signed: null, source, Cost.OfEnrolment, context.RequestAborted);
         if (permit.Refusal is { } refused) throw new MembershipRequestException(Rejection.From(refused), requestId: null);
 
         // A caller must not escape the count of its wrong keys by closing the connection.
         var outcome = await context.RequestServices.GetRequiredService<IMembership>().RunTransactionAsync(change, CancellationToken.None);
         permit.End(new(outcome.Code ?? Code.OutcomeUnknown, outcome.Revision));
-        if (outcome.Code == Code.JoinTokenInvalid) sources.CountFailure(source.Address);
+        if (outcome.Code == Code.JoinTokenInvalid) checks.CountFailure(source.Address);
         return outcome.Require();
     }
 }

@@ -2,33 +2,43 @@ using System.Globalization;
 using System.Net;
 using Membership.Registry;
 using Membership.Registry.Handling;
+using Membership.Registry.Telemetry;
 using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Membership.Replication;
+using Membership.Replication.Telemetry;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Membership.Web.Http;
 
 /// <summary>Applies the limits of the TCP endpoint to the requests of the commands and of the page.</summary>
-/// <param name="services">The application's services. Without a registry among them, the default limits apply.</param>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class HttpAdmission(IServiceProvider services)
+internal sealed class HttpAdmission
 {
-    private readonly Lazy<ClientLimits> _limits = new(() => LimitsOf(services));
-    private readonly Lazy<Gate> _gate = new(() => services.GetService<RegistryHandlers>()?.Gate
-        ?? new(services.GetRequiredService<MembershipReplica>(), new(), services.GetService<TimeProvider>() ?? TimeProvider.System));
+    private readonly Lazy<ClientLimits> _limits;
+    private readonly Lazy<Gate> _gate;
+
+    /// <param name="services">The application's services. Without a registry among them, the default limits apply.</param>
+    public HttpAdmission(IServiceProvider services)
+    {
+        _limits = new(() => LimitsOf(services));
+        _gate = new(() => GateOf(services, Limits));
+    }
 
     public ClientLimits Limits => _limits.Value;
 
     public Gate Gate => _gate.Value;
 
     /// <summary>Returns the limits of the registry's endpoint, or new default limits.</summary>
-    public static ClientLimits LimitsOf(IServiceProvider services) => services.GetService<RegistryServer>()?.Services.Limits
-        ?? new(
-            new() { EndPoint = new(IPAddress.Loopback, 0) },
-            services.GetService<TimeProvider>() ?? TimeProvider.System,
-            services.GetService<Replication.MembershipReplica>());
+    public static ClientLimits LimitsOf(IServiceProvider services)
+    {
+        if (services.GetService<RegistryServer>() is { } server) return server.Services.Limits;
+        var defaults = new WireOptions { EndPoint = new(IPAddress.Loopback, 0) };
+        var shared = services.GetService<RegistryHandlers>()?.Gate.Budgets.Value;
+        return new(defaults, TimeOf(services), LogOf(services), shared, replica: null);
+    }
 
     /// <inheritdoc cref="SourceLease.SetAuthenticated"/>
     public static void SetAuthenticated(HttpContext context, Payer? caller)
@@ -90,6 +100,20 @@ internal sealed class HttpAdmission(IServiceProvider services)
             own?.Dispose();
         }
     }
+
+    // A host that only checks signatures has a replica without handlers.
+    private static Gate GateOf(IServiceProvider services, ClientLimits limits)
+    {
+        if (services.GetService<RegistryHandlers>() is { } handlers) return handlers.Gate;
+        var gate = new Gate(services.GetRequiredService<MembershipReplica>(), new(), limits.Time, LogOf(services));
+        gate.Budgets.TryUse(limits.Options);
+        return gate;
+    }
+
+    private static TimeProvider TimeOf(IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
+
+    private static LimitReached LogOf(IServiceProvider services) =>
+        new LimitLog(GuardedLoggers.Guard(services.GetService<ILogger<RegistryServer>>()), TimeOf(services)).Report;
 
     // The place of a request in its connection and in its source.
     private sealed class RequestPlace(HttpConnectionState connection, SourceLease? lease) : IDisposable

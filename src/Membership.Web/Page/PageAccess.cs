@@ -68,11 +68,11 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
         if (!Tokens.Any()) return new(StatusCodes.Status403Forbidden, "This page asks for an admin token, and the registry has none.");
         var hasPassword = context.Request.Headers.ContainsKey(HeaderNames.Authorization);
         var address = RequestOrigin.AddressOf(context);
-        if (hasPassword) await admission.Limits.Sources.WaitToCheckAsync(address, new(1, 1), static () => false, context.RequestAborted);
+        if (hasPassword) await admission.Limits.Budgets.Tokens.WaitToCheckAsync(address, context.RequestAborted);
         if (ShowsToken(context.Request)) return null;
         if (hasPassword)
         {
-            admission.Limits.Sources.CountFailure(address);
+            admission.Limits.Budgets.Tokens.CountFailure(address);
             if (_refusals.IsDue($"{address}")) LogRefused(logger, address, context.Connection.RemotePort);
         }
 

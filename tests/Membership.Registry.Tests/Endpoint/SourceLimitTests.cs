@@ -87,7 +87,7 @@ public sealed class SourceLimitTests(SharedReplica shared)
     [Fact]
     public async Task After_many_invalid_credentials_checks_are_slowed_down()
     {
-        var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 3 }, new FakeTimeProvider());
+        var limits = new TokenChecks(Options with { FailedCredentialsPerMinute = 3 }, new FakeTimeProvider());
         for (var i = 0; i < 4; i++) limits.CountFailure(Other);
         var tries = new List<Task>();
         await Wait.UntilAsync(
@@ -131,7 +131,7 @@ public sealed class SourceLimitTests(SharedReplica shared)
     public void The_slow_down_ends_after_a_while()
     {
         var time = new FakeTimeProvider();
-        var limits = new SourceLimits(Options with { FailedCredentialsPerMinute = 600 }, time);
+        var limits = new TokenChecks(Options with { FailedCredentialsPerMinute = 600 }, time);
         for (var i = 0; i < 600; i++) limits.CountFailure(Other);
         time.Advance(TimeSpan.FromMilliseconds(100));
         limits.CountFailure(Other);

@@ -96,15 +96,15 @@ public sealed class RoleSignatureTests(SharedReplica shared)
     public async Task A_wrong_token_beside_the_signature_is_a_failed_guess()
     {
         var (net, owner, _) = await NetworkAsync();
-        var limits = new SourceLimits(new() { EndPoint = TestServer.Loopback, FailedCredentialsPerMinute = 1 }, new FakeTimeProvider());
-        var source = new RequestSource(IPAddress.Loopback, IsEncrypted: false) { Limits = limits };
+        using var budgets = new Budgets(new() { EndPoint = TestServer.Loopback, FailedCredentialsPerMinute = 1 }, new FakeTimeProvider());
+        var source = new RequestSource(IPAddress.Loopback, IsEncrypted: false) { BudgetsOfPort = budgets };
         var rename = Of(owner, net, "rename_network", ("name", $"lab-{net}"));
         foreach (var (token, isGuess) in new[] { ("", false), ("guess", true) })
         {
             rename["admin_token"] = token;
             for (var i = 0; i < 3; i++)
                 Ok(await _on.SendAsync(Signed(rename, owner, SignedText.RenameNetwork(owner.Id, net, $"lab-{net}")), source));
-            Assert.Equal(!isGuess, limits.MayCheckAtOnce(IPAddress.Loopback));
+            Assert.Equal(!isGuess, budgets.Tokens.MayCheckAtOnce(IPAddress.Loopback));
         }
     }
 

@@ -102,11 +102,11 @@ public sealed class TokenTests(SharedReplica shared)
     public async Task A_wrong_token_is_a_failed_guess_with_any_code(string configured, Code code, string? signature)
     {
         var net = await _client.CreateAsync(await _client.RegisterAsync(), ("network_admin_token", "net"));
-        var limits = new SourceLimits(new() { EndPoint = TestServer.Loopback, FailedCredentialsPerMinute = 1 }, new FakeTimeProvider());
-        var source = new RequestSource(IPAddress.Loopback, IsEncrypted: false) { Limits = limits };
+        using var budgets = new Budgets(new() { EndPoint = TestServer.Loopback, FailedCredentialsPerMinute = 1 }, new FakeTimeProvider());
+        var source = new RequestSource(IPAddress.Loopback, IsEncrypted: false) { BudgetsOfPort = budgets };
         var guess = Fields("set_network_enterprise", ("network_id", net), ("enterprise", true), ("signature", signature), ("admin_token", "guess"));
         for (var i = 0; i < 2; i++) Refused(code, await _host.Client(null, configured).SendAsync(guess, source));
-        Assert.False(limits.MayCheckAtOnce(IPAddress.Loopback));
+        Assert.False(budgets.Tokens.MayCheckAtOnce(IPAddress.Loopback));
     }
 
     [Fact]

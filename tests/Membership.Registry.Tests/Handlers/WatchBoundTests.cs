@@ -88,7 +88,8 @@ public sealed class WatchBoundTests
     {
         var options = new RegistryOptions { AdminTokens = { AdminToken } };
         var authenticator = new Authenticator(host.Replica, options, new(options, host.Secret, TimeProvider.System, NullLogger.Instance));
-        var handler = new WatchHandler(host.Replica, options, new(host.Replica, options, authenticator, host.Time), authenticator, host.Time);
+        var gate = host.Client().Handlers.Gate;
+        var handler = new WatchHandler(host.Replica, options, new(host.Replica, options, authenticator, host.Time), authenticator, gate, host.Time);
         Assert.True(new RequestParser().TryParse(Encoding.UTF8.GetBytes(Request(from)), out var request, out _));
         using var writer = new AnswerWriter(bytesMax: 1024);
         await handler.HandleAsync(request, (Watch)request.Command, RequestSource.InProcess, writer, default);

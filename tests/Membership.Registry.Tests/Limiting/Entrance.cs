@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry.Tests.Limiting;
 
@@ -17,17 +18,29 @@ namespace Membership.Registry.Tests.Limiting;
 internal sealed class Entrance : IAsyncDisposable
 {
     public const string Tcp = nameof(RegistryServer);
+    public const string Own = nameof(RegistryHandlers);
     public const string Api = nameof(MembershipApiEndpoints.MapMembershipApi);
     public const string Page = nameof(MembershipPageEndpoints.MapMembershipPage);
     public const string Enrolment = nameof(MembershipEnrolmentEndpoints.MapMembershipEnrolment);
 
-    private Entrance(string name, ServedApplication application) => (Name, Application) = (name, application);
+    private readonly OwnEndpoint _own;
+
+    private Entrance(string name, ServedApplication application)
+    {
+        Name = name;
+        Application = application;
+        _own = new(application.Services.GetRequiredService<RegistryHandlers>());
+    }
 
     public string Name { get; }
 
     public ServedApplication Application { get; }
 
     public RegistryServer Server => Application.Services.GetRequiredService<RegistryServer>();
+
+    public string Log => ((LogLines)Application.Services.GetRequiredService<ILoggerFactory>()).Text;
+
+    public bool IsHttp => Name is not (Tcp or Own);
 
     /// <summary>The clock of the limits and the handlers. It stands still unless the test moves it.</summary>
     public FakeTimeProvider Time => (FakeTimeProvider)Application.Services.GetRequiredService<TimeProvider>();
@@ -43,11 +56,11 @@ internal sealed class Entrance : IAsyncDisposable
                 web.MapMembershipEnrolment("/enrol", async machine => TypedResults.Text($"{await machine.EnrolAsync()}"));
             },
             wire: limits,
-            add: services => services.AddSingleton<TimeProvider>(host.StoppedClock()).Configure<KestrelServerOptions>(
-                kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits().Protocols = protocols))));
+            add: services => services.AddSingleton<TimeProvider>(host.StoppedClock()).AddSingleton<ILoggerFactory>(new LogLines())
+                .Configure<KestrelServerOptions>(kestrel => kestrel.ConfigureEndpointDefaults(listen => listen.UseMembershipLimits().Protocols = protocols))));
 
-    public Task<EntranceClient> ConnectAsync() =>
-        EntranceClient.ConnectAsync(Name == Tcp ? Server.EndPoint : new(IPAddress.Loopback, Application.Http.BaseAddress!.Port), isHttp: Name != Tcp);
+    public Task<EntranceClient> ConnectAsync() => EntranceClient.ConnectAsync(
+        Name switch { Tcp => Server.EndPoint, Own => _own.EndPoint, _ => new(IPAddress.Loopback, Application.Http.BaseAddress!.Port) }, IsHttp);
 
     /// <summary>Returns a request with a small answer.</summary>
     public byte[] Small(string? token = RegistryClient.AdminToken) => Name == Page ? Get("api/invites", token) : Command("status", "{}", token);
@@ -70,7 +83,7 @@ internal sealed class Entrance : IAsyncDisposable
             $"POST /enrol HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: {body.Length}\r\n\r\n{body}");
     }
 
-    public byte[] Command(string command, string fields, string? token) => Command(Name != Tcp, command, fields, token);
+    public byte[] Command(string command, string fields, string? token) => Command(IsHttp, command, fields, token);
 
     public static byte[] Command(bool isHttp, string command, string fields, string? token)
     {
@@ -90,5 +103,9 @@ internal sealed class Entrance : IAsyncDisposable
     public static byte[] Get(string path, string? token) => Encoding.UTF8.GetBytes(
         $"GET /membership/{path} HTTP/1.1\r\nHost: localhost\r\n{(token is null ? "" : $"Authorization: {ServedApplication.Password(token).Value}\r\n")}\r\n");
 
-    public ValueTask DisposeAsync() => Application.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        _own.Dispose();
+        return Application.DisposeAsync();
+    }
 }

@@ -19,6 +19,7 @@ public sealed class IsolationProperties(ITestOutputHelper output)
     [InlineData(TenantWorld.Http, 1)]
     [InlineData(TenantWorld.SignedRoute, 2)]
     [InlineData(TenantWorld.Enrolment, 3)]
+    [InlineData(TenantWorld.Own, 0)]
     public void One_tenant_cannot_keep_out_an_admin_or_another_tenant(string entrance, ulong seedOffset)
     {
         // A tenant that removes itself can send little afterwards, so these floods come last.

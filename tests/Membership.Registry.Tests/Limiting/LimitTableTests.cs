@@ -25,6 +25,13 @@ public sealed class LimitTableTests(SharedReplica shared)
         nameof(Usual.NodeMutationsBurst), nameof(Usual.CallerWorkPerSecond), nameof(Usual.CallerWorkBurst), nameof(Usual.IdleTimeout),
     ];
 
+    // A host's own endpoint has the rate limits. The host reads its requests, and so limits their number and their size.
+    private static readonly string[] Rates =
+    [
+        nameof(Usual.FailedCredentialsPerMinute), nameof(Usual.NodeMutationsPerSecond), nameof(Usual.NodeMutationsBurst), nameof(Usual.CallerWorkPerSecond),
+        nameof(Usual.CallerWorkBurst),
+    ];
+
     private readonly RegistryClient _client = shared.Host.Client();
 
     public static TheoryData<string> Entrances =>
@@ -46,6 +53,8 @@ public sealed class LimitTableTests(SharedReplica shared)
             {
                 if (entrance != Entrance.Page || !NotOfPage.Contains(limit.Name)) table.Add(limit.Name, entrance);
             }
+
+            if (Rates.Contains(limit.Name)) table.Add(limit.Name, Entrance.Own);
         }
 
         return table;
@@ -55,7 +64,7 @@ public sealed class LimitTableTests(SharedReplica shared)
     [MemberData(nameof(Table))]
     public Task A_limit_holds_at_an_entrance(string limit, string entrance)
     {
-        Assert.Contains(entrance, new[] { Entrance.Tcp, Entrance.Api, Entrance.Page });
+        Assert.Contains(entrance, new[] { Entrance.Tcp, Entrance.Api, Entrance.Page, Entrance.Own });
         return limit switch
         {
             nameof(Usual.ConnectionsMax) => TryAsync(entrance, Usual with { ConnectionsMax = 1 }, SecondConnectionIsRefusedAsync),
@@ -195,13 +204,14 @@ public sealed class LimitTableTests(SharedReplica shared)
     [InlineData(Entrance.Tcp)]
     [InlineData(Entrance.Api)]
     [InlineData(Entrance.Enrolment)]
+    [InlineData(Entrance.Own)]
     public Task An_address_has_a_rate_of_enrolments_that_its_wrong_keys_do_not_use_up(string entrance) => TryAsync(
         entrance, Usual with { FailedCredentialsPerMinute = 2, NodeMutationsPerSecond = 1, NodeMutationsBurst = 1 }, async at =>
     {
         var key = await CreateEnrollingKeyAsync();
         using var client = await at.ConnectAsync();
         for (var i = 0; i < 6; i++) Assert.Equal(Code.JoinTokenInvalid, await EnrolAsync($"{key[..^32]}{i:x32}"));
-        Assert.False(at.Server.Services.Limits.Sources.MayCheckAtOnce(IPAddress.Loopback));
+        Assert.False(at.Server.Services.Limits.Budgets.Tokens.MayCheckAtOnce(IPAddress.Loopback));
         for (var i = 0; i < 4; i++) Assert.Equal(Code.Ok, await EnrolAsync(key));
         Assert.Equal(Code.RateLimited, await EnrolAsync(key));
         at.Time.Advance(TimeSpan.FromSeconds(1));
@@ -214,6 +224,7 @@ public sealed class LimitTableTests(SharedReplica shared)
     [InlineData(Entrance.Tcp)]
     [InlineData(Entrance.Api)]
     [InlineData(Entrance.Enrolment)]
+    [InlineData(Entrance.Own)]
     public Task A_machine_that_enrols_without_pause_leaves_the_rate_of_its_address_to_others(string entrance) => TryAsync(
         entrance, Usual with { NodeMutationsPerSecond = 1, NodeMutationsBurst = 3 }, async at =>
     {
@@ -315,9 +326,9 @@ public sealed class LimitTableTests(SharedReplica shared)
     private static async Task GuessesAreSlowedAsync(Entrance at)
     {
         using var client = await at.ConnectAsync();
-        Assert.True(at.Server.Services.Limits.Sources.MayCheckAtOnce(IPAddress.Loopback));
+        Assert.True(at.Server.Services.Limits.Budgets.Tokens.MayCheckAtOnce(IPAddress.Loopback));
         for (var i = 0; i < 4; i++) Assert.Equal(Code.AdminTokenInvalid, await client.AskAsync(at.Small($"guess {i}")));
-        Assert.False(at.Server.Services.Limits.Sources.MayCheckAtOnce(IPAddress.Loopback));
+        Assert.False(at.Server.Services.Limits.Budgets.Tokens.MayCheckAtOnce(IPAddress.Loopback));
         await ServesAsync(at);
     }
 

@@ -20,6 +20,7 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
     public const string Http = "HTTP";
     public const string SignedRoute = "signed route";
     public const string Enrolment = "enrolment";
+    public const string Own = "own endpoint";
 
     private const int StateBytes = 1 << 20;
     private const int AuditRecords = 1_024;
@@ -28,6 +29,7 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
     private const int FormsTried = 24;
 
     private readonly RegistryClient _admin = host.Client();
+    private readonly OwnEndpoint _own = new(web.Services.GetRequiredService<RegistryHandlers>());
     private readonly List<EntranceClient> _open = [];
     private readonly HashSet<string> _writers = [];
     private readonly HashSet<string> _harms = [];
@@ -35,6 +37,13 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
     private ulong _exported = host.Replica.State.LastAuditNumber;
 
     private bool IsHttp => entrance is Http or SignedRoute;
+
+    private IPEndPoint EndPoint => entrance switch
+    {
+        Http or SignedRoute => new(IPAddress.Loopback, web.Http.BaseAddress!.Port),
+        Own => _own.EndPoint,
+        _ => web.Services.GetRequiredService<RegistryServer>().EndPoint,
+    };
 
     private ulong Revision => host.Replica.Read(0, static (state, _) => state.Revision);
 
@@ -116,6 +125,7 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
 
     public async ValueTask DisposeAsync()
     {
+        _own.Dispose();
         await web.DisposeAsync();
         await host.DisposeAsync();
     }
@@ -179,9 +189,7 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
         return Encoding.UTF8.GetBytes($"GET /route HTTP/1.1\r\n{string.Concat(signed.Headers.Select(header => $"{header.Key}: {header.Value}\r\n"))}\r\n");
     }
 
-    private Task<EntranceClient> ConnectAsync(int address) => EntranceClient.ConnectAsync(
-        IsHttp ? new(IPAddress.Loopback, web.Http.BaseAddress!.Port) : web.Services.GetRequiredService<RegistryServer>().EndPoint,
-        IsHttp, new([127, 0, 0, (byte)address]));
+    private Task<EntranceClient> ConnectAsync(int address) => EntranceClient.ConnectAsync(EndPoint, IsHttp, new([127, 0, 0, (byte)address]));
 
     private async Task CloseAllAsync()
     {

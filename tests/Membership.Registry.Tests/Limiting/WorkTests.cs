@@ -21,7 +21,7 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
 
     private static WireOptions Slow => new() { EndPoint = Endpoint.TestServer.Loopback, CallerWorkPerSecond = 1, CallerWorkBurst = 100 };
 
-    private RequestSource Source => RequestSource.InProcess with { Budgets = _budgets };
+    private RequestSource Source => RequestSource.InProcess with { BudgetsOfPort = _budgets };
 
     public void Dispose() => _budgets.Dispose();
 
@@ -65,7 +65,7 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
 
         (await cluster.Client.SetNetworkAdminTokenAsync(net, Token)).Require();
         rename["admin_token"] = Token;
-        Assert.Equal(Code.RateLimited, await SendAsync(second.Handlers, rename.ToJsonString(), Source with { Budgets = budgets }));
+        Assert.Equal(Code.RateLimited, await SendAsync(second.Handlers, rename.ToJsonString(), Source with { BudgetsOfPort = budgets }));
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
         budgets.Work.Charge(Payer.Of(Actor.NetworkAdmin(new((ushort)net), version: 1)), 2);
         var request = Fields("revoke_join_key", ("network_id", net), ("key_id", 1), ("admin_token", Token)).ToJsonString();
 
-        var sending = SendAsync(shared.Host.ClientAt(time).Handlers, request, Source with { Budgets = budgets });
+        var sending = SendAsync(shared.Host.ClientAt(time).Handlers, request, Source with { BudgetsOfPort = budgets });
 
         await time.EndPauseAsync(sending, TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(500));
         Assert.Equal(Code.JoinKeyNotFound, await sending);
@@ -131,7 +131,7 @@ public sealed class WorkTests(SharedReplica shared) : IDisposable
             .Select(i => Fields("set_member_tags", ("network_id", net), ("target_node_id", owner.Id), ("tags", new[] { $"t{i}" })));
         var request = Fields("run_transaction", ("steps", steps), ("audit_reason", new string('r', 256)), ("admin_token", Token)).ToJsonString();
 
-        for (var i = 0; i < 100 && await SendAsync(client.Handlers, request, Source with { Budgets = budgets }) == Code.Ok;) i++;
+        for (var i = 0; i < 100 && await SendAsync(client.Handlers, request, Source with { BudgetsOfPort = budgets }) == Code.Ok;) i++;
 
         Assert.InRange(host.Replica.State.AuditCount, 20, 100);
     }

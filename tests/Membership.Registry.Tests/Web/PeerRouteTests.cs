@@ -154,7 +154,7 @@ public sealed class PeerRouteTests
         services =>
         {
             services.UseMembershipTestReplica(cluster.Leader).AddAuthentication().AddNodeSignatures();
-            if (limits is not null) services.AddSingleton(limits);
+            if (limits is not null) services.AddSingleton(limits).AddSingleton(cluster.Leader.Handlers);
         },
         web =>
         {

@@ -1,0 +1,20 @@
+using System.Net;
+using Membership.Registry.Throttling;
+using Membership.Replication.Telemetry;
+using Microsoft.Extensions.Logging;
+
+namespace Membership.Registry.Telemetry;
+
+/// <summary>Logs which limit a client has reached, because its answer does not say so. A limit and a source get one line a minute.</summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class LimitLog(ILogger logger, TimeProvider time)
+{
+    private readonly LogThrottle _logged = new(LogThrottle.ConnectionPause, time);
+
+    /// <inheritdoc cref="LimitReached"/>
+    public void Report(string limit, IPAddress? address)
+    {
+        if (!logger.IsEnabled(LogLevel.Warning)) return;
+        if (_logged.IsDue($"{limit} {Payer.Of(address).Source}")) logger.ClientAtLimit(address ?? (object)"this process", limit);
+    }
+}
