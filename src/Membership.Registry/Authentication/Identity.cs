@@ -18,7 +18,7 @@ internal sealed record Identity(Code Code, Actor? Actor = null)
     public bool DependsOnState { get; private init; }
 
     /// <summary>True when a signature or token was checked and is invalid.</summary>
-    public bool IsFailure => HasInvalidToken || Code is Code.SignatureInvalid or Code.AdminTokenInvalid or Code.UnknownSigner or Code.JoinTokenInvalid;
+    public bool IsFailure => HasInvalidToken || Code.Row().IsWrongCredential;
 
     /// <summary>True when an admin token was checked and is invalid. The caller may still be authenticated by a signature.</summary>
     public bool HasInvalidToken { get; init; }

@@ -1,6 +1,7 @@
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Registry.Authentication;
+using Membership.Registry.Requests;
 using Membership.Registry.Telemetry;
 using Membership.Replication;
 using Microsoft.Extensions.Logging;
@@ -47,7 +48,7 @@ internal sealed class OperatorHandler(MembershipReplica replica, Authenticator a
         }
 
         var isFresh = query is GetStatus or ClusterStatus or SnapshotRead { Index: null } && await queries.TryConfirmAsync(token).ConfigureAwait(false);
-        var identity = await authenticator.IdentifyAsync(request, position: null, token).ConfigureAwait(false);
+        var identity = await authenticator.IdentifyAsync(request, Turn.None, token).ConfigureAwait(false);
         identity = queries.CheckSignature(request, identity);
         if (identity.Code != Code.Ok) writer.WriteError(new(identity.Code));
         return (identity, identity.Code != Code.Ok, isFresh);

@@ -16,22 +16,23 @@ namespace Membership.Registry.Handling;
 /// </remarks>
 internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions options, TimeProvider time)
 {
-    public Task WriteAsync(in RequestedChange change, in Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
+    public Task WriteAsync(in RequestedChange change, in Outcome outcome, AnswerWriter writer, CancellationToken token)
     {
         // The usual success needs no wait, and so no asynchronous method.
         var command = change.Command;
         if (outcome is not { IsOk: true, Repeated: false } || change.JoinKeys is not null || command.Mutation is RunTransaction)
-            return WriteAnyAsync(change, outcome, actor, writer, token);
+            return WriteAnyAsync(change, outcome, change.Actor, writer, token);
         NetworkVersion? network = null;
         if (command is { ShowsNetwork: true, Network: { } id } && !replica.TryReadNetwork(id, outcome.Revision, out network))
-            return WriteAnyAsync(change, outcome, actor, writer, token);
+            return WriteAnyAsync(change, outcome, change.Actor, writer, token);
         writer.WriteOutcome(change.Request, outcome, network);
         return Task.CompletedTask;
     }
 
     private async Task WriteAnyAsync(RequestedChange change, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
-        var (request, command) = (change.Request, change.Command.FindRejected(outcome));
+        var request = change.Request;
+        var command = change.Command.FindRejected(outcome);
         var repeatsSecret = outcome is { Repeated: true, IsOk: true } && change.JoinKeys is not null;
         if (outcome is { Repeated: false, IsOk: true } && change.JoinKeys is { } keys && command.NeedsKeyDate)
             keys.State = await KeyDates.ReadAsync(replica, outcome.Revision, token).ConfigureAwait(false);
@@ -108,5 +109,5 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
     private static Outcome Hide(Outcome outcome, bool isSeen) => isSeen ? outcome : outcome with { Code = Code.NetworkNotFound };
 
     // A client can repeat a request at another replica only with a request id. The id of a request with a legacy signature is ignored.
-    private static bool CanGoElsewhere(Request request, Actor actor) => request.RequestId is not null && !MutationHandler.IsLegacy(request, actor);
+    private static bool CanGoElsewhere(Request request, Actor actor) => request.RequestId is not null && !RequestedChange.IsLegacy(request, actor);
 }

@@ -3,6 +3,7 @@ using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry.Authentication;
+using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.State;
@@ -173,7 +174,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
     }
 
     private ValueTask<Identity> IdentifyAsync(Request request, Query query, CancellationToken token) =>
-        IsLinearizable(query) ? authenticator.IdentifyConfirmedAsync(request, token) : authenticator.IdentifyAsync(request, position: null, token);
+        IsLinearizable(query) ? authenticator.IdentifyConfirmedAsync(request, token) : authenticator.IdentifyAsync(request, Turn.None, token);
 
     // Writes the error for a caller that is refused.
     private Identity Admit(Request request, Identity identity, AnswerWriter writer)
@@ -185,7 +186,7 @@ internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions op
 
     // A client never reads a state that is older than its last change on the same connection.
     private static ulong LeastRevision(Query query, RequestSource source) =>
-        Math.Max(query.Consistency == Consistency.Stale || query.AtRevision is not null ? query.MinRevision ?? 0 : 0, source.History?.Revision ?? 0);
+        Math.Max(query.Consistency == Consistency.Stale || query.AtRevision is not null ? query.MinRevision ?? 0 : 0, source.Order.Revision);
 
     private async Task WaitForAsync(bool isFresh, ulong minRevision, CancellationToken token)
     {

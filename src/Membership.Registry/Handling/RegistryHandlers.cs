@@ -27,6 +27,7 @@ public sealed partial class RegistryHandlers
 {
     private readonly MembershipReplica _replica;
     private readonly Authenticator _authenticator;
+    private readonly MutationAdmission _admission;
     private readonly MutationHandler _mutations;
     private readonly StockRegistrationHandler _registrations;
     private readonly QueryHandler _queries;
@@ -74,7 +75,10 @@ public sealed partial class RegistryHandlers
         _queries = new(replica, options, _authenticator, time);
         Gate = new(replica, options, time, new LimitLog(_logger, time).Report);
         Proofs = new(replica, options, time);
-        _mutations = new(replica, options, secret, _authenticator, _queries, Gate, Proofs, new(replica, secret, time, _logger), time);
+        _admission = new(replica, options, _queries, Gate, Proofs);
+        var proposer = new MutationProposer(replica, secret, _authenticator);
+        var dryRuns = new DryRuns(replica, options, Gate, proposer);
+        _mutations = new(_authenticator, _admission, proposer, dryRuns, new(replica, options, time), new(replica, secret, time, _logger));
         _registrations = new(replica, _authenticator, _mutations);
         _operators = new(replica, _authenticator, _queries, time, _logger);
         _peers = new(replica, _queries, _authenticator, Gate, time, _logger);
@@ -96,8 +100,8 @@ public sealed partial class RegistryHandlers
     /// <summary>Monitors the replica's certificates, including that of the endpoint.</summary>
     internal CertificateWatch Certificates => _replica.Certificates;
 
-    /// <inheritdoc cref="MutationHandler.Pauses"/>
-    internal ProcessPauses Pauses { get => _mutations.Pauses; init => _mutations.Pauses = value; }
+    /// <inheritdoc cref="MutationAdmission.Pauses"/>
+    internal ProcessPauses Pauses { get => _admission.Pauses; init => _admission.Pauses = value; }
 
     /// <summary>Parses requests.</summary>
     internal RequestParser Parser { get; }
@@ -117,29 +121,29 @@ public sealed partial class RegistryHandlers
     /// <param name="token">Cancels the wait. A proposed mutation may still be applied.</param>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<RegistryAnswer> HandleAsync(ReadOnlyMemory<byte> content, RequestSource source, CancellationToken token = default) =>
-        HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), position: null, command: null, token);
+        HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), Turn.None, command: null, token);
 
-    /// <summary>Answers a parsed request at its position among the requests of its connection.</summary>
-    internal ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, PipelinePosition? position, CancellationToken token) =>
-        HandleAsync(read, source, position, command: null, token);
+    /// <summary>Answers a parsed request in its turn among the requests of its connection.</summary>
+    internal ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, Turn turn, CancellationToken token) =>
+        HandleAsync(read, source, turn, command: null, token);
 
     /// <summary>Answers a request if it has the given command. The answer to any other command is <see cref="Code.UnknownCommand"/>.</summary>
     internal ValueTask<RegistryAnswer> HandleAsync(ReadOnlyMemory<byte> content, RequestSource source, string command, CancellationToken token) =>
-        HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), position: null, command, token);
+        HandleAsync(ReadRequest.Of(content, Parser), AtOwnEndpoint(source), Turn.None, command, token);
 
     /// <summary>Answers a parsed request. If <paramref name="command"/> is given, the request must have this command.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     internal async ValueTask<RegistryAnswer> HandleAsync(
-        ReadRequest read, RequestSource source, PipelinePosition? position, string? command, CancellationToken token)
+        ReadRequest read, RequestSource source, Turn turn, string? command, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(source);
         using var writer = new AnswerWriter { Call = read.Call };
-        if (read.Request is { } request) await RunAsync(request, source, position, command, writer, token).ConfigureAwait(false);
+        if (read.Request is { } request) await RunAsync(request, source, turn, command, writer, token).ConfigureAwait(false);
         else RefuseUnreadable(read.Fault!, writer);
         if (Cost.OfAnswer(writer.Code, read.Request, read.Content.Length) is > 0 and var units)
         {
             // The next mutation of the connection may be a renewal, so it must not wait for the delay.
-            position?.MarkProposed();
+            turn.Pass();
             await Gate.DelayAsync(writer.Caller, source, units, token).ConfigureAwait(false);
         }
 
@@ -153,7 +157,7 @@ public sealed partial class RegistryHandlers
     /// <inheritdoc cref="InProcessCall"/>
     internal ValueTask HandleAsync(LocalRequest request, AnswerWriter answer, CancellationToken token)
     {
-        if (request.Valid is { } valid) return RunAsync(valid, RequestSource.InProcess, position: null, command: null, answer, token);
+        if (request.Valid is { } valid) return RunAsync(valid, RequestSource.InProcess, Turn.None, command: null, answer, token);
         RefuseUnreadable(request.Fault!, answer);
         return default;
     }
@@ -170,9 +174,11 @@ public sealed partial class RegistryHandlers
 
     // Every request takes this path, whether its answer is JSON or typed.
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private async ValueTask RunAsync(Request request, RequestSource source, PipelinePosition? position, string? command, AnswerWriter writer, CancellationToken token)
+    private async ValueTask RunAsync(Request request, RequestSource source, Turn turn, string? command, AnswerWriter writer, CancellationToken token)
     {
-        (writer.LacksVote, writer.Issuer, writer.IgnoredFields) = (_lacksVote, _issuer, request.IgnoredFields);
+        writer.LacksVote = _lacksVote;
+        writer.Issuer = _issuer;
+        writer.IgnoredFields = request.IgnoredFields;
         if (request.WantsEndPoints) writer.EndPoints = _replica.ClientAddresses;
         var measure = _instruments.Begin(request);
         Code? code = null;
@@ -183,7 +189,7 @@ public sealed partial class RegistryHandlers
             {
                 // A query waits here and not in its handler, because each further method that waits costs a tenth of a read.
                 if (AsStateQuery(request) is { } query) await _queries.PrepareAsync(request, query, source, writer, token).ConfigureAwait(false);
-                identity = await AnswerAsync(request, source, position, writer, token).ConfigureAwait(false);
+                identity = await AnswerAsync(request, source, turn, writer, token).ConfigureAwait(false);
             }
 
             code = writer.Code;
@@ -246,13 +252,13 @@ public sealed partial class RegistryHandlers
     private static Query? AsStateQuery(Request request) => request.Definition is QueryDefinition { ReadsState: true } ? (Query)request.Command : null;
 
     private ValueTask<Identity> AnswerAsync(
-        Request request, RequestSource source, PipelinePosition? position, AnswerWriter writer, CancellationToken token)
+        Request request, RequestSource source, Turn turn, AnswerWriter writer, CancellationToken token)
     {
         if (AsStateQuery(request) is { } read) return _queries.HandleAsync(request, read, source, writer, token);
         return request.Command switch
         {
-            MutationCommand command when StockRegistrationHandler.Handles(request) => _registrations.HandleAsync(request, command, source, position, writer, token),
-            MutationCommand command => _mutations.HandleAsync(request, command, source, position, writer, token),
+            MutationCommand command when StockRegistrationHandler.Handles(request) => _registrations.HandleAsync(request, command, source, turn, writer, token),
+            MutationCommand command => _mutations.HandleAsync(request, command, source, turn, writer, token),
             Protocol.Requests.Watch watch => _watches.HandleAsync(request, watch, CountPages(watch, source), writer, token),
             WatchPeers watch => _peers.HandleAsync(request, watch, source, writer, token),
             Query query and (GetStatus or OperatorCommand) => _operators.HandleAsync(request, query, source, writer, token),

@@ -1,6 +1,7 @@
 using Membership.Protocol.Requests;
 using Membership.Protocol.Tokens;
 using Membership.Queries;
+using Membership.Registry.Authentication;
 using Membership.Replication;
 using Membership.State;
 
@@ -11,9 +12,13 @@ internal readonly struct RequestedChange
 {
     private readonly ClusterSecret _secret;
 
-    public RequestedChange(Request request, MutationCommand command, Actor actor, MembershipReplica replica, ClusterSecret secret)
+    public RequestedChange(Request request, MutationCommand command, Identity identity, Actor actor, MembershipReplica replica, ClusterSecret secret)
     {
-        (Request, Command, _secret) = (request, command, secret);
+        Request = request;
+        Command = command;
+        Identity = identity;
+        Actor = actor;
+        _secret = secret;
         if (request.RequestId is { } id && request.Content != RequestContent.OfOneProcess)
         {
             Keyed = KeyedContent.IsKey(id) ? KeyedContent.Of(command, request.Content, secret, replica.ClusterId) : null;
@@ -27,6 +32,12 @@ internal readonly struct RequestedChange
 
     public MutationCommand Command { get; }
 
+    /// <summary>The result of the latest check of the credential.</summary>
+    public Identity Identity { get; init; }
+
+    /// <summary>The caller in the latest proposal.</summary>
+    public Actor Actor { get; init; }
+
     /// <summary>The fingerprint; the default value for a request without an id or without content.</summary>
     public Fingerprint Fingerprint { get; }
 
@@ -35,6 +46,13 @@ internal readonly struct RequestedChange
 
     /// <summary>Generates the join keys of the request; null when it creates none.</summary>
     public JoinKeySecrets? JoinKeys { get; }
+
+    /// <summary>Returns true when the request has a legacy signature, which covers neither the request id nor a time.</summary>
+    public static bool IsLegacy(Request request, Actor actor) => request is { Claims: null, Caller: null } && actor.Kind is (ActorKind.Node or ActorKind.Key);
+
+    /// <summary>Returns true when the present state has the outcome of the request.</summary>
+    public static bool IsDecided(Request request, Actor actor, MembershipReplica replica) =>
+        request.RequestId is { } id && replica.Read((actor, id), static (state, of) => new SessionRecords(state).IsDecided(of.actor, of.id));
 
     /// <summary>Returns the join keys that an earlier attempt has created; null when the caller must not get their texts.</summary>
     /// <param name="present">A state that contains the earlier attempt.</param>
@@ -61,6 +79,6 @@ internal readonly struct RequestedChange
     private JoinKeySecrets JoinKeysOf(Actor actor, Fingerprint fingerprint)
     {
         var caller = actor.IsAdmin ? Actor.Admin() : actor;
-        return new(_secret, Request.RequestId is { } id && !MutationHandler.IsLegacy(Request, actor) ? $"{caller} {id} {fingerprint}" : null);
+        return new(_secret, Request.RequestId is { } id && !IsLegacy(Request, actor) ? $"{caller} {id} {fingerprint}" : null);
     }
 }

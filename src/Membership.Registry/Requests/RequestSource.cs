@@ -24,6 +24,9 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
     /// <summary>The history of the connection; null for a request that the host passes to the handlers.</summary>
     internal ConnectionHistory? History { get; init; }
 
+    /// <summary>The order among the requests of this source.</summary>
+    internal RequestOrder Order { get; init; } = RequestOrder.None;
+
     /// <summary>The remembered signer; null unless the request came over a TLS connection of the wire protocol.</summary>
     internal ConnectionSigner? Signer { get; init; }
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Membership.Protocol.Frames;
+using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
 using Microsoft.AspNetCore.Connections;
 
@@ -66,8 +67,8 @@ internal sealed class AnswerSender(PipeWriter output, ClientLimits limits, Actio
 /// <param name="Answer">The answer. Its bytes count as buffered as soon as the answer is complete.</param>
 /// <param name="FrameBytes">The number of bytes of the request's frame that count as buffered.</param>
 /// <param name="Lease">Counts the request for its source; null when the request was not counted.</param>
-/// <param name="IsUnordered">True when the request has a call number, so that its answer may be sent at any time.</param>
-internal readonly record struct PendingAnswer(Task<RegistryAnswer> Answer, long FrameBytes, SourceLease? Lease, bool IsUnordered = false);
+/// <param name="Ticket">The request in the order of its connection.</param>
+internal readonly record struct PendingAnswer(Task<RegistryAnswer> Answer, long FrameBytes, SourceLease? Lease, Ticket Ticket);
 
 /// <summary>The queues in which the answers of a connection wait. An answer waits only for earlier answers in the same queue.</summary>
 internal enum AnswerQueue

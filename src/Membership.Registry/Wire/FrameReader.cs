@@ -13,13 +13,13 @@ namespace Membership.Registry.Wire;
 /// <param name="limits">The limits for frames.</param>
 /// <param name="buffers">Counts the memory of the connection.</param>
 /// <param name="history">Shows whether the connection is authenticated. The frames of an authenticated connection may be larger.</param>
-/// <param name="pending">The answers that the connection still has to send.</param>
+/// <param name="order">Shows whether the connection still has to send answers.</param>
 /// <param name="socket">
 /// The socket of the connection; null if it has none. The socket may have received bytes that are not in <paramref name="input"/> yet.
 /// </param>
 /// <remarks>Only one thread may read at a time. <see cref="Cancel"/> is thread-safe.</remarks>
 internal sealed class FrameReader(
-    PipeReader input, ClientLimits limits, BufferedBytes.Account buffers, ConnectionHistory history, PendingResponses pending, Socket? socket) : IDisposable
+    PipeReader input, ClientLimits limits, BufferedBytes.Account buffers, ConnectionHistory history, ConnectionOrder order, Socket? socket) : IDisposable
 {
     // The maximum wait for the start of the next read. The read may never start, for example when the client has sent half a frame.
     private static readonly TimeSpan UntilReadingMax = TimeSpan.FromMilliseconds(20);
@@ -43,7 +43,8 @@ internal sealed class FrameReader(
     public async ValueTask<ReceivedFrame> ReadAsync(Func<Task> waitForAnswers)
     {
         var reading = input.ReadAsync();
-        _isReading = WasQuiet = !reading.IsCompleted && (!history.IsRejecting || !HasMoreInSocket());
+        WasQuiet = !reading.IsCompleted && (!order.IsRejecting || !HasMoreInSocket());
+        _isReading = WasQuiet;
         while (true)
         {
             var read = await reading.ConfigureAwait(false);
@@ -65,7 +66,7 @@ internal sealed class FrameReader(
     {
         // This loop occupies a processor, so its limit is real time.
         var end = Deadline.After(UntilReadingMax, TimeProvider.System);
-        while (!_isReading && pending.AreAllSent && !end.IsOver) await Task.Yield();
+        while (!_isReading && order.AreAllSent && !end.IsOver) await Task.Yield();
     }
 
     /// <summary>
@@ -153,7 +154,7 @@ internal sealed class FrameReader(
     private bool TryHold(long bytes)
     {
         if (bytes <= _heldBytes) return true;
-        if (!buffers.TryHoldRequest(_heldBytes, bytes, history.Caller, isOnly: pending.AreAllSent))
+        if (!buffers.TryHoldRequest(_heldBytes, bytes, history.Caller, isOnly: order.AreAllSent))
         {
             buffers.ReportRefusal();
             Dispose();

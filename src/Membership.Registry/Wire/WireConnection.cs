@@ -11,7 +11,7 @@ namespace Membership.Registry.Wire;
 
 /// <summary>One connection of a client.</summary>
 /// <remarks>
-/// One loop reads frames and starts their requests, in the order that <see cref="RequestOrders"/> determines. Up to three other loops send answers: one in the
+/// One loop reads frames and starts their requests, when <see cref="ConnectionOrder"/> allows it. Up to three other loops send answers: one in the
 /// order of the requests, one for queries with a call number, and one for mutations in any order. So a slow mutation does not delay the answer to a query.
 /// </remarks>
 internal sealed class WireConnection : IDisposable
@@ -38,10 +38,8 @@ internal sealed class WireConnection : IDisposable
     private readonly CancellationTokenSource _ending = new();
     private readonly CancellationTokenSource _broken = new();
     private readonly Lock _sync = new();
-    private readonly PendingResponses _pending;
+    private readonly ConnectionOrder _order;
     private CancellationTokenSource? _waitEnd;
-    private RequestOrder _lastOrder;
-    private PipelinePosition? _lastPosition;
     private bool _isDisposed;
     private bool _closesAfterAnswer;
     private long _lastActive;
@@ -49,13 +47,13 @@ internal sealed class WireConnection : IDisposable
     public WireConnection(ConnectionContext context, RequestSource source, SourceLease? lease, WireServices services)
     {
         _context = context;
-        _source = source with { SendPage = SendPageAsync };
+        _order = new(services.Options.InFlightMax);
+        _source = source with { SendPage = SendPageAsync, Order = _order };
         _lease = lease;
         _services = services;
         _history = source.History ?? new();
-        _pending = new(services.Options.InFlightMax);
         _buffers = new(services.Buffers, source.Address);
-        _frames = new(context.Transport.Input, services.Limits, _buffers, _history, _pending, context.Features.Get<IConnectionSocketFeature>()?.Socket);
+        _frames = new(context.Transport.Input, services.Limits, _buffers, _history, _order, context.Features.Get<IConnectionSocketFeature>()?.Socket);
         _sender = new(context.Transport.Output, services.Limits, () => Abort(AnswerSender.Stalled));
         _slots = new(services.Options.InFlightMax);
         _lastActive = services.Time.GetTimestamp();
@@ -110,7 +108,7 @@ internal sealed class WireConnection : IDisposable
     /// <summary>Ends the connection when it was idle for too long.</summary>
     public void EndIfIdle()
     {
-        if (_pending.AreAllSent && _services.Time.GetElapsedTime(Interlocked.Read(ref _lastActive)) > _services.Options.IdleTimeout) End();
+        if (_order.AreAllSent && _services.Time.GetElapsedTime(Interlocked.Read(ref _lastActive)) > _services.Options.IdleTimeout) End();
     }
 
     public void Dispose()
@@ -136,27 +134,29 @@ internal sealed class WireConnection : IDisposable
 
     private async Task ReceiveAllAsync()
     {
-        var waitForAll = WaitForAllAsync;
-        while (true)
+        var waitForAll = () => _order.WaitForAllAsync(_broken.Token);
+        var goesOn = true;
+        while (goesOn)
         {
             await _slots.WaitAsync(_broken.Token).ConfigureAwait(false);
             if (_ending.IsCancellationRequested) return;
             var frame = await _frames.ReadAsync(waitForAll).ConfigureAwait(false);
-            StopRejectingIfQuiet();
-            if (frame.Refusal is { } refusal)
-            {
-                _history.StartRejecting();
-                if (frame.DiscardedBytes > 0) await DelayDiscardAsync(frame.DiscardedBytes).ConfigureAwait(false);
-                _buffers.Add(refusal.Content.Length);
-                await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
-                Enqueue(refusal);
-                if (refusal.CloseAfter) return;
-            }
-            else if (frame.Content is not { } content || !await StartAsync(content).ConfigureAwait(false))
-            {
-                return;
-            }
+            if (_frames.WasQuiet) _order.NotePause();
+            if (frame.Refusal is { } refusal) goesOn = await RefuseAsync(refusal, frame.DiscardedBytes).ConfigureAwait(false);
+            else if (frame.Content is { } content) goesOn = await StartAsync(content).ConfigureAwait(false);
+            else goesOn = false;
         }
+    }
+
+    // Returns false when the connection ends with this refusal.
+    private async Task<bool> RefuseAsync(RegistryAnswer refusal, int discardedBytes = 0)
+    {
+        _order.StartRejecting();
+        if (discardedBytes > 0) await DelayDiscardAsync(discardedBytes).ConfigureAwait(false);
+        _buffers.Add(refusal.Content.Length);
+        var ticket = await _order.AddRefusalAsync().ConfigureAwait(false);
+        Enqueue(AnswerQueue.Ordered, new(Task.FromResult(refusal), _frames.TakeHeldBytes(), Lease: null, ticket));
+        return !refusal.CloseAfter;
     }
 
     // The rest of a refused frame must still be received. A sender that repeats the frame on new connections would otherwise keep a core busy. HTTP has no
@@ -164,37 +164,16 @@ internal sealed class WireConnection : IDisposable
     private Task DelayDiscardAsync(int bytes) =>
         Gate.DelayAsync(_history.Caller ?? Payer.Of(_source.Address), _services.Limits.Budgets, Cost.OfDiscarded(bytes), _services.Time, _broken.Token);
 
-    // Accepts mutations again when the client received the rejection before it sent another request. The client then knows about the rejection.
-    private void StopRejectingIfQuiet()
-    {
-        if (_history.IsRejecting && _frames.WasQuiet && _pending.AreAllSent) _history.StopRejecting();
-    }
-
     // Returns false when the connection ends with this request.
     private async ValueTask<bool> StartAsync(byte[] content)
     {
-        if (_lease is { } lease && !lease.TryBeginRequest())
-        {
-            _history.StartRejecting();
-            _buffers.Add(ErrorContent.Overloaded.Content.Length);
-            await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
-            Enqueue(ErrorContent.Overloaded);
-            return true;
-        }
-
+        if (_lease is { } lease && !lease.TryBeginRequest()) return await RefuseAsync(ErrorContent.Overloaded).ConfigureAwait(false);
         var request = await _services.Limits.Large.ParseAsync(content.Length, (content, _services.Parser), static of => ReadRequest.Of(of.content, of.Parser))
             .ConfigureAwait(false);
-        var order = RequestOrders.Of(request);
-        if (order == RequestOrder.Unordered)
-        {
-            StartUnordered(request);
-            return true;
-        }
-
+        var rule = StartRules.Of(request);
         try
         {
-            if (order is RequestOrder.Exclusive or RequestOrder.Waiting) await WaitForAllAsync().ConfigureAwait(false);
-            else if (order != _lastOrder) await WaitForOrderedAsync().ConfigureAwait(false);
+            await _order.WaitToStartAsync(rule, _broken.Token).ConfigureAwait(false);
         }
         catch
         {
@@ -203,21 +182,11 @@ internal sealed class WireConnection : IDisposable
             throw;
         }
 
-        _lastOrder = order;
-        switch (order)
-        {
-            case RequestOrder.Concurrent:
-                _ = Start(request, position: null, _broken.Token);
-                return true;
-            case RequestOrder.Pipelined:
-                _lastPosition = new(_pending, _pending.Position, _lastPosition?.Proposed ?? Task.CompletedTask);
-                _ = Start(request, _lastPosition, _broken.Token);
-                return true;
-            case RequestOrder.Waiting:
-                return await RunWaitingAsync(request).ConfigureAwait(false);
-            default:
-                return !(await Start(request, position: null, _broken.Token).ConfigureAwait(false)).CloseAfter;
-        }
+        if (rule == StartRule.Waiting) return await RunWaitingAsync(request).ConfigureAwait(false);
+        var answering = Start(request, rule, _broken.Token);
+        if (rule is not (StartRule.Exclusive or StartRule.AloneAmongMutations)) return true;
+        var answer = await answering.ConfigureAwait(false);
+        return !answer.CloseAfter;
     }
 
     private async ValueTask<bool> RunWaitingAsync(ReadRequest request)
@@ -226,44 +195,22 @@ internal sealed class WireConnection : IDisposable
         _waitEnd ??= CancellationTokenSource.CreateLinkedTokenSource(_broken.Token, _ending.Token, _context.ConnectionClosed);
 
         // Continue on another thread. The thread that completed the answer may have to notify other watchers.
-        var answer = await Start(request, position: null, _waitEnd.Token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var answer = await Start(request, StartRule.Waiting, _waitEnd.Token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         return !answer.CloseAfter;
     }
 
-    private async Task WaitForOrderedAsync()
+    private Task<RegistryAnswer> Start(ReadRequest request, StartRule rule, CancellationToken token)
     {
-        await _pending.WaitUntilCompleteAsync(_pending.Position).ConfigureAwait(false);
-        _broken.Token.ThrowIfCancellationRequested();
-    }
-
-    // A client matches an answer without a call number to its oldest open request. So all requests with a call number must be answered first.
-    private async Task WaitForAllAsync()
-    {
-        await WaitForOrderedAsync().ConfigureAwait(false);
-        await _pending.WaitUntilUnorderedSentAsync().ConfigureAwait(false);
-        _broken.Token.ThrowIfCancellationRequested();
-    }
-
-    // The request waits for no other request.
-    private void StartUnordered(ReadRequest request)
-    {
-        var isMutation = request.Request?.Command is MutationCommand;
-        _pending.AddUnordered();
-        var answer = HandleAsync(request, position: null, number: null, _broken.Token);
-        Enqueue(isMutation ? AnswerQueue.UnorderedMutations : AnswerQueue.UnorderedQueries, new(answer, _frames.TakeHeldBytes(), _lease, IsUnordered: true));
-    }
-
-    private Task<RegistryAnswer> Start(ReadRequest request, PipelinePosition? position, CancellationToken token)
-    {
-        var answer = HandleAsync(request, position, _pending.Add(), token);
-        Enqueue(AnswerQueue.Ordered, new(answer, _frames.TakeHeldBytes(), _lease));
+        var ticket = _order.Start(rule);
+        var answer = HandleAsync(request, ticket, token);
+        Enqueue(QueueOf(request, rule), new(answer, _frames.TakeHeldBytes(), _lease, ticket));
         return answer;
     }
 
-    private void Enqueue(RegistryAnswer refusal)
+    private static AnswerQueue QueueOf(in ReadRequest request, StartRule rule)
     {
-        _pending.Complete(_pending.Add());
-        Enqueue(AnswerQueue.Ordered, new(Task.FromResult(refusal), _frames.TakeHeldBytes(), Lease: null));
+        if (rule != StartRule.Unordered) return AnswerQueue.Ordered;
+        return request.Request?.Command is MutationCommand ? AnswerQueue.UnorderedMutations : AnswerQueue.UnorderedQueries;
     }
 
     // Each queue has its own loop, which starts with the first answer.
@@ -279,11 +226,11 @@ internal sealed class WireConnection : IDisposable
         queue.Writer.TryWrite(answer);
     }
 
-    private async Task<RegistryAnswer> HandleAsync(ReadRequest request, PipelinePosition? position, long? number, CancellationToken token)
+    private async Task<RegistryAnswer> HandleAsync(ReadRequest request, Ticket ticket, CancellationToken token)
     {
         try
         {
-            var answer = await _services.Handle(request, _source, position, token).ConfigureAwait(false);
+            var answer = await _services.Handle(request, _source, ticket.Turn, token).ConfigureAwait(false);
             if (answer.HasShownCredential) _history.SetAuthenticated(answer.Caller);
             _lease?.SetAuthenticated(_history.Caller);
             return _buffers.HoldAnswer(request, answer, _history.Caller);
@@ -298,8 +245,7 @@ internal sealed class WireConnection : IDisposable
         }
         finally
         {
-            position?.MarkProposed();
-            if (number is { } ordered) _pending.Complete(ordered);
+            _order.Complete(ticket);
         }
     }
 
@@ -307,7 +253,8 @@ internal sealed class WireConnection : IDisposable
     // flushes them together. After 64 answers it lets the other loops write, because new answers may become ready all the time.
     private async Task SendAllAsync(ChannelReader<PendingAnswer> queue)
     {
-        var (hasLock, inARow) = (false, 0);
+        var hasLock = false;
+        var inARow = 0;
         while (queue.TryRead(out var pending) || (await queue.WaitToReadAsync().ConfigureAwait(false) && queue.TryRead(out pending)))
         {
             var heldBytes = pending.FrameBytes;
@@ -327,7 +274,7 @@ internal sealed class WireConnection : IDisposable
                 // Release this request before the flush, so that its place is free when the client's next request arrives.
                 Release(pending, heldBytes, ref isReleased);
                 isMoreReady = ++inARow < AnswersInARow && queue.TryPeek(out var next) && next.Answer.IsCompleted;
-                if (isWritten && _history.IsRejecting && !_closesAfterAnswer) await _frames.WaitUntilReadingAsync().ConfigureAwait(false);
+                if (isWritten && _order.IsRejecting && !_closesAfterAnswer) await _frames.WaitUntilReadingAsync().ConfigureAwait(false);
                 if (isWritten) await FlushAsync(isMoreReady).ConfigureAwait(false);
             }
             catch (Exception e)
@@ -343,7 +290,8 @@ internal sealed class WireConnection : IDisposable
                 if (!isMoreReady)
                 {
                     if (hasLock) _writeLock.Release();
-                    (hasLock, inARow) = (false, 0);
+                    hasLock = false;
+                    inARow = 0;
                 }
             }
         }
@@ -374,8 +322,7 @@ internal sealed class WireConnection : IDisposable
         Interlocked.Exchange(ref _lastActive, _services.Time.GetTimestamp());
         answer.Lease?.EndRequest();
         _buffers.Release(heldBytes);
-        if (answer.IsUnordered) _pending.MarkUnorderedSent();
-        else _pending.MarkSent();
+        _order.MarkSent(answer.Ticket);
     }
 
     private async ValueTask<bool> WriteAsync(RegistryAnswer answer)

@@ -48,7 +48,8 @@ internal sealed class NodeSignatureHandler(
 
     protected override async Task<Refusal?> UseOnceAsync(SignatureUse use, ClaimsPrincipal caller)
     {
-        var (actor, id) = (caller.GetActor(), new RequestId(FirstSession + (ulong)use.Created, (ulong)(use.Id >> 65)));
+        var actor = caller.GetActor();
+        var id = new RequestId(FirstSession + (ulong)use.Created, (ulong)(use.Id >> 65));
 
         // A known replay adds nothing to the log, and does not count towards the rate of its node.
         if (replica.Read((actor, id), static (state, of) => new SessionRecords(state).IsDecided(of.actor, of.id))) return Replay;
@@ -63,7 +64,7 @@ internal sealed class NodeSignatureHandler(
             Code.Ok => null,
             Code.RequestIdReused or Code.RequestSettled => Replay,
             Code.StaleCredential or Code.NodeNotFound => Unknown,
-            var code when code is Code.RequestExpired or Code.RequestFromFuture or Code.TooManyUnsettled or Code.TooManySessions or Code.StateFull => new(code, code.ToText()),
+            var code when code.Row().Kind == CodeKind.Untimely => new(code, code.ToText()),
             _ => Unavailable,
         };
     }

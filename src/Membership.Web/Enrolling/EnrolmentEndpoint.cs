@@ -27,7 +27,7 @@ internal sealed class EnrolmentEndpoint(IServiceProvider services, Func<Enrolmen
         context.Response.Headers.CacheControl = "no-store";
 
         // The machine signs again with this time. The web server would send the system's, which a host's own TimeProvider need not follow.
-        if (code is Code.RequestExpired or Code.RequestFromFuture)
+        if (code.Row().IsAboutClock)
             context.Response.Headers.Date = $"{DateTimeOffset.FromUnixTimeMilliseconds(_handlers.Value.Replica.ClockMs):R}";
         await result.ExecuteAsync(context);
     });

@@ -61,5 +61,17 @@ public sealed class CodeRow
     /// <summary>True when the sender pays for the answer from its budget of refusals.</summary>
     public bool IsCharged { get; internal init; }
 
+    /// <summary>True when the time of the request is too far from cluster time.</summary>
+    public bool IsAboutClock { get; internal init; }
+
     internal Code Code { get; }
+
+    /// <summary>True when a signature or a token was checked and is wrong. It counts as a guess of its source.</summary>
+    internal bool IsWrongCredential { get; init; }
+
+    /// <summary>True when the registry or the network has no room for one more node or member.</summary>
+    internal bool LacksRoomForMember { get; init; }
+
+    /// <summary>True when another attempt at once would add to the load that has caused the refusal.</summary>
+    internal bool NeedsPause { get; init; }
 }

@@ -41,15 +41,15 @@ internal sealed class ScriptedHandlers
     /// <summary>Whether a mutation counts as proposed immediately, so that later mutations may start.</summary>
     public bool ProposesAtOnce { get; set; }
 
-    public async ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, PipelinePosition? position, CancellationToken token)
+    public async ValueTask<RegistryAnswer> HandleAsync(ReadRequest read, RequestSource source, Turn turn, CancellationToken token)
     {
         Source = source;
         var text = Encoding.UTF8.GetString(read.Content.Span);
         if (read.Request is not { } request) return Refuse(read);
-        if (position is not null) await position.Turn;
+        await turn.Begun;
         Begun.Enqueue(text);
         RunningMax = Math.Max(RunningMax, Interlocked.Increment(ref _running));
-        if (ProposesAtOnce) position?.MarkProposed();
+        if (ProposesAtOnce) turn.Pass();
         try
         {
             if (_gates.TryGetValue(request.Type, out var gate)) await gate.Task.WaitAsync(token);

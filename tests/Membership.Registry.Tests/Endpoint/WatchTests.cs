@@ -339,7 +339,7 @@ public sealed class WatchTests(SharedReplica shared)
     {
         var handlers = shared.Host.ClientAt(_time).Handlers;
         var server = new RegistryServer(
-            (request, source, position, token) => CountAsync(handlers.HandleAsync(request, source, position, token)),
+            (request, source, turn, token) => CountAsync(handlers.HandleAsync(request, source, turn, token)),
             handlers.Parser,
             new() { EndPoint = TestServer.Loopback });
         await server.StartAsync();

@@ -6,6 +6,7 @@ using FsCheck.Fluent;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Protocol.Signing;
+using Membership.Registry.Requests;
 using static Membership.Registry.Tests.Handlers.RegistryClient;
 
 namespace Membership.Registry.Tests.Handlers;
@@ -125,7 +126,7 @@ public sealed class RepetitionProperties(SharedReplica shared)
         keyed["idempotency_key"] = "once";
         var read = ReadRequest.Of(Encoding.UTF8.GetBytes(Layout(keyed, layout)), new RequestParser());
         read.Request!.Caller = caller;
-        Assert.True(Answer.TryParse((await _client.Handlers.HandleAsync(read, RequestSource.InProcess, position: null, default)).Content, out var answer));
+        Assert.True(Answer.TryParse((await _client.Handlers.HandleAsync(read, RequestSource.InProcess, Turn.None, default)).Content, out var answer));
         return answer;
     }
 
