@@ -11,7 +11,7 @@ public static class MembershipListenOptions
 {
     /// <summary>
     /// Counts every connection to this port towards the registry's limits, even while it has no request. Without this call, only running requests count, and
-    /// idle connections are limited by the web server alone. A connection above the limits is closed.
+    /// idle connections are limited by the web server alone. A connection above the limits is closed, except a few that are kept for health checks.
     /// </summary>
     /// <param name="listen">A port that serves the commands or the page. Call this method before <c>UseHttps</c>.</param>
     /// <returns>The same options.</returns>
@@ -26,7 +26,8 @@ public static class MembershipListenOptions
     {
         listen.Use(next => async connection =>
         {
-            if (!limits.Value.TryConnect(WireEndpoint.AddressOf(connection), out var lease, () => connection.Abort(new(SourceLimits.Evicted))))
+            var evict = () => connection.Abort(new(SourceLimits.Evicted));
+            if (!limits.Value.TryConnect(WireEndpoint.AddressOf(connection), out var lease, evict, mayUseReserve: true))
             {
                 connection.Abort(new ConnectionAbortedException("There are too many connections."));
                 return;

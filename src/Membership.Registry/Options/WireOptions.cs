@@ -80,8 +80,8 @@ public sealed record WireOptions
     public int FailedCredentialsPerMinute { get; init; } = 1_000;
 
     /// <summary>
-    /// The largest number of unanswered requests of one connection, 1 or more. At this number, the endpoint reads no further request until an answer is sent.
-    /// A stream over HTTP does not count.
+    /// The largest number of unanswered requests of one TCP connection, 1 or more. At this number, the endpoint reads no further request until an answer is
+    /// sent. Over HTTP, the web server limits the requests of a connection.
     /// </summary>
     public int InFlightMax { get; init; } = 64;
 

@@ -11,6 +11,12 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     /// <summary>Aborts the connection when it must make room.</summary>
     public Action? Evict => evict;
 
+    /// <summary>True for a connection in the <see cref="HealthReserve"/>.</summary>
+    public bool IsInReserve { get; init; }
+
+    /// <summary>True when a connection in the reserve has sent another request than a health check. It then makes room at any time.</summary>
+    public bool WasRefused { get; set; }
+
     /// <summary>The places in the lists of spare connections. Only <see cref="SourceLimits"/> changes it, under its lock.</summary>
     public LinkedListNode<SourceLease>[]? Places { get; set; }
 
@@ -27,7 +33,16 @@ internal sealed class SourceLease(SourceLimits limits, SourceUse use, long opene
     }
 
     /// <summary>Counts a request. Returns false when the source has too many. After true, call <see cref="EndRequest"/> when the answer is sent.</summary>
-    public bool TryBeginRequest() => use.TryBeginRequest(limits.RequestsMax);
+    public bool TryBeginRequest()
+    {
+        if (IsInReserve) return false;
+        if (use.TryBeginRequest(limits.RequestsMax)) return true;
+        limits.ReportRequests(use);
+        return false;
+    }
+
+    /// <summary>Counts a request that may use the <see cref="HealthReserve"/>. Otherwise the method works as <see cref="TryBeginRequest"/>.</summary>
+    public bool TryBeginHealthCheck() => use.TryBeginRequest((long)limits.RequestsMax + HealthReserve.PerSource);
 
     /// <summary>Counts the end of a request.</summary>
     public void EndRequest() => use.EndRequest();
@@ -48,11 +63,14 @@ internal sealed class SourceUse(Payer source)
     /// <summary>The number of connections.</summary>
     public int Connections { get; set; }
 
+    /// <summary>The number of further connections in the <see cref="HealthReserve"/>.</summary>
+    public int InReserve { get; set; }
+
     /// <summary>The connections that may have to make room, oldest first.</summary>
     public LinkedList<SourceLease> Spare { get; } = [];
 
     /// <summary>Counts a request, unless there are already too many.</summary>
-    public bool TryBeginRequest(int max)
+    public bool TryBeginRequest(long max)
     {
         if (Interlocked.Increment(ref _requests) <= max) return true;
         EndRequest();

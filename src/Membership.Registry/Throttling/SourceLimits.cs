@@ -22,12 +22,13 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
 
     // The other connections, except those of admins. They leave an eighth of the places, so that an admin always finds a free or a spare one.
     private readonly Shares<Payer> _kept = new(KeptMax(options));
+    private readonly HealthReserve _reserve = new(time ?? TimeProvider.System);
     private int _connections;
 
     /// <summary>The largest number of requests of one source at a time.</summary>
     public int RequestsMax => options.InFlightPerSourceMax;
 
-    /// <summary>The number of connections.</summary>
+    /// <summary>The number of connections, without those in the reserve.</summary>
     public int Connections => Volatile.Read(ref _connections);
 
     /// <summary>
@@ -37,42 +38,45 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     /// <param name="address">The client's address.</param>
     /// <param name="lease">Must be disposed when the connection ends. Null without an address.</param>
     /// <param name="evict">Aborts the connection when it must make room; null when it never must.</param>
-    public bool TryConnect(IPAddress? address, out SourceLease? lease, Action? evict = null)
+    /// <param name="mayUseReserve">True to use the <see cref="HealthReserve"/> if there is no other room. It needs <paramref name="evict"/>.</param>
+    public bool TryConnect(IPAddress? address, out SourceLease? lease, Action? evict = null, bool mayUseReserve = false)
     {
         lease = null;
         if (address is null) return true;
         var source = Payer.Of(address);
+        string? limit;
         SourceLease? victim = null;
         lock (_sync)
         {
-            var use = _connected.TryGetValue(source, out var present) ? present : new SourceUse(source);
-            var isSourceFull = use.Connections >= options.ConnectionsPerSourceMax;
-            if (isSourceFull || _connections >= options.ConnectionsMax)
-            {
-                victim = (isSourceFull ? use.Spare : _spare).First?.Value;
-                if (victim is null) return false;
-                if (_time.GetElapsedTime(victim.OpenedAt) < options.StallTimeout && victim.Use.Connections <= use.Connections + 1) return false;
-                Disconnect(victim);
-            }
-
-            _connections++;
-            use.Connections++;
-            _connected[source] = use;
-            lease = new(this, use, _time.GetTimestamp(), evict);
-            if (evict is not null) lease.Places = [_spare.AddLast(lease), use.Spare.AddLast(lease)];
+            var use = _connected.GetValueOrDefault(source) ?? new(source);
+            limit = FindReachedLimit(use);
+            if (limit is not null) victim = FindSpare(use);
+            if (limit is null || victim is not null) lease = Connect(use, evict);
+            else if (mayUseReserve && _reserve.HasRoom(use, out victim)) lease = ConnectInReserve(use, evict);
+            if (victim is not null) Disconnect(victim);
         }
 
+        if (limit is not null) report?.Invoke(limit, address);
         victim?.Evict!();
-        return true;
+        return lease is not null;
     }
+
+    /// <summary>Logs that a source has too many unanswered requests.</summary>
+    internal void ReportRequests(SourceUse use) => report?.Invoke(nameof(options.InFlightPerSourceMax), use.Source.Source);
 
     /// <summary>Protects a connection from eviction, if it is within its caller's share.</summary>
     internal void Keep(SourceLease lease, Payer caller)
     {
         lock (_sync)
         {
-            if (lease.Places is null || !(caller.IsAdmin || (_kept.Count < KeptMax(options) && _kept.TryTake(caller)))) return;
-            lease.Holder = caller.IsAdmin ? null : caller;
+            if (lease.Places is null) return;
+            if (!caller.IsAdmin)
+            {
+                if (_kept.Count >= KeptMax(options)) return;
+                if (!_kept.TryTake(caller)) return;
+                lease.Holder = caller;
+            }
+
             Unlist(lease);
         }
     }
@@ -86,9 +90,51 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
             lease.HasEnded = true;
             Unlist(lease);
             if (lease.Holder is { } holder) _kept.Release(holder);
-            _connections--;
-            if (--lease.Use.Connections == 0) _connected.Remove(lease.Use.Source);
+            if (lease.IsInReserve)
+            {
+                _reserve.Remove(lease);
+            }
+            else
+            {
+                _connections--;
+                lease.Use.Connections--;
+            }
+
+            if (lease.Use is { Connections: 0, InReserve: 0 }) _connected.Remove(lease.Use.Source);
         }
+    }
+
+    private string? FindReachedLimit(SourceUse use)
+    {
+        if (use.Connections >= options.ConnectionsPerSourceMax) return nameof(options.ConnectionsPerSourceMax);
+        return _connections >= options.ConnectionsMax ? nameof(options.ConnectionsMax) : null;
+    }
+
+    // Returns the connection that makes room for a further one of the source; null for none.
+    private SourceLease? FindSpare(SourceUse use)
+    {
+        var spare = use.Connections >= options.ConnectionsPerSourceMax ? use.Spare : _spare;
+        if (spare.First?.Value is not { } oldest) return null;
+        if (_time.GetElapsedTime(oldest.OpenedAt) >= options.StallTimeout) return oldest;
+        return oldest.Use.Connections > use.Connections + 1 ? oldest : null;
+    }
+
+    private SourceLease Connect(SourceUse use, Action? evict)
+    {
+        _connections++;
+        use.Connections++;
+        _connected[use.Source] = use;
+        var lease = new SourceLease(this, use, _time.GetTimestamp(), evict);
+        if (evict is not null) lease.Places = [_spare.AddLast(lease), use.Spare.AddLast(lease)];
+        return lease;
+    }
+
+    private SourceLease ConnectInReserve(SourceUse use, Action? evict)
+    {
+        _connected[use.Source] = use;
+        var lease = new SourceLease(this, use, _time.GetTimestamp(), evict) { IsInReserve = true };
+        _reserve.Add(lease);
+        return lease;
     }
 
     private static int KeptMax(WireOptions options) => options.ConnectionsMax - (options.ConnectionsMax / 8);

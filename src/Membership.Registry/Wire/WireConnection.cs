@@ -22,6 +22,7 @@ internal sealed class WireConnection : IDisposable
     internal static readonly TimeSpan DiscardLimit = TimeSpan.FromSeconds(2);
 
     private const int AnswersInARow = 64;
+    private const int HealthCheckBytesMax = 4096;
 
     private readonly ConnectionContext _context;
     private readonly RequestSource _source;
@@ -167,7 +168,7 @@ internal sealed class WireConnection : IDisposable
     // Returns false when the connection ends with this request.
     private async ValueTask<bool> StartAsync(byte[] content)
     {
-        if (_lease is { } lease && !lease.TryBeginRequest()) return await RefuseAsync(ErrorContent.Overloaded).ConfigureAwait(false);
+        if (FindOverload(content) is { } refusal) return await RefuseAsync(refusal).ConfigureAwait(false);
         var request = await _services.Limits.Large.ParseAsync(content.Length, (content, _services.Parser), static of => ReadRequest.Of(of.content, of.Parser))
             .ConfigureAwait(false);
         var rule = StartRules.Of(request);
@@ -188,6 +189,19 @@ internal sealed class WireConnection : IDisposable
         var answer = await answering.ConfigureAwait(false);
         return !answer.CloseAfter;
     }
+
+    // Counts the request for its source. Returns the refusal if there is no room.
+    private RegistryAnswer? FindOverload(byte[] content)
+    {
+        if (_lease is null || _lease.TryBeginRequest()) return null;
+        if (IsHealthCheck(content) && _lease.TryBeginHealthCheck()) return null;
+        if (!_lease.IsInReserve) return ErrorContent.Overloaded;
+        _lease.WasRefused = true;
+        return ErrorContent.OverloadedClosing;
+    }
+
+    private bool IsHealthCheck(byte[] content) =>
+        content.Length <= HealthCheckBytesMax && HealthReserve.Serves(ReadRequest.Of(content, _services.Parser).Request?.Type);
 
     private async ValueTask<bool> RunWaitingAsync(ReadRequest request)
     {

@@ -12,6 +12,7 @@ namespace Membership.Registry.Wire;
 internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
 {
     private static readonly TimeSpan SweepPeriodMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SilenceInReserveMax = TimeSpan.FromSeconds(1);
 
     private readonly WireServices _services;
     private readonly ConcurrentDictionary<WireConnection, bool> _connections = [];
@@ -31,7 +32,8 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
     /// <summary>Passes a connection on to TLS and to <see cref="OnConnectedAsync"/>. Refuses it if there are too many connections.</summary>
     public async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        var hasRoom = _services.Limits.Sources.TryConnect(AddressOf(connection), out var lease, () => connection.Abort(new(SourceLimits.Evicted)));
+        var evict = () => connection.Abort(new(SourceLimits.Evicted));
+        var hasRoom = _services.Limits.Sources.TryConnect(AddressOf(connection), out var lease, evict, mayUseReserve: true);
         connection.Features.Set(lease);
         _services.TlsFailures.SetClient(AddressOf(connection));
         try
@@ -49,6 +51,13 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
+        var lease = connection.Features.Get<SourceLease>();
+        if (lease is { IsInReserve: true } && !await SendsSoonAsync(connection).ConfigureAwait(false))
+        {
+            await SendOverloadedAsync(connection).ConfigureAwait(false);
+            return;
+        }
+
         var isEncrypted = connection.Features.Get<ITlsHandshakeFeature>() is not null;
         var source = new RequestSource(AddressOf(connection), isEncrypted)
         {
@@ -56,7 +65,7 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
             History = new(),
             Signer = isEncrypted ? new() : null,
         };
-        using var client = new WireConnection(connection, source, connection.Features.Get<SourceLease>(), _services);
+        using var client = new WireConnection(connection, source, lease, _services);
         _connections[client] = true;
         var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
         try
@@ -99,7 +108,7 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
         connection.ConnectionClosed.Register(() => _closing.TryRemove(connection, out _));
     }
 
-    // With TLS, an error could be sent only after a handshake. That is too much work for a connection above the limit.
+    // With TLS, an error could be sent only after a handshake. That is too much work for a connection beyond the reserve.
     private async Task RefuseAsync(ConnectionContext connection)
     {
         if (_services.Options.HasTls)
@@ -108,6 +117,27 @@ internal sealed class WireEndpoint : ConnectionHandler, IAsyncDisposable
             return;
         }
 
+        await SendOverloadedAsync(connection).ConfigureAwait(false);
+    }
+
+    // A health check follows its connection at once. The limit is real time, because it only allows for the way through the network.
+    private static async Task<bool> SendsSoonAsync(ConnectionContext connection)
+    {
+        using var limit = new CancellationTokenSource(SilenceInReserveMax, TimeProvider.System);
+        try
+        {
+            var read = await connection.Transport.Input.ReadAsync(limit.Token).ConfigureAwait(false);
+            connection.Transport.Input.AdvanceTo(read.Buffer.Start);
+            return true;
+        }
+        catch (Exception e) when (e is OperationCanceledException or IOException)
+        {
+            return false;
+        }
+    }
+
+    private async Task SendOverloadedAsync(ConnectionContext connection)
+    {
         var sender = new AnswerSender(connection, _services.Limits);
         if (await sender.WriteAsync(ErrorContent.OverloadedClosing.Content).ConfigureAwait(false)) await sender.FlushAsync().ConfigureAwait(false);
     }

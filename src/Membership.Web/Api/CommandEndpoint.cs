@@ -28,8 +28,11 @@ internal sealed class CommandEndpoint(IServiceProvider services)
     /// <summary>Returns true for the commands that wait for changes. They can have several answers.</summary>
     public static bool IsWatch(string command) => command is "watch" or "watch_peers";
 
-    public Task AnswerAsync(HttpContext context) =>
-        _admission.ServeAsync(context, _ => ServeAsync(context, (string)context.GetRouteValue(Command)!, route: null));
+    public Task AnswerAsync(HttpContext context)
+    {
+        var command = (string)context.GetRouteValue(Command)!;
+        return _admission.ServeAsync(context, _ => ServeAsync(context, command, route: null), HealthReserve.Serves(command));
+    }
 
     /// <summary>Answers a request that a node has signed for a host's route.</summary>
     public Task FollowPeersAsync(HttpContext context, PeerRoute route) => _admission.ServeAsync(context, _ => ServeAsync(context, PeerRoute.Command, route));

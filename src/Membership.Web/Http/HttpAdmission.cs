@@ -7,6 +7,7 @@ using Membership.Registry.Throttling;
 using Membership.Registry.Wire;
 using Membership.Replication;
 using Membership.Replication.Telemetry;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -47,7 +48,7 @@ internal sealed class HttpAdmission
         (context.Items[typeof(SourceLease)] as SourceLease)?.SetAuthenticated(caller);
     }
 
-    /// <summary>Frees the place of a request that has become a stream. Otherwise the streams on a proxy's connection would keep all requests out.</summary>
+    /// <summary>Frees the place of a request that has become a stream. Otherwise the streams from a proxy's address would keep all requests out.</summary>
     public static void BeginStream(HttpContext context) => (context.Items[typeof(RequestPlace)] as RequestPlace)?.Dispose();
 
     /// <summary>Sets the status and the headers of an answer.</summary>
@@ -69,25 +70,33 @@ internal sealed class HttpAdmission
     }
 
     /// <summary>Serves a request if the limits allow it. Its connection is aborted when the client stops reading the answer.</summary>
-    public async Task ServeAsync(HttpContext context, RequestDelegate serve)
+    /// <param name="context">The request.</param>
+    /// <param name="serve">Answers the request.</param>
+    /// <param name="isHealthCheck">True when the request may use the <see cref="HealthReserve"/>.</param>
+    public async Task ServeAsync(HttpContext context, RequestDelegate serve, bool isHealthCheck = false)
     {
-        var (body, connection) = (context.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpResponseBodyFeature>()!, HttpConnectionState.Of(context));
+        var body = context.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpResponseBodyFeature>()!;
         await using var guarded = new AnswerStream(new(body.Writer, Limits, context.Abort), body);
         context.Response.Body = guarded;
 
+        // An idle connection must not occupy the reserve.
+        var ofConnection = context.Features.Get<SourceLease>();
+        if (ofConnection is { IsInReserve: true }) context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+
         // A request counts as a connection, unless its connection is counted already. Behind a proxy, the client's address is that of the request.
         var address = RequestOrigin.AddressOf(context);
-        var lease = context.Features.Get<SourceLease>() is { } known && known.Use.Source == Payer.Of(address) ? known : null;
         SourceLease? own = null;
-        var hasRoom = connection.BeginRequest() <= Limits.Options.InFlightMax
-            && (lease is not null || Limits.Sources.TryConnect(address, out own, context.Abort))
-            && (lease ??= own)!.TryBeginRequest();
-        using var place = new RequestPlace(connection, hasRoom ? lease : null);
+        var isCounted = Covers(ofConnection, address, isHealthCheck);
+        if (!isCounted) Limits.Sources.TryConnect(address, out own, context.Abort, mayUseReserve: isHealthCheck);
+        var lease = isCounted ? ofConnection : own;
+        var hasRoom = TryBegin(lease, isHealthCheck);
+        using var place = new RequestPlace(hasRoom ? lease : null);
         try
         {
-            (context.Items[typeof(SourceLease)], context.Items[typeof(RequestPlace)]) = (own, place);
-            if (!hasRoom) Describe(context.Response, ErrorContent.Overloaded);
-            await (hasRoom ? serve(context) : guarded.WriteAsync(ErrorContent.Overloaded.Content).AsTask());
+            context.Items[typeof(SourceLease)] = own;
+            context.Items[typeof(RequestPlace)] = place;
+            if (hasRoom) await serve(context);
+            else await RefuseAsync(context.Response);
             await context.Response.BodyWriter.FlushAsync();
         }
         catch (OperationCanceledException) when (guarded.IsBroken || context.RequestAborted.IsCancellationRequested)
@@ -99,6 +108,24 @@ internal sealed class HttpAdmission
             context.Features.Set(body);
             own?.Dispose();
         }
+    }
+
+    private static bool Covers(SourceLease? ofConnection, IPAddress address, bool isHealthCheck)
+    {
+        if (ofConnection is null || ofConnection.Use.Source != Payer.Of(address)) return false;
+        return isHealthCheck || !ofConnection.IsInReserve;
+    }
+
+    private static bool TryBegin(SourceLease? lease, bool isHealthCheck)
+    {
+        if (lease is null) return false;
+        return isHealthCheck ? lease.TryBeginHealthCheck() : lease.TryBeginRequest();
+    }
+
+    private static ValueTask RefuseAsync(HttpResponse response)
+    {
+        Describe(response, ErrorContent.Overloaded);
+        return response.Body.WriteAsync(ErrorContent.Overloaded.Content);
     }
 
     // A host that only checks signatures has a replica without handlers.
@@ -115,8 +142,8 @@ internal sealed class HttpAdmission
     private static LimitReached LogOf(IServiceProvider services) =>
         new LimitLog(GuardedLoggers.Guard(services.GetService<ILogger<RegistryServer>>()), TimeOf(services)).Report;
 
-    // The place of a request in its connection and in its source.
-    private sealed class RequestPlace(HttpConnectionState connection, SourceLease? lease) : IDisposable
+    // The place of a request among those of its source. The web server limits the requests of one connection.
+    private sealed class RequestPlace(SourceLease? lease) : IDisposable
     {
         private bool _isFree;
 
@@ -124,7 +151,6 @@ internal sealed class HttpAdmission
         {
             if (Interlocked.Exchange(ref _isFree, true)) return;
             lease?.EndRequest();
-            connection.EndRequest();
         }
     }
 }

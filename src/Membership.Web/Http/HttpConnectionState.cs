@@ -8,7 +8,6 @@ namespace Membership.Web.Http;
 internal sealed class HttpConnectionState
 {
     private static readonly object Key = new();
-    private int _requests;
 
     /// <summary>The last valid admin token; null for none. Its checks are not delayed while other clients at the same address guess tokens.</summary>
     public string? ValidToken { get; set; }
@@ -22,10 +21,4 @@ internal sealed class HttpConnectionState
         lock (connection)
             return (HttpConnectionState)(connection.Items.TryGetValue(Key, out var state) ? state! : connection.Items[Key] = new HttpConnectionState());
     }
-
-    /// <summary>Counts a request, and returns the number of running requests. HTTP/2 can have many.</summary>
-    public int BeginRequest() => Interlocked.Increment(ref _requests);
-
-    /// <summary>Counts the end of a request.</summary>
-    public void EndRequest() => Interlocked.Decrement(ref _requests);
 }

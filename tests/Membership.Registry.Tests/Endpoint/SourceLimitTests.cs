@@ -43,7 +43,8 @@ public sealed class SourceLimitTests(SharedReplica shared)
             using var served = await server.ConnectAsync();
             await served.AskAsync(Json.Status(i));
             using var refused = await server.ConnectAsync();
-            Assert.Equal(Code.Overloaded, (await refused.AnswerAsync()).Code);
+            Assert.Equal(Code.Overloaded, (await refused.AskAsync(Json.ListNetworks(i))).Code);
+            refused.Dispose();
             served.Dispose();
             await Wait.UntilAsync(() => server.Server.ConnectionCount == 0, "both to be gone");
         }
@@ -61,7 +62,7 @@ public sealed class SourceLimitTests(SharedReplica shared)
         server.Handlers.Hold("list_networks");
         await first.SendTogetherAsync(Json.ListNetworks(1), Json.ListNetworks(2), Json.ListNetworks(3));
         await Wait.UntilAsync(() => server.Handlers.Running == 3, "three of them");
-        Assert.Equal(Code.Overloaded, (await second.AskAsync(Json.Status(4))).Code);
+        Assert.Equal(Code.Overloaded, (await second.AskAsync(Json.Rename(4))).Code);
         Assert.Equal(5u, (await other.AskAsync(Json.Status(5))).Revision);
         server.Handlers.Release("list_networks");
         for (var i = 1u; i <= 3; i++) Assert.Equal(i, (await first.AnswerAsync()).Revision);
@@ -158,6 +159,26 @@ public sealed class SourceLimitTests(SharedReplica shared)
 
         Assert.True(limits.TryConnect(IPAddress.Loopback, out _));
         Assert.Equal([nodes == 1 ? 4u : 56u], evicted);
+    }
+
+    [Fact]
+    public void The_reserve_has_few_connections_and_the_oldest_makes_room_after_a_while()
+    {
+        var time = new FakeTimeProvider();
+        var limits = new SourceLimits(Options with { ConnectionsMax = 1 }, time);
+        Assert.True(limits.TryConnect(IPAddress.Loopback, out _));
+        var evicted = new List<int>();
+
+        int[] admitted = [.. Enumerable.Range(0, 6).Select(source => Enumerable.Range(0, 20).Count(i => TryConnect(source, (100 * source) + i)))];
+        Assert.Equal([8, 8, 8, 8, 0, 0], admitted);
+        time.Advance(TimeSpan.FromSeconds(3));
+        Assert.True(TryConnect(source: 1, id: -1));
+        Assert.True(TryConnect(source: 5, id: -1));
+
+        Assert.Equal([100, 0], evicted);
+        Assert.Equal(1, limits.Connections);
+
+        bool TryConnect(int source, int id) => limits.TryConnect(new([10, 0, 0, (byte)source]), out _, () => evicted.Add(id), mayUseReserve: true);
     }
 
     [Fact]

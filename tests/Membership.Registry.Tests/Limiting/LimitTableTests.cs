@@ -34,6 +34,9 @@ public sealed class LimitTableTests(SharedReplica shared)
 
     private readonly RegistryClient _client = shared.Host.Client();
 
+    // The option that the log must name at the end of the test; null for none.
+    private string? _logged;
+
     public static TheoryData<string> Entrances =>
     [
         Entrance.Tcp,
@@ -62,9 +65,10 @@ public sealed class LimitTableTests(SharedReplica shared)
 
     [Theory]
     [MemberData(nameof(Table))]
-    public Task A_limit_holds_at_an_entrance(string limit, string entrance)
+    public Task A_limit_holds_at_an_entrance_and_is_logged(string limit, string entrance)
     {
         Assert.Contains(entrance, new[] { Entrance.Tcp, Entrance.Api, Entrance.Page, Entrance.Own });
+        _logged = LoggedAs(limit);
         return limit switch
         {
             nameof(Usual.ConnectionsMax) => TryAsync(entrance, Usual with { ConnectionsMax = 1 }, SecondConnectionIsRefusedAsync),
@@ -72,7 +76,7 @@ public sealed class LimitTableTests(SharedReplica shared)
             nameof(Usual.InFlightPerSourceMax) => TryAsync(entrance, Usual with { InFlightPerSourceMax = 1 }, SecondRequestIsRefusedAsync),
             nameof(Usual.InFlightMax) => entrance == Entrance.Tcp
                 ? TryAsync(entrance, Usual with { InFlightMax = 1 }, SecondFrameWaitsAsync)
-                : TryAsync(entrance, Usual with { InFlightMax = 1 }, SecondStreamIsRefusedAsync, HttpProtocols.Http2),
+                : TryAsync(entrance, Usual with { InFlightMax = 1 }, BurstOnOneConnectionIsServedAsync, HttpProtocols.Http2),
             nameof(Usual.FailedCredentialsPerMinute) => TryAsync(entrance, Usual with { FailedCredentialsPerMinute = 2 }, GuessesAreSlowedAsync),
             nameof(Usual.UnansweredBytesMax) => TryAsync(entrance, Usual with { UnansweredBytesMax = 20_000 }, StrangersGetHalfOfTheMemoryAsync),
             nameof(Usual.FrameBytesMax) => TryAsync(
@@ -99,6 +103,31 @@ public sealed class LimitTableTests(SharedReplica shared)
         await ServesAsync(at);
         Assert.Null(await stranger.ReceiveAsync());
     });
+
+    // The clock stands still, so no refused connection grows old enough to make room for that reason.
+    [Theory]
+    [InlineData(Entrance.Tcp)]
+    [InlineData(Entrance.Api)]
+    public Task Refused_clients_that_keep_their_connections_do_not_keep_a_health_check_out(string entrance) =>
+        TryAsync(entrance, Usual with { ConnectionsPerSourceMax = 1 }, async at =>
+        {
+            List<EntranceClient> clients = [];
+            for (var i = 0; i < 3 * HealthReserve.PerSource; i++)
+            {
+                clients.Add(await at.ConnectAsync());
+                var code = await clients[^1].AskAsync(at.Small());
+                Assert.True(i == 0 ? code == Code.Ok : code is null or Code.Overloaded, $"{code}");
+            }
+
+            await Wait.ForAsync(AskForHealthAsync, code => code == Code.Ok, "a health check to be served");
+            clients.ForEach(client => client.Dispose());
+
+            async Task<Code?> AskForHealthAsync()
+            {
+                using var admin = await at.ConnectAsync();
+                return await admin.AskAsync(at.Command("cluster_status", "{}", AdminToken));
+            }
+        });
 
     // Over HTTP, the large body of a network's token counts as that of a stranger.
     [Fact]
@@ -256,6 +285,26 @@ public sealed class LimitTableTests(SharedReplica shared)
         Assert.Equal((connections, connections / 2, bytes), (limits.ConnectionsMax, limits.ConnectionsPerSourceMax, limits.UnansweredBytesMax));
     }
 
+    // A rate and its burst are one budget. The other limits here refuse nothing.
+    private static string? LoggedAs(string limit) => limit switch
+    {
+        nameof(Usual.NodeMutationsBurst) => nameof(Usual.NodeMutationsPerSecond),
+        nameof(Usual.CallerWorkBurst) => nameof(Usual.CallerWorkPerSecond),
+        nameof(Usual.InFlightMax) or nameof(Usual.IdleTimeout) or nameof(Usual.StallTimeout) => null,
+        _ => limit,
+    };
+
+    // The commands are those of `membership health`.
+    private static async Task HealthIsServedAsync(Entrance at)
+    {
+        if (at.Name == Entrance.Page) return;
+        foreach (var command in (string[])["status", "cluster_status", "get_audit"])
+        {
+            using var admin = await at.ConnectAsync();
+            Assert.Equal(Code.Ok, await admin.AskAsync(at.Command(command, "{}", AdminToken)));
+        }
+    }
+
     private static async Task SecondConnectionIsRefusedAsync(Entrance at)
     {
         using (var first = await at.ConnectAsync())
@@ -263,6 +312,7 @@ public sealed class LimitTableTests(SharedReplica shared)
             Assert.Equal(Code.Ok, await first.AskAsync(at.Small()));
             using var second = await at.ConnectAsync();
             Assert.True(await second.AskAsync(at.Small()) is null or Code.Overloaded);
+            await HealthIsServedAsync(at);
             Assert.Equal(Code.Ok, await first.AskAsync(at.Small()));
         }
 
@@ -284,6 +334,7 @@ public sealed class LimitTableTests(SharedReplica shared)
         }
 
         Assert.Equal(Code.Overloaded, await second.AskAsync(at.Small()));
+        await HealthIsServedAsync(at);
     }
 
     // The first request waits for a revision that never comes. Without the limit, the second one would overtake it.
@@ -298,18 +349,19 @@ public sealed class LimitTableTests(SharedReplica shared)
         Assert.Equal(Code.Ok, await client.ReceiveAsync());
     }
 
-    // Two requests wait for a revision that never comes, or for the page's feed.
-    private static async Task SecondStreamIsRefusedAsync(Entrance at)
+    // A proxy sends the requests of all its clients over one connection. The first request here waits for a revision that never comes, or is the page's feed.
+    private static async Task BurstOnOneConnectionIsServedAsync(Entrance at)
     {
         using var end = new CancellationTokenSource();
-        Task<HttpResponseMessage>[] both = [SendAsync(), SendAsync()];
-        using var refused = await Task.WhenEach(both).Select(sent => sent.Result).FirstAsync(answer => !answer.IsSuccessStatusCode);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        Assert.NotNull(refused.Headers.RetryAfter);
-        _ = Assert.Single(both, sent => sent.IsCompleted && !sent.Result.IsSuccessStatusCode);
-        await end.CancelAsync();
+        var waiting = SendOverHttp2Async(at, "list_networks", """{"consistency":"stale","min_revision":1000000000}""", end.Token);
+        await Wait.UntilAsync(() => at.Server.BufferedBytes > 0 || waiting.IsCompleted, "the first request");
 
-        Task<HttpResponseMessage> SendAsync() => SendOverHttp2Async(at, "list_networks", """{"consistency":"stale","min_revision":1000000000}""", end.Token);
+        var answers = await Task.WhenAll(Enumerable.Range(0, 80).Select(_ => SendOverHttp2Async(at, "list_networks", """{"limit":1}""", end.Token)));
+
+        Assert.All(answers, answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
+        Assert.Equal(1, at.Server.ConnectionCount);
+        await end.CancelAsync();
+        await ((Task)waiting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
     private static async Task<HttpResponseMessage> SendOverHttp2Async(Entrance at, string command, string fields, CancellationToken end = default)
@@ -423,5 +475,7 @@ public sealed class LimitTableTests(SharedReplica shared)
     {
         await using var at = await Entrance.StartAsync(entrance, shared.Host, limits, protocols);
         await check(at);
+        if (_logged is null) return;
+        Assert.Single(at.Log.Split('\n'), line => line.Contains($"A client at 127.0.0.1 has reached the limit {_logged}.", StringComparison.Ordinal));
     }
 }
