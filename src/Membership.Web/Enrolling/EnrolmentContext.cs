@@ -19,7 +19,10 @@ public sealed class EnrolmentContext
     public PublicKey PublicKey => _enrolment.PublicKey;
 
     /// <summary>Enrols the machine and runs the host's steps, in one transaction of an admin. After a rejection, the host may call it again.</summary>
-    /// <remarks>The steps also run each time that a member enrols again, even if its join key is no longer valid.</remarks>
+    /// <remarks>
+    /// The steps also run each time that a member enrols again, even if its join key is no longer valid. A request counts once towards the rate limits, however
+    /// often the host calls this method.
+    /// </remarks>
     /// <param name="addSteps">Gets the transaction, a stand-in for the node, and the network of the join key; null for no further steps.</param>
     /// <exception cref="MembershipRequestException">The enrolment or a step was rejected. Unless the host catches it, the route answers.</exception>
     public async Task<EnrolledNode> EnrolAsync(Action<Transaction, NodeId, NetworkId>? addSteps = null)

@@ -48,9 +48,10 @@ internal sealed class EnrolmentEndpoint(IServiceProvider services, Func<Enrolmen
 
         var (enrolment, fault) = EnrolmentBody.Parse(body.Content);
         if ((fault ?? _handlers.Value.Proofs.Authenticate(enrolment!)) is { } refusal) return Refuse(refusal);
+        using var payment = new EnrolmentPayment(_admission.Gate, enrolment!.PublicKey, source);
         try
         {
-            return (await answer(new(context, enrolment!, change => RunAsync(change, enrolment!.PublicKey, context, source))), Code.Ok);
+            return (await answer(new(context, enrolment, change => RunAsync(change, payment, context))), Code.Ok);
         }
         catch (MembershipRequestException e) when (!context.Response.HasStarted)
         {
@@ -58,17 +59,14 @@ internal sealed class EnrolmentEndpoint(IServiceProvider services, Func<Enrolmen
         }
     }
 
-    private async Task<TransactionResult> RunAsync(Transaction change, PublicKey machine, HttpContext context, RequestSource source)
+    private static async Task<TransactionResult> RunAsync(Transaction change, EnrolmentPayment payment, HttpContext context)
     {
-        var checks = _admission.Gate.Budgets.Value.Tokens;
-        await checks.WaitToCheckAsync(source.Address, context.RequestAborted);
-        using var permit = await _admission.Gate.EnterAsync(Actor.ForKey(machine), signed: null, source, Cost.OfEnrolment, context.RequestAborted);
-        if (permit.Refusal is { } refused) throw new MembershipRequestException(Rejection.From(refused), requestId: null);
+        // A route that tries in a loop must end when its machine has gone.
+        await payment.PayAsync(context.RequestAborted);
 
         // A caller must not escape the count of its wrong keys by closing the connection.
         var outcome = await context.RequestServices.GetRequiredService<IMembership>().RunTransactionAsync(change, CancellationToken.None);
-        permit.End(new(outcome.Code ?? Code.OutcomeUnknown, outcome.Revision));
-        if (outcome.Code == Code.JoinTokenInvalid) checks.CountFailure(source.Address);
+        payment.Record(outcome.Code);
         return outcome.Require();
     }
 }
