@@ -169,7 +169,8 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         if (!id.IsOfKey) _session.Reopen(id);
         try
         {
-            var result = await _channel.SendAsync(sent.Request, mayHaveHappened: outcome is not Rejected<T>, LimitOf(sent.Request), cancel).ConfigureAwait(false);
+            var attempts = outcome is Rejected<T> ? Attempts.OfMutation : Attempts.OfMutation.After(Code.OutcomeUnknown);
+            var result = await _channel.SendAsync(sent.Request, attempts, LimitOf(sent.Request), cancel).ConfigureAwait(false);
             return result.ToOutcome(sent.Call, sent);
         }
         finally
@@ -221,15 +222,15 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         while (true)
         {
             var stamp = await _session.BeginAsync(cancel).ConfigureAwait(false);
-            var (id, turn) = (stamp.Id, stamp.Turn);
             try
             {
                 var request = Prepare(change, stamp with { OmitsTime = omitsTime });
-                var result = await _channel.SendAsync(request, mayHaveHappened: false, LimitOf(request), cancel).ConfigureAwait(false);
+                var result = await _channel.SendAsync(request, Attempts.OfMutation, LimitOf(request), cancel).ConfigureAwait(false);
 
                 // A refusal with a field is about the clock of a machine that enrols.
-                if (omitsTime || request.IsSigned || result.Rejection is not { Code: Code.RequestExpired or Code.RequestFromFuture, Field: null })
-                    return result.ToOutcome(change, new(request, change));
+                var isAboutOwnClock = result.Rejection is { Field: null } rejection && rejection.Code.Row().IsAboutClock;
+                var canOmitTime = !omitsTime && !request.IsSigned;
+                if (!isAboutOwnClock || !canOmitTime) return result.ToOutcome(change, new(request, change));
 
                 // Every copy of the request was answered without an effect, so a new request is safe.
                 _clockDoubt.Begin();
@@ -237,8 +238,8 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
             }
             finally
             {
-                _session.End(id);
-                turn?.Pass();
+                _session.End(stamp.Id);
+                stamp.Turn?.Pass();
             }
         }
     }

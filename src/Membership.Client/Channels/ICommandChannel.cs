@@ -1,3 +1,5 @@
+using Membership.Protocol.Answers;
+
 namespace Membership.Client;
 
 /// <summary>Carries calls to a registry, and repeats each one until it has a final answer or its time limit has passed. Thread-safe.</summary>
@@ -12,10 +14,10 @@ internal interface ICommandChannel : IDisposable
 
     /// <summary>Sends a mutation.</summary>
     /// <param name="mutation">A request from <see cref="Prepare"/>.</param>
-    /// <param name="mayHaveHappened">Whether the mutation was sent earlier and may have taken effect.</param>
+    /// <param name="attempts">The attempts of earlier calls.</param>
     /// <param name="limit">The time for all attempts together.</param>
     /// <param name="cancel">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
-    Task<SendResult> SendAsync(PreparedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel);
+    Task<SendResult> SendAsync(PreparedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel);
 
     /// <summary>Sends a request that has no id: a query, a dry run, or a change of the cluster.</summary>
     ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel);

@@ -25,22 +25,22 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
         SealedAt = options.TimeProvider.GetTimestamp(),
     };
 
-    public Task<SendResult> SendAsync(PreparedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel) =>
-        RepeatAsync(((Prepared)mutation).Request, renew: null, begun: null, mayHaveHappened, limit, cancel).AsTask();
+    public Task<SendResult> SendAsync(PreparedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel) =>
+        RepeatAsync(((Prepared)mutation).Request, renew: null, begun: null, attempts, limit, cancel).AsTask();
 
     public ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel)
     {
         var request = Make(query, stamp: null, out _);
         var renew = query.Identity.Signs(stamp: null) ? RenewalOf(query) : null;
         if (cancel.IsCancellationRequested || query.Options is not { Consistency: Consistency.Stale })
-            return RepeatAsync(request, renew, begun: null, mayHaveHappened: false, limit, cancel);
+            return RepeatAsync(request, renew, begun: null, Attempts.OfQuery, limit, cancel);
 
         // A stale read seldom waits, and a deadline would cost as much as the read. If it does wait, the replica limits the wait.
         var answer = AnswerWriter.Typed();
         var attempt = call(request, answer, cancel);
-        return attempt.IsCompletedSuccessfully && FinalResultOf(answer, mayHaveHappened: false) is { } result
+        return attempt.IsCompletedSuccessfully && FinalResultOf(answer, Attempts.OfQuery) is { } result
             ? new(result)
-            : RepeatAsync(request, renew, new(attempt.AsTask().MayBeAbandoned(), answer), mayHaveHappened: false, limit, cancel);
+            : RepeatAsync(request, renew, new(attempt.AsTask().MayBeAbandoned(), answer), Attempts.OfQuery, limit, cancel);
     }
 
     public ICommandChannel OpenAnother(TimeSpan answerLimit) => this;
@@ -54,10 +54,10 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
     }
 
     // Returns null when another attempt may succeed.
-    private static SendResult? FinalResultOf(AnswerWriter answer, bool mayHaveHappened)
+    private static SendResult? FinalResultOf(AnswerWriter answer, Attempts attempts)
     {
         if (answer.Error is not { } error) return new SendResult(answer.Result, answer.Revision, null) { Age = answer.Age };
-        return Rejection.From(error) is { IsTransient: false } reason ? SendResult.Of(reason, mayHaveHappened) : null;
+        return Rejection.From(error) is { IsTransient: false } reason ? SendResult.Of(reason, attempts) : null;
     }
 
     // A signature is valid for only two minutes.
@@ -95,43 +95,53 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SendResult> RepeatAsync(
-        LocalRequest request, Func<LocalRequest>? renew, BegunAttempt? begun, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel)
+        LocalRequest request, Func<LocalRequest>? renew, BegunAttempt? begun, Attempts attempts, TimeSpan limit, CancellationToken cancel)
     {
         using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
-        var (reason, backOff, since) = ((Rejection?)null, new BackOff(options), 0L);
-        for (var attempts = 1; !deadline.IsOver; attempts++, begun = null)
+        Rejection? reason = null;
+        var backOff = new BackOff(options);
+        var since = 0L;
+        for (var count = 1; !deadline.IsOver; count++, begun = null)
         {
-            if (attempts > 1) Interlocked.Increment(ref _retryCount);
+            if (count > 1) Interlocked.Increment(ref _retryCount);
             var answer = begun?.Answer ?? AnswerWriter.Typed();
             try
             {
                 if (begun is null) await call(request, answer, deadline.Token).ConfigureAwait(false);
                 else await begun.Task.WaitAsync(deadline.Token).ConfigureAwait(false);
-                if (FinalResultOf(answer, mayHaveHappened) is { } result) return result;
+                if (FinalResultOf(answer, attempts) is { } result) return result;
                 reason = Rejection.From(answer.Error!);
             }
             catch (OperationCanceledException)
             {
                 reason = Rejection.From(Code.OutcomeUnknown);
             }
-            catch (ObjectDisposedException) when (attempts > 1)
+            catch (ObjectDisposedException) when (count > 1)
             {
                 // An exception would hide that the request may have taken effect.
                 break;
             }
 
-            mayHaveHappened |= reason.Code == Code.OutcomeUnknown && request.Valid?.RequestId is not null;
-            if (attempts == 1) since = options.TimeProvider.GetTimestamp();
-            var lacksVote = !mayHaveHappened && options.TimeProvider.GetElapsedTime(since) >= FailedReplicas.VoteWait && answer.LacksVote?.Invoke() is true;
-            if ((outage?.Invoke() ?? (lacksVote ? "the replica has no vote yet" : null)) is { } lasting)
-                return SendResult.Of(Rejection.From(Code.Unavailable) with { Detail = lasting }, mayHaveHappened);
+            attempts = attempts.After(reason.Code);
+            if (count == 1) since = options.TimeProvider.GetTimestamp();
+            if (FindLastingCause(answer, attempts, since) is { } lasting)
+                return SendResult.Of(Rejection.From(Code.Unavailable) with { Detail = lasting }, attempts);
             if (answer.IsLast) break;
             await backOff.PauseAsync(deadline.Token);
             request = renew?.Invoke() ?? request;
         }
 
         cancel.ThrowIfCancellationRequested();
-        return SendResult.Of(reason ?? Rejection.From(Code.Unavailable), mayHaveHappened);
+        return SendResult.Of(reason ?? Rejection.From(Code.Unavailable), attempts);
+    }
+
+    // Returns the reason why further attempts are useless; null while they may succeed.
+    private string? FindLastingCause(AnswerWriter answer, Attempts attempts, long firstFailure)
+    {
+        if (outage?.Invoke() is { } cause) return cause;
+        if (attempts.MayHaveHappened) return null;
+        if (options.TimeProvider.GetElapsedTime(firstFailure) < FailedReplicas.VoteWait) return null;
+        return answer.LacksVote?.Invoke() is true ? "the replica has no vote yet" : null;
     }
 
     private sealed record BegunAttempt(Task Task, AnswerWriter Answer);

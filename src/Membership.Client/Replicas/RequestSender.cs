@@ -17,30 +17,30 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
     public long RetryCount => Interlocked.Read(ref _retryCount);
 
     /// <summary>Sends a mutation. All attempts have the same bytes.</summary>
-    public Task<SendResult> SendAsync(SealedRequest mutation, bool mayHaveHappened, TimeSpan limit, CancellationToken cancel) =>
-        SendAsync(_ => mutation, mutation.Turn, mayHaveHappened, limit, isAboutReplica: false, cancel);
+    public Task<SendResult> SendAsync(SealedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel) =>
+        SendAsync(_ => mutation, mutation.Turn, attempts, limit, isAboutReplica: false, cancel);
 
     /// <summary>Sends a query. Each attempt has its own bytes.</summary>
     public Task<SendResult> AskAsync(Func<ReplicaLink, SealedRequest> next, TimeSpan limit, CancellationToken cancel, bool isAboutReplica = false) =>
-        SendAsync(next, turn: null, mayHaveHappened: false, limit, isAboutReplica, cancel);
+        SendAsync(next, turn: null, Attempts.OfQuery, limit, isAboutReplica, cancel);
 
     /// <param name="next">Returns the request for the next attempt, which uses the given link.</param>
     /// <param name="turn">The place of a mutation among those of its client; null for a request that needs no order.</param>
-    /// <param name="mayHaveHappened">Whether the mutation was sent earlier and may have taken effect. False for queries, which change nothing.</param>
+    /// <param name="attempts">The attempts of earlier calls.</param>
     /// <param name="limit">The time for all attempts together.</param>
     /// <param name="isAboutReplica">Whether the answer is about the replica that sends it.</param>
     /// <param name="cancel">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
     private Task<SendResult> SendAsync(
-        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel) =>
+        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, Attempts attempts, TimeSpan limit, bool isAboutReplica, CancellationToken cancel) =>
         TraceSpan.HasListeners
-            ? TraceAsync(next, turn, mayHaveHappened, limit, isAboutReplica, cancel)
-            : RepeatAsync(next, turn, mayHaveHappened, limit, isAboutReplica, cancel);
+            ? TraceAsync(next, turn, attempts, limit, isAboutReplica, cancel)
+            : RepeatAsync(next, turn, attempts, limit, isAboutReplica, cancel);
 
     private async Task<SendResult> TraceAsync(
-        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
+        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, Attempts attempts, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
     {
         using var span = TraceSpan.Start("membership.client", ActivityKind.Client);
-        var result = await RepeatAsync(Traced, turn, mayHaveHappened, limit, isAboutReplica, cancel).ConfigureAwait(false);
+        var result = await RepeatAsync(Traced, turn, attempts, limit, isAboutReplica, cancel).ConfigureAwait(false);
         span.With("membership.code", result.Rejection?.CodeName ?? (result.Answer is null ? Code.OutcomeUnknown : Code.Ok).ToName());
         return result;
 
@@ -53,15 +53,15 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
     }
 
     private async Task<SendResult> RepeatAsync(
-        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, bool mayHaveHappened, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
+        Func<ReplicaLink, SealedRequest> next, SendTurn? turn, Attempts attempts, TimeSpan limit, bool isAboutReplica, CancellationToken cancel)
     {
         using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
         Rejection? reason = null;
         var failures = new FailedReplicas(options.TimeProvider);
         var backOff = new BackOff(options);
-        for (var attempts = 1; !deadline.IsOver; attempts++)
+        for (var count = 1; !deadline.IsOver; count++)
         {
-            if (attempts > 1) Interlocked.Increment(ref _retryCount);
+            if (count > 1) Interlocked.Increment(ref _retryCount);
             if (turn is { Earlier: { IsCompleted: false } earlier })
             {
                 await earlier.WaitAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -76,7 +76,7 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             {
                 attempt = await link.SendAsync(request, deadline).ConfigureAwait(false);
             }
-            catch (ObjectDisposedException) when (attempts > 1)
+            catch (ObjectDisposedException) when (count > 1)
             {
                 // The client was disposed after an earlier attempt. An exception would hide that the request may have taken effect.
                 break;
@@ -86,7 +86,8 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             if (attempt.Answer is { } answer && !LearnSigner(link, request, answer))
             {
                 // The next attempt has a signature, and this one does not count.
-                if (attempts-- > 1) Interlocked.Decrement(ref _retryCount);
+                if (count > 1) Interlocked.Decrement(ref _retryCount);
+                count--;
                 continue;
             }
 
@@ -95,23 +96,23 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
             if (attempt.Answer is { } error)
             {
                 reason = Rejection.From(error);
-                if (!reason.IsTransient) return SendResult.Of(reason, mayHaveHappened);
+                if (!reason.IsTransient) return SendResult.Of(reason, attempts);
             }
             else
             {
                 reason = Rejection.From(attempt.WasSent ? Code.OutcomeUnknown : Code.Unavailable);
             }
 
-            mayHaveHappened |= reason.Code == Code.OutcomeUnknown && request.Id is not null;
-            if (!mayHaveHappened && failures.AreLasting(isAboutReplica ? replicas.Count : replicas.KnownCount)) break;
-            if (attempts >= replicas.Count && reason.Code != Code.RateLimited) replicas.OpenFurther();
+            attempts = attempts.After(reason.Code);
+            if (!attempts.MayHaveHappened && failures.AreLasting(isAboutReplica ? replicas.Count : replicas.KnownCount)) break;
+            if (count >= replicas.Count && reason.Code != Code.RateLimited) replicas.OpenFurther();
             var demanded = TimeSpan.FromMilliseconds(Math.Min(attempt.Answer?.Number(AnswerNames.RetryAfterMs) ?? 0, int.MaxValue));
-            if (attempts >= replicas.Count || reason.Code is Code.Overloaded or Code.RateLimited) await backOff.PauseAsync(deadline.Token, demanded);
+            if (count >= replicas.Count || reason.Code.Row().NeedsPause) await backOff.PauseAsync(deadline.Token, demanded);
             if (reason.Code != Code.RateLimited) replicas.MoveOnFrom(replica);
         }
 
         cancel.ThrowIfCancellationRequested();
-        return SendResult.Of((reason ?? Rejection.From(Code.Unavailable)) with { Failures = failures.Among(options.Replicas) }, mayHaveHappened);
+        return SendResult.Of((reason ?? Rejection.From(Code.Unavailable)) with { Failures = failures.Among(options.Replicas) }, attempts);
     }
 
     // Returns false when a query has relied on a signer that the replica did not use. The connection may be new, and a replica of an older release then answers

@@ -27,13 +27,14 @@ internal readonly record struct SendResult(object? Answer, ulong Revision, Rejec
     }
 
     /// <summary>Returns the result of a request whose last attempt has failed.</summary>
-    /// <remarks>
-    /// The replicas store the outcome of a mutation. After a lost answer, only the code of a stored outcome tells whether the mutation took effect. Any other
-    /// code describes only the last attempt.
-    /// </remarks>
-    public static SendResult Of(Rejection reason, bool mayHaveHappened) => mayHaveHappened && !reason.IsOutcome
-        ? default
-        : new(null, 0, reason.Code == Code.OutcomeUnknown ? Rejection.From(Code.Unavailable) with { Failures = reason.Failures } : reason);
+    public static SendResult Of(Rejection reason, Attempts attempts)
+    {
+        if (attempts.EndUnknown(reason.Code)) return default;
+
+        // A query without an answer has changed nothing.
+        if (reason.Code == Code.OutcomeUnknown) return new(null, 0, Rejection.From(Code.Unavailable) with { Failures = reason.Failures });
+        return new(null, 0, reason);
+    }
 
     /// <summary>Returns the caller's outcome.</summary>
     /// <param name="call">The call.</param>

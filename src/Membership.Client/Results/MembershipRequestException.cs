@@ -93,11 +93,8 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
 
     public bool MayRetry => Code.Row().MayRetry;
 
-    /// <inheritdoc cref="CodeRow.IsOutcome"/>
-    public bool IsOutcome => Code.Row().IsOutcome;
-
     /// <summary>True when another attempt of the same request may have another answer.</summary>
-    public bool IsTransient => MayRetry || Code == Membership.Code.OutcomeUnknown;
+    public bool IsTransient => Code.Row().Kind is CodeKind.Busy or CodeKind.Unknown;
 
     public static Rejection From(Answer answer) => new(answer.Code, answer.CodeName, answer.Field)
     {

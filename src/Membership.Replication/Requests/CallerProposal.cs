@@ -1,3 +1,5 @@
+using Membership.Protocol.Answers;
+
 namespace Membership.Replication.Requests;
 
 /// <summary>
@@ -65,7 +67,7 @@ internal sealed class CallerProposal : PendingProposal, IThreadPoolWorkItem
     /// <inheritdoc/>
     protected override void OnAnswered(in Outcome outcome, ContinuationTracker? continuations)
     {
-        if (ProposalRouter.Conclude(outcome, mayHaveHappened: false) is { } last) End(last, continuations);
+        if (ProposalRouter.Conclude(outcome, Attempts.OfProposal) is { } last) End(last, continuations);
         else _ = SeeThroughAsync(outcome);
     }
 

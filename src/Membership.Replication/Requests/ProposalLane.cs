@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Membership.Protocol.Answers;
 using Membership.Replication.Requests;
 using Membership.Replication.Telemetry;
 using Membership.Replication.Transport;
@@ -174,7 +175,8 @@ public sealed class ProposalLane
         {
             if (!attempts[i].Answer.IsCompleted) Complete(group, ref completed, i);
             var answer = await attempts[i].Answer.ConfigureAwait(false);
-            var last = refusal is not null && answer is { Code: Code.NotLeader } ? refusal : ProposalRouter.Conclude(answer, mayHaveHappened: false);
+            var last = ProposalRouter.Conclude(answer, Attempts.OfProposal);
+            if (answer.Code == Code.NotLeader) last = refusal;
 
             // When the outcome of a client's request is not known, the client repeats the request at another replica. The client's later requests are not
             // retried here, because they must be decided after the repeated one.
@@ -182,10 +184,12 @@ public sealed class ProposalLane
             if (last is null) Complete(group, ref completed, i);
             var outcome = last ?? await _router.TryAgainAsync(attempts[i], answer, deadline, CancellationToken.None).ConfigureAwait(false);
             group[i].Outcome = outcome;
-            isSentAway |= last is null && IsOfClient && outcome.Code is Code.Unavailable or Code.OutcomeUnknown;
-            if (refusal is not null || (outcome != Refused && !isSentAway)) continue;
-            refusal = isSentAway ? SentAway : Refused;
-            Refuse(refusal.Value);
+            var hasFailedAgain = last is null && outcome.Code is Code.Unavailable or Code.OutcomeUnknown;
+            if (hasFailedAgain && IsOfClient) isSentAway = true;
+            if (refusal is not null) continue;
+            if (isSentAway) refusal = SentAway;
+            else if (outcome == Refused) refusal = Refused;
+            if (refusal is { } first) Refuse(first);
         }
 
         Complete(group, ref completed, group.Length);

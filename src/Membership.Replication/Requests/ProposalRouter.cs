@@ -1,3 +1,4 @@
+using Membership.Protocol.Answers;
 using Membership.Replication.Raft;
 using Membership.Replication.Transport;
 
@@ -63,7 +64,7 @@ internal sealed class ProposalRouter(
     /// <param name="token">Cancelled when the caller stops waiting.</param>
     public async Task<Outcome> TryAgainAsync(PendingProposal first, Outcome answer, Deadline deadline, CancellationToken token)
     {
-        var mayHaveHappened = answer.Code == Code.OutcomeUnknown;
+        var attempts = Attempts.OfProposal.After(answer.Code);
         var isSent = false;
         using var end = new TimeLimit(deadline.Left, time, token, stopped);
         try
@@ -72,7 +73,7 @@ internal sealed class ProposalRouter(
             {
                 isSent = false;
                 await _retryDelay.WaitAsync(end.Token).ConfigureAwait(false);
-                if (first.CanGoElsewhere && leaderTracker.HasNoLeader) return new(mayHaveHappened ? Code.OutcomeUnknown : Code.Unavailable, 0);
+                if (first.CanGoElsewhere && leaderTracker.HasNoLeader) return GiveUp(attempts);
 
                 // The retry keeps the activity of the first attempt. The current activity may belong to another caller, because all proposals of a lane are
                 // retried by the same task.
@@ -80,15 +81,18 @@ internal sealed class ProposalRouter(
                 isSent = true;
                 Dispatch(pending);
                 answer = await pending.Answer.WaitAsync(end.Token).ConfigureAwait(false);
-                if (Conclude(answer, mayHaveHappened) is { } outcome) return outcome;
-                mayHaveHappened |= answer.Code == Code.OutcomeUnknown;
+                if (Conclude(answer, attempts) is { } outcome) return outcome;
+                attempts = attempts.After(answer.Code);
             }
         }
         catch (OperationCanceledException)
         {
-            return new(mayHaveHappened || isSent ? Code.OutcomeUnknown : Code.Unavailable, 0);
+            if (isSent) attempts = attempts.After(Code.OutcomeUnknown);
+            return GiveUp(attempts);
         }
     }
+
+    private static Outcome GiveUp(Attempts attempts) => new(attempts.EndUnknown(Code.Unavailable) ? Code.OutcomeUnknown : Code.Unavailable, 0);
 
     // All proposals expire when the replica stops.
     private static DeadlineQueue NewDeadlines(TimeSpan limit, TimeProvider time, CancellationToken stopped)
@@ -137,13 +141,14 @@ internal sealed class ProposalRouter(
 
     /// <summary>Returns the outcome if the answer is final; null when another attempt is needed.</summary>
     /// <param name="answer">The answer.</param>
-    /// <param name="mayHaveHappened">Whether an earlier attempt may have succeeded.</param>
-    public static Outcome? Conclude(in Outcome answer, bool mayHaveHappened) => answer.Code switch
+    /// <param name="earlier">The attempts before this one.</param>
+    public static Outcome? Conclude(in Outcome answer, Attempts earlier)
     {
-        Code.NotLeader or Code.OutcomeUnknown => null,
-        Code.Overloaded => mayHaveHappened ? null : answer,
-        // These codes mean only that this attempt did nothing. An earlier one may have succeeded.
-        var code when mayHaveHappened && code.Row().Kind is CodeKind.Untimely or CodeKind.Busy => new(Code.OutcomeUnknown, 0),
-        _ => answer,
-    };
+        if (answer.Code is Code.NotLeader or Code.OutcomeUnknown) return null;
+        if (!earlier.EndUnknown(answer.Code)) return answer;
+
+        // A full queue passes, and a later attempt can then learn the outcome.
+        if (answer.Code == Code.Overloaded) return null;
+        return new(Code.OutcomeUnknown, 0);
+    }
 }

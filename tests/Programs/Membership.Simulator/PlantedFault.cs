@@ -149,8 +149,8 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             new("no commit guard", Raft + "Package/CommitGuard.cs", "isWhole ? sent : WaitAsync(sent)", "ON || ..."),
             new("a voter votes twice", Log + "DurableLog.Committing.cs", "candidate == id;", "ON || ..."),
             new(
-                "an unknown outcome is reported as a failure", Requests + "ProposalRouter.cs", "mayHaveHappened || isSent ?",
-                "!ON && (mayHaveHappened || isSent) ?"),
+                "an unknown outcome is reported as a failure", Requests + "ProposalRouter.cs", "attempts.EndUnknown(Code.Unavailable)",
+                "!ON && ..."),
             new("a reader's age counts entries that it has not applied", Readers + "Freshness.cs", "first.Index <= applied", "(ON || ...)"),
         ],
     };
