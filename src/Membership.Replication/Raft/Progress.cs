@@ -5,10 +5,10 @@ using Membership.Replication.Transport;
 namespace Membership.Replication.Raft;
 
 /// <summary>Measures whether changes get through the leader to this replica. On the leader, it also judges whether they do so for a majority.</summary>
-/// <remarks>The class counts looks instead of measuring time, so that a pause of this process does not look like a standstill. Thread-safe.</remarks>
+/// <remarks>The class counts ticks instead of measuring time, so that a pause of this process does not look like a standstill. Thread-safe.</remarks>
 internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet peers, ReplicaDirectory directory, Func<bool> snapshotMoves)
 {
-    /// <summary>The time between two calls of <see cref="Look"/>.</summary>
+    /// <summary>The time between two calls of <see cref="Tick"/>.</summary>
     public static readonly TimeSpan Period = Ticker.Tenth;
 
     /// <summary>The least <see cref="Patience"/>. A voter may call only once a second, and may wait another second before it connects again.</summary>
@@ -17,9 +17,9 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     private const int TimeoutsMax = 3;
 
     private readonly ConcurrentDictionary<string, Caller> _callers = new(StringComparer.Ordinal);
-    private volatile int _looksWithoutAnswer;
-    private volatile int _looksWithoutApplying;
-    private volatile int _looksWithoutProgress;
+    private volatile int _ticksWithoutAnswer;
+    private volatile int _ticksWithoutApplying;
+    private volatile int _ticksWithoutProgress;
     private volatile bool _hasMoved;
     private volatile PeerClient? _leader;
     private long _received;
@@ -30,10 +30,10 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
 
     /// <summary>False when the last known leader sends no answers, or when a large change has got lost on its way there.</summary>
     public bool CallsLeader =>
-        _leader is not { } leader || (_looksWithoutAnswer * Period <= Patience + TransferTime.Of(leader.BatchBytes) && !leader.LostBatch.Counts);
+        _leader is not { } leader || (_ticksWithoutAnswer * Period <= Patience + TransferTime.Of(leader.BatchBytes) && !leader.LostBatch.Counts);
 
     /// <summary>True when entries wait, and this replica has applied none of them for too long.</summary>
-    public bool StandsStill => _looksWithoutApplying * Period > Patience || IsStuck;
+    public bool StandsStill => _ticksWithoutApplying * Period > Patience || IsStuck;
 
     /// <summary>The term of this replica if its changes make no progress through the leader; otherwise 0.</summary>
     public long StalledInTerm => IsStuck || _leader is { LostBatch.Counts: true } ? cluster.AuditTrail.Term : 0;
@@ -47,7 +47,7 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
         log.LastCommittedEntryIndex, log.LastAppliedIndex, (long)log.Flushes.Usual.TotalMilliseconds, (long)log.Flushes.Writing.TotalMilliseconds,
         (long)log.Flushes.Idle.TotalMilliseconds, cluster.AuditTrail.Term, log.LastEntryIndex);
 
-    private bool IsStuck => _looksWithoutProgress * Period > Patience;
+    private bool IsStuck => _ticksWithoutProgress * Period > Patience;
 
     /// <summary>Records that a part of the waiting entries has arrived here, or at a follower of this replica.</summary>
     public void OnMoved() => _hasMoved = true;
@@ -56,32 +56,41 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
     public void OnBytes(string replicaId, int announced)
     {
         if (!_callers.TryGetValue(replicaId, out var caller)) return;
-        caller.LooksWithoutBytes = 0;
+        caller.TicksWithoutBytes = 0;
         caller.BytesSinceReport += announced;
     }
 
     /// <summary>Records the <see cref="StalledInTerm"/> of another replica.</summary>
     public void OnReported(string replicaId, long stalledInTerm)
     {
-        if (_callers.TryGetValue(replicaId, out var caller)) (caller.LooksWithoutReport, caller.BytesSinceReport, caller.StalledInTerm) = (0, 0, stalledInTerm);
+        if (!_callers.TryGetValue(replicaId, out var caller)) return;
+        caller.TicksWithoutReport = 0;
+        caller.BytesSinceReport = 0;
+        caller.StalledInTerm = stalledInTerm;
     }
 
     /// <summary>Updates the measurements. Only one caller at a time may use this method.</summary>
     /// <param name="leaderId">The id of the leader; null when none is known.</param>
     /// <param name="voters">The ids of the other voters.</param>
     /// <param name="answers">Their latest answers.</param>
-    public void Look(string? leaderId, List<string> voters, List<PeerAnswer> answers)
+    public void Tick(string? leaderId, List<string> voters, List<PeerAnswer> answers)
     {
         foreach (var caller in voters.Select(id => _callers.GetOrAdd(id, static _ => new())))
-            (caller.LooksWithoutBytes, caller.LooksWithoutReport) = (caller.LooksWithoutBytes + 1, caller.LooksWithoutReport + 1);
+        {
+            caller.TicksWithoutBytes++;
+            caller.TicksWithoutReport++;
+        }
+
         if (_callers.Count > voters.Count) _callers.Keys.Except(voters).ToList().ForEach(former => _callers.TryRemove(former, out _));
 
         var leader = leaderId is null && !cluster.IsElected ? _leader : peers.Find(leaderId);
         var received = leader?.Received ?? 0;
-        _looksWithoutAnswer = leader != _leader || (received > 0 && received != _received) ? 0 : _looksWithoutAnswer + 1;
-        (_leader, _received) = (leader, received);
+        var hasAnswered = received > 0 && received != _received;
+        _ticksWithoutAnswer = hasAnswered || leader != _leader ? 0 : _ticksWithoutAnswer + 1;
+        _leader = leader;
+        _received = received;
         leader?.LostBatch.ForgetUnless(cluster.AuditTrail.Term);
-        LookAtEntries(leaderId, answers);
+        MeasureEntries(leaderId, answers);
     }
 
     /// <summary>On the leader, returns the reason why it must give way; null while a majority gets changes committed through it.</summary>
@@ -98,19 +107,27 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
             : $"its links to the other voters do not deliver entry {applied + 1} to a majority";
     }
 
-    private void LookAtEntries(string? leaderId, List<PeerAnswer> answers)
+    private void MeasureEntries(string? leaderId, List<PeerAnswer> answers)
     {
-        var (applied, committed, last, isElected) = (log.LastAppliedIndex, log.LastCommittedEntryIndex, log.LastEntryIndex, cluster.IsElected);
+        var applied = log.LastAppliedIndex;
+        var committed = log.LastCommittedEntryIndex;
+        var last = log.LastEntryIndex;
+        var isElected = cluster.IsElected;
         var isBehind = applied < committed || answers.Exists(answer => applied < answer.Status.CommitIndex);
         var waits = isElected
             ? applied < last
             : cluster.IsVoter && answers.Exists(answer => answer.Status.ReplicaId == leaderId && last < answer.Status.LastIndex);
 
         // Arriving bytes do not help a replica that does not apply the entries that it has.
-        var moves = (Interlocked.Exchange(ref _hasMoved, false) && applied >= committed)
-            || snapshotMoves() || (isElected && applied >= committed && answers.Exists(answer => answer.Status.IsFetchingSnapshot));
-        _looksWithoutApplying = applied == _applied && isBehind ? _looksWithoutApplying + 1 : 0;
-        _looksWithoutProgress = applied == _applied && (isBehind || waits) && !moves ? _looksWithoutProgress + 1 : 0;
+        var hasAppliedAll = applied >= committed;
+        var hasMoved = Interlocked.Exchange(ref _hasMoved, false);
+        var entriesMove = hasAppliedAll && hasMoved;
+        var followerFetches = hasAppliedAll && isElected && answers.Exists(answer => answer.Status.IsFetchingSnapshot);
+        var moves = entriesMove || snapshotMoves() || followerFetches;
+        var stands = applied == _applied;
+        var hasWork = isBehind || waits;
+        _ticksWithoutApplying = stands && isBehind ? _ticksWithoutApplying + 1 : 0;
+        _ticksWithoutProgress = stands && hasWork && !moves ? _ticksWithoutProgress + 1 : 0;
         _applied = applied;
     }
 
@@ -124,15 +141,15 @@ internal sealed class Progress(ReplicaCluster cluster, DurableLog log, PeerSet p
 
     // A report may wait behind large changes, as long as their bytes arrive, and until their sender has tried a new connection.
     private bool IsSilent(Caller caller) =>
-        caller.LooksWithoutBytes * Period > Patience || caller.LooksWithoutReport * Period > 2 * Patience + TransferTime.Of(caller.BytesSinceReport);
+        caller.TicksWithoutBytes * Period > Patience || caller.TicksWithoutReport * Period > 2 * Patience + TransferTime.Of(caller.BytesSinceReport);
 
     private bool IsStalled(Caller caller) => caller.StalledInTerm is > 0 and var term && term == cluster.AuditTrail.Term;
 
     // A reset that races with an increment may be lost. The next reset corrects that.
     private sealed class Caller
     {
-        public volatile int LooksWithoutBytes;
-        public volatile int LooksWithoutReport;
+        public volatile int TicksWithoutBytes;
+        public volatile int TicksWithoutReport;
         public long BytesSinceReport;
         public long StalledInTerm;
     }

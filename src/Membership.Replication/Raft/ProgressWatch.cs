@@ -28,7 +28,7 @@ internal sealed class ProgressWatch(
         {
             var (leaderId, voters) = (leader(), otherVoters().ToList());
             var answers = exchange.Latest.Where(answer => voters.Contains(answer.Status.ReplicaId)).ToList();
-            progress.Look(leaderId, voters, answers);
+            progress.Tick(leaderId, voters, answers);
             stretch.Look(answers);
 
             (_earlier, _problems) = (_problems, _earlier);

@@ -15,16 +15,28 @@ internal static class UsedSignatures
     private const int KeptMin = 16;
 
     /// <summary>Returns true when the proposal stands for a signature. Earlier state versions give each second a session with outcomes.</summary>
-    public static bool AreUsedBy(Draft state, in ProposalHeader header) =>
-        header is { Kind: MutationKind.RenewNode, Actor.Kind: ActorKind.Node, IssuedAt: { } created } && header.RequestId.SignedAt == created
-        && state.Header.StateVersion >= StateVersions.Signatures;
+    public static bool AreUsedBy(Draft state, in ProposalHeader header)
+    {
+        if (header is not { Kind: MutationKind.RenewNode, Actor.Kind: ActorKind.Node, IssuedAt: { } created }) return false;
+        if (header.RequestId.SignedAt != created) return false;
+        return state.Header.StateVersion >= StateVersions.Signatures;
+    }
 
     /// <summary>Returns the key of the session that has the signatures of a node.</summary>
     public static SessionKey KeyOf(Actor node) => SessionKey.Of(node, RequestId.SignatureClient);
 
     /// <summary>Returns true when the session refuses the signature with this id, or knows it.</summary>
-    public static bool AreDecided(Session session, in StateHeader state, RequestId id) => id.SignedAt is { } second
-        && (second < FloorOf(session, state) || session.Signatures.Any(used => (used.Id, used.Second) == (id.Sequence, second)));
+    public static bool AreDecided(Session session, in StateHeader state, RequestId id)
+    {
+        if (id.SignedAt is not { } second) return false;
+        if (second < FloorOf(session, state)) return true;
+        foreach (var used in session.Signatures)
+        {
+            if (used.Id == id.Sequence && used.Second == second) return true;
+        }
+
+        return false;
+    }
 
     /// <summary>Returns the outcome for a signature that is not new; otherwise null. Only the proposal that has used it succeeds again.</summary>
     public static Outcome? Find(MutationContext c, Session session, in ProposalHeader header)
@@ -40,15 +52,18 @@ internal static class UsedSignatures
     }
 
     /// <summary>Checks the room for a new signature. An existing session makes room by forgetting earlier seconds, also in a full state.</summary>
-    public static Code CheckRoom(MutationContext c, in ProposalHeader header, Session? session) =>
-        session is null ? (OutcomeRoom.Has(c.State, KeyOf(header.Actor)) ? Code.Ok : Code.Overloaded)
-        : CountForgotten(c, header, session) is null ? Code.TooManySessions
-        : Code.Ok;
+    public static Code CheckRoom(MutationContext c, in ProposalHeader header, Session? session)
+    {
+        if (session is null) return OutcomeRoom.Has(c.State, KeyOf(header.Actor)) ? Code.Ok : Code.Overloaded;
+        return CountForgotten(c, header, session) is null ? Code.TooManySessions : Code.Ok;
+    }
 
     /// <summary>Adds a signature that has passed <see cref="CheckRoom"/> to a session that <see cref="Draft.UseSession"/> returned.</summary>
     public static void Store(MutationContext c, in ProposalHeader header, Session session)
     {
-        var (all, added, forgotten) = (session.Signatures, Of(header), CountForgotten(c, header, session) ?? 0);
+        var all = session.Signatures;
+        var added = Of(header);
+        var forgotten = CountForgotten(c, header, session) ?? 0;
         session.MinSequence = FloorOf(session, c.State.Header);
         if (forgotten > 0) c.State.RaiseFloor(session, all[forgotten - 1].Second + 1UL);
         var place = all.Length;
@@ -57,19 +72,28 @@ internal static class UsedSignatures
     }
 
     // When cluster time has gone back, the forgotten seconds can lie in the future. They must not keep the node out until its lease ends.
-    private static ulong FloorOf(Session session, in StateHeader state) =>
-        session.LastUse <= state.SessionFloorTime && session.MinSequence > (ulong)(state.Time / 1000) ? 0 : session.MinSequence;
+    private static ulong FloorOf(Session session, in StateHeader state)
+    {
+        var wasUsedBeforeCorrection = session.LastUse <= state.SessionFloorTime;
+        var liesInFuture = session.MinSequence > (ulong)(state.Time / 1000);
+        return wasUsedBeforeCorrection && liesInFuture ? 0 : session.MinSequence;
+    }
 
     private static UsedSignature Of(in ProposalHeader header) => new(header.RequestId.Sequence, (uint)header.IssuedAt!.Value, (uint)header.Fingerprint.Low);
 
     // Returns null when the signatures of the new one's second and of later seconds fill the session.
     private static int? CountForgotten(MutationContext c, in ProposalHeader header, Session session)
     {
-        var (all, max) = (session.Signatures, c.Limits.OutcomesMax);
+        var all = session.Signatures;
+        var max = c.Limits.OutcomesMax;
         if (!OutcomeRoom.Has(c.State, KeyOf(header.Actor))) max = Math.Min(max, Math.Max(KeptMin, all.Length / 2));
-        var (count, expiredBefore) = (0, (c.Now - c.Limits.FreshnessBehindMs) / 1000);
-        while (count < all.Length && (all.Length - count >= max || all[count].Second < expiredBefore))
+        var expiredBefore = (c.Now - c.Limits.FreshnessBehindMs) / 1000;
+        var count = 0;
+        while (count < all.Length)
         {
+            var isFull = all.Length - count >= max;
+            var hasExpired = all[count].Second < expiredBefore;
+            if (!isFull && !hasExpired) break;
             if (all[count].Second >= header.IssuedAt) return null;
             count = EndOfSecond(all, count);
         }

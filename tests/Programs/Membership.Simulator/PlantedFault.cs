@@ -111,7 +111,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["ProgressSchedules"] =
         [
-            new("a leader stays although nothing is committed", Raft + "Progress.cs", "_looksWithoutProgress * Period > Patience", "!ON && ..."),
+            new("a leader stays although nothing is committed", Raft + "Progress.cs", "_ticksWithoutProgress * Period > Patience", "!ON && ..."),
             new(
                 "a leader counts two different majorities", Raft + "Progress.cs", "problems.Count <=",
                 "(ON ? problems.CountBy(problem => problem[0]).Select(kind => kind.Value).DefaultIfEmpty().Max() : problems.Count) <="),
@@ -120,8 +120,8 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
             new("a leader with a much slower disk stays", Raft + "StretchWatch.cs", "_rule.NeededFor(own) > cluster.Stretch", "!ON && ..."),
             new("a round waits for a silent voter", Raft + "Package/Voter.cs", "cluster.Members.Contains(this)", "!ON && ..."),
             new(
-                "only whole calls count as calls", Raft + "Progress.cs", "caller.LooksWithoutBytes * Period",
-                "(ON ? caller.LooksWithoutReport * Period : ...)"),
+                "only whole calls count as calls", Raft + "Progress.cs", "caller.TicksWithoutBytes * Period",
+                "(ON ? caller.TicksWithoutReport * Period : ...)"),
             new("the parts of an entry are no progress", Raft + "Progress.cs", "_hasMoved = true", "_hasMoved = !ON"),
             new("a stuck connection ends a leadership", Peers + "FollowerTransfer.cs", "peer.Disconnect();", "if (!ON) ..."),
             new("a failing fetch is progress", "Membership.Replication/Maintenance/SnapshotInstaller.cs", "transfer.TakeProgress()", "(ON || ...)"),

@@ -39,7 +39,8 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
         {
             if (!_topics.TryGetValue(topic, out var list))
             {
-                _topics.Add(topic, list = new(topic, Sorted));
+                list = new(topic, Sorted);
+                _topics.Add(topic, list);
                 if (topic.IsOfPeers) _topicsOfPeers++;
             }
 
@@ -55,7 +56,8 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
         var unread = Sorted;
         foreach (var topic in waiter.Topics)
         {
-            if (!_topics.TryGetValue(topic, out var list) || !list.Waiting.Remove(waiter)) return false;
+            if (!_topics.TryGetValue(topic, out var list)) return false;
+            if (!list.Waiting.Remove(waiter)) return false;
             unread = Math.Min(unread, list.First ?? Sorted);
             RemoveIfUnused(list);
         }
@@ -90,8 +92,12 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
             next.Due.TakeInto(batch);
             if (batch.Count == 0) continue;
 
-            // A lane saves no time while it is empty.
-            foreach (var lane in _lanes) lane.Due.Used = lane.Due.Used < next.Due.Used ? next.Due.Used : lane.Due.Used;
+            // This is fair queueing: an idle lane follows the virtual time of the served one, so that it gathers no credit.
+            foreach (var lane in _lanes)
+            {
+                if (lane.Due.Used < next.Due.Used) lane.Due.Used = next.Due.Used;
+            }
+
             return next.Due;
         }
 
@@ -113,7 +119,8 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
         Lane? next = null;
         foreach (var lane in _lanes)
         {
-            if (lane.Due.Count + lane.Topics.Count > 0 && !(next?.Due.Used <= lane.Due.Used)) next = lane;
+            if (lane.Due.Count + lane.Topics.Count == 0) continue;
+            if (next is null || lane.Due.Used < next.Due.Used) next = lane;
         }
 
         return next;
@@ -162,8 +169,7 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
     private void BeginRound(Lane lane, Waitlist list)
     {
         var before = lane.Due.Counts.Added;
-        var page = list is { IsIncomplete: false, Waiting.Count: > 0 } && ring.ReadAt(list.Positions) is { } events
-            ? new SharedPage(new(events, Sorted)) : null;
+        var page = ReadPage(list);
         foreach (var waiter in list.Waiting.Where(waiter => page is null || waiter.TryTake(page)).OrderBy(static waiter => waiter.From))
         {
             TryRemove(waiter);
@@ -171,9 +177,19 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
         }
 
         list.Positions.Clear();
-        (list.Since, list.First, list.IsIncomplete) = (Sorted, null, false);
+        list.Since = Sorted;
+        list.First = null;
+        list.IsIncomplete = false;
         if (lane.Due.Counts.Added == before) EndRound(list);
         else lane.Rounds.Enqueue((list, lane.Due.Counts.Added));
+    }
+
+    // Returns null when the consumers must read for themselves.
+    private SharedPage? ReadPage(Waitlist list)
+    {
+        if (list.IsIncomplete || list.Waiting.Count == 0) return null;
+        if (ring.ReadAt(list.Positions) is not { } events) return null;
+        return new(new(events, Sorted));
     }
 
     private void EndRounds(Lane lane)
@@ -190,7 +206,9 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
 
     private void RemoveIfUnused(Waitlist list)
     {
-        if (list is { IsBusy: false, Waiting.Count: 0 } && _topics.Remove(list.Topic) && list.Topic.IsOfPeers) _topicsOfPeers--;
+        if (list.IsBusy || list.Waiting.Count > 0) return;
+        if (!_topics.Remove(list.Topic)) return;
+        if (list.Topic.IsOfPeers) _topicsOfPeers--;
     }
 
     private sealed class Waitlist(Topic topic, ulong since)
@@ -222,6 +240,13 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
 
         public DeliveryLane Due { get; } = new();
 
-        public ulong? First => Topics.TryPeek(out var next) ? next.First : Rounds.TryPeek(out var round) ? round.List.First : null;
+        public ulong? First
+        {
+            get
+            {
+                if (Topics.TryPeek(out var next)) return next.First;
+                return Rounds.TryPeek(out var round) ? round.List.First : null;
+            }
+        }
     }
 }
