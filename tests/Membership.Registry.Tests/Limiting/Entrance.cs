@@ -63,7 +63,8 @@ internal sealed class Entrance : IAsyncDisposable
         Name switch { Tcp => Server.EndPoint, Own => _own.EndPoint, _ => new(IPAddress.Loopback, Application.Http.BaseAddress!.Port) }, IsHttp);
 
     /// <summary>Returns a request with a small answer.</summary>
-    public byte[] Small(string? token = RegistryClient.AdminToken) => Name == Page ? Get("api/invites", token) : Command("list_networks", """{"limit":1}""", token);
+    public byte[] Small(string? token = RegistryClient.AdminToken) =>
+        Name == Page ? Get("api/invites", token) : Command("list_networks", """{"limit":1}""", token);
 
     /// <summary>Returns an admin's request that runs for as long as the test does.</summary>
     public byte[] Endless() => Name == Page
