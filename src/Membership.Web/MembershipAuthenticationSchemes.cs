@@ -26,6 +26,7 @@ public static class MembershipAuthenticationSchemes
         builder.Services.AddAuthorization().AddOptions<NodeSignatureOptions>(NodeSignatureOptions.Scheme).ValidateOnStart().Validate<IServiceProviderIsService>(
             (_, known) => known.IsService(typeof(MembershipReplica)), "AddNodeSignatures needs a replica: call AddMembership, or use AddMemberCertificates.");
         builder.Services.PostConfigure<AuthenticationOptions>(NodeSchemes.KeepDefaultOfHost);
+        SingleChallenge.AddTo(builder.Services);
         return builder.AddScheme<NodeSignatureOptions, NodeSignatureHandler>(NodeSignatureOptions.Scheme, configure);
     }
 
@@ -49,6 +50,7 @@ public static class MembershipAuthenticationSchemes
         // Both services are created when the host starts. So wrong options end the start, and the memory of signatures begins before the first request.
         builder.Services.AddAuthorization().AddOptions<Gateway>().Configure<SeenSignatures, CertificateKeyCache>((_, _, _) => { }).ValidateOnStart();
         builder.Services.PostConfigure<AuthenticationOptions>(NodeSchemes.KeepDefaultOfHost);
+        SingleChallenge.AddTo(builder.Services);
         return builder.AddScheme<MemberCertificateOptions, MemberCertificateHandler>(MemberCertificateOptions.Scheme, configure);
 
         static MemberCertificateOptions OptionsOf(IServiceProvider provider) =>

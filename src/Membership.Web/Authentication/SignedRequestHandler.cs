@@ -8,7 +8,6 @@ using Membership.Registry.Throttling;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -67,12 +66,7 @@ internal abstract class SignedRequestHandler<TOptions>(IOptionsMonitor<TOptions>
         if (Response.HasStarted || (_refusal is null && Response.StatusCode == StatusCodes.Status302Found)) return;
         Response.StatusCode = _refusal?.Status ?? StatusCodes.Status401Unauthorized;
         if (Response.StatusCode == StatusCodes.Status401Unauthorized) Response.Headers.Append("WWW-Authenticate", Scheme.Name);
-        if (_refusal is null) return;
-        await RefusalAnswer.WriteAsync(Context, _refusal);
-
-        // No other challenge can follow the host's only scheme. Middleware that replaces the body would miss bytes that are not flushed.
-        var schemes = await Context.RequestServices.GetRequiredService<IAuthenticationSchemeProvider>().GetAllSchemesAsync();
-        if (schemes.Count() == 1) await Response.BodyWriter.FlushAsync(Context.RequestAborted);
+        if (_refusal is not null) await RefusalAnswer.WriteAsync(Context, _refusal);
     }
 
     // Other parties may have signed the request, too, and their keyid can look like the key of a node.
