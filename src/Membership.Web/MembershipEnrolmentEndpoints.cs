@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Membership.Client;
 using Membership.Registry;
 using Membership.Web;
+using Membership.Web.Authentication;
 using Membership.Web.Enrolling;
 using Membership.Web.Http;
 using Microsoft.AspNetCore.Http;
@@ -16,6 +17,7 @@ public static class MembershipEnrolmentEndpoints
     /// Serves <c>POST</c> with an <see cref="Enrolment"/> as its JSON body of at most 4 KiB. The route needs no credential, and has the limits of the
     /// registry's own endpoint. Each refusal is answered with its code, as by <see cref="MembershipRouteConventions.WithMembershipProblems"/>.
     /// </summary>
+    /// <remarks>The host's fallback policy does not apply to the route. A policy that the host gives to the route or to its group does.</remarks>
     /// <example><code>
     /// app.MapMembershipEnrolment("/enrol", async machine =>
     ///     Results.Ok(await machine.EnrolAsync((change, node, network) => change.SetValue(node, "zone", "eu"))));
@@ -33,6 +35,8 @@ public static class MembershipEnrolmentEndpoints
         ArgumentNullException.ThrowIfNull(answer);
         RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembership");
         RequestDelegate serve = new EnrolmentEndpoint(endpoints.ServiceProvider, answer).AnswerAsync;
-        return endpoints.MapPost(pattern, serve);
+        var route = endpoints.MapPost(pattern, serve);
+        route.Finally(FallbackExemption.Apply);
+        return route;
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using System.Security.Claims;
 using System.Text.Json;
@@ -18,7 +19,8 @@ internal sealed class SignedService(WebApplication web) : IAsyncDisposable
     /// <summary>The name that all instances share, as behind a load balancer.</summary>
     public const string Host = "vpn.example";
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
+    private readonly HttpClient _http = new(
+        new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, AutomaticDecompression = DecompressionMethods.GZip });
 
     public Uri Address => new(web.Urls.Single());
 
