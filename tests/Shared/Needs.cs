@@ -11,6 +11,7 @@ internal static class Needs
 {
     public const string Linux = "Linux";
     public const string Unix = "a Unix system";
+    public const string Root = "root";
     public const string FullDevice = "/dev/full";
     public const string SecondLoopback = "the address 127.0.0.2";
     public const string OwnNamespaces = "the namespaces of tests/Scripts/pods.sh";
@@ -27,6 +28,7 @@ internal static class Needs
     {
         Linux => OperatingSystem.IsLinux(),
         Unix => !OperatingSystem.IsWindows(),
+        Root => Environment.IsPrivilegedProcess,
         FullDevice => File.Exists(FullDevice),
         SecondLoopback => CanBind(IPAddress.Parse("127.0.0.2")),
         OwnNamespaces => Environment.GetEnvironmentVariable("OWN_NAMESPACES") is not null,
