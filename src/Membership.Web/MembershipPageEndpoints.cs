@@ -18,6 +18,7 @@ public static class MembershipPageEndpoints
     /// <remarks>
     /// The page requires an admin token. The application can protect it with its own policy instead:
     /// <c>app.MapMembershipPage().RequireAuthorization("operators")</c>. A route group around the page replaces the token only with a named policy or a role.
+    /// With <c>AddDevelopmentMembership</c> and without tokens, a browser on the same machine needs no token.
     /// </remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="path">The path of the page and of all its resources.</param>

@@ -25,6 +25,7 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     private readonly LogThrottle _refusals = new(LogThrottle.ConnectionPause, TimeProvider.System);
+    private readonly DeveloperAccess _developer = new(services);
     private readonly Lazy<RegistryOptions> _options = new(() => services.GetRequiredService<IOptions<RegistryOptions>>().Value);
 
     public async Task CheckAsync(HttpContext context, RequestDelegate next)
@@ -39,6 +40,7 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
         var result = PagePolicy.Admits(context) ? null
             : readers == PageReaders.Everyone ? null
             : readers == PageReaders.ThisMachine ? CheckMachine(context)
+            : IsOpenToDeveloper(context) ? null
             : await CheckPasswordAsync(context);
         if (result is not { } refusal)
         {
@@ -54,7 +56,10 @@ internal sealed partial class PageAccess(PageReaders readers, IServiceProvider s
     }
 
     /// <summary>Returns true when an admitted request still has access. Its token may have been removed from the registry since then.</summary>
-    public bool HasAccess(HttpContext context) => readers != PageReaders.Admins || PagePolicy.Admits(context) || ShowsToken(context.Request);
+    public bool HasAccess(HttpContext context) =>
+        readers != PageReaders.Admins || PagePolicy.Admits(context) || IsOpenToDeveloper(context) || ShowsToken(context.Request);
+
+    private bool IsOpenToDeveloper(HttpContext context) => _developer.Admits(context) && !Tokens.Any();
 
     private static Refusal? CheckMachine(HttpContext context) =>
         context.Connection.RemoteIpAddress is null || !RequestOrigin.IsLoopback(context) || RequestOrigin.IsForwarded(context.Request)
