@@ -35,13 +35,13 @@ public static class MembershipReplicaHost
             var failure = await RunAsync(host, token).ConfigureAwait(false);
             if (fault.IsCompleted) return ReplicaExitCode.Of((await fault.ConfigureAwait(false)).Kind);
             if (failure is null) return 0;
-            logger.CannotRun(ReplicaExitCode.TryAgain, failure.Message);
+            logger.CannotRun(ReplicaExitCode.TryAgain, FailureText.Of(failure));
             return ReplicaExitCode.TryAgain;
         }
         catch (Exception e)
         {
             var code = ReplicaExitCode.Of(e);
-            logger.CannotRun(code, e.Message);
+            logger.CannotRun(code, FailureText.Of(e));
             return code;
         }
     }

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Membership.Replication;
 using Membership.Server.Hosting;
 using Membership.Server.Settings;
@@ -15,6 +16,7 @@ internal static class ServerCommands
                membership-server --config FILE
                membership-server --id ID --cluster ID --replicas LIST --data DIR [settings]
                membership-server COMMAND …
+               membership-server --version
 
         {string.Join('\n', SettingTable.All.Select(setting => $"  {setting.Usage,-UsageWidth} {setting.Meaning}"))}
 
@@ -39,6 +41,9 @@ internal static class ServerCommands
                 return await ProbeCommand.RunAsync(rest);
             case ["--help" or "-h"]:
                 Console.WriteLine(Usage);
+                return 0;
+            case ["--version"]:
+                Console.WriteLine(typeof(ServerCommands).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion);
                 return 0;
             case [] when SettingsInEnvironment.Variables.AsEnumerable().All(variable => variable.Value is null):
                 Console.Error.WriteLine(Usage);

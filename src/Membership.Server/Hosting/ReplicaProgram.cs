@@ -28,13 +28,15 @@ internal static class ReplicaProgram
         var failure = ReplicaExitCode.WrongUsage;
         try
         {
-            using var plan = ReplicaPlan.Make(TrialSettings.Complete(ReplicaSettings.Collect(args, variables)));
+            var given = ReplicaSettings.Collect(args, variables);
+            using var plan = ReplicaPlan.Make(TrialSettings.Complete(given));
             using var host = Build(plan, adapt);
 
             // Validates the options before anything starts, so that wrong settings are distinguished from problems of the machine.
             _ = host.Services.GetRequiredService<IOptions<RegistryOptions>>().Value;
             var options = host.Services.GetRequiredService<IOptions<MembershipReplicaOptions>>().Value;
             var log = host.Services.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory);
+            if (TrialSettings.FindWarning(given) is { } warning) log.LogWarning("{Problem}", warning);
             host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() => Announce(options, plan, log));
             failure = ReplicaExitCode.TryAgain;
             return await host.RunReplicaAsync();
@@ -48,7 +50,7 @@ internal static class ReplicaProgram
         }
         catch (Exception e)
         {
-            Console.Error.WriteLine(e.Message);
+            Console.Error.WriteLine(FailureText.Of(e));
             return failure;
         }
     }
@@ -56,6 +58,7 @@ internal static class ReplicaProgram
     private static void Announce(MembershipReplicaOptions options, ReplicaPlan plan, ILogger log)
     {
         foreach (var open in SecretFiles.FindOpen(plan.Settings)) log.LogWarning("{Problem}", open);
+        foreach (var ignored in plan.Telemetry.Collectors.Problems) log.LogWarning("{Problem}", ignored);
         if (plan.Tokens.All.Any(TokenStrength.IsWeak)) log.LogWarning("An admin token is easy to guess. Create a better one with 'openssl rand -base64 24'.");
 
         if (plan.Tokens.All.Any(token => token.Contains(" #", StringComparison.Ordinal) || token.Contains("\t#", StringComparison.Ordinal)))
@@ -64,6 +67,7 @@ internal static class ReplicaProgram
         // Scripts wait for this line, so its text must not change.
         log.LogInformation("Replica {Replica} of cluster {Cluster} is up, its data in {Folder}.", options.ReplicaId, options.ClusterId, options.DataFolder);
         if (plan.Telemetry.Metrics is { } metrics) log.LogInformation("Metrics are at http://{EndPoint}/metrics.", metrics);
+        foreach (var collector in plan.Telemetry.Collectors.Hosts) log.LogInformation("Telemetry goes to the collector at {Collector}.", collector);
         if (plan.Commands?.Http is { } http) AnnounceCommands(new($"http://{http}"), log);
         if (plan.Commands?.Https is { } https) AnnounceCommands(new($"https://{https}"), log);
         if (plan.Page is { } page)
@@ -101,6 +105,7 @@ internal static class ReplicaProgram
     private static void AddTo(IHostApplicationBuilder builder, ReplicaPlan plan)
     {
         plan.Log.AddTo(builder.Logging);
+        plan.Telemetry.Collectors.AddTo(builder.Configuration);
         builder.Services.Configure<ConsoleLifetimeOptions>(console => console.SuppressStatusMessages = true);
         plan.AddTo(builder.Services);
     }

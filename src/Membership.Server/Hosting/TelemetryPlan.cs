@@ -10,7 +10,6 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
-using OpenTelemetry.Exporter;
 using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
@@ -21,32 +20,31 @@ namespace Membership.Server.Hosting;
 /// <summary>The destinations of metrics, traces and logs besides the console.</summary>
 /// <param name="Replica">The name of the replica at the collector.</param>
 /// <param name="Metrics">The address for Prometheus and health checks; null for none. It requires no credential.</param>
-/// <param name="Collector">The collector that receives everything by OTLP over HTTP; null for none.</param>
-internal sealed record TelemetryPlan(string Replica, IPEndPoint? Metrics, Uri? Collector)
+/// <param name="Collectors">The receivers of OTLP.</param>
+internal sealed record TelemetryPlan(string Replica, IPEndPoint? Metrics, CollectorPlan Collectors)
 {
     // Probes and scrapers need few connections. They do not share the limits of clients, because a probe must succeed while clients overload the replica.
     private const int ConnectionsMax = 64;
 
     /// <summary>Creates the plan from the settings.</summary>
     /// <exception cref="FormatException">A setting is wrong; the message names it.</exception>
-    public static TelemetryPlan Make(IConfiguration settings) => new(ReplicaSettings.Require(settings, "id"), ReadMetrics(settings), ReadCollector(settings));
+    public static TelemetryPlan Make(IConfiguration settings) => new(
+        ReplicaSettings.Require(settings, "id"), ReadMetrics(settings), new(settings, new ConfigurationBuilder().AddEnvironmentVariables().Build()));
 
     /// <summary>Adds the services that collect and send telemetry.</summary>
     public void AddTo(IServiceCollection services)
     {
-        if (Metrics is null && Collector is null) return;
+        if (Metrics is null && !Collectors.Hosts.Any()) return;
         var telemetry = services.AddOpenTelemetry()
-            .ConfigureResource(resource => resource.AddService("membership", serviceInstanceId: Replica))
+            .ConfigureResource(resource => resource.AddService("membership", serviceInstanceId: Replica).AddEnvironmentVariableDetector())
             .WithMetrics(metrics =>
             {
                 metrics.AddMeter(MembershipTelemetry.Name);
                 if (Metrics is not null) metrics.AddPrometheusExporter();
-                if (Collector is not null) metrics.AddOtlpExporter(options => SendTo(options, "v1/metrics"));
+                if (Collectors.Metrics is { } collector) metrics.AddOtlpExporter(collector.ApplyTo);
             });
-        if (Collector is null) return;
-        telemetry
-            .WithTracing(traces => traces.AddSource(MembershipTelemetry.Name).AddOtlpExporter(options => SendTo(options, "v1/traces")))
-            .WithLogging(logs => logs.AddOtlpExporter(options => SendTo(options, "v1/logs")));
+        if (Collectors.Traces is { } ofTraces) telemetry.WithTracing(traces => traces.AddSource(MembershipTelemetry.Name).AddOtlpExporter(ofTraces.ApplyTo));
+        if (Collectors.Logs is { } ofLogs) telemetry.WithLogging(logs => logs.AddOtlpExporter(ofLogs.ApplyTo));
     }
 
     /// <summary>Opens the port for Prometheus and for health checks.</summary>
@@ -67,14 +65,4 @@ internal sealed record TelemetryPlan(string Replica, IPEndPoint? Metrics, Uri? C
     private static HealthCheckOptions Having(string tag) => new() { Predicate = check => check.Tags.Contains(tag), ResponseWriter = HealthAnswer.WriteAsync };
 
     private static IPEndPoint? ReadMetrics(IConfiguration settings) => settings["metrics"] is { } text ? ReplicaSettings.ParseListen("metrics", text) : null;
-
-    private static Uri? ReadCollector(IConfiguration settings)
-    {
-        if (settings["otlp"] is not { } text) return null;
-        var isUrl = Uri.TryCreate(text.TrimEnd('/') + "/", UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
-        return isUrl ? url : throw new FormatException($"otlp: '{text}' is not a URL such as http://127.0.0.1:4318");
-    }
-
-    private void SendTo(OtlpExporterOptions options, string path) =>
-        (options.Protocol, options.Endpoint) = (OtlpExportProtocol.HttpProtobuf, new Uri(Collector!, path));
 }

@@ -7,6 +7,8 @@ internal static class TrialSettings
 {
     private const string Folder = "membership-dev";
 
+    private static readonly string[] SignsOfDeployment = ["secret-file", "tls-certificate", "Membership:AllowPlaintextBeyondLoopback"];
+
     /// <summary>Returns the settings with the defaults of <c>--dev</c>, if that is on. Creates the secret and the token at the first start.</summary>
     /// <exception cref="FormatException">The flag has a wrong value.</exception>
     /// <exception cref="IOException">The folder cannot be written.</exception>
@@ -18,21 +20,19 @@ internal static class TrialSettings
 
         // The working folder is often a repository, which must not receive the secrets.
         File.WriteAllText(Path.Combine(folder, ".gitignore"), "*\n");
-        var id = settings["id"] ?? "dev";
-        var defaults = new Dictionary<string, string?>
-        {
-            ["id"] = id,
-            ["cluster"] = "dev",
-            ["replicas"] = $"{id}=127.0.0.1:7002",
-            ["bootstrap"] = "true",
-            ["data"] = Path.Combine(folder, "data"),
-            ["secret-file"] = Path.Combine(folder, NewSecrets.SecretFile),
-            ["admin-tokens-file"] = Path.Combine(folder, NewSecrets.TokensFile),
-            ["listen-wire"] = "127.0.0.1:7001",
-            ["http"] = "8081",
-            ["page"] = "8080",
-        };
-        return new ConfigurationBuilder().AddInMemoryCollection(defaults).AddConfiguration(settings).Build();
+        return new ConfigurationBuilder().AddInMemoryCollection(DefaultsFor(settings)).AddConfiguration(settings).Build();
+    }
+
+    /// <summary>Returns a warning if <c>--dev</c> completes the settings of a cluster with an id of its own; otherwise null.</summary>
+    /// <param name="settings">The settings without the defaults.</param>
+    public static string? FindWarning(IConfiguration settings)
+    {
+        if (!ReplicaSettings.IsOn(settings, "dev") || settings["cluster"] is not { } cluster) return null;
+        var added = string.Join(", ", DefaultsFor(settings).Keys.Where(name => settings[name] is null).DefaultIfEmpty("none"));
+        var advice = IsOfDeployment(settings)
+            ? "The other settings are those of a deployment, so only --bootstrap founds a cluster. Remove --dev."
+            : "Remove --dev unless this is a trial.";
+        return $"--dev adds these settings to the cluster {cluster}: {added}. {advice}";
     }
 
     /// <summary>Returns the commands that let the tool <c>membership</c> reach this replica.</summary>
@@ -45,5 +45,30 @@ internal static class TrialSettings
         static string Assign((string Name, string Value) variable) => OperatingSystem.IsWindows()
             ? $"$env:{variable.Name} = '{variable.Value.Replace("'", "''", StringComparison.Ordinal)}'"
             : $"export {variable.Name}='{variable.Value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    }
+
+    // A cluster that is founded with these settings could pass for the real one, but would be empty.
+    private static bool IsOfDeployment(IConfiguration settings) =>
+        settings["cluster"] is not null && settings["replicas"] is not null && Array.Exists(SignsOfDeployment, name => settings[name] is not null);
+
+    /// <summary>Returns the defaults that suit these settings.</summary>
+    internal static Dictionary<string, string?> DefaultsFor(IConfiguration settings)
+    {
+        var folder = Path.GetFullPath(Folder);
+        var id = settings["id"] ?? "dev";
+        var defaults = new Dictionary<string, string?>
+        {
+            ["id"] = id,
+            ["cluster"] = "dev",
+            ["replicas"] = $"{id}=127.0.0.1:7002",
+            ["data"] = Path.Combine(folder, "data"),
+            ["secret-file"] = Path.Combine(folder, NewSecrets.SecretFile),
+            ["admin-tokens-file"] = Path.Combine(folder, NewSecrets.TokensFile),
+            ["listen-wire"] = "127.0.0.1:7001",
+            ["http"] = "8081",
+            ["page"] = "8080",
+        };
+        if (!IsOfDeployment(settings)) defaults["bootstrap"] = "true";
+        return defaults;
     }
 }
