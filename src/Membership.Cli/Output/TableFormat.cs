@@ -1,5 +1,3 @@
-using System.Collections;
-using System.Globalization;
 using System.Text;
 using Spectre.Console;
 using Spectre.Console.Rendering;
@@ -36,11 +34,14 @@ internal static class TableFormat
         {
             var isFirst = columns.Count == 0;
             if (isFirst) columns.AddRange(listing.Columns.Where(name => isPlain || HasValue(rows, name)).Select(name => new Column(name)));
-            var cells = rows.Select(row => columns.ConvertAll(column => column.Fit(TextFormat.Of(row[column.Name])))).ToList();
+            var cells = rows.Select(row => columns.ConvertAll(column => column.Fit(CellOf(row[column.Name], isLast: column == columns[^1])))).ToList();
             if (isFirst) yield return Line(columns, columns.Select(column => column.Name), isPlain);
             yield return string.Concat(cells.Select(row => Line(columns, row, isPlain)));
         }
     }
+
+    // No field follows the last column, so its text may have spaces.
+    private static string CellOf(object? value, bool isLast) => isLast ? TextFormat.Of(value) : TextFormat.AsCell(value);
 
     private static bool HasValue(IReadOnlyList<Fields> rows, string name) =>
         rows.Count is 0 or Listing.RowsInPart || rows.Any(row => TextFormat.Of(row[name]) != TextFormat.Nothing);
@@ -67,24 +68,4 @@ internal static class TableFormat
             return cell;
         }
     }
-}
-
-/// <summary>Writes one value as text on one line.</summary>
-internal static class TextFormat
-{
-    /// <summary>Written in place of a missing value, so that every column has a word.</summary>
-    public const string Nothing = "-";
-
-    public static string Of(object? value) => value switch
-    {
-        null or "" => Nothing,
-        bool flag => flag ? "yes" : "no",
-        string text => SafeText.Of(text),
-        IEnumerable<KeyValuePair<string, object?>> names => Join(names.Select(item => $"{item.Key}={Of(item.Value)}"), " "),
-        IEnumerable list => Join(list.Cast<object?>().Select(Of), ","),
-        _ => SafeText.Of(string.Create(CultureInfo.InvariantCulture, $"{value}")),
-    };
-
-    private static string Join(IEnumerable<string> parts, string separator) =>
-        string.Join(separator, parts) is { Length: > 0 } joined ? joined : Nothing;
 }
