@@ -1,82 +1,94 @@
 using System.Net;
 using System.Net.Http.Json;
-using System.Net.Security;
-using System.Security.Claims;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Membership.Client;
 using Membership.Testing;
-using Membership.Web;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.HttpOverrides;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry.Tests.Web;
 
-/// <summary>Runs real proxies with the blocks of the manual's page. The test replaces only their names, addresses and folders.</summary>
-[Trait("Category", "Slow")]
-public sealed class ProxyTests : IDisposable
+/// <summary>Runs real proxies with the blocks of the manual's page.</summary>
+public sealed class ProxyTests
 {
     // A web server offers 100 streams on one connection of HTTP/2.
     private const int Streams = 120;
 
-    private readonly TestFolder _folder = new();
-    private readonly TestChain _chain = new();
-    private readonly int[] _ports = [.. LoopbackPorts.Take(3).Select(address => address.Port)];
+    // The longest wait of a watch is 30 s.
+    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(35);
 
-    [FactNeeding("nginx")]
-    public Task Nginx_passes_on_signed_requests_streams_and_WebSockets()
+    [Trait("Category", "Slow")]
+    [FactNeeding("nginx", Needs.SecondLoopback)]
+    public Task Nginx_passes_on_signed_requests_streams_and_WebSockets() => PassOnAsync("nginx", "HTTP/1.1");
+
+    [Trait("Category", "Slow")]
+    [FactNeeding("caddy", Needs.SecondLoopback)]
+    public Task Caddy_passes_on_signed_requests_streams_and_WebSockets() => PassOnAsync("caddy", "HTTP/2");
+
+    [Trait("Category", "Slow")]
+    [FactNeeding("nginx", Needs.Linux)]
+    public Task Nginx_hides_a_stopped_host_and_a_silent_one() => LoseHostAsync("nginx");
+
+    [Trait("Category", "Slow")]
+    [FactNeeding("caddy", Needs.Linux)]
+    public Task Caddy_hides_a_stopped_host_and_a_silent_one() => LoseHostAsync("caddy");
+
+    [Trait("Category", "Nightly")]
+    [FactNeeding("nginx", "caddy", Needs.SecondLoopback)]
+    public Task No_proxy_cuts_a_late_answer_or_a_quiet_stream() => Task.WhenAll(StayQuietAsync("nginx"), StayQuietAsync("caddy"));
+
+    private static async Task LoseHostAsync(string proxy)
     {
-        string[] buffers = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
-        var paths = string.Concat(buffers.Select(name => $"{name}_temp_path {_folder[name]};"));
-        var process = $"daemon off; master_process off; pid {_folder["pid"]};";
-        File.WriteAllText(_folder["nginx.conf"], $$"""{{process}} events { worker_connections 768; } http { access_log off; {{paths}} {{Block("nginx")}} }""");
-        return TryAsync(["nginx", "-e", "stderr", "-c", _folder["nginx.conf"]], "HTTP/1.1");
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        var node = await cluster.AddNodeAsync();
+        await using var hosts = new ProxiedHosts();
+        await hosts.StartAsync(proxy, cluster);
+        using var signed = hosts.Connect(node.Key);
+        Assert.NotEqual(await signed.GetStringAsync("host"), await signed.GetStringAsync("host"));
+
+        await hosts.StopSecondAsync();
+        await ChangeAsync();
+
+        // nginx avoids the host for some seconds after its refusal.
+        hosts.SilenceSecond();
+        await Task.Delay(TimeSpan.FromSeconds(proxy == "nginx" ? 4 : 0));
+        await ChangeAsync();
+
+        // A proxy has more ways to fail with a body than without one.
+        async Task ChangeAsync()
+        {
+            for (var i = 0; i < 4; i++)
+            {
+                using var answer = await signed.PutAsJsonAsync("echo", i);
+                Assert.StartsWith($"1 {i} https", await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            }
+        }
     }
 
-    [FactNeeding("caddy")]
-    public Task Caddy_passes_on_signed_requests_streams_and_WebSockets()
+    private static async Task StayQuietAsync(string proxy)
     {
-        File.WriteAllText(_folder["Caddyfile"], $"{{\nadmin off\nauto_https off\ndefault_bind 127.0.0.1\n}}\n{Block("caddyfile")}");
-        return TryAsync(["caddy", "run", "--config", _folder["Caddyfile"]], "HTTP/2");
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        await using var hosts = new ProxiedHosts();
+        await hosts.StartAsync(proxy, cluster, web => web.MapGet("/quiet/{first?}", async (HttpResponse response, string? first) =>
+        {
+            if (first is not null) await response.WriteAsync($"{first} ");
+            await Task.Delay(Quiet);
+            await response.WriteAsync("last");
+        }));
+        using var client = hosts.Connect();
+        Assert.Equal(["last", "first last"], await Task.WhenAll(client.GetStringAsync("quiet"), client.GetStringAsync("quiet/first")));
     }
 
-    public void Dispose()
+    private static async Task PassOnAsync(string proxy, string protocolToHost)
     {
-        _chain.Dispose();
-        _folder.Dispose();
-    }
-
-    private string Block(string language)
-    {
-        var block = File.ReadAllText(Path.Combine(SourceTree.Root, "src/docs/embed/proxies.md")).Split($"```{language}\n")[1].Split("```")[0];
-        (string Old, string New)[] places =
-        [
-            ("listen 8443", $"listen 127.0.0.1:{_ports[0]}"), (":8443", $":{_ports[0]}"), (":8080", $":{_ports[1]}"), (":8081", $":{_ports[2]}"),
-            ("10.0.0.1", "127.0.0.1"), ("10.0.0.2", "127.0.0.1"), ("vpn.example.com", "localhost"), ("/etc/vpn", _folder.Path),
-        ];
-        return places.Aggregate(block, (text, place) => text.Replace(place.Old, place.New, StringComparison.Ordinal));
-    }
-
-    private async Task TryAsync(string[] command, string protocolToHost)
-    {
-        await File.WriteAllTextAsync(_folder["chain.pem"], $"{_chain.Leaf}\n{_chain.Intermediate}\n");
-        await File.WriteAllTextAsync(_folder["key.pem"], _chain.Key);
-        await File.WriteAllTextAsync(_folder["authority.pem"], $"{_chain.Root}\n{_chain.Intermediate}\n");
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         var (node, peer) = (await cluster.AddNodeAsync(), await cluster.AddNodeAsync());
         var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = node, Name = "ops" })).Require().Network;
-        await using var web = await StartHostAsync(cluster);
-        var folders = new Dictionary<string, string> { ["XDG_DATA_HOME"] = _folder.Path, ["XDG_CONFIG_HOME"] = _folder.Path };
-        await using var proxy = ChildProcess.Start(command, folders);
-        using var signed = ClientOf(new NodeSigningHandler(node.Key, NewConnections()));
-        using var admin = ClientOf(NewConnections());
+        await using var hosts = new ProxiedHosts();
+        await hosts.StartAsync(proxy, cluster);
+        using var signed = hosts.Connect(node.Key);
+        using var admin = hosts.Connect();
         admin.DefaultRequestHeaders.Authorization = new("Bearer", MembershipTestCluster.AdminToken);
-        await Wait.UntilAcceptedAsync(
-            () => signed.GetStringAsync("echo"), e => e is HttpRequestException { StatusCode: null } && !proxy.HasExited, "the proxy");
 
         List<StreamReader> streams = [];
         for (var i = 0; i < Streams; i++)
@@ -97,7 +109,7 @@ public sealed class ProxyTests : IDisposable
             Assert.Equal((target, $"1 7 https {protocolToHost}"), (target, await answer.Content.ReadAsStringAsync()));
         }
 
-        Assert.Equal("1", await SignatureFormTests.AskSocketAsync(new($"wss://localhost:{_ports[0]}/vpn/socket"), signed, HttpVersion.Version11));
+        Assert.Equal("1", await SignatureFormTests.AskSocketAsync(new($"wss://{hosts.Address.Authority}/vpn/socket"), signed, HttpVersion.Version11));
         using var joined = await admin.PostAsJsonAsync("v1/join_network", new { node_id = peer.Id.Value, network_id = network.Value });
         joined.EnsureSuccessStatusCode();
         await Task.WhenAll(streams.Select(ReadUntilPeerAsync)).WaitAsync(Wait.Limit);
@@ -115,48 +127,4 @@ public sealed class ProxyTests : IDisposable
 
         Assert.Fail("The stream has ended.");
     }
-
-    private async Task<WebApplication> StartHostAsync(MembershipTestCluster cluster)
-    {
-        var builder = WebApplication.CreateSlimBuilder(["--hostBuilder:reloadConfigOnChange=false"]);
-        builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel =>
-        {
-            kestrel.Listen(IPAddress.Loopback, _ports[1]);
-            kestrel.Listen(IPAddress.Loopback, _ports[2], listen => listen.UseHttps(X509Certificate2.CreateFromPem(_chain.Leaf, _chain.Key)));
-        });
-        builder.Services.UseMembershipTestReplica(cluster.Leader).AddAuthentication().AddNodeSignatures();
-        var web = builder.Build();
-        web.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.All });
-        web.UseAuthentication();
-        web.UseAuthorization();
-        SignatureFormTests.MapSocket(web);
-        web.MapMembershipApi();
-        web.Map("/echo/{*rest}", async (ClaimsPrincipal user, HttpRequest request) =>
-            $"{user.GetNode()} {await new StreamReader(request.Body).ReadToEndAsync()} {request.Scheme} {request.Protocol}").RequireAuthorization();
-        await web.StartAsync();
-        return web;
-    }
-
-    private HttpClient ClientOf(HttpMessageHandler handler) => new(handler)
-    {
-        BaseAddress = new($"https://localhost:{_ports[0]}/vpn/"),
-        DefaultRequestVersion = HttpVersion.Version20,
-        DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
-        Timeout = Wait.Limit,
-    };
-
-    private SocketsHttpHandler NewConnections() => new()
-    {
-        UseProxy = false,
-        SslOptions = new SslClientAuthenticationOptions
-        {
-            CertificateChainPolicy = new()
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                CustomTrustStore = { X509Certificate2.CreateFromPem(_chain.Root) },
-                RevocationMode = X509RevocationMode.NoCheck,
-            },
-        },
-    };
 }
