@@ -1,5 +1,7 @@
+using System.Net;
 using Membership.Protocol.Json;
 using Membership.Replication.Telemetry;
+using Microsoft.AspNetCore.HttpOverrides;
 using OpenTelemetry.Metrics;
 using SmallRegistry;
 
@@ -17,6 +19,10 @@ builder.Services.ConfigureHttpJsonOptions(json =>
 });
 
 await using var app = builder.Build();
+if (app.Configuration["Proxy"] is { } proxy)
+    app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.All, KnownProxies = { IPAddress.Parse(proxy) } });
+app.UseAuthentication();
+app.UseAuthorization();
 app.MapHealthChecks("/health");
 app.MapPrometheusScrapingEndpoint("/metrics");
 app.MapMembershipPage();

@@ -11,6 +11,7 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
 
     private static readonly TimeSpan KickMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(2);
 
     // A shorter day only reports times and growth. Memory cannot level off in it, and CI's machine may be busy.
     private static readonly TimeSpan MeasuredFrom = TimeSpan.FromMinutes(10);
@@ -19,6 +20,7 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
     private readonly List<(TimeSpan From, TimeSpan To)> _outages = [];
     private readonly List<(double Part, long Memory, long State)> _samples = [];
     private TimeSpan _began;
+    private int _ticks;
 
     private double Part => (_ledger.Now - _began) / length;
 
@@ -31,15 +33,12 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
         await fleet.StartAsync(machines);
         await SettleAsync(fleet, "after the start");
         _began = _ledger.Now;
-        var (hosts, sampling) = (DisturbHostsAsync(), SampleAsync());
-        using var timer = new PeriodicTimer(Tick);
-        for (var tick = 0; (Part < 1 || !hosts.IsCompleted) && await timer.WaitForNextTickAsync(); tick++)
-        {
-            fleet.MoveOne();
-            if (tick % 3 == 0) await fleet.ChangeOneAsync(mayLetLeasesEnd: (1 - Part) * length > Fleet.Lease - TimeSpan.FromSeconds(15));
-        }
-
+        var sampling = SampleAsync();
+        await LoseLeaderAsync(fleet);
+        var hosts = RestartHostsAsync();
+        await PlayAsync(fleet, until: () => Part >= 1 && hosts.IsCompleted);
         await Task.WhenAll(hosts, sampling);
+        fleet.EndDay();
         _began = _ledger.Now;
         await SettleAsync(fleet, "after the last change");
         Console.WriteLine(string.Join(", ", fleet.Events.Select(kind => $"{kind.Value} {kind.Key}")));
@@ -64,12 +63,38 @@ internal sealed class Day(Site site, int machines, TimeSpan length)
         else _ledger.Faults.Enqueue($"The lists differ from the state {when}. {difference}");
     }
 
+    private async Task PlayAsync(Fleet fleet, Func<bool> until)
+    {
+        using var timer = new PeriodicTimer(Tick);
+        while (!until() && await timer.WaitForNextTickAsync())
+        {
+            fleet.MoveOne();
+            if (_ticks++ % 3 == 0) await fleet.ChangeOneAsync(mayLetLeasesEnd: (1 - Part) * length > Fleet.Lease - TimeSpan.FromSeconds(15));
+        }
+    }
+
+    // The host stays silent until the others serve every machine. Behind a proxy that waits for it, this takes so long that leases end.
+    private async Task LoseLeaderAsync(Fleet fleet)
+    {
+        var from = _ledger.Now;
+        var host = await site.FindLeaderAsync();
+        await site.SilenceAsync(host);
+
+        // Answers that were already on their way do not count.
+        var since = _ledger.Now + TimeSpan.FromSeconds(2);
+        await PlayAsync(fleet, until: () => _ledger.Now - since > SilenceMax || (_ledger.Now > since && Part >= 0.08 && fleet.CountUnserved(since) == 0));
+        if (fleet.CountUnserved(since) is > 0 and var unserved) _ledger.Faults.Enqueue($"{unserved} machines were not served while host {host} was silent.");
+        Console.WriteLine($"Host {host} was the leader, and was silent for {(_ledger.Now - from).TotalSeconds:0} s.");
+        await site.EndSilenceAsync();
+        _outages.Add((from, _ledger.Now));
+    }
+
     // Each host restarts, and then the leader is killed. The second half of the day shows whether memory levels off.
-    private async Task DisturbHostsAsync()
+    private async Task RestartHostsAsync()
     {
         for (var turn = 0; turn < 4; turn++)
         {
-            while (Part < 0.1 * (turn + 1)) await Task.Delay(Tick);
+            while (Part < 0.08 * (turn + 2)) await Task.Delay(Tick);
             var (from, isKilled) = (_ledger.Now, turn == 3);
             var host = isKilled ? await site.FindLeaderAsync() : turn;
             await site.RestartAsync(host, isKilled, pause: length / 60);

@@ -9,12 +9,18 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
     /// <summary>The lease of an ephemeral machine.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(40);
 
+    private static readonly TimeSpan KickedStay = TimeSpan.FromSeconds(15);
+
+    // The agent gives up a silent stream after 25 s.
+    private static readonly TimeSpan StreamSilenceMax = TimeSpan.FromSeconds(25);
+
     private readonly List<RecordedMachine> _running = [];
     private readonly List<RecordedMachine> _kicked = [];
     private readonly List<Task> _pending = [];
     private (NetworkId Id, NodeId Owner) _network;
     private (string Permanent, string Ephemeral) _keys;
     private int _started;
+    private volatile bool _isDayOver;
 
     /// <summary>The numbers of the events so far.</summary>
     public SortedDictionary<string, int> Events { get; } = new(StringComparer.Ordinal);
@@ -65,6 +71,12 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
         Add();
     }
 
+    /// <summary>Counts the machines that have not both renewed and received a change since this time.</summary>
+    public int CountUnserved(TimeSpan since) => _running.Count(machine => machine.CreatedAt < since && !machine.IsServedSince(since));
+
+    /// <summary>Retires each kicked machine as soon as it has dropped its peers.</summary>
+    public void EndDay() => _isDayOver = true;
+
     /// <summary>Returns the first difference between the machines and the state; null for none.</summary>
     public async Task<string?> FindDifferenceAsync()
     {
@@ -106,9 +118,16 @@ internal sealed class Fleet(Site site, Ledger ledger, Random random)
     {
         (await site.Admin.KickMemberAsync(_network.Id, new(machine.Node))).Require();
         departure.KickedAt = ledger.Now;
-        await Task.Delay(TimeSpan.FromSeconds(15));
+        await WaitAsync(KickedStay, until: () => _isDayOver && machine.Peers.Count == 0);
+        if (site.SilentHost is not null) await WaitAsync(StreamSilenceMax, until: () => machine.Peers.Count == 0);
         await machine.StopAsync();
         await site.Admin.DeregisterNodeAsync(new(machine.Node));
+    }
+
+    private async Task WaitAsync(TimeSpan longest, Func<bool> until)
+    {
+        var end = ledger.Now + longest;
+        while (ledger.Now < end && !until()) await Task.Delay(TimeSpan.FromMilliseconds(250));
     }
 
     private async Task<string> CreateKeyAsync(TimeSpan? lease) =>

@@ -17,9 +17,13 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
     private CancellationTokenSource? _stop;
     private Task _running = Task.CompletedTask;
     private TimeSpan _connectedAt;
+    private TimeSpan _renewedAt;
+    private TimeSpan _appliedAt;
     private int _moves;
 
     public string JoinKey => joinKey;
+
+    public TimeSpan CreatedAt { get; } = ledger.Now;
 
     public Tunnel Tunnel => new(_tunnelKey, $"192.0.2.1:{1 + _moves}");
 
@@ -28,6 +32,9 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
 
     /// <summary>The applied configuration of each peer. Read it only while the network is at rest.</summary>
     public IReadOnlyDictionary<uint, string> Peers => _saved?.Peers ?? [];
+
+    /// <summary>Returns true when the service has accepted a renewal, and the stream has brought a change, both after this time.</summary>
+    public bool IsServedSince(TimeSpan time) => _renewedAt > time && _appliedAt > time;
 
     public void Start()
     {
@@ -62,6 +69,7 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
             }
 
             (_tunnels, _saved) = (tunnels, mesh);
+            _appliedAt = ledger.Now;
         }
     }
 
@@ -75,7 +83,7 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
 
     private async Task RunAsync(CancellationToken stop)
     {
-        using var service = new Service(Site.Address, _key, site.Connect(), new WrongClock(clockError));
+        using var service = new Service(Site.Address, _key, new Renewals(site.Connect(), () => _renewedAt = ledger.Now), new WrongClock(clockError));
         try
         {
             await Task.Run(() => new Agent(service, this, Site.Cluster, joinKey).RunAsync(stop), stop);
@@ -83,6 +91,17 @@ internal sealed class RecordedMachine(Site site, Ledger ledger, string joinKey, 
         catch (Exception e)
         {
             if (!stop.IsCancellationRequested) ledger.Faults.Enqueue($"The agent of node {Node} has ended: {e}");
+        }
+    }
+
+    // Each accepted request renews the lease. A stream does not count, because it is opened only once.
+    private sealed class Renewals(HttpMessageHandler connections, Action note) : DelegatingHandler(connections)
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var answer = await base.SendAsync(request, cancellationToken);
+            if (answer.IsSuccessStatusCode && request.Method != HttpMethod.Get) note();
+            return answer;
         }
     }
 
