@@ -26,7 +26,8 @@ public sealed record Delivery(string Id, AppliedEvent Applied)
     /// <summary>The change, such as a <see cref="NetworkJoined"/>.</summary>
     public Event Event => Applied.Event;
 
-    /// <summary>The node, network or member that the event has changed. It is the network when several of its members have changed.</summary>
+    /// <summary>The node, network or member that the event is about. It is the network when several of its members have changed.</summary>
+    /// <remarks>Most events about a network change no member. To follow the members, use <see cref="MemberChanges.ChangedMembers"/>.</remarks>
     public Scope Scope => EventSubjects.Of(Event) is var of ? new(of.Network, of.Node.IsNobody ? null : of.Node) : default;
 
     /// <summary>The fencing number. Each later leader has a higher one, so a receiver stores the highest, and refuses deliveries with a lower one.</summary>
