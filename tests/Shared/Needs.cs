@@ -17,12 +17,22 @@ internal static class Needs
     public const string OwnNamespaces = "the namespaces of tests/Scripts/pods.sh";
     public const string IPv6 = "the address ::1";
     public const string CallFilters = "Linux 5.19 or later on x64";
+    public const string UserTimeout = "Linux 5.11 or later";
+    public const string Postgres = "the server programs of PostgreSQL";
 
     private static readonly ConcurrentDictionary<string, bool> Known = new();
 
     /// <summary>Returns the reason to skip a test; null if the system has all that the test needs.</summary>
     public static string? Missing(IEnumerable<string> needs) =>
         needs.FirstOrDefault(need => !Known.GetOrAdd(need, IsMet)) is { } missing ? $"This test needs {missing}." : null;
+
+    /// <summary>Returns the folder with the server programs of PostgreSQL, or null. Debian keeps them out of the <c>PATH</c>.</summary>
+    public static string? FindPostgres()
+    {
+        const string Debian = "/usr/lib/postgresql";
+        var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian) : [];
+        return PathFolders().Concat(versions.Select(version => Path.Combine(version, "bin"))).FirstOrDefault(folder => Has(folder, "initdb"));
+    }
 
     private static bool IsMet(string need) => need switch
     {
@@ -34,8 +44,14 @@ internal static class Needs
         OwnNamespaces => Environment.GetEnvironmentVariable("OWN_NAMESPACES") is not null,
         IPv6 => CanBind(IPAddress.IPv6Loopback),
         CallFilters => OperatingSystem.IsLinux() && Environment.OSVersion.Version >= new Version(5, 19) && X86Base.X64.IsSupported,
-        _ => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, need))),
+        UserTimeout => OperatingSystem.IsLinux() && Environment.OSVersion.Version >= new Version(5, 11),
+        Postgres => FindPostgres() is not null,
+        _ => PathFolders().Any(folder => Has(folder, need)),
     };
+
+    private static string[] PathFolders() => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
+
+    private static bool Has(string folder, string program) => File.Exists(Path.Combine(folder, program));
 
     private static bool CanBind(IPAddress address)
     {

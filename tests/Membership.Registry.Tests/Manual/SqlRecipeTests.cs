@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Reflection;
 using FsCheck.Fluent;
-using Membership.Queries;
 using Membership.Replication;
 using Membership.Testing;
 using Membership.Testing.FsCheck;
@@ -11,12 +9,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace Membership.Registry.Tests.Manual;
 
-/// <summary>The manual's recipe keeps a table of SQLite equal to the state. <c>Examples.targets</c> takes the subscriber from the page.</summary>
+/// <summary>The manual's recipe keeps a table of SQLite equal to the state.</summary>
 public sealed class SqlRecipeTests : IAsyncLifetime
 {
-    private const string Name = "members";
-
-    private static readonly Type Recipe = typeof(SqlRecipeTests).Assembly.GetType("Examples.Of_sql.Program+MemberTable", throwOnError: true)!;
+    private const string Name = SqlRecipe.Subscription;
 
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("membership-sql-");
     private readonly List<IHost> _hosts = [];
@@ -27,13 +23,7 @@ public sealed class SqlRecipeTests : IAsyncLifetime
 
     private MembershipSubscriptions Subscriptions => _hosts[^1].Services.GetRequiredService<MembershipSubscriptions>();
 
-    public async Task InitializeAsync()
-    {
-        await using var database = NewConnection();
-        await database.OpenAsync();
-        await using var create = new SqliteCommand((string)Recipe.GetField("Schema", BindingFlags.Public | BindingFlags.Static)!.GetValue(null)!, database);
-        await create.ExecuteNonQueryAsync();
-    }
+    public Task InitializeAsync() => Task.CompletedTask;
 
     /// <summary>Each history founds another cluster with the same id, and finds the rows of the one before it.</summary>
     [Fact]
@@ -154,26 +144,16 @@ public sealed class SqlRecipeTests : IAsyncLifetime
     private async Task CallRecipeAsync(MembershipReplica replica, Func<ISubscriber, Task> call)
     {
         await using var database = NewConnection();
-        await call((ISubscriber)Activator.CreateInstance(Recipe, replica, database)!);
+        await call(SqlRecipe.Create(replica, database));
     }
 
     // The removal of a missing value has a revision without an event, and the wait must still end.
     private async Task AssertExactAsync(MembershipTestCluster cluster)
     {
         await Subscriptions.WaitAsync(Name, (await cluster.Client.RemoveValueAsync(Scope.Cluster, "missing")).Revision).WaitAsync(Wait.Limit);
-        var state = new Viewer(await cluster.Leader.Replica.ReadAsync(), Actor.Admin());
-        var expected = from network in state.ListNetworks().Items
-                       where !network.Id.IsBackbone
-                       from member in state.ListNodes(network.Id).Answer!.Items
-                       select $"{network.Id} {member.Address.Node} {member.Role} {string.Join(' ', member.Tags)}";
-
         await using var database = NewConnection();
         await database.OpenAsync();
-        await using var select = new SqliteCommand("SELECT network || ' ' || node || ' ' || role || ' ' || tags FROM members", database);
-        await using var reader = await select.ExecuteReaderAsync();
-        List<string> rows = [];
-        while (await reader.ReadAsync()) rows.Add(reader.GetString(0));
-        Assert.Equal(expected.Order(StringComparer.Ordinal), rows.Order(StringComparer.Ordinal));
+        Assert.Equal(SqlRecipe.RowsOf(await cluster.Leader.Replica.ReadAsync()), await SqlRecipe.ReadRowsAsync(database));
     }
 
     private sealed class Subscriber(SqlRecipeTests test, MembershipReplica replica) : ISubscriber

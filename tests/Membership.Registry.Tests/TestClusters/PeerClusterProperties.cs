@@ -15,7 +15,7 @@ public sealed class PeerClusterProperties
     private const int Nodes = 6;
 
     [Fact]
-    public void A_kept_list_equals_a_fresh_query() => Check.One(
+    public void A_kept_list_equals_a_fresh_query() => FsCheck.Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(Math.Max(2, Seed.Cases / 20 ?? 0)).WithReplay((ulong)Seed.Value, 0x9E3779B97F4A7C15).WithQuietOnSuccess(true),
         Prop.ForAll(
             Gen.OneOf(Histories.OfRequests.Generator, Histories.OfRoles.Generator, Histories.OfValues.Generator)

@@ -10,24 +10,23 @@ internal sealed class MemberTable
     private readonly HashSet<(NetworkId Network, NodeId Node, Role Role, string Tags)> _rows = [];
     private (string History, long Term) _fence = ("", 0);
 
-    /// <summary>Replaces the rows of a scope by those of the state. Returns false for a former leader.</summary>
+    /// <summary>Replaces the rows of the changed members by those of the state. Returns false for a former leader.</summary>
     /// <param name="history">The history of the delivery.</param>
     /// <param name="term">The term of the delivery.</param>
-    /// <param name="changed">The scope of the event; null after a gap.</param>
+    /// <param name="changed">The members that the event has changed; the cluster after a gap.</param>
     /// <param name="state">The state of the delivering replica.</param>
-    public bool TryCopy(string history, long term, Scope? changed, MembershipState state)
+    public bool TryCopy(string history, long term, IReadOnlyList<Scope> changed, MembershipState state)
     {
-        if (history != _fence.History) changed = null;
+        if (history != _fence.History) changed = [Scope.Cluster];
         else if (term < _fence.Term) return false;
         _fence = (history, term);
-        if (changed is { IsCluster: true }) return true;
+        if (changed.Count == 0) return true;
 
-        var (network, node) = changed ?? Scope.Cluster;
         _rows.RemoveWhere(row => IsIn(row.Network, row.Node));
         _rows.UnionWith(RowsOf(state).Where(row => IsIn(row.Network, row.Node)));
         return true;
 
-        bool IsIn(NetworkId ofRow, NodeId member) => (network ?? ofRow) == ofRow && (node ?? member) == member;
+        bool IsIn(NetworkId ofRow, NodeId member) => changed.Any(scope => (scope.Network ?? ofRow) == ofRow && (scope.Node ?? member) == member);
     }
 
     /// <exception cref="ViolationException">The table differs from the state.</exception>

@@ -93,15 +93,14 @@ internal sealed class Subscribers(SimulatedCluster cluster, EventRecord record, 
             var state = life.Replica.State;
             if (_cluster.Chance.OneIn(10)) await Task.Delay(_cluster.Chance.Ms(1, 200), life.Process, CancellationToken.None);
             if (_cluster.Chance.OneIn(50)) throw new InvalidOperationException("The subscriber fails.");
-            Scope? changed = delivery.Event is ClusterTimeCorrected ? null : delivery.Scope;
-            if (!all.Table.TryCopy(delivery.History, delivery.Term, changed, state)) _cluster.Trace.Count("fenced deliveries");
+            if (!all.Table.TryCopy(delivery.History, delivery.Term, delivery.Event.ChangedMembers(), state)) _cluster.Trace.Count("fenced deliveries");
             _cluster.Check(() => _position = all.Accept(life, _position ?? all.Begin(life, cursor, delivery.Applied.Revision), delivery));
         }
 
         public Task HandleGapAsync(DeliveryGap gap, CancellationToken cancel)
         {
             _cluster.Check(() => all.BeginCall(life, gap.Term));
-            all.Table.TryCopy(gap.History, gap.Term, changed: null, gap.State);
+            all.Table.TryCopy(gap.History, gap.Term, [Scope.Cluster], gap.State);
             _cluster.Check(() => _position = all.Accept(life, _position ?? all.Begin(life, cursor, gap.FromRevision), gap));
             return Task.CompletedTask;
         }
