@@ -45,7 +45,6 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         return new(r.ReadPublicKey(), r.ReadNetworkId(), r.ReadUInt32(), r.ReadTokenMac(), FieldFormats.ReadVerdict(ref r, Code.KeyInvalid, Code.SignatureInvalid));
     }
 
-    // The numbers are the steps of the specification.
     internal override Code Apply(MutationContext c)
     {
         // 1. The caller holds the key pair, or has the machine's proof.

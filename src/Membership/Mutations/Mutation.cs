@@ -5,7 +5,7 @@ namespace Membership;
 
 /// <summary>A command that changes the state. Its fields are validated and hold no secret, because log entries store them.</summary>
 /// <remarks>
-/// Each mutation has a file of its own with its fields, its checks in the order of the command specification, and its change. A new mutation also needs a
+/// Each mutation has a file of its own with its fields, its checks in the order of the command's page, and its change. A new mutation also needs a
 /// number in <see cref="MutationKind"/>, a row in <c>MutationTable</c>, a test scenario and a golden file.
 /// </remarks>
 public abstract record Mutation
@@ -51,7 +51,7 @@ public abstract record Mutation
     internal abstract void WriteFields(ref FieldWriter w);
 
     /// <summary>
-    /// Checks everything in the order of the specification, then changes the state and emits the events. When a check fails, returns its code
+    /// Checks everything in the order of the command's page, then changes the state and emits the events. When a check fails, returns its code
     /// and changes nothing.
     /// </summary>
     internal abstract Code Apply(MutationContext c);
