@@ -8,7 +8,7 @@ namespace Membership.Registry.Tests.Catalogue;
 /// <param name="Comment">The XML documentation.</param>
 internal sealed partial record ClientMethod(string Name, string Declaration, string Comment)
 {
-    private const int LineLengthMax = 100;
+    private const int LineLengthMax = 80;
 
     public static IReadOnlyList<ClientMethod> All { get; } =
     [

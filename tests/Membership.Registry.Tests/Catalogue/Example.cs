@@ -11,7 +11,7 @@ namespace Membership.Registry.Tests.Catalogue;
 /// <param name="Signer">The node that has signed the request; null when the request had an admin token.</param>
 internal sealed partial record Example(string Request, string Answer, uint? Signer)
 {
-    private const int LineLengthMax = 100;
+    private const int LineLengthMax = 80;
 
     // These values depend on the clock, on chance, or on the number of earlier calls in the story.
     private const string Varying = "revision|from_revision|next_revision|number|oldest|created|registered_at|joined_at|removed_at|timestamp|time|expires_at|"

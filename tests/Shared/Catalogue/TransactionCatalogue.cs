@@ -61,7 +61,7 @@ internal static class TransactionCatalogue
                 - A network's admin token must be that of the first existing network that a step names, or else a condition.
                 - If a step finds that the caller is not a member, the state without the transaction decides whether the caller may see the network. So it
                   chooses between `not_a_member` and `network_not_found`.
-                - The time in the `key_proof` of an [enrolment](enrol_node.md) is checked before the conditions. A transaction with a wrong join key for an
+                - The time in the `key_proof` of an [enrolment](enrol_node.md) is checked before the conditions. An admin's transaction with a wrong key for an
                   enrolment does not reach the log, so it takes no revision. Other rejected transactions take one.
                 - Each step counts towards the [budgets](../limits.md#the-gate) of the caller.
                 """,
