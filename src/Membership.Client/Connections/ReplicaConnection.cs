@@ -15,7 +15,7 @@ internal readonly record struct OpenResult(ReplicaConnection? Connection, Connec
 /// <summary>One connection to a replica. It sends requests without waiting for earlier answers, and each answer names its request.</summary>
 /// <remarks>
 /// A connection breaks when either side closes it, when an answer is late, or when an answer does not belong to a request. All open requests of the
-/// connection then end without an answer, and the connection is never used again. See section 7 of the command specification. Thread-safe.
+/// connection then end without an answer, and the connection is never used again. See reference/protocol.md. Thread-safe.
 /// </remarks>
 internal sealed class ReplicaConnection : IThreadPoolWorkItem, IDisposable
 {

@@ -5,7 +5,7 @@ using Membership.Protocol.Requests;
 namespace Membership.Client;
 
 /// <summary>Sends a request again and again, until a replica returns a final answer or the time limit has passed.</summary>
-/// <remarks>See sections 5 and 7 of the command specification for the outcomes that a client must distinguish. Thread-safe.</remarks>
+/// <remarks>See reference/codes.md for the outcomes that a client must distinguish. Thread-safe.</remarks>
 internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOptions options)
 {
     private readonly DeadlineQueue _deadlines = new(

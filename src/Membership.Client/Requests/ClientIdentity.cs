@@ -89,7 +89,7 @@ public abstract class ClientIdentity
         // A key that is not registered can sign only its own registration.
         internal override bool Signs(RequestStamp? stamp) => !node.IsNobody || stamp is not null;
 
-        // Section 5 of the command specification describes a signed request.
+        // The page reference/credentials.md describes a signed request.
         internal override SealedRequest Seal(Outgoing request, RequestStamp? stamp, string cluster, TimeProvider time)
         {
             if (!Signs(stamp)) return Anonymous.Seal(request, stamp, cluster, time);

@@ -4,8 +4,8 @@ namespace Membership.Client;
 /// <remarks>
 /// A request is settled when all open requests are newer, and at least <paramref name="outcomesKept"/> newer requests exist. A request with an unknown
 /// outcome is settled in the same way. A copy of it that is still in transit can then no longer take effect. All identities of a client share one session.
-/// This is correct, because a request that is settled for all identities together is also settled for its own identity. See section 5 of the command
-/// specification. Thread-safe.
+/// This is correct, because a request that is settled for all identities together is also settled for its own identity. See reference/retries.md.
+/// Thread-safe.
 /// </remarks>
 internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOrder = false)
 {

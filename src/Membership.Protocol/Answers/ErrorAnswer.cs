@@ -7,7 +7,7 @@ namespace Membership.Protocol.Answers;
 /// An error that a replica returns: a code and its fixed text. From the request, it repeats only the name of an invalid field and the request id.
 /// </summary>
 /// <param name="Code">The code.</param>
-/// <remarks>Source: command specification, sections 7 and 8.</remarks>
+/// <remarks>Source: reference/protocol.md and reference/codes.md.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ErrorAnswer(Code Code)
 {

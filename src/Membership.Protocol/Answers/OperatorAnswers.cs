@@ -5,7 +5,7 @@ using Membership.Events;
 namespace Membership.Protocol.Answers;
 
 /// <summary>The answer to <c>status</c>: the public status of a replica.</summary>
-/// <remarks>Source: command specification, section 6.</remarks>
+/// <remarks>Source: reference/commands.md.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StatusAnswer
 {

@@ -7,7 +7,7 @@ namespace Membership.Protocol.Requests;
 
 /// <summary>Recognizes a change with an idempotency key, whether it arrives as JSON or as a <see cref="Mutation"/>.</summary>
 /// <remarks>
-/// Source: command specification, section 5. The fingerprint is the hash of the mutation. A mutation has no tokens, so for a request with tokens, their keyed
+/// Source: reference/retries.md. The fingerprint is the hash of the mutation. A mutation has no tokens, so for a request with tokens, their keyed
 /// hash replaces the second half. A stored key can also have the fingerprint of version 0.4.0, which hashed the bytes as they were sent. Immutable.
 /// </remarks>
 internal sealed class KeyedContent

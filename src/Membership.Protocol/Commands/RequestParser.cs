@@ -12,7 +12,7 @@ namespace Membership.Protocol.Requests;
 
 /// <summary>Converts the content of a frame into a typed request, and performs all checks that need neither credentials nor the state.</summary>
 /// <remarks>
-/// Source: command specification, section 7. The parser checks the JSON, the envelope, the command name, the fields of the command, and the shared fields, in
+/// Source: reference/protocol.md. The parser checks the JSON, the envelope, the command name, the fields of the command, and the shared fields, in
 /// this order. At the end it rejects a mutation that names the backbone. Thread-safe. Invalid bytes never cause an exception. Time and memory are linear in the
 /// number of bytes.
 /// </remarks>

@@ -9,7 +9,7 @@ using Membership.Protocol.Tokens;
 namespace Membership.Protocol.Commands;
 
 /// <summary>The commands <c>run_transaction</c> and <c>dry_run</c>. Each step has the forms of its own command.</summary>
-/// <remarks>Source: command specification, section 3, transactions.</remarks>
+/// <remarks>Source: reference/mutations.md, transactions.</remarks>
 internal static class TransactionCommands
 {
     /// <summary>These fields belong to the request as a whole. In a step, they would lose their effect in silence.</summary>

@@ -5,7 +5,7 @@ using System.ComponentModel;
 namespace Membership.Protocol.Frames;
 
 /// <summary>Reads and writes frames. A frame consists of a length (4 bytes, big-endian) and one JSON object of that length.</summary>
-/// <remarks>Source: command specification, section 7. Thread-safe.</remarks>
+/// <remarks>Source: reference/protocol.md. Thread-safe.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Frame
 {

@@ -23,7 +23,7 @@ internal enum Guard
 }
 
 /// <summary>Recognizes by its name a field that restricts a request. If such a field were ignored, the request would do more than its sender wants.</summary>
-/// <remarks>Source: command specification, section 7, unknown fields. Case and separators do not count.</remarks>
+/// <remarks>Source: reference/protocol.md, unknown fields. Case and separators do not count.</remarks>
 internal static class GuardNames
 {
     /// <summary>Only this number of characters of a name is examined.</summary>

@@ -11,7 +11,7 @@ namespace Membership.Protocol.Json;
 /// after the object, and more than 32 levels. Keys are case-sensitive.
 /// </summary>
 /// <remarks>
-/// Source: command specification, section 7. The object refers to the received bytes, which must not change while the object is used. Time and memory are
+/// Source: reference/protocol.md. The object refers to the received bytes, which must not change while the object is used. Time and memory are
 /// linear in the number of bytes. To find duplicates, up to 16 keys are compared with each other. If there are more keys, they are hashed with a random seed,
 /// so that a client cannot choose keys that collide.
 /// </remarks>

@@ -6,7 +6,7 @@ using System.Text.Json.Serialization;
 namespace Membership.Protocol.Json;
 
 /// <summary>Reads and writes the rules of a managed network, such as <c>{"links":3,"cycle":"24h","prune":1,"prune_by":"score"}</c>.</summary>
-/// <remarks>Source: command specification, section 1. Unknown keys are ignored.</remarks>
+/// <remarks>Source: reference/data.md. Unknown keys are ignored.</remarks>
 internal static class RulesJson
 {
     /// <summary>The keys of the rules.</summary>
@@ -121,7 +121,7 @@ internal sealed class RuleSetConverter : JsonConverter<RuleSet>
 }
 
 /// <summary>Checks expression policies. The state keeps the document byte for byte.</summary>
-/// <remarks>Source: command specification, section 1.</remarks>
+/// <remarks>Source: reference/data.md.</remarks>
 internal static class ExprPolicyJson
 {
     // Answers contain the document one level down.

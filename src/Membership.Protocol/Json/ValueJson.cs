@@ -4,7 +4,7 @@ using Membership.Protocol.Answers;
 namespace Membership.Protocol.Json;
 
 /// <summary>Checks and writes the content of the application's values.</summary>
-/// <remarks>Source: command specification, section 3, values.</remarks>
+/// <remarks>Source: reference/commands/declare_value.md.</remarks>
 internal static class ValueJson
 {
     public const string Text = "text";

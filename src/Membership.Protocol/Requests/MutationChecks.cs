@@ -6,7 +6,7 @@ using Membership.Protocol.Signing;
 namespace Membership.Protocol.Requests;
 
 /// <summary>Checks the keys and documents of a mutation, which the state machine does not parse. Every proposal passes these checks.</summary>
-/// <remarks>Source: command specification, 2.1.</remarks>
+/// <remarks>Source: Membership/Entries/DESIGN.md.</remarks>
 internal static class MutationChecks
 {
     /// <summary>Returns the mutation with its verdict, and without the excess of oversized fields. An error that the mutation already has is kept.</summary>

@@ -6,7 +6,7 @@ using NSec.Cryptography;
 namespace Membership.Protocol.Signing;
 
 /// <summary>The texts that nodes sign without an envelope, and the check of such signatures.</summary>
-/// <remarks>Source: command specification, sections 3 (<c>rotate_node_key</c>), 5 (legacy signatures) and 6 (stock clients). Thread-safe.</remarks>
+/// <remarks>Source: <c>rotate_node_key</c>, reference/credentials.md (legacy signatures) and reference/pilot.md (stock clients). Thread-safe.</remarks>
 public static class SignedText
 {
     /// <summary>Returns <c>rotate_node_key:&lt;cluster&gt;:&lt;node&gt;:&lt;key&gt;</c>. The node signs this text with the new key.</summary>

@@ -13,7 +13,7 @@ namespace Membership.Protocol.Tokens;
 /// requests. Without this secret, a stolen snapshot does not reveal even a short token.
 /// </summary>
 /// <remarks>
-/// Source: command specification, section 5. The secret is the key of hashes with 32 bytes and with 16 bytes. The two kinds are independent, because BLAKE2b
+/// Source: reference/credentials.md. The secret is the key of hashes with 32 bytes and with 16 bytes. The two kinds are independent, because BLAKE2b
 /// includes the length in its parameters. Thread-safe, except for <c>Dispose</c>. libsodium protects the memory of the secret, and wipes it when the object is
 /// disposed.
 /// </remarks>

@@ -10,7 +10,7 @@ namespace Membership.Protocol.Requests;
 /// without the fields <c>admin_token</c> and <c>signature</c>. For a request with an idempotency key, it is the command with its own fields. Since state
 /// version 9, this last form only recognizes keys that an earlier version has stored.
 /// </summary>
-/// <remarks>Source: command specification, section 5. The object refers to the received bytes, which must not change while the object is used.</remarks>
+/// <remarks>Source: reference/retries.md. The object refers to the received bytes, which must not change while the object is used.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RequestContent
 {

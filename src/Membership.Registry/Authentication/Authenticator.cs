@@ -6,7 +6,7 @@ using Membership.Replication;
 namespace Membership.Registry.Authentication;
 
 /// <summary>Authenticates the caller of a request by a signature, a legacy signature or an admin token. They are checked in this order.</summary>
-/// <remarks>Source: command specification, section 5. Thread-safe.</remarks>
+/// <remarks>Source: reference/credentials.md. Thread-safe.</remarks>
 internal sealed class Authenticator(MembershipReplica replica, RegistryOptions options, AdminTokens tokens)
 {
     private readonly SignatureQueue _signatures = new();

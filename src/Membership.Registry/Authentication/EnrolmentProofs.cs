@@ -9,7 +9,7 @@ namespace Membership.Registry.Authentication;
 
 /// <summary>Checks the proofs with which an admin enrols machines in their name.</summary>
 /// <remarks>
-/// The age of a proof is not part of the mutation, because a repeated request must keep its fingerprint. Source: command specification, <c>enrol_node</c>.
+/// The age of a proof is not part of the mutation, because a repeated request must keep its fingerprint. Source: reference/commands/enrol_node.md.
 /// Thread-safe.
 /// </remarks>
 internal sealed class EnrolmentProofs(MembershipReplica replica, RegistryOptions options, TimeProvider time)

@@ -11,7 +11,7 @@ using Membership.State;
 namespace Membership.Registry.Handling;
 
 /// <summary>Answers queries from a state that is as fresh as the request demands.</summary>
-/// <remarks>Source: command specification, section 6. Thread-safe.</remarks>
+/// <remarks>Source: reference/queries.md. Thread-safe.</remarks>
 internal sealed class QueryHandler(MembershipReplica replica, RegistryOptions options, Authenticator authenticator, TimeProvider time)
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);

@@ -9,7 +9,7 @@ namespace Membership.Registry.Handling;
 
 /// <summary>Answers the command <c>register</c>, which stock clients of the Pilot Protocol send at each start and after each lost connection.</summary>
 /// <remarks>
-/// Source: command specification, section 6. Early releases of these clients do not sign the request. If a node already has the key, the request changes nothing,
+/// Source: reference/pilot.md. Early releases of these clients do not sign the request. If a node already has the key, the request changes nothing,
 /// so the handler answers it like a query. Thread-safe.
 /// </remarks>
 internal sealed class StockRegistrationHandler(MembershipReplica replica, Authenticator authenticator, MutationHandler mutations)

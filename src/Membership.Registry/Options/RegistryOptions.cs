@@ -6,7 +6,7 @@ namespace Membership.Registry;
 /// Options that determine what a replica answers, and to which clients. They are read once, when <see cref="RegistryHandlers"/> is created, and must be the
 /// same on every replica.
 /// </summary>
-/// <remarks>Source: command specification, section 6.</remarks>
+/// <remarks>Source: reference/options.md.</remarks>
 public sealed class RegistryOptions
 {
     /// <summary>The default of <see cref="RegistrationsPerMinute"/>.</summary>

@@ -7,7 +7,7 @@ using Membership.Replication.Certificates;
 namespace Membership.Registry.Wire;
 
 /// <summary>The address and the limits of the endpoint for clients.</summary>
-/// <remarks>Source of the defaults: command specification, section 7. Immutable.</remarks>
+/// <remarks>Source of the defaults: reference/limits.md. Immutable.</remarks>
 public sealed record WireOptions
 {
     internal const int UsualWorkBurst = 40_000;

@@ -6,7 +6,7 @@ using Membership.Protocol.Requests;
 namespace Membership.Registry.Requests;
 
 /// <summary>The node that has proved its key on a TLS connection. Later queries of the connection can name this node instead of carrying a signature.</summary>
-/// <remarks>Source: command specification, section 5. Thread-safe.</remarks>
+/// <remarks>Source: reference/credentials.md. Thread-safe.</remarks>
 internal sealed class ConnectionSigner
 {
     private readonly string _id = RandomNumberGenerator.GetHexString(32, lowercase: true);

@@ -8,7 +8,7 @@ using Membership.Replication.Telemetry;
 namespace Membership.Registry.Telemetry;
 
 /// <summary>Measures and traces requests, and counts the requests of each network. Thread-safe.</summary>
-/// <remarks>Source: command specification, section 4. Each replica counts only its own requests. The counts are not part of the state.</remarks>
+/// <remarks>Source: reference/events.md. Each replica counts only its own requests. The counts are not part of the state.</remarks>
 internal sealed class RequestInstruments
 {
     private readonly MembershipReplica _replica;

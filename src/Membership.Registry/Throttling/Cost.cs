@@ -3,7 +3,7 @@ using Membership.Protocol.Requests;
 namespace Membership.Registry.Throttling;
 
 /// <summary>The table of costs: what a request pays at the gate. The state machine reports the work and the records afterwards.</summary>
-/// <remarks>Source: command specification, section 7, the gate.</remarks>
+/// <remarks>Source: reference/limits.md, the gate.</remarks>
 internal readonly record struct Cost
 {
     /// <summary>The units of <see cref="Budgets.Changes"/>.</summary>

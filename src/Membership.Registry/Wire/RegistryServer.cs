@@ -22,7 +22,7 @@ namespace Membership.Registry;
 
 /// <summary>The endpoint at which a replica serves clients.</summary>
 /// <remarks>
-/// Source: command specification, section 7. Thread-safe. The endpoint can start only once. The endpoint keeps no state. When a stop
+/// Source: reference/protocol.md. Thread-safe. The endpoint can start only once. The endpoint keeps no state. When a stop
 /// interrupts a request, the client repeats the request with the same request id.
 /// </remarks>
 public sealed class RegistryServer : IAsyncDisposable

@@ -133,7 +133,7 @@ public sealed class MembershipReplicaOptions
     /// within this difference of its own clock. If it finds a larger difference and no such majority, it gives up leadership and does not stand for election.
     /// Its health then reports <c>clock_skew</c>.
     /// </summary>
-    /// <remarks>Source: command specification, 2.3. Only tests have a reason to change it.</remarks>
+    /// <remarks>Source: reference/time.md. Only tests have a reason to change it.</remarks>
     public int ClockSkewMaxMs { get; set; } = 5_000;
 
     /// <summary>

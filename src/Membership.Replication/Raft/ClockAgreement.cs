@@ -8,7 +8,7 @@ namespace Membership.Replication.Raft;
 /// does not stand for election. So one wrong clock cannot move cluster time.
 /// </summary>
 /// <remarks>
-/// Source: command specification, 2.3. Raft and this comparison use separate connections, so a replica can be elected although no other replica has
+/// Source: reference/time.md. Raft and this comparison use separate connections, so a replica can be elected although no other replica has
 /// reported its time. Therefore a leadership begins only when a majority agrees on the time. It ends only when a difference is known, and not when answers
 /// are missing. All clocks can be wrong at the start and be corrected later. After such a correction, the leader follows its wall clock if a majority
 /// agrees with that clock.

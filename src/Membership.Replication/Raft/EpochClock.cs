@@ -5,7 +5,7 @@ namespace Membership.Replication.Raft;
 
 /// <summary>The leader's time within one leadership. It starts with the wall clock and continues with the monotonic clock.</summary>
 /// <remarks>
-/// Source: command specification, 2.3. A short change of the wall clock has no effect. After a lasting difference, <see cref="ClockAgreement"/> makes
+/// Source: reference/time.md. A short change of the wall clock has no effect. After a lasting difference, <see cref="ClockAgreement"/> makes
 /// this clock follow the wall clock, because the monotonic clock stops while a machine is suspended. Thread-safe.
 /// </remarks>
 internal sealed class EpochClock(TimeProvider time)

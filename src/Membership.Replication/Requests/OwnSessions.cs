@@ -7,7 +7,7 @@ namespace Membership.Replication.Requests;
 /// longer needs the outcome. Each client may have only a limited number of unsettled requests, so the replica uses more client ids when many requests are
 /// unsettled.
 /// </summary>
-/// <remarks>Source: command specification, section 5. Thread-safe.</remarks>
+/// <remarks>Source: reference/retries.md. Thread-safe.</remarks>
 internal sealed class OwnSessions
 {
     // This limit is lower than the 1 024 unsettled outcomes that the state machine allows in a session.

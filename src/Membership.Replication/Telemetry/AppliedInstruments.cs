@@ -11,7 +11,7 @@ namespace Membership.Replication.Telemetry;
 /// start are applied again, but they are not counted again.
 /// </summary>
 /// <remarks>
-/// Source: command specification, section 4. Only the applying thread may use this class, except for <see cref="CountFrom"/>. Each replica counts the entries
+/// Source: reference/events.md. Only the applying thread may use this class, except for <see cref="CountFrom"/>. Each replica counts the entries
 /// that it applies itself. A snapshot contains no events, so the changes in a received snapshot are not counted.
 /// </remarks>
 internal sealed class AppliedInstruments
@@ -79,7 +79,7 @@ internal sealed class AppliedInstruments
 }
 
 /// <summary>The counters that the Pilot registry also has. In Prometheus they have the same names as the counters of that registry.</summary>
-/// <remarks>Source: command specification, section 4. A Prometheus exporter turns the first name into <c>pilot_invites_sent_total</c>.</remarks>
+/// <remarks>Source: reference/events.md. A Prometheus exporter turns the first name into <c>pilot_invites_sent_total</c>.</remarks>
 internal sealed class PilotCounters(Meter meter)
 {
     private readonly GuardedCounter<long> _sent = meter.CreateCounter<long>("pilot.invites.sent", "{invite}", "Invites sent.");

@@ -9,7 +9,7 @@ using Membership.Serialization;
 namespace Membership.Audit;
 
 /// <summary>Encodes events as audit records. Each record contains the hash of the previous one.</summary>
-/// <remarks>Source: command specification, section 4. <see cref="AuditRecord"/> describes the encoded form.</remarks>
+/// <remarks>Source: reference/events.md. <see cref="AuditRecord"/> describes the encoded form.</remarks>
 internal sealed class AuditChain
 {
     private readonly ArrayBufferWriter<byte> _bytes = new(512);

@@ -9,7 +9,7 @@ namespace Membership;
 /// public key counts as 20. Each KiB of the mutation and of these records adds a unit. Units above 200 count twice.
 /// </param>
 /// <param name="Time">The leader's time in the entry, in Unix ms.</param>
-/// <remarks>Source: command specification, section 7.</remarks>
+/// <remarks>Source: reference/limits.md.</remarks>
 public readonly record struct CallerWork(Actor Actor, int Units, long Time)
 {
     private const int BytesOfUnit = 1 << 10;

@@ -11,7 +11,7 @@ namespace Membership.Entries;
 /// credential, and the number of sessions. After the mutation, it stores the outcome.
 /// </summary>
 /// <remarks>
-/// Source: command specification, section 5. A request that fails one of these checks is not stored, changes nothing and does not count as a use of the
+/// Source: reference/retries.md. A request that fails one of these checks is not stored, changes nothing and does not count as a use of the
 /// session.
 /// </remarks>
 internal static class ExactlyOnce
@@ -158,7 +158,7 @@ internal static class ExactlyOnce
     private static long ToSessionTime(MutationContext c, long issuedAt) =>
         Math.Clamp(c.State.SessionNow + issuedAt - c.Now, 0, FieldReader.TimeMax);
 
-    // Step (1) of section 5: a retry gets the stored outcome.
+    // Step (1) of reference/retries.md: a retry gets the stored outcome.
     private static Outcome? FindStoredOutcome(MutationContext c, Session session, in ProposalHeader header)
     {
         var sequence = header.RequestId.Sequence;

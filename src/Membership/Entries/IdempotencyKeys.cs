@@ -4,7 +4,7 @@ using Membership.State;
 namespace Membership.Entries;
 
 /// <summary>Keeps the outcomes of requests with an idempotency key. They need no session and no settling, and last much longer than a session.</summary>
-/// <remarks>Source: command specification, section 5.</remarks>
+/// <remarks>Source: reference/retries.md.</remarks>
 internal static class IdempotencyKeys
 {
     // These numbers bound the work of one request. The first is above the weight of the largest transaction.

@@ -6,7 +6,7 @@ namespace Membership.Entries;
 
 /// <summary>Applies each renewal of a node once, without a session. The node has one record for this, which each renewal replaces.</summary>
 /// <remarks>
-/// Source: command specification, section 5, renewals. A renewal makes the earlier ones of its client pointless. So these need no outcome of their own: they
+/// Source: Entries/DESIGN.md, renewals. A renewal makes the earlier ones of its client pointless. So these need no outcome of their own: they
 /// get the outcome of the latest one, and renew nothing.
 /// </remarks>
 internal static class Renewals

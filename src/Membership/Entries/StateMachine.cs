@@ -7,7 +7,7 @@ namespace Membership.State;
 /// <summary>
 /// Computes the next state from the current state and a log entry. The function is pure and deterministic, and no command makes it throw.
 /// </summary>
-/// <remarks>Source: command specification, section 2. Thread-safe, because it has no state of its own.</remarks>
+/// <remarks>Source: reference/mutations.md. Thread-safe, because it has no state of its own.</remarks>
 public static class StateMachine
 {
     /// <summary>Applies a log entry.</summary>

@@ -6,7 +6,7 @@ namespace Membership.Entries;
 
 /// <summary>Accepts each signature of an HTTP request once. A node has one session for all its signatures, in which each takes 16 bytes.</summary>
 /// <remarks>
-/// Source: command specification, section 5, used signatures. A replica proposes a signature as a renewal whose request id names the second of the signature.
+/// Source: Entries/DESIGN.md, used signatures. A replica proposes a signature as a renewal whose request id names the second of the signature.
 /// The session forgets whole seconds, the oldest first, and then refuses them. So a small bound never lets a copy pass.
 /// </remarks>
 internal static class UsedSignatures

@@ -6,7 +6,7 @@ namespace Membership.Events;
 /// <summary>
 /// A change of the state. Watchers, the audit trail, metrics and caches receive changes only as events. An event never holds a secret.
 /// </summary>
-/// <remarks>Source: command specification, section 4.</remarks>
+/// <remarks>Source: reference/events.md.</remarks>
 public abstract record Event
 {
     /// <summary>The audit action, such as <c>network.joined</c>.</summary>

@@ -25,7 +25,7 @@ public enum ActorKind : byte
 /// The authenticated sender of a request. When a mutation is applied, the state machine verifies that the version of the credential is still current. An
 /// actor never holds a secret.
 /// </summary>
-/// <remarks>Source: command specification, 2.7.</remarks>
+/// <remarks>Source: reference/mutations.md.</remarks>
 public readonly record struct Actor
 {
     /// <summary>The length of a buffer for the text of <see cref="ToString"/>. The longest text is that of a public key.</summary>

@@ -17,7 +17,7 @@ public enum ConditionKind : byte
 }
 
 /// <summary>A statement that must be true before the first step of a transaction. Otherwise the outcome is <see cref="Code.ConditionFailed"/>.</summary>
-/// <remarks>Source: command specification, section 3, transactions.</remarks>
+/// <remarks>Source: reference/mutations.md, transactions.</remarks>
 public sealed record Condition
 {
     internal Condition(ConditionKind kind, Scope scope, string? name, ulong number) => (Kind, Scope, Name, Number) = (kind, scope, name, number);

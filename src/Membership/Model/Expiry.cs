@@ -3,7 +3,7 @@ namespace Membership;
 #pragma warning disable RS0030 // Callers pass a date, and this type reads no clock.
 
 /// <summary>The time at which a membership, a node or a join key expires. The default is <see cref="Never"/>.</summary>
-/// <remarks>Source: command specification, section 3, expiry. A <see cref="TimeSpan"/> and a <see cref="DateTimeOffset"/> convert to an expiry.</remarks>
+/// <remarks>Source: reference/time.md, expiry. A <see cref="TimeSpan"/> and a <see cref="DateTimeOffset"/> convert to an expiry.</remarks>
 public readonly record struct Expiry
 {
     internal Expiry(long seconds, bool isDate) => (Seconds, IsDate) = (seconds, isDate && seconds != 0);

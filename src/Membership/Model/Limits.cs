@@ -4,7 +4,7 @@ namespace Membership;
 /// The limits of the state machine. They belong to the state version and cannot be configured. Every replica uses <see cref="Production"/>, because replicas
 /// with different limits would decide the same entry differently. Tests use smaller limits.
 /// </summary>
-/// <remarks>Source: command specification, sections 1 (data), 2 (removal of expired invites) and 5 (sessions).</remarks>
+/// <remarks>Source: reference/data.md, reference/limits.md and Entries/DESIGN.md.</remarks>
 public sealed record Limits
 {
     /// <summary>The value of <see cref="State.MembershipState.NewestVersion"/>.</summary>

@@ -4,7 +4,7 @@ using System.Text;
 namespace Membership;
 
 /// <summary>Validates names, tags, external ids and descriptions.</summary>
-/// <remarks>Source: command specification, section 1.</remarks>
+/// <remarks>Source: reference/data.md.</remarks>
 public static class NameRules
 {
     /// <summary>The reserved name of the backbone.</summary>

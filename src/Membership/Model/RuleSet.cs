@@ -42,7 +42,7 @@ public readonly record struct RuleDuration(string Text, long Nanoseconds);
 /// <param name="PruneBy">The property by which links are pruned.</param>
 /// <param name="FillHow">The way in which links are filled.</param>
 /// <param name="Grace">The value of <c>grace</c>, at least 0; null when the request has none.</param>
-/// <remarks>Source: command specification, section 1.</remarks>
+/// <remarks>Source: reference/data.md.</remarks>
 public sealed record RuleSet(
     uint Links, RuleDuration Cycle, uint Prune, uint Fill, PruneBy PruneBy, FillHow FillHow, RuleDuration? Grace)
 {

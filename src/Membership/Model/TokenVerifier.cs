@@ -9,7 +9,7 @@ namespace Membership;
 /// </summary>
 /// <param name="Salt">The salt.</param>
 /// <param name="Mac">The BLAKE2b-256 of the salt and the token's UTF-8 bytes, keyed with the cluster's secret.</param>
-/// <remarks>Source: command specification, section 5, tokens.</remarks>
+/// <remarks>Source: reference/credentials.md, tokens.</remarks>
 public readonly record struct TokenVerifier(Salt Salt, TokenMac Mac);
 
 /// <summary>A verifier and its version. The version is the revision that set the verifier, so it never repeats.</summary>

@@ -4,7 +4,7 @@ namespace Membership.Mutations;
 
 /// <summary>Gives the lifetimes and the tags of an enrolling key to a member, as far as no caller has set them.</summary>
 /// <remarks>
-/// Source: command specification, section 3, enrolling again. A key is only about the plain members of one network. So it changes no expiry of an owner or an
+/// Source: reference/admission.md, enrolling again. A key is only about the plain members of one network. So it changes no expiry of an owner or an
 /// admin, and not the lifetime of a node that has other networks.
 /// </remarks>
 internal static class JoinKeyTerms

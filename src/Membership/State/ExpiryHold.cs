@@ -1,7 +1,7 @@
 namespace Membership.State;
 
 /// <summary>Keeps expired records after a long gap in cluster time, because the gap may be the leap of a wrong clock. The default value holds nothing.</summary>
-/// <remarks>Source: command specification, 2.3. A held record is absent for commands and queries, but it returns if cluster time is set back.</remarks>
+/// <remarks>Source: reference/time.md. A held record is absent for commands and queries, but it returns if cluster time is set back.</remarks>
 /// <param name="LeftMs">The time for which the cluster must still run until the hold ends.</param>
 /// <param name="Revision">The last revision before the gap. The hold does not cover expiries that were set later.</param>
 /// <param name="SweptUntil">The cluster time until which the sweep has removed the records that are not held.</param>

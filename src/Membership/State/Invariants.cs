@@ -9,7 +9,7 @@ namespace Membership.State;
 /// Checks the invariants I1 to I16, which hold after every entry. The complete check is slow and meant for tests. A snapshot must pass the checks of
 /// its records before it replaces a state.
 /// </summary>
-/// <remarks>Source: command specification, 2.11.</remarks>
+/// <remarks>Source: reference/data.md, invariants.</remarks>
 public static partial class Invariants
 {
     /// <summary>Returns each violation with the number of its invariant; an empty list for a valid state.</summary>

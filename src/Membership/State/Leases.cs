@@ -2,7 +2,7 @@ namespace Membership.State;
 
 /// <summary>Protects the leases of ephemeral nodes from outages and from leaps of the clock.</summary>
 /// <remarks>
-/// Source: command specification, 2.3. Since state version 9, a lease is a date like any other expiry, and it includes the remaining grace period. So the
+/// Source: reference/time.md. Since state version 9, a lease is a date like any other expiry, and it includes the remaining grace period. So the
 /// methods move all leases, which takes a step for each ephemeral node. An entry that follows the previous one within seconds moves nothing.
 /// </remarks>
 internal static class Leases

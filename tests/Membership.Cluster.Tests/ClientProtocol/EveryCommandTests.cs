@@ -10,7 +10,7 @@ using static Membership.Cluster.Tests.ClientProtocol.WireClient;
 namespace Membership.Cluster.Tests.ClientProtocol;
 
 /// <summary>
-/// Sends every mutation and every query of the command specification (sections 3 and 6) to the leader and to a follower, and compares each field of
+/// Sends every mutation and every query of reference/commands.md to the leader and to a follower, and compares each field of
 /// the answers.
 /// </summary>
 public sealed class EveryCommandTests(ITestOutputHelper output)

@@ -4,7 +4,7 @@ using static Membership.Registry.Tests.Handlers.RegistryClient;
 
 namespace Membership.Registry.Tests.Handlers;
 
-/// <summary>One test for each row of the command specification, section 9, about the protocol and authentication.</summary>
+/// <summary>One test for each row of reference/pilot.md about the protocol and authentication.</summary>
 [Collection(SharedReplicaCollection.Name)]
 public sealed class DeliberateDifferencesTests(SharedReplica shared)
 {

@@ -3,7 +3,7 @@ using static Membership.Registry.Tests.Handlers.RegistryClient;
 
 namespace Membership.Registry.Tests.Handlers;
 
-/// <summary>One test for each row of the command specification, section 9, about data that was lost or requests that were wrongly accepted.</summary>
+/// <summary>One test for each row of reference/pilot.md about data that was lost or requests that were wrongly accepted.</summary>
 [Collection(SharedReplicaCollection.Name)]
 public sealed class RepairedBehaviourTests(SharedReplica shared)
 {

@@ -20,7 +20,7 @@ public sealed class AuthenticatorFuzzTests : IDisposable
 {
     private static readonly int Runs = Seed.Number("MEMBERSHIP_AUTH_RUNS") ?? 40_000;
 
-    // The codes that are possible before a handler checks more than the credential: command specification, sections 5, 7 and 8.
+    // The codes that are possible before a handler checks more than the credential: reference/credentials.md and reference/protocol.md.
     private static readonly Code[] Codes =
     [
         Code.Ok, Code.InvalidJson, Code.UnknownCommand, Code.InvalidArgument, Code.Backbone, Code.SignatureRequired, Code.SignatureInvalid,

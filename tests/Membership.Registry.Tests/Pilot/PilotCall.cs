@@ -23,7 +23,7 @@ internal sealed partial record PilotCall(string Step, JsonObject Request, JsonOb
 
     public static IReadOnlyList<PilotCall> All => Recorded.Calls;
 
-    /// <summary>The reasons of all differences: the first column of rows of the command specification, section 9.</summary>
+    /// <summary>The reasons of all differences: the first column of rows of reference/pilot.md.</summary>
     public static IEnumerable<string> Reasons => All.SelectMany(call => call.Differs ?? []).Select(difference => difference.Value).Distinct()
         .Select(name => Recorded.Reasons[name]);
 

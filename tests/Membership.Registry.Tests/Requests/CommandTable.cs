@@ -1,7 +1,7 @@
 namespace Membership.Registry.Tests.Requests;
 
 /// <summary>
-/// All commands with their fields, from the command specification, sections 3 and 6. A field has a name and a kind, and <c>?</c> when it is optional.
+/// All commands with their fields, from reference/commands.md. A field has a name and a kind, and <c>?</c> when it is optional.
 /// This is deliberately a second copy, written independently of the tables in <c>Membership.Protocol</c>.
 /// </summary>
 internal static class CommandTable

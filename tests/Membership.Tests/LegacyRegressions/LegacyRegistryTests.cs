@@ -8,7 +8,7 @@ using Xunit;
 namespace Membership.Tests.LegacyRegressions;
 
 /// <summary>
-/// Faults of an earlier registry that this state machine must not repeat: the rows of the command specification, section 9. DESIGN.md names the tests
+/// Faults of an earlier registry that this state machine must not repeat: the rows of reference/pilot.md. DESIGN.md names the tests
 /// of the rows that concern the protocol and authentication.
 /// </summary>
 public sealed class LegacyRegistryTests

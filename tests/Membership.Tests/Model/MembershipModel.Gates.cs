@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Membership.Tests.Model;
 
-// Checks that several commands share: fields, actors, names and lengths. Source: command specification, 1, 2.7 and 2.8.
+// Checks that several commands share: fields, actors, names and lengths. Source: reference/data.md and reference/mutations.md.
 internal sealed partial class MembershipModel
 {
     /// <summary>Rejects node 0 in any field, then network 0.</summary>
@@ -33,7 +33,7 @@ internal sealed partial class MembershipModel
 
     private Code ManagerGate(NetworkId network, NodeId? claimed) => RoleGate(network, claimed, Role.Owner, Role.Admin);
 
-    /// <summary>The role check (2.8).</summary>
+    /// <summary>The role check.</summary>
     private Code RoleGate(NetworkId network, NodeId? claimed, params ReadOnlySpan<Role> allowed)
     {
         if (Network(network) is not { } held) return Code.NetworkNotFound;

@@ -1,6 +1,6 @@
 namespace Membership.Tests.Model;
 
-// Section 5 of the specification: idempotency keys.
+// Source: reference/retries.md, idempotency keys.
 internal sealed partial class MembershipModel
 {
     private const long CrowdedKeyLifeMs = 4 * 60_000;
@@ -26,7 +26,7 @@ internal sealed partial class MembershipModel
         return repeated;
     }
 
-    /// <summary>The events of a request that creates a join key do not show its id (section 4).</summary>
+    /// <summary>The events of a request that creates a join key do not show its id (reference/events.md).</summary>
     private RequestId ShownId(Proposal proposal)
     {
         var mutations = proposal.Mutation is RunTransaction transaction ? transaction.Steps.Select(step => step.Mutation) : [proposal.Mutation];

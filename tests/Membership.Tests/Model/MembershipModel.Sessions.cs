@@ -1,6 +1,6 @@
 namespace Membership.Tests.Model;
 
-// Steps (1) to (4) in section 5 of the specification: each request is applied once.
+// Steps (1) to (4) of reference/retries.md: each request is applied once.
 internal sealed partial class MembershipModel
 {
     private readonly SortedDictionary<uint, ModelRenewal> _renewals = [];
@@ -35,7 +35,7 @@ internal sealed partial class MembershipModel
         if (FaultOfAge(proposal) is var (fault, variant)) return Refused(fault, variant);
         if (session?.HighestExpired >= proposal.RequestId.Sequence) return Refused(Code.RequestSettled);
 
-        // (3) the version of the key or token, including the join token (2.7)
+        // (3) the version of the key or token, including the join token
         if (IsStale(proposal.Actor)) return Refused(Code.StaleCredential, proposal.Actor.Kind.ToString());
         if (HasStaleProof(proposal.Mutation)) return Refused(Code.StaleCredential, "proof");
 
@@ -117,7 +117,7 @@ internal sealed partial class MembershipModel
         return SessionTime - (Time - issuedAt) <= SessionFloorTime ? (Code.RequestExpired, "floor time") : null;
     }
 
-    /// <summary>Since state version 5, the key version 0 stands for the node's current key (2.7).</summary>
+    /// <summary>Since state version 5, the key version 0 stands for the node's current key.</summary>
     private Actor WithKeyVersion(Actor actor)
     {
         if (Version < 5 || actor is not { Kind: ActorKind.Node, Version: 0 } || Node(actor.Node) is not { } node) return actor;

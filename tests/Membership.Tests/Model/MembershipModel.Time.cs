@@ -1,6 +1,6 @@
 namespace Membership.Tests.Model;
 
-// Section 2.3 of the specification: cluster time. Since state version 2, also session time, and the rule for setting cluster time back.
+// Source: reference/time.md, cluster time. Since state version 2, also session time, and the rule for setting cluster time back.
 internal sealed partial class MembershipModel
 {
     private long _leaderTime;

@@ -3,7 +3,7 @@ namespace Membership.Tests.Model;
 // Transactions. The model copies all records before the first step, and returns to the copy when a step is rejected.
 internal sealed partial class MembershipModel
 {
-    /// <summary>Returns the outcome of a mutation that cannot be decoded (2.1), or <see cref="Code.Ok"/>.</summary>
+    /// <summary>Returns the outcome of a mutation that cannot be decoded, or <see cref="Code.Ok"/>.</summary>
     public static Code Decoding(Mutation mutation) => mutation switch
     {
         UnknownMutation => Code.UnknownCommand,

@@ -9,7 +9,7 @@ internal sealed partial class MembershipModel
 
     public List<StoredValue> Values { get; private set; } = [];
 
-    /// <summary>The members of deleted networks that no entry has removed yet (2.5), in join order. No answer shows them, but they still have values.</summary>
+    /// <summary>The members of deleted networks that no entry has removed yet, in join order. No answer shows them, but they still have values.</summary>
     private List<ModelLeftover> Leftovers { get; set; } = [];
 
     public ValueDeclaration RulesOf(string name) => Declarations.Find(declaration => declaration.Name == name) ?? new(name);

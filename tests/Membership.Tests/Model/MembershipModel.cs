@@ -183,7 +183,7 @@ internal sealed partial class MembershipModel(Limits limits)
         return new(code, Revision, _results);
     }
 
-    /// <summary>Orders the events (section 4): those of the command, removed invites by network and target, new owners by network.</summary>
+    /// <summary>Orders the events (reference/events.md): those of the command, removed invites by network and target, new owners by network.</summary>
     private List<string> TakeEvents()
     {
         List<string> events =

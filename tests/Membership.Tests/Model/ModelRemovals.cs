@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Membership.Tests.Model;
 
-/// <summary>The removals of the model, since state version 12. Source: command specification, section 3, removals.</summary>
+/// <summary>The removals of the model, since state version 12. Source: reference/admission.md, removals.</summary>
 internal sealed class ModelRemovals(MembershipModel model)
 {
     /// <summary>Returns the record of a pair that a key has admitted.</summary>

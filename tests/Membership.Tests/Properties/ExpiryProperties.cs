@@ -37,7 +37,7 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
             // A sweep takes revisions, and a condition can name one.
             if (step.Mutation is null or RunTransaction { Conditions.IsEmpty: false }) return;
 
-            // The values of an expired record keep their name in use (2.5).
+            // The values of an expired record keep their name in use.
             if (step.Code == Code.ValueNameInUse) return;
 
             var expected = LogStep.Of(Swept(step.Before, step.Entry.Time), step.Entry);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Membership.Tests.Properties;
 
-/// <summary>The signatures of HTTP requests in the state: each is accepted once, and takes little room (command specification, section 5).</summary>
+/// <summary>The signatures of HTTP requests in the state: each is accepted once, and takes little room (reference/retries.md).</summary>
 public sealed class SignatureProperties
 {
     private const long Limit = 1 << 20;

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Membership.Tests.State;
 
-/// <summary>The lifetimes and limits of idempotency keys (command specification, section 5).</summary>
+/// <summary>The lifetimes and limits of idempotency keys (reference/retries.md).</summary>
 public sealed class IdempotencyKeyTests
 {
     private const long Minute = 60_000;

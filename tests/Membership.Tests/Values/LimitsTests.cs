@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Membership.Tests.Values;
 
-/// <summary>Compares the production limits with the command specification, sections 1, 2 and 5.</summary>
+/// <summary>Compares the production limits with reference/data.md and reference/limits.md.</summary>
 public sealed class LimitsTests
 {
     [Fact]

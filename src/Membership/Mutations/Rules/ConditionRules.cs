@@ -4,7 +4,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>Encodes and evaluates the conditions of a transaction.</summary>
-/// <remarks>Source: command specification, section 3, transactions.</remarks>
+/// <remarks>Source: reference/mutations.md, transactions.</remarks>
 internal static class ConditionRules
 {
     public static ShapeFault? CheckShape(Condition? condition) => condition switch

@@ -4,7 +4,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>A guest is a member whose membership has an imposed expiry. It gives no access that outlasts this expiry.</summary>
-/// <remarks>Source: command specification, section 3, guests. A token or a join key acts for its <em>sponsor</em>, the member that has set it.</remarks>
+/// <remarks>Source: reference/admission.md, guests. A token or a join key acts for its <em>sponsor</em>, the member that has set it.</remarks>
 internal static class Guest
 {
     /// <summary>Returns the expiry of a guest; <see cref="EndTables.Never"/> for any other node.</summary>

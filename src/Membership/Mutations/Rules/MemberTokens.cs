@@ -5,7 +5,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>Handles the tokens that a member has set, and the join keys that its admin token has created. The member knows these secrets.</summary>
-/// <remarks>Source: command specification, section 3, guests.</remarks>
+/// <remarks>Source: reference/admission.md, guests.</remarks>
 internal static class MemberTokens
 {
     /// <summary>Returns a token that the actor sets now. A network's admin token acts for the node that has set it.</summary>

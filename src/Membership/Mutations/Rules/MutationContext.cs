@@ -102,7 +102,7 @@ internal sealed class MutationContext(Draft state)
     /// <summary>Emits the event for a new owner that is a side effect of the mutation. These events come last, ordered by network.</summary>
     public void EmitOwnerChanged(OwnerChanged e) => _ownerChanges.Add(e);
 
-    /// <summary>Returns all events in the order of the specification (section 4). The list is valid until the next mutation begins.</summary>
+    /// <summary>Returns all events in the order of reference/events.md. The list is valid until the next mutation begins.</summary>
     public ReadOnlySpan<(Event Event, string ActorRole)> EventsInOrder()
     {
         OrderEvents();

@@ -3,7 +3,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>Assigns network ids in ascending order. After the highest id was assigned, it reuses the id that has been free for the longest time.</summary>
-/// <remarks>Source: command specification, section 1.</remarks>
+/// <remarks>Source: reference/data.md.</remarks>
 internal static class NetworkIds
 {
     private const uint SkippedSinceVersion = 4;

@@ -1,7 +1,7 @@
 namespace Membership.Mutations;
 
 /// <summary>Checks the actor of commands that do not depend on a role in a network. Here, an admin is the holder of a configured admin token.</summary>
-/// <remarks>Source: command specification, section 3, actor.</remarks>
+/// <remarks>Source: reference/commands.md.</remarks>
 internal static class ActorGate
 {
     /// <summary>Returns true when the actor's key or token still has the version that the replica checked.</summary>
@@ -27,7 +27,7 @@ internal static class ActorGate
 /// Checks the role of the actor in a network. The network must exist. The holder of a configured admin token always passes. The holder of the network's admin
 /// token has the role in <see cref="Actor.Level"/>. A node must be a member with a sufficient role.
 /// </summary>
-/// <remarks>Source: command specification, 2.8.</remarks>
+/// <remarks>Source: reference/mutations.md, the role gate.</remarks>
 internal static class RoleGate
 {
     /// <summary>Requires the owner.</summary>

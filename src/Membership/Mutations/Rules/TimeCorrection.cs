@@ -4,7 +4,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>Sets cluster time back to the leader's clock. Records that have expired only by the wrong time become live again, as far as their limits allow.</summary>
-/// <remarks>Source: command specification, 2.3.</remarks>
+/// <remarks>Source: reference/time.md.</remarks>
 internal static class TimeCorrection
 {
     public static void SetBack(MutationContext c)

@@ -3,7 +3,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>The first checks of the commands that change a value.</summary>
-/// <remarks>Source: command specification, section 3, values.</remarks>
+/// <remarks>Source: reference/commands/declare_value.md.</remarks>
 internal static class ValueGate
 {
     /// <summary>Checks the name, the right of the actor, and that the scope exists.</summary>
