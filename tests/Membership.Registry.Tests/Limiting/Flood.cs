@@ -11,13 +11,16 @@ internal sealed record Flood(string Command, int Seed)
 
     private const int Steps = 10;
 
+    /// <summary>True for a change that succeeds again and again, so that only the gate ends the flood.</summary>
+    public bool IsLoop { get; init; }
+
     /// <summary>True when each request has its own connection, which stays open.</summary>
-    public bool HoldsConnections => Pick("holds", false, false, false, true);
+    public bool HoldsConnections => !IsLoop && Pick("holds", false, false, false, true);
 
     /// <summary>The form of the request ids: a new client for each, one client that settles or does not, or idempotency keys.</summary>
-    public string Ids => Pick("ids", "new clients", "settled", "settled", "settled", "unsettled", "keys");
+    public string Ids => IsLoop ? "settled" : Pick("ids", "new clients", "settled", "settled", "settled", "unsettled", "keys");
 
-    public string Type => Pick("wrapper", Command, Command, Command, "run_transaction", "run_transaction", "dry_run");
+    public string Type => Pick("wrapper", Command, Command, Command, "run_transaction", "run_transaction", IsLoop ? Command : "dry_run");
 
     public int NetworkIn(Tenant tenant) => Pick("network", tenant.Networks[0], tenant.Networks[0], tenant.Networks[1], tenant.ForeignNetwork);
 

@@ -25,6 +25,10 @@ public sealed class IsolationProperties(ITestOutputHelper output)
         // A tenant that removes itself can send little afterwards, so these floods come last.
         var floods = Gen.Zip(Gen.Elements(Commands), Gen.Choose(0, int.MaxValue / 2)).Select(pair => new Flood(pair.Item1, pair.Item2)).ArrayOf(FloodsOfCase)
             .Select(all => all.OrderBy(flood => flood.Command is "deregister_node" or "delete_network" or "leave_network").ToArray());
+
+        // Few random floods need the gate, which is all that a host's endpoint has. So there a loop takes the place of three of them.
+        var loop = Gen.Choose(0, int.MaxValue / 2).Select(seed => new Flood("set_member_tags", seed) { IsLoop = true });
+        if (entrance == TenantWorld.Own) floods = Gen.Zip(loop, floods).Select(pair => pair.Item2.Skip(3).Prepend(pair.Item1).ToArray());
         Check.One(
             Config.QuickThrowOnFailure.WithMaxTest(Seed.Cases ?? 1).WithReplay((4 * (ulong)Seed.Value) + seedOffset, 0x9E3779B97F4A7C15)
                 .WithQuietOnSuccess(true),

@@ -100,7 +100,7 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
         if (entrance == Enrolment && flood.Pick("enrols", true, false)) flood = flood with { Command = "enrol_node" };
 
         // Most random requests are rejected. So the tenant usually looks for a form that the replica accepts.
-        var tries = flood.Pick("searches", 0, FormsTried, FormsTried, FormsTried);
+        var tries = flood.IsLoop ? 4 * FormsTried : flood.Pick("searches", 0, FormsTried, FormsTried, FormsTried);
         while (tries-- > 0 && !(await SendWaveAsync(flood, first: 0, count: 1, isProbe: true)).Contains(Code.Ok)) flood = flood with { Seed = flood.Seed + 1 };
 
         // The flood ends when it no longer makes the replica hold more.
@@ -112,6 +112,7 @@ internal sealed class TenantWorld(string entrance, ReplicaHost host, ServedAppli
             answers.AddRange(codes);
             if (Held <= held) idle++;
             if (Revision == before) Ok(await _admin.AdminAsync("renew_node", ("node_id", neighbour.Id)));
+            if (codes.Contains(Code.RateLimited) && flood.IsLoop) break;
             if (codes.Contains(Code.RateLimited) && !flood.HoldsConnections) await EndBurstAsync();
         }
 
