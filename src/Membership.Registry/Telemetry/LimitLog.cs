@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Registry.Telemetry;
 
-/// <summary>Logs which limit a client has reached, because its answer does not say so. A limit and a source get one line a minute.</summary>
+/// <summary>Logs which limit a client has reached, because its answer does not name it. A limit and a source get one line a minute.</summary>
 /// <remarks>Thread-safe.</remarks>
 internal sealed class LimitLog(ILogger logger, TimeProvider time)
 {
