@@ -1,6 +1,6 @@
 namespace Membership;
 
-/// <summary>What a code tells about the request.</summary>
+/// <summary>The meaning of a code for its request.</summary>
 public enum CodeKind
 {
     /// <summary>The request was decided. The replicas store the outcome of a mutation, and return it again when the request is repeated.</summary>
@@ -49,7 +49,7 @@ public sealed class CodeRow
     /// <summary>The remedy in the commands and flags of the tool.</summary>
     public string Advice { get; }
 
-    /// <summary>What the code tells about the request.</summary>
+    /// <summary>The meaning of the code for its request.</summary>
     public CodeKind Kind { get; }
 
     /// <summary>True when the code is the outcome of the request. After another code, an earlier attempt without an answer may still have succeeded.</summary>
