@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # The samples and the README's trial. Those that a newcomer writes use the packed packages.
 
-require curl unzip jq npm ip=iproute2 wg=wireguard-tools wireguard-go ping=iputils-ping nginx=nginx-light
+require curl unzip jq npm ip=iproute2 wg=wireguard-tools wireguard-go ping=iputils-ping nginx=nginx-light nft=nftables
 
 for project in ThreeNodeCluster WireGuardAgent; do compile build "samples/$project"; done
 compile build tests/Programs/Membership.BadDay

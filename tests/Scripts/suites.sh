@@ -12,6 +12,7 @@ state_suites=(
 registry_suites=(
   "Registry.Tests Membership.Registry.Tests.Hostile MEMBERSHIP_WIRE_RUNS=2000000 MEMBERSHIP_AUTH_RUNS=400000"
   "Registry.Tests IsolationProperties MEMBERSHIP_CASES=10"
+  "Registry.Tests Web.ProxyTests"
 )
 day_suites=(
   "Registry.Tests OrdinaryDayTests MEMBERSHIP_MACHINES=5000 MEMBERSHIP_HOURS=8"

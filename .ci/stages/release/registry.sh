@@ -1,5 +1,7 @@
 # shellcheck shell=bash disable=SC2154
-# Hostile requests, the isolation of callers and an ordinary day, with new seeds and large sizes.
+# Hostile requests and the isolation of callers, with new seeds and large sizes, and quiet streams behind the proxies.
+
+require nginx=nginx-light caddy
 
 . tests/Scripts/suites.sh
 try_suites "${registry_suites[@]}"

@@ -67,7 +67,7 @@ public sealed class HostPipelineTests : IAsyncLifetime
             },
             web =>
             {
-                foreach (var position in new[] { "Outer", "Inner" })
+                foreach (var position in (string[])["Outer", "Inner"])
                 {
                     foreach (var (name, use) in Middleware) web.UseWhen(context => context.Request.Headers[position] == name, use);
                 }
