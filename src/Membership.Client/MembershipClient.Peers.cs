@@ -50,7 +50,8 @@ public sealed partial class MembershipClient
     /// <returns><include file="Commands.xml" path="commands/watch_peers/*"/></returns>
     /// <exception cref="MembershipRequestException">
     /// The node is gone, has left the selected network, or has replaced the caller's key. With <see cref="MembershipRequestException.MayRetry"/>, no replica
-    /// answered in time: continue with the last cursor.
+    /// answered in time: continue with the last cursor. With <see cref="Code.WrongCluster"/>, another registry answers, such as one that was started on an
+    /// empty folder: keep the list, and try again later with the last cursor.
     /// </exception>
     public async IAsyncEnumerable<PeerUpdate> WatchPeersAsync(
         PeerSelection selection, string? cursor = null, [EnumeratorCancellation] CancellationToken cancel = default)

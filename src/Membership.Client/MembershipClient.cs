@@ -80,6 +80,9 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     /// <summary>The number of repeated attempts, by this client and all clients that share its connections.</summary>
     public long RetryCount => _channel.RetryCount;
 
+    /// <summary>The id of the cluster for which the client signs.</summary>
+    internal string Cluster => _options.Cluster;
+
     private TimeSpan Limit { get; init; }
 
     // The cluster that requests without a signature name; null for none.

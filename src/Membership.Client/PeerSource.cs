@@ -13,9 +13,12 @@ internal sealed class PeerSource(IMembership membership, PeerSelection selection
 {
     private MembershipClient? _restored;
     private string? _cursor;
+    private string? _clusterOfList = (membership as MembershipClient)?.Cluster;
+
+    private MembershipClient? Client => _restored ?? membership as MembershipClient;
 
     // Until a cluster with another id has accepted the node, it may be an unrelated one at the same address.
-    private bool _mayBeUnrelated;
+    private bool MayBeUnrelated => Client?.Cluster != _clusterOfList;
 
     /// <summary>Returns the items of the next stream.</summary>
     /// <param name="failure">The failure of the last stream; null for none.</param>
@@ -28,12 +31,15 @@ internal sealed class PeerSource(IMembership membership, PeerSelection selection
             && await client.FindRestoredAsync(cancel).ConfigureAwait(false) is { } restored)
         {
             await DisposeAsync().ConfigureAwait(false);
-            (_restored, _mayBeUnrelated) = (restored, true);
+            _restored = restored;
         }
 
-        await foreach (var update in (_restored ?? membership).WatchPeersAsync(selection, _cursor, cancel).ConfigureAwait(false))
+        // A node follows a cluster with another id that has its id and its key, even a rebuilt one. An admin's token proves nothing about the node.
+        var cursor = MayBeUnrelated && Client is { Identity.Token: null } ? null : _cursor;
+        await foreach (var update in (_restored ?? membership).WatchPeersAsync(selection, cursor, cancel).ConfigureAwait(false))
         {
-            (_cursor, _mayBeUnrelated) = (update.Cursor, false);
+            _cursor = update.Cursor;
+            _clusterOfList = Client?.Cluster;
             yield return update;
         }
     }
@@ -41,7 +47,7 @@ internal sealed class PeerSource(IMembership membership, PeerSelection selection
     /// <summary>Returns true when a failure shows that the node or its membership is gone, or that its key was replaced.</summary>
     public bool EndsAccess(Exception failure) => (failure as MembershipRequestException)?.Code switch
     {
-        Code.NodeNotFound or Code.UnknownSigner => !_mayBeUnrelated,
+        Code.NodeNotFound or Code.UnknownSigner => !MayBeUnrelated,
         Code.NotAMember or Code.NetworkNotFound => true,
 
         // The replaced token of an admin says nothing about the node.

@@ -19,6 +19,10 @@ public static class MembershipPeerEndpoints
     /// <c>watch_peers</c> with the host's JSON for each peer. A node resumes with the header <c>Last-Event-ID</c>. The limits are those of the registry's own
     /// endpoint. The host needs <c>AddNodeSignatures</c>.
     /// </summary>
+    /// <remarks>
+    /// The stream ends when a <see cref="MemberRequirement"/> of the route no longer holds. A node that resumes it after a change of the function's results
+    /// gets a new list.
+    /// </remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="pattern">The route. Its parameter <c>network</c> selects one network. Without it, the node gets the peers of all its networks.</param>
     /// <param name="values">Up to 16 names of values that <paramref name="render"/> needs. A peer has only those that the node may read.</param>
@@ -32,14 +36,35 @@ public static class MembershipPeerEndpoints
     public static IEndpointConventionBuilder MapMembershipPeers(
         this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, IEnumerable<string> values, Func<Peer, JsonNode?> render)
     {
+        ArgumentNullException.ThrowIfNull(render);
+        return endpoints.MapMembershipPeers(pattern, values, render, $"{render.Method.Module.ModuleVersionId}");
+    }
+
+    /// <summary>Adds the same route with your own version of the rendering, in place of the build of the function's assembly.</summary>
+    /// <remarks>
+    /// A resumed stream compares the JSON of up to 48 peers. For a longer list, it also compares the version. So set one if a setting changes the JSON of
+    /// only a few peers, or if a new build with the same rendering should cause no new lists.
+    /// </remarks>
+    /// <param name="endpoints">The application, or a group of its routes.</param>
+    /// <param name="pattern">The route.</param>
+    /// <param name="values">Up to 16 names of values that <paramref name="render"/> needs.</param>
+    /// <param name="render">Returns the JSON for a peer.</param>
+    /// <param name="version">Any text that changes with the code and the settings of <paramref name="render"/>.</param>
+    /// <returns>The route, so that the application can add conventions to it.</returns>
+    /// <exception cref="ArgumentException">A name is invalid, or there are too many.</exception>
+    /// <exception cref="InvalidOperationException">The application has no registry.</exception>
+    public static IEndpointConventionBuilder MapMembershipPeers(
+        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, IEnumerable<string> values, Func<Peer, JsonNode?> render, string version)
+    {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);
         ArgumentNullException.ThrowIfNull(values);
         ArgumentNullException.ThrowIfNull(render);
+        ArgumentNullException.ThrowIfNull(version);
         RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembershipRegistry");
-        var (commands, route) = (new CommandEndpoint(endpoints.ServiceProvider), new PeerRoute([.. values], render));
+        var (commands, route) = (new CommandEndpoint(endpoints.ServiceProvider), new PeerRoute([.. values], render, version));
         RequestDelegate follow = context => commands.FollowPeersAsync(context, route);
-        return endpoints.MapGet(pattern, follow).WithMetadata(new NoBody())
+        return endpoints.MapGet(pattern, follow).WithMetadata(new NoBody(), PeerRequests.Route)
             .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
     }
 

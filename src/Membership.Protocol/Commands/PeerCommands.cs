@@ -81,8 +81,10 @@ internal static class PeerCommands
     }
 }
 
-/// <summary>Returns a peer as valid JSON, or no bytes to hide it. All streams with this function share the result.</summary>
-internal delegate byte[] PeerRendering(Peer peer);
+/// <summary>A host's form of peers. All streams with this object share the results.</summary>
+/// <param name="Render">Returns a peer as valid JSON, or no bytes to hide it.</param>
+/// <param name="Version">Differs between two functions whose results may differ.</param>
+internal sealed record PeerRendering(Func<Peer, byte[]> Render, string Version);
 
 /// <summary>A page of a stream of peers, and whether the replica sends another one without a request.</summary>
 internal sealed record FoundPeers(PeerPage Page, bool IsFollowed);

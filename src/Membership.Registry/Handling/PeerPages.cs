@@ -26,8 +26,9 @@ internal sealed class PeerPages(MembershipReplica replica, long bytesMax)
     /// <param name="view">The present peers.</param>
     /// <param name="cursor">The cursor of the last page; null for a consumer without a list.</param>
     /// <param name="rendering">The host's JSON for a peer; null for that of the protocol.</param>
+    /// <param name="sample">The stream's sample of this JSON; null for that of the protocol.</param>
     /// <param name="listBytes">The size at which a page of a list ends.</param>
-    public PeerPage Continue(PeerView view, PeerCursor? cursor, PeerRendering? rendering, int listBytes)
+    public PeerPage Continue(PeerView view, PeerCursor? cursor, PeerRendering? rendering, PeerSample? sample, int listBytes)
     {
         var key = (PeerSight.Of(view), rendering);
         lock (_sync)
@@ -36,7 +37,7 @@ internal sealed class PeerPages(MembershipReplica replica, long bytesMax)
             if (replica.StateReplacements is var replacements && replacements != _replacements) Clear(replacements);
             var entry = Use(key);
             var before = entry.Peers.Bytes;
-            var page = view.Continue(cursor, from => ReadEvents(view, from), shared: entry.Peers, listBytes: listBytes);
+            var page = view.Continue(cursor, from => ReadEvents(view, from), shared: entry.Peers, listBytes: listBytes, sample: sample);
             Bytes += entry.Peers.Bytes - before;
             if (Bytes > bytesMax) MakeRoom();
             return page;

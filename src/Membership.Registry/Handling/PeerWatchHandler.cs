@@ -5,6 +5,7 @@ using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry.Authentication;
+using Membership.Registry.Requests;
 using Membership.Registry.Telemetry;
 using Membership.Replication;
 using Membership.State;
@@ -32,6 +33,7 @@ internal sealed class PeerWatchHandler(
         if (FindInvalidField(watch, out var cursor) is { } field) return End(writer, new(Code.InvalidArgument) { Field = field }, Identity.Nobody);
         if (watch.Consistency != Consistency.Linearizable) queries.RequireState();
         var (identity, isAnswered) = await queries.BeginAsync(request, watch, source, writer, token).ConfigureAwait(false);
+        if (ForeignCursors.Includes(watch.Cursor, replica)) return End(writer, ForeignCursors.Refusal, Identity.Refused(Code.WrongCluster));
         if (isAnswered) return identity;
 
         // The answer may be far away, and until then the connection would count as one without a credential.
@@ -41,8 +43,12 @@ internal sealed class PeerWatchHandler(
         if (watch.Consistency == Consistency.Stale) writer.Age = replica.StateAge;
         try
         {
-            return await StreamAsync(request, new(watch, identity, source.Rendering, watch.IsFollowed ? source.SendPage : null), cursor, writer, token)
-                .ConfigureAwait(false);
+            var consumer = new Consumer(watch, identity, source.Rendering, watch.IsFollowed ? source.SendPage : null)
+            {
+                Conditions = source.Conditions,
+                Sample = source.Rendering is { } rendering ? new(rendering.Version, item => TextOf(item, rendering)) : null,
+            };
+            return await StreamAsync(request, consumer, cursor, writer, token).ConfigureAwait(false);
         }
         finally
         {
@@ -61,6 +67,13 @@ internal sealed class PeerWatchHandler(
             : null;
     }
 
+    // The events of the stream's own networks wake it anyway. Without a selected network, these are all networks of the node.
+    private static NetworkId[] OtherRequiredNetworks(Consumer consumer) => consumer.Watch.Selection.Network is { } own
+        ? [.. consumer.Conditions.Select(static condition => condition.Network).Where(network => network != own).Distinct()]
+        : [];
+
+    private static long? Earlier(long? one, long? other) => one is null || other < one ? other : one;
+
     private static Identity End(AnswerWriter writer, ErrorAnswer error, Identity identity)
     {
         writer.WriteError(error);
@@ -73,6 +86,7 @@ internal sealed class PeerWatchHandler(
         var wait = TimeSpan.FromMilliseconds(send is null ? watch.WaitMs : Math.Max(watch.WaitMs, WatchHandler.FollowedWaitMinMs));
         var (isDue, since) = (watch.IsFollowed || watch.WaitMs == 0, time.GetTimestamp());
         Func<Event, bool> follows = e => PeerStream.Follows(e) && (e is not ValueEvent value || watch.Selection.Values.Contains(value.Name));
+        var required = OtherRequiredNetworks(consumer);
         using var timeout = new PageTimeout(time, token);
         await replica.Delivery.WaitForTurnAsync(watch.Selection.Node).ConfigureAwait(false);
         while (true)
@@ -84,6 +98,16 @@ internal sealed class PeerWatchHandler(
             if (request.Caller is not { MeansCurrentKey: true } && authenticator.HasEnded(request, identity.Actor))
                 return End(writer, new(Code.StaleCredential), Identity.Refused(Code.StaleCredential));
             if (read.Page is not { } page) return End(writer, read.Error!, identity);
+            if (consumer.Sample is { } sample)
+            {
+                if (!sample.AgreesWith(cursor))
+                {
+                    cursor = null;
+                    continue;
+                }
+
+                page = page with { Cursor = page.Cursor with { Sample = sample.Hashes } };
+            }
 
             var (next, isSent, networks, expiry) = (page.Cursor, isDue || !page.IsEmpty, read.Networks, read.NextExpiry);
             if (isSent && (!PeerCommands.WatchPeers.Write(writer, request, next.NextRevision - 1, new(new(Render(page, rendering), send is not null)))
@@ -115,7 +139,8 @@ internal sealed class PeerWatchHandler(
             replica.Meter.WatchConsumers.Add(1);
             try
             {
-                var unread = await replica.Delivery.WaitForPeersAsync(next.NextRevision, watch.Selection.Node, networks, follows, end).ConfigureAwait(false);
+                var unread = await replica.Delivery.WaitForPeersAsync(next.NextRevision, watch.Selection.Node, networks, follows, end, required)
+                    .ConfigureAwait(false);
                 cursor = next with { NextRevision = unread };
             }
             finally
@@ -129,18 +154,20 @@ internal sealed class PeerWatchHandler(
     private PeerPage Render(PeerPage page, PeerRendering? rendering)
     {
         if (rendering is null) return page;
-        var hidden = page.Items.Where(item => (item.Text ??= TryRender(item.Peer, rendering)).Length == 0).Select(static item => item.Peer.Node).ToArray();
+        var hidden = page.Items.Where(item => TextOf(item, rendering).Length == 0).Select(static item => item.Peer.Node).ToArray();
         return hidden.Length == 0 ? page : page with
         {
             Items = [.. page.Items.Where(static item => item.Text!.Length > 0)], Removed = page.IsReset ? [] : [.. page.Removed.Concat(hidden).Order()],
         };
     }
 
+    private byte[] TextOf(SharedPeer item, PeerRendering rendering) => item.Text ??= TryRender(item.Peer, rendering);
+
     private byte[] TryRender(Peer peer, PeerRendering rendering)
     {
         try
         {
-            return rendering(peer);
+            return rendering.Render(peer);
         }
         catch (Exception e)
         {
@@ -169,12 +196,19 @@ internal sealed class PeerWatchHandler(
         var now = replica.ClockMs;
         var (code, view) = new Viewer(state, consumer.Identity.Actor).At(now).ViewPeers(consumer.Watch.Selection);
         if (view is null) return new(null, new(code));
+        if (!MemberCondition.AllHold(consumer.Conditions, view.State)) return new(null, MemberCondition.Lost);
         if (view.SelectsQuietValue()) return new(null, new(Code.InvalidArgument) { Field = Field.ValueNames.Name, Detail = "a quiet value has no changes to watch" });
-        var page = _pages.Continue(view, cursor, consumer.Rendering, consumer.Send is null ? PeerView.PageBytes : FollowedListBytes);
-        return new(page, null) { Networks = view.Networks, NextExpiry = view.NextExpiry(now) };
+        var page = _pages.Continue(view, cursor, consumer.Rendering, consumer.Sample, consumer.Send is null ? PeerView.PageBytes : FollowedListBytes);
+        var expiry = Earlier(view.NextExpiry(now), MemberCondition.NextExpiry(consumer.Conditions, state, now));
+        return new(page, null) { Networks = view.Networks, NextExpiry = expiry };
     }
 
-    private sealed record Consumer(WatchPeers Watch, Identity Identity, PeerRendering? Rendering, Func<ReadOnlyMemory<byte>, ValueTask>? Send);
+    private sealed record Consumer(WatchPeers Watch, Identity Identity, PeerRendering? Rendering, Func<ReadOnlyMemory<byte>, ValueTask>? Send)
+    {
+        public required IReadOnlyList<MemberCondition> Conditions { get; init; }
+
+        public PeerSample? Sample { get; init; }
+    }
 
     private sealed record Reading(PeerPage? Page, ErrorAnswer? Error)
     {

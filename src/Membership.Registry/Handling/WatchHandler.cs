@@ -4,6 +4,7 @@ using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry.Authentication;
+using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.Replication.Watch;
@@ -73,6 +74,12 @@ internal sealed class WatchHandler(
 
             // The credential may have been replaced or withdrawn during the wait.
             if (authenticator.HasEnded(request, identity.Actor)) return Refuse(writer, Code.StaleCredential);
+            if (!MemberCondition.AllHold(source.Conditions, replica))
+            {
+                writer.WriteError(MemberCondition.Lost);
+                return identity;
+            }
+
             var page = _answers.Write(request, writer, shown, isFollowed: send is not null);
             if (send is null || page.OldestRevision is not null) return identity;
             await send(writer.Take()).ConfigureAwait(false);

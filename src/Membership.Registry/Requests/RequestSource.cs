@@ -36,6 +36,9 @@ public sealed record RequestSource(IPAddress? Address, bool IsEncrypted)
     /// <summary>The host's JSON for the peers in a stream; null for that of the protocol.</summary>
     internal PeerRendering? Rendering { get; init; }
 
+    /// <summary>The conditions under which a host's route has admitted the request. A stream checks them before each page.</summary>
+    internal IReadOnlyList<MemberCondition> Conditions { get; init; } = [];
+
     /// <summary>Called when the request has got a place among the streams, so that it needs none among the requests; null for no call.</summary>
     internal Action? OnStream { get; init; }
 

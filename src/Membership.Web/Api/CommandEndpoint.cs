@@ -56,6 +56,7 @@ internal sealed class CommandEndpoint(IServiceProvider services)
         {
             History = history,
             Rendering = route?.Rendering,
+            Conditions = MemberChecks.PassedBy(context),
             OnStream = () =>
             {
                 HttpAdmission.SetAuthenticated(context, history.Caller);

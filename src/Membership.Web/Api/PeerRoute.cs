@@ -17,9 +17,10 @@ internal sealed class PeerRoute
 
     private readonly string[] _values;
 
-    public PeerRoute(string[] values, Func<Peer, JsonNode?> render)
+    public PeerRoute(string[] values, Func<Peer, JsonNode?> render, string version)
     {
-        (_values, Rendering) = (values, peer => Encoding.UTF8.GetBytes(render(peer)?.ToJsonString() ?? ""));
+        _values = values;
+        Rendering = new(peer => Encoding.UTF8.GetBytes(render(peer)?.ToJsonString() ?? ""), version);
         if (Compose(new(1), network: null).Request is null) throw new ArgumentException("A route selects at most 16 valid names of values.", nameof(values));
     }
 

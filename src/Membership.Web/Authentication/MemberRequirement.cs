@@ -1,15 +1,16 @@
 using System.Security.Claims;
-using Membership.Queries;
-using Membership.Replication;
+using Membership.Web.Http;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Membership.Web;
 
 /// <summary>Requires that the calling node is a member of a network. The backbone, and a network that does not exist, admit no caller.</summary>
-/// <remarks>A replica answers from a state with every change that was acknowledged before the request. A gateway answers from the certificate.</remarks>
+/// <remarks>
+/// A replica answers from a state with every change that was acknowledged before the request, and the library's streams end when the requirement no longer
+/// holds. A gateway answers from the certificate.
+/// </remarks>
 public sealed class MemberRequirement : IAuthorizationRequirement, IAuthorizationHandler
 {
     /// <summary>The lowest role that is enough; default <see cref="Role.Member"/>.</summary>
@@ -27,13 +28,8 @@ public sealed class MemberRequirement : IAuthorizationRequirement, IAuthorizatio
     /// <inheritdoc/>
     Task IAuthorizationHandler.HandleAsync(AuthorizationHandlerContext context)
     {
-        if (context.Resource is HttpContext http && NetworkOf(http) is { IsBackbone: false } network
-            && (NodeClaims.Find(context.User, NodeSignatureOptions.Scheme) is null ? NodeClaims.CertifiedIn(context.User, network) : Read(http, context.User, network)) is { } member
-            && member.Role >= Role && (Tag is null || member.Tags.Contains(Tag)))
-        {
+        if (context.Resource is HttpContext http && NetworkOf(http) is { IsBackbone: false } network && IsMet(http, context.User, network))
             context.Succeed(this);
-        }
-
         return Task.CompletedTask;
     }
 
@@ -43,11 +39,9 @@ public sealed class MemberRequirement : IAuthorizationRequirement, IAuthorizatio
 
     private NetworkId? NetworkOf(HttpContext http) => Network ?? (NetworkId.TryParse(http.GetRouteValue(RouteParameter) as string, out var id) ? id : null);
 
-    // The authentication of this request has confirmed the replica's state.
-    private static (Role Role, IEnumerable<string> Tags)? Read(HttpContext http, ClaimsPrincipal user, NetworkId network)
+    private bool IsMet(HttpContext http, ClaimsPrincipal user, NetworkId network)
     {
-        var replica = http.RequestServices.GetRequiredService<MembershipReplica>();
-        var found = replica.Read((network, Node: user.GetNode(), replica.ClockMs), static (state, of) => new Viewer(state, Actor.Admin()).At(of.ClockMs).GetMember(of.network, of.Node));
-        return found.Answer is { } member ? (member.Role, member.Tags) : null;
+        if (NodeClaims.Find(user, NodeSignatureOptions.Scheme) is not null) return MemberChecks.Run(http, new(user.GetActor(), network, Role, Tag));
+        return NodeClaims.CertifiedIn(user, network) is { } member && member.Role >= Role && (Tag is null || member.Tags.Contains(Tag));
     }
 }

@@ -4,9 +4,11 @@ using System.Text.Encodings.Web;
 using Membership.Client;
 using Membership.Queries;
 using Membership.Registry;
+using Membership.Registry.Requests;
 using Membership.Registry.Throttling;
 using Membership.Replication;
 using Membership.Web.Http;
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -27,6 +29,8 @@ internal sealed class NodeSignatureHandler(
 
     private static readonly Refusal Unknown = new(Code.UnknownSigner, "The key is not the current key of a node. It may be replaced, or its node may have expired.");
     private static readonly Refusal Unavailable = new(Code.Unavailable, "The registry cannot check the request now. Send it again with a new signature.");
+    private static readonly Refusal OtherRegistry = new(Code.WrongCluster, $"The request is refused, because {ForeignCursors.Refusal.Detail}.");
+    private static readonly Refusal LostAccess = new(Code.NotAMember, $"The request is refused, because {MemberCondition.Lost.Detail}.");
 
     protected override string Header => SignatureBase.InputHeader;
 
@@ -41,10 +45,15 @@ internal sealed class NodeSignatureHandler(
         if (!replica.IsStarted) return Unavailable;
         var read = await replica.TryReadAsync((key, Now: TimeProvider.GetUtcNow().ToUnixTimeMilliseconds()), static (state, of) =>
             new Viewer(state, Actor.Admin()).At(of.Now).GetNode(new CredentialRecords(state).FindNode(of.key) ?? NodeId.Nobody), Context.RequestAborted);
-        if (read.Answer is not { } node) return read.Code == Code.Unavailable ? Unavailable : Unknown;
+        if (read.Code == Code.Unavailable) return Unavailable;
+        if (PeerRequests.IsForOtherRegistry(Context, replica, isSignerKnown: read.Answer is not null)) return OtherRegistry;
+        if (read.Answer is not { } node) return Unknown;
         NodeClaims.Add(identity, node);
         return null;
     }
+
+    protected override Task HandleForbiddenAsync(AuthenticationProperties properties) =>
+        PeerRequests.HasLostAccess(Context) ? RefusalAnswer.WriteAsync(Context, LostAccess) : base.HandleForbiddenAsync(properties);
 
     protected override async Task<Refusal?> UseOnceAsync(SignatureUse use, ClaimsPrincipal caller)
     {

@@ -136,6 +136,7 @@ internal sealed record Refusal(Code Code, string Detail)
     /// <summary>The time after which a new signature can succeed; null when it is unknown.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>401, unless the same credential can succeed later or with a smaller body.</summary>
-    public int Status => Code.ToHttpStatus() is var status and (413 or 429 or >= 500) ? status : StatusCodes.Status401Unauthorized;
+    /// <summary>401, unless the credential is valid, or can succeed later or with a smaller body.</summary>
+    public int Status => Code == Code.NotAMember ? StatusCodes.Status403Forbidden
+        : Code.ToHttpStatus() is var status and (413 or 429 or >= 500) ? status : StatusCodes.Status401Unauthorized;
 }

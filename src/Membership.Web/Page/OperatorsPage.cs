@@ -44,7 +44,8 @@ internal sealed class OperatorsPage
         _queries.Map(group);
         group.MapGet("/api/feed", (HttpContext context, ulong? after) => TypedResults.ServerSentEvents(
             _feed.RunAsync(
-                PageFeed.ReadLastSeen(context.Request, after), () => _access.HasAccess(context), _lifetime.ApplicationStopping, context.RequestAborted)));
+                PageFeed.ReadLastSeen(context.Request, after), () => _access.HasAccess(context) && MemberChecks.StillHold(context),
+                _lifetime.ApplicationStopping, context.RequestAborted)));
         group.WithMetadata(PagePolicy.Start).ExcludeFromDescription();
         ((IEndpointConventionBuilder)group).Add(endpoint =>
         {

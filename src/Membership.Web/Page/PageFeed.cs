@@ -32,7 +32,7 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
         ulong.TryParse(request.Headers["Last-Event-ID"].ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var last) ? last : after;
 
     /// <param name="lastSeen">The last revision that the page has received.</param>
-    /// <param name="hasAccess">Returns whether the reader still has access. The reader's token may have been removed.</param>
+    /// <param name="hasAccess">Returns whether the reader still has access. The reader's token or membership may have been removed.</param>
     /// <param name="stopping">Cancelled when the application stops.</param>
     /// <param name="token">Cancelled when the page is closed.</param>
     public async IAsyncEnumerable<SseItem<string>> RunAsync(
@@ -46,10 +46,15 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
         var from = FirstRevision(lastSeen);
         do
         {
-            if (pulse.Latest is { } latest && latest != shown) yield return Item(PageJson.Default.ClusterView, shown = latest, "cluster");
-            if (ReadNextEvents(ref from) is { } item) yield return item;
+            var latest = pulse.Latest;
+            var events = ReadNextEvents(ref from);
+
+            // The check follows the read, so that a reader gets no event from after the end of its access.
+            if (!hasAccess()) yield break;
+            if (latest is not null && latest != shown) yield return Item(PageJson.Default.ClusterView, shown = latest, "cluster");
+            if (events is { } item) yield return item;
         }
-        while (await NextAsync(timer, ends.Token) && hasAccess());
+        while (await NextAsync(timer, ends.Token));
     }
 
     // Returns null when there are no new events, and while the state is unavailable.

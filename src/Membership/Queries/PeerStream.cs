@@ -29,18 +29,24 @@ internal static class PeerStream
     /// <param name="bytes">The size at which a page ends.</param>
     /// <param name="shared">The work of the streams with the same <see cref="PeerSight"/>; null to share none.</param>
     /// <param name="listBytes">A smaller size for the part of a page that continues a list.</param>
+    /// <param name="sample">The stream's sample of a host's rendering; null for the JSON of the protocol.</param>
     public static PeerPage Continue(
         this PeerView view, PeerCursor? cursor, PeerEvents readEvents, int bytes = PeerView.PageBytes, SharedPeers? shared = null,
-        int listBytes = PeerView.PageBytes)
+        int listBytes = PeerView.PageBytes, PeerSample? sample = null)
     {
         var (state, left) = (view.State, bytes);
-        var next = new PeerCursor(state.Revision + 1, BasisOf(view), state.Tables.Ends.Now, state.Tables.Ends.FixedNow, ListedUntil: default);
+        var basis = BasisOf(view, isRendered: sample is not null);
+        var next = new PeerCursor(state.Revision + 1, basis, state.Tables.Ends.Now, state.Tables.Ends.FixedNow, ListedUntil: default)
+        {
+            Origin = PeerCursor.OriginOf(state),
+        };
         var last = cursor ?? default;
         shared ??= new();
         var changed = cursor is not null && last.Basis == next.Basis && IsPossible(view, last) ? shared.FindChanged(view, last, readEvents) : null;
-        if (changed is [] && last.ListedUntil.IsNobody) return new([], [], next) { IsEmpty = true };
+        if (changed is [] && last.ListedUntil.IsNobody && sample is not { IsTaken: false }) return new([], [], next) { IsEmpty = true };
 
         shared.MoveTo(view, next with { Basis = HeirsOf(view) }, readEvents);
+        if (sample is not null) changed = sample.Follow(view, shared, changed);
         var (peers, removed) = (new List<SharedPeer>(changed?.Length ?? 0), ImmutableArray.CreateBuilder<NodeId>(0));
         foreach (var (id, isOfNetwork) in changed ?? [])
         {
@@ -100,11 +106,12 @@ internal static class PeerStream
     private static bool IsStranger(PeerView view, NodeId id) => view.NetworksWith(id).All(network => view.IsStranger(network, id));
 
     // The hash covers the facts that change many peers, or that change without an event. With the strangers in it, no page reports their removal.
-    private static ulong BasisOf(PeerView view)
+    private static uint BasisOf(PeerView view, bool isRendered)
     {
         var (state, selection) = (view.State, view.Selection);
         var basis = XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(string.Join(' ', [state.ClusterId, .. selection.Values])));
         basis = Add(Add(basis, state.FoundingId), selection.Node.Value);
+        basis = Add(basis, isRendered ? 1UL : 0);
         foreach (var network in view.Networks)
         {
             var own = view.OwnMember(network);
@@ -116,7 +123,7 @@ internal static class PeerStream
             }
         }
 
-        return basis;
+        return (uint)basis;
     }
 
     // The successor of an expired owner shows its new role before an event reports it.

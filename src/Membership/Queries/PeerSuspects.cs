@@ -59,7 +59,8 @@ internal static class PeerSuspects
         return found is null ? named : Merge(found);
     }
 
-    private static Suspect[] Merge(List<Suspect> found)
+    /// <summary>Orders nodes by id, and names each of them once.</summary>
+    public static Suspect[] Merge(List<Suspect> found)
     {
         found.Sort(static (one, other) => one.Node != other.Node ? one.Node.CompareTo(other.Node) : other.IsOfNetwork.CompareTo(one.IsOfNetwork));
         return [.. found.Where((suspect, i) => i == 0 || found[i - 1].Node != suspect.Node)];

@@ -210,6 +210,17 @@ public sealed class EventDeliveryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_stream_of_peers_wakes_for_the_deletion_of_a_required_network_and_not_for_its_other_members()
+    {
+        var waiting = _delivery.WaitForPeersAsync(1, new(5), [new(8)], _ => true, CancellationToken.None, required: [new(9)]).AsTask();
+        var ofMembers = WaitForPeersAsync(1, network: 9);
+        Happen(new NetworkJoined(new(3), new(9), Role.Member));
+        await ofMembers.WaitAsync(Long);
+        Happen(new NetworkDeleted(new(9), "staff", Members: 2, Enterprise: true));
+        Assert.Equal(2UL, await waiting.WaitAsync(Long));
+    }
+
+    [Fact]
     public async Task A_small_network_does_not_wait_for_the_round_of_a_large_one()
     {
         const int Large = 3_000;

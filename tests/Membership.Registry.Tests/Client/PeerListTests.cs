@@ -86,41 +86,79 @@ public sealed class PeerListTests
     {
         await using ReplicaHost first = await StartAsync("one"), unrelated = await StartAsync("other"), restored = await StartAsync("two");
         var (key, address) = (TestNode.NewKey(), LoopbackPorts.Take(1)[0]);
-        await FillAsync(first, peers: 1);
-        var admin = await FillAsync(restored, peers: 2);
+        await FillAsync(first, key.PublicKey, peers: 1);
+        var admin = await FillAsync(restored, key.PublicKey, peers: 2);
         var options = new MembershipClientOptions { Cluster = "one", Replicas = [new("127.0.0.1", address.Port)], LearnsReplicas = false };
         await using var client = new MembershipClient(options, ClientIdentity.Node(new(1), key));
-        var server = await ServeAsync(first);
+        var server = await ServeAsync(first, address.Port);
         await using var list = await PeerList.StartAsync(client, new(new(1)), _time, default);
 
         await server.DisposeAsync();
-        server = await ServeAsync(unrelated);
+        server = await ServeAsync(unrelated, address.Port);
         await _time.RunUntilAsync(() => list.Failure is MembershipRequestException { Code: Code.UnknownSigner }, Step, "the unrelated cluster");
         Assert.Single(list.Current);
 
         await server.DisposeAsync();
-        await using var last = await ServeAsync(restored);
+        await using var last = await ServeAsync(restored, address.Port);
         await _time.RunUntilAsync(() => list is { Failure: null, Current.Count: 2 }, Step, "the restored cluster");
         (await admin.DeregisterNodeAsync(new(1))).Require();
         await Wait.UntilAsync(() => list.Current.IsEmpty, "the end of the access");
 
         static Task<ReplicaHost> StartAsync(string cluster) => ReplicaHost.StartAsync(configure: options => options.ClusterId = cluster);
+    }
 
-        async Task<IMembership> FillAsync(ReplicaHost host, int peers)
-        {
-            var (filler, change) = (new RegistryHandlers(host.Replica, new(), host.Secret).CreateClient(), new Transaction());
-            var network = change.CreateNetwork(new() { Creator = change.RegisterNode(key.PublicKey), Name = "ops" });
-            for (var i = 0; i < peers; i++) change.JoinNetwork(change.RegisterNode(TestNode.NewKey().PublicKey), network);
-            (await filler.RunTransactionAsync(change)).Require();
-            return filler;
-        }
+    // The new registry has the same cluster id and the same admin token. It lacks the node, or has given its id to another machine.
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task A_list_keeps_its_peers_at_a_registry_that_was_founded_anew_until_its_data_returns(bool isAdmin, bool isIdTaken)
+    {
+        await using var own = await ReplicaHost.StartAsync();
+        var (key, address) = (TestNode.NewKey(), LoopbackPorts.Take(1)[0]);
+        var admin = await FillAsync(own, key.PublicKey, peers: 1);
+        var options = new MembershipClientOptions { Cluster = ReplicaHost.ClusterId, Replicas = [new("127.0.0.1", address.Port)], LearnsReplicas = false };
+        var identity = isAdmin ? ClientIdentity.AdminToken(RegistryClient.AdminToken) : ClientIdentity.Node(new(1), key);
+        await using var client = new MembershipClient(options, identity);
+        var server = await ServeAsync(own, address.Port);
+        await using var list = await PeerList.StartAsync(client, new(new(1)), _time, default);
+        var cursor = (await client.WatchPeersAsync(new(new(1))).FirstAsync()).Cursor;
+        await using var mistaken = await ReplicaHost.StartAsync();
+        if (isIdTaken) await FillAsync(mistaken, TestNode.NewKey().PublicKey, peers: 3);
 
-        async Task<RegistryServer> ServeAsync(ReplicaHost host)
-        {
-            var served = new RegistryServer(new(host.Replica, new(), host.Secret), new() { EndPoint = new(IPAddress.Loopback, address.Port) });
-            await served.StartAsync();
-            return served;
-        }
+        await server.DisposeAsync();
+        server = await ServeAsync(mistaken, address.Port);
+        await _time.RunUntilAsync(() => list.Failure is MembershipRequestException { Code: Code.WrongCluster }, Step, "the refusal");
+        var refusal = list.Failure;
+        await _time.RunUntilAsync(() => list.Failure != refusal, Step, "the next refusal");
+        Assert.Single(list.Current);
+        var thrown = await Assert.ThrowsAsync<MembershipRequestException>(async () => await client.WatchPeersAsync(new(new(1)), cursor).FirstAsync());
+        Assert.Equal((Code.WrongCluster, null), (thrown.Code, thrown.Field));
+
+        // The node that signs is removed before its list has resumed.
+        await server.DisposeAsync();
+        (await admin.DeregisterNodeAsync(new(isAdmin ? 2u : 1u))).Require();
+        await using var last = await ServeAsync(own, address.Port);
+        await _time.RunUntilAsync(() => list.Current.IsEmpty, Step, "the removal");
+        Assert.Equal(isAdmin ? null : Code.UnknownSigner, (list.Failure as MembershipRequestException)?.Code);
+    }
+
+    private static async Task<IMembership> FillAsync(ReplicaHost host, PublicKey first, int peers)
+    {
+        var (filler, change) = (new RegistryHandlers(host.Replica, new(), host.Secret).CreateClient(), new Transaction());
+        var network = change.CreateNetwork(new() { Creator = change.RegisterNode(first), Name = "ops" });
+        for (var i = 0; i < peers; i++) change.JoinNetwork(change.RegisterNode(TestNode.NewKey().PublicKey), network);
+        (await filler.RunTransactionAsync(change)).Require();
+        return filler;
+    }
+
+    private static async Task<RegistryServer> ServeAsync(ReplicaHost host, int port)
+    {
+        var handlers = new RegistryHandlers(host.Replica, new() { AdminTokens = { RegistryClient.AdminToken } }, host.Secret);
+        var served = new RegistryServer(handlers, new() { EndPoint = new(IPAddress.Loopback, port) });
+        await served.StartAsync();
+        return served;
     }
 
     private static Peer PeerOf(uint id, string tag = "") => new(new(id), default, [new(new(1), Role.Member, [tag])], []);

@@ -141,10 +141,11 @@ public sealed class PeerTests(SharedReplica shared)
         async Task IsNewListAsync(string shown) =>
             Assert.True(await at.As(node).WatchPeersAsync(new(node.Id), shown).FirstAsync() is { IsReset: true, Removed: [], Peers: [var only] } && only.Node == owner.Id);
 
+        // The revision has six bytes, after the first four.
         string At(ulong revision)
         {
             var bytes = System.Buffers.Text.Base64Url.DecodeFromChars(cursor);
-            System.Buffers.Binary.BinaryPrimitives.WriteUInt64BigEndian(bytes, revision);
+            for (var i = 0; i < 6; i++) bytes[9 - i] = (byte)(revision >> (8 * i));
             return System.Buffers.Text.Base64Url.EncodeToString(bytes);
         }
     }

@@ -133,7 +133,7 @@ public sealed class PeerRouteTests
         await Wait.UntilAsync(() => server.Services.Limits.Budgets.Streams.Count == 0, "the end of the streams");
     }
 
-    private static async Task<(NetworkId Network, IReadOnlyList<TestNode> Nodes)> CreateAsync(MembershipTestCluster cluster, int count)
+    internal static async Task<(NetworkId Network, IReadOnlyList<TestNode> Nodes)> CreateAsync(MembershipTestCluster cluster, int count)
     {
         var nodes = await cluster.AddNodesAsync(count);
         var network = (await cluster.Client.CreateNetworkAsync(new() { Creator = nodes[0], Name = "ops", Enterprise = true })).Require().Network;
@@ -143,7 +143,7 @@ public sealed class PeerRouteTests
         return (network, nodes);
     }
 
-    private static async Task<Events> OpenAsync(SignedService service, MembershipTestCluster cluster, TestNode node, string path, string? cursor = null)
+    internal static async Task<Events> OpenAsync(SignedService service, MembershipTestCluster cluster, TestNode node, string path, string? cursor = null)
     {
         var http = new HttpClient(new NodeSigningHandler(node.Key, new SocketsHttpHandler()) { Time = cluster.Time }) { BaseAddress = service.Address };
         if (cursor is not null) http.DefaultRequestHeaders.Add("Last-Event-ID", cursor);
@@ -168,7 +168,7 @@ public sealed class PeerRouteTests
         return $"{peer.ValueOf("at")}" switch { "hidden" => null, "bad" => throw new FormatException(), var at => (JsonNode)$"{peer.Node} at {at}" };
     }
 
-    private sealed class Events(HttpClient http, HttpResponseMessage answer) : IAsyncDisposable
+    internal sealed class Events(HttpClient http, HttpResponseMessage answer) : IAsyncDisposable
     {
         private IAsyncEnumerator<SseItem<string>>? _events;
 

@@ -56,7 +56,9 @@ public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties
         foreach (var node in history.State.Nodes())
         {
             PeerPage Read(MembershipState state, PeerCursor? cursor) => state.AsAdmin().ViewPeers(new(node)).Answer!.Continue(cursor, _ => []);
-            Assert.True(Read(history.State.WithClusterId("restored"), Read(history.State, cursor: null).Cursor).IsReset);
+            var (restored, last) = (history.State.WithClusterId("restored"), Read(history.State, cursor: null).Cursor);
+            Assert.True(Read(restored, last).IsReset);
+            Assert.Equal((false, true), (last.IsForeignTo(restored), last.IsForeignTo(MembershipState.Founded(history.State.ClusterId))));
         }
     });
 

@@ -79,13 +79,17 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
     /// <param name="networks">The networks in which the stream has peers.</param>
     /// <param name="follows">Returns true for the kinds of events that can change these peers.</param>
     /// <param name="end">Ends the wait.</param>
+    /// <param name="required">Other networks whose deletion ends the stream. The changes of their members do not wake it.</param>
     /// <returns>The first revision whose events may concern the stream.</returns>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped or is in quarantine.</exception>
-    public ValueTask<ulong> WaitForPeersAsync(ulong from, NodeId node, ImmutableArray<NetworkId> networks, Func<Event, bool> follows, CancellationToken end)
+    public ValueTask<ulong> WaitForPeersAsync(
+        ulong from, NodeId node, ImmutableArray<NetworkId> networks, Func<Event, bool> follows, CancellationToken end,
+        ReadOnlySpan<NetworkId> required = default)
     {
-        var topics = new Topic[networks.Length + 2];
+        var topics = new Topic[networks.Length + required.Length + 2];
         (topics[^1], topics[^2]) = (new(null, null, IsOfPeers: true), new(null, node, IsOfPeers: true));
         for (var i = 0; i < networks.Length; i++) topics[i] = new(networks[i], null, IsOfPeers: true);
+        for (var i = 0; i < required.Length; i++) topics[networks.Length + i] = new(required[i], NodeId.Nobody, IsOfPeers: true);
         return WaitAsync(new(this, from, topics, follows) { Node = node }, end);
     }
 

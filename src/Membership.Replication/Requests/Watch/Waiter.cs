@@ -7,6 +7,7 @@ namespace Membership.Replication.Watch;
 /// <param name="Node">The node that events name.</param>
 /// <param name="IsOfPeers">
 /// True for streams of peers. A network then also has the events of its members' nodes, and a topic without a key has only the events without a subject.
+/// A network with node 0 has only the events of this network that affect no single node.
 /// </param>
 internal readonly record struct Topic(NetworkId? Network, NodeId? Node, bool IsOfPeers = false);
 

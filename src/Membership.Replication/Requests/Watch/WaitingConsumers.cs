@@ -133,7 +133,12 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
         AddForAll(new(null, subjects.Node));
         if (subjects.Named != subjects.Node) AddForAll(new(null, subjects.Named));
         if (subjects.AlsoNamed != subjects.Node && subjects.AlsoNamed != subjects.Named) AddForAll(new(null, subjects.AlsoNamed));
-        if (_topicsOfPeers == 0 || subjects.Network is not null) return;
+        if (_topicsOfPeers == 0) return;
+        if (subjects.Network is not null)
+        {
+            if (subjects.Node.IsNobody) Add(new(subjects.Network, NodeId.Nobody, IsOfPeers: true));
+            return;
+        }
 
         // The present networks are enough, because the departure of a node is another event.
         if (subjects.Node.IsNobody) Add(new(null, null, IsOfPeers: true));
