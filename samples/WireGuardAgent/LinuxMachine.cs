@@ -5,7 +5,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Membership.Protocol.Signing;
-using Membership.Replication.Storage;
 
 namespace WireGuardAgent;
 
@@ -17,6 +16,7 @@ namespace WireGuardAgent;
 internal sealed class LinuxMachine(string device, string endpoint) : IMachine
 {
     private readonly string _tunnelKey = Encoding.UTF8.GetString(Keep($"{device}.tunnel-key", () => Encoding.UTF8.GetBytes(Run("wg", ["genkey"]))));
+    private readonly PublishedEndpoints _endpoints = new();
     private string? _address;
 
     public byte[] NodeSeed { get; } = Keep($"{device}.key", () => RandomNumberGenerator.GetBytes(NodeKey.SeedBytes));
@@ -29,7 +29,9 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
     {
         try
         {
-            return File.Exists(MeshFile) ? JsonSerializer.Deserialize<Mesh>(File.ReadAllBytes(MeshFile)) : null;
+            var saved = File.Exists(MeshFile) ? JsonSerializer.Deserialize<Mesh>(File.ReadAllBytes(MeshFile)) : null;
+            if (saved is not null) _endpoints.Remember(saved.Peers.Values);
+            return saved;
         }
         catch (JsonException)
         {
@@ -49,16 +51,40 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
         }
 
         var own = $"[Interface]\nPrivateKey = {_tunnelKey}\nListenPort = {IPEndPoint.Parse(endpoint).Port}\n";
-        Run("wg", ["syncconf", device, "/dev/stdin"], own + string.Concat(mesh.Peers.Values));
-        DurableFile.Replace(MeshFile, JsonSerializer.SerializeToUtf8Bytes(mesh), isPrivate: true);
+        Run("wg", ["syncconf", device, "/dev/stdin"], own + _endpoints.Configure(mesh.Peers.Values, Run("wg", ["show", device, "endpoints"])));
+        _endpoints.Remember(mesh.Peers.Values);
+        Store(MeshFile, JsonSerializer.SerializeToUtf8Bytes(mesh), mayReplace: true);
     }
 
     public void Report(string problem) => Console.Error.WriteLine(problem);
 
     private static byte[] Keep(string path, Func<byte[]> create)
     {
-        if (!File.Exists(path)) DurableFile.Create(path, create(), isPrivate: true);
+        if (!File.Exists(path)) Store(path, create(), mayReplace: false);
         return File.ReadAllBytes(path);
+    }
+
+    // A power cut leaves the former file or the new one.
+    private static void Store(string path, byte[] content, bool mayReplace)
+    {
+        var pending = $"{path}.tmp";
+        File.Delete(pending);
+        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = Private };
+        using (var file = new FileStream(pending, options)) file.Write(content);
+        Flush(pending);
+#pragma warning disable RS0030 // The content is flushed, and the flush of the folder follows.
+        File.Move(pending, path, mayReplace);
+#pragma warning restore RS0030
+        Flush(".");
+    }
+
+    // The flush of .NET ignores the errors of the disk, and sync reports them.
+    private static void Flush(string path)
+    {
+        using var sync = Process.Start("sync", [path]);
+        sync.WaitForExit();
+        if (sync.ExitCode != 0) throw new IOException($"The flush of '{path}' has failed.");
     }
 
     private static string Run(string program, string[] arguments, string input = "")

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Three machines in network namespaces enrol with one key at the sample WebApplication, and reach each other through WireGuard. Then one is kicked.
+# Machine 0 first publishes an address at which it is not reachable, as behind NAT. Its peers must keep the endpoint that they have learned.
 # Usage: tests/Scripts/wireguard.sh FOLDER-OF-THE-PUBLISHED-APPLICATION AGENT. Where the test cannot run, it prints the reason and exits with 77.
 set -eu -o pipefail
 
@@ -59,12 +60,19 @@ JOIN_KEY=$(admin create_join_key '"network_id":1,"enrols":true,"uses":3' | sed '
 export JOIN_KEY
 
 # Each machine asks another replica. An agent that meets an election ends, and repeats its enrolment.
+program=$2
+agent() {
+  echo $BASHPID >"agent$1.pid"
+  exec ip netns exec "m$1" env no_proxy=192.0.2.100 "$program" "http://192.0.2.100:231${1}0" web "wg$1" "$(cat "endpoint$1")"
+}
 for m in "${machines[@]}"; do
-  until on $m env no_proxy=192.0.2.100 "$2" "http://192.0.2.100:231${m}0" web wg$m 192.0.2.1$m:51820; do sleep 1; done >>agent$m.log 2>&1 &
+  echo "192.0.2.$((m == 0 ? 99 : 10 + m)):51820" >endpoint$m
+  until (agent $m); do sleep 1; done >>agent$m.log 2>&1 &
 done
 
 address_of() { sed -n 's/^Node .* has the address \(.*\)\/96$/\1/p' "agent$1.log" | tail -n 1; }
 has_peers() { [ "$(on "$1" wg show "wg$1" peers | wc -l)" = "$2" ]; }
+has_endpoint() { [[ $(on "$1" wg show "wg$1" endpoints) == *$2* ]]; }
 reaches() { on "$1" ping -c 1 -W 1 "$(address_of "$2")"; }
 for m in "${machines[@]}"; do await "machine $m has two peers" has_peers $m 2; done
 for m in "${machines[@]}"; do
@@ -73,6 +81,8 @@ done
 echo "Three machines reach each other: $(for m in "${machines[@]}"; do address_of $m; done | xargs)"
 
 admin kick_member "\"network_id\":1,\"target_node_id\":$(sed -n 's/^Node \([0-9]*\) .*/\1/p' agent2.log | tail -n 1)" >/dev/null
+await "machine 1 has one peer" has_peers 1 1
+has_endpoint 1 192.0.2.10:51820 || { echo "Machine 1 has lost the endpoint that it had learned for machine 0."; exit 1; }
 await "the kicked machine has no peers" has_peers 2 0
 for m in 0 1; do
   await "machine $m has one peer" has_peers $m 1
@@ -80,3 +90,10 @@ for m in 0 1; do
   await "machine $m still reaches the other one" reaches $m $((1 - m))
 done
 echo "The kicked machine has lost its tunnels, and the others have kept theirs."
+
+# Machine 0 moves, and sends no packet from which machine 1 could learn that.
+echo 192.0.2.20:51820 >endpoint0
+on 0 ip route add blackhole 192.0.2.11
+kill "$(cat agent0.pid)"
+await "machine 1 has the new endpoint of machine 0" has_endpoint 1 192.0.2.20:51820
+echo "A learned endpoint has stayed until its machine published a new one."
