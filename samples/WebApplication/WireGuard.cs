@@ -24,10 +24,11 @@ internal static class WireGuard
         routes.MapMembershipPeers("/networks/{network}/wireguard/peers", [Key, Endpoint],
             peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = Render(peer) });
 
-        // Each signed request renews the lease of its node, so the route for renewals has nothing left to do.
+        // Each signed request renews the lease of its node, so the route for renewals only tells the machine its present address.
         var me = routes.MapGroup("/me").RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
         me.MapPut("/tunnel", PublishAsync);
-        me.MapPost("/renewal", () => Results.NoContent());
+        me.MapPost("/renewal", (NetworkId? network, ClaimsPrincipal user) =>
+            network is { } id ? Results.Ok(new { address = OwnAddressOf(id, user.GetNode()) }) : Results.NoContent());
 
         // These routes send whole configurations. They suit a script, but cost much more in a large network.
         var members = routes.MapGroup("/networks/{network}/wireguard").RequireMember();
@@ -39,7 +40,7 @@ internal static class WireGuard
     {
         var enrolled = await machine.EnrolAsync();
         var (node, network) = (enrolled.Node, enrolled.Network);
-        return Results.Ok(new { node, network, address = $"{AddressOf(network, node)}/96", keyNotApplied = enrolled.KeyNotApplied });
+        return Results.Ok(new { node, network, address = OwnAddressOf(network, node), keyNotApplied = enrolled.KeyNotApplied });
     }
 
     // Only this route can write the values. It parses both, because their text becomes part of the configuration of other machines.
@@ -87,6 +88,8 @@ internal static class WireGuard
     private static string Render(Peer peer) => peer.ValueOf(Key) is null
         ? ""
         : $"[Peer]\nPublicKey = {peer.ValueOf(Key)}\nEndpoint = {peer.ValueOf(Endpoint)}\nAllowedIPs = {AddressOf(peer.Networks[0].Network, peer.Node)}/128\n";
+
+    private static string OwnAddressOf(NetworkId network, NodeId node) => $"{AddressOf(network, node)}/96";
 
     // The registry never gives out a node id twice, so the addresses need no counter.
     private static string AddressOf(NetworkId network, NodeId node) => $"fd6d:656d:6272:{network.Value:x}::{node.Value >> 16:x}:{node.Value & 0xffff:x}";

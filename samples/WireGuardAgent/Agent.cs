@@ -23,7 +23,7 @@ internal interface IMachine
 /// <param name="Peers">The configuration of each peer, by node id.</param>
 internal sealed record Mesh(Enrolled Me, string? Cursor, Dictionary<uint, string> Peers);
 
-/// <summary>Keeps the tunnels of a machine current. Only a removal ends them. After any other failure, the agent keeps them and tries again.</summary>
+/// <summary>Keeps the tunnels of a machine current until its access ends. After any other failure, the agent keeps them and tries again.</summary>
 internal sealed class Agent(Service service, IMachine machine, string cluster, string joinKey)
 {
     // The shortest lease lasts 30 s.
@@ -32,6 +32,9 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
     private Mesh? _mesh;
     private volatile Enrolled? _me;
     private bool _hasShownKey;
+
+    // Only the stream shows whether the peers are from this registry. An enrolment at another one would replace them.
+    private volatile bool _isOwnRegistry;
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -62,13 +65,14 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
         try
         {
             if (_me is null) await EnrolAsync(stop);
-            if (_me != _mesh?.Me) machine.Apply(_mesh = new(_me!, Cursor: null, []));
+            if (_me != _mesh?.Me) Become(_me!);
 
             // A new list replaces the peers only when it is complete.
             var peers = _mesh!.Peers;
             await foreach (var page in service.FollowAsync(_mesh.Me.Network, _mesh.Cursor, stop))
             {
                 backOff.Reset();
+                _isOwnRegistry = true;
                 if (_me != _mesh.Me) return;
                 if (page.Reset) peers = [];
                 foreach (var node in page.Removed) peers.Remove(node);
@@ -79,14 +83,26 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
                 if (hasChanged) machine.Apply(_mesh);
             }
         }
-        catch (RefusedException e) when (e.EndsAccess)
+        catch (RefusedException e)
         {
-            // The lease may have ended during a long absence, so the machine shows its join key again. The registry refuses a machine that an admin has
-            // removed.
-            _me = null;
-            if (_mesh is { Cursor: not null }) machine.Apply(_mesh = new(_mesh.Me, Cursor: null, []));
+            if (e.IsLasting) _isOwnRegistry = !e.IsOtherRegistry;
+            if (e.EndsAccess) EndAccess();
             throw;
         }
+    }
+
+    // A machine keeps its peers when only its address changes.
+    private void Become(Enrolled me)
+    {
+        _mesh = _mesh is not null && _mesh.Me with { Address = me.Address } == me ? _mesh with { Me = me } : new(me, Cursor: null, []);
+        machine.Apply(_mesh);
+    }
+
+    // The lease may have ended during a long absence, so the machine shows its join key again. The registry refuses a machine that an admin has removed.
+    private void EndAccess()
+    {
+        _me = null;
+        if (_mesh is { Cursor: not null }) machine.Apply(_mesh = new(_mesh.Me, Cursor: null, []));
     }
 
     // If the service refuses the tunnel, the machine still follows its peers, and the renewals try again.
@@ -103,11 +119,11 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
     {
         while (true)
         {
-            if (_me is not null) await (machine.Tunnel == service.Published ? service.RenewAsync(stop) : service.PublishAsync(machine.Tunnel, stop));
+            if (_me is { } me) await RenewOnceAsync(me, stop);
             try
             {
                 // A member shows its join key once after each start, so that a new key takes effect.
-                if (_me is not null && !_hasShownKey) await EnrolAsync(stop);
+                if (_me is not null && _isOwnRegistry && !_hasShownKey) await EnrolAsync(stop);
             }
             catch (RefusedException e) when (e.IsLasting)
             {
@@ -118,6 +134,19 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
             backOff.Reset();
             await Task.Delay(BackOff.Spread(RenewalPause), TimeProvider.System, stop);
         }
+    }
+
+    private async Task RenewOnceAsync(Enrolled me, CancellationToken stop)
+    {
+        if (machine.Tunnel != service.Published)
+        {
+            await service.PublishAsync(machine.Tunnel, stop);
+            return;
+        }
+
+        // The access may end during the request, and the renewal must not undo that.
+        var renewed = await service.RenewAsync(me, stop);
+        Interlocked.CompareExchange(ref _me, renewed, me);
     }
 
     // The pauses grow and are random, so that a fleet does not return all at once.

@@ -61,7 +61,13 @@ internal sealed class Service : IDisposable
         Published = tunnel;
     }
 
-    public async Task RenewAsync(CancellationToken stop) => (await RequireAsync(_http.PostAsync("me/renewal", content: null, stop))).Dispose();
+    /// <summary>Renews the lease. Returns the machine with its present address, which a new version of the service may have changed.</summary>
+    public async Task<Enrolled> RenewAsync(Enrolled me, CancellationToken stop)
+    {
+        using var answer = await RequireAsync(_http.PostAsync($"me/renewal?network={me.Network}", content: null, stop));
+        if (answer.StatusCode == HttpStatusCode.NoContent) return me;
+        return me with { Address = (await answer.Content.ReadFromJsonAsync<Renewal>(stop))?.Address ?? me.Address };
+    }
 
     public async IAsyncEnumerable<Page> FollowAsync(NetworkId network, string? cursor, [EnumeratorCancellation] CancellationToken stop)
     {
@@ -106,6 +112,8 @@ internal sealed class Service : IDisposable
 
     private sealed record Admission(NodeId Node, NetworkId Network, string Address, bool KeyNotApplied);
 
+    private sealed record Renewal(string? Address);
+
     private sealed record Refusal(string? Code, string? Detail);
 
     // Signatures need the service's time. The clock of a machine can be minutes off.
@@ -122,8 +130,11 @@ internal sealed class Service : IDisposable
 /// <summary>The service, or a proxy before it, has refused a request.</summary>
 internal sealed class RefusedException(string? code, string message) : Exception(message)
 {
-    /// <summary>True when the node or its membership is gone, or its key was replaced. No other refusal says anything about the peers.</summary>
+    /// <summary>True when the node is gone, has another key, or lacks a required membership, role or tag. No other refusal ends the tunnels.</summary>
     public bool EndsAccess => code is "unknown_signer" or "stale_credential" or "node_not_found" or "not_a_member";
+
+    /// <summary>True when the machine's peers are from another registry, as after a start of the service on an empty folder.</summary>
+    public bool IsOtherRegistry => code is "wrong_cluster";
 
     /// <summary>True when the same request would be refused again.</summary>
     public bool IsLasting { get; init; }
