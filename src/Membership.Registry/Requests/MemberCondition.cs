@@ -45,6 +45,6 @@ internal sealed record MemberCondition(Actor Caller, NetworkId Network, Role Rol
 
     private bool HoldsIn(MembershipState state) =>
         state.Tables.Networks.ContainsKey(Network) && state.Tables.TryGetMember(Network, Caller.Node, out var member)
-        && member.Role >= Role && (Tag is null || member.Tags.Contains(Tag))
+        && member.Role >= Role && (Tag is null || member.Tags.Contains(Tag)) && !state.Tables.IsSuspended(Network, Caller.Node)
         && new CredentialRecords(state).PresentKey(Caller.Node)?.Version == Caller.Version;
 }

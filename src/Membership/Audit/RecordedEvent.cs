@@ -51,9 +51,9 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
     private Event ReadEvent(string action) => action switch
     {
         "network.joined" => new NetworkJoined(Node(), Network(), NextRole()) { KeyId = IsNext("key_id"u8) ? (uint)Number() : null },
-        "network.left" => new NetworkLeft(Node(), Network()) { Cause = OptionalCause() },
-        "member.kicked" => new MemberKicked(Node(), Network(), NextRole()),
-        "member_tags.changed" => new MemberTagsChanged(Network(), Node(), Texts()),
+        "network.left" => new NetworkLeft(Node(), Network()) { Cause = OptionalCause(), OldTags = OldTags() },
+        "member.kicked" => new MemberKicked(Node(), Network(), NextRole()) { OldTags = OldTags() },
+        "member_tags.changed" => new MemberTagsChanged(Network(), Node(), Texts()) { OldTags = OldTags() },
         "member.promoted" or "member.demoted" => ReadRoleChange(),
         "node.registered" => new NodeRegistered(Node()),
         "node.deregistered" => new NodeDeregistered(Node()) { Networks = IsNext("networks"u8) ? (uint)Number() : null, Cause = OptionalCause() },
@@ -93,6 +93,9 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
         "join_request.created" => new JoinRequestCreated(Network(), Node()),
         "join_request.removed" => new JoinRequestRemoved(Network(), Node(), Text()),
         "removal.lifted" => new RemovalLifted(Network(), PublicKey.TryParse(Text(), out var pair) ? pair : throw new FormatViolationException("public key")),
+        "network.peer_rules_changed" => new PeerRulesChanged(Network(), PeerRulesChanged.ReadRules(Texts()) ?? throw new FormatViolationException("pairs")),
+        "member.suspension_set" => new MemberSuspensionSet(Network(), Node(), Flag()),
+        "node.suspension_set" => new NodeSuspensionSet(Node(), Flag()),
         "signing_key.rotated" => new SigningKeyRotated((uint)Number(), Flag()),
         _ => throw new FormatViolationException("unknown action"),
     };
@@ -114,6 +117,8 @@ internal ref struct RecordedEvent(ReadOnlyMemory<byte> encoded)
     }
 
     private string? OptionalCause() => IsNext("cause"u8) ? Text() : null;
+
+    private ImmutableArray<string>? OldTags() => IsNext("old_tags"u8) ? Texts() : null;
 
     private ValueDeclaration NextDeclaration() => new(Text())
     {

@@ -201,7 +201,7 @@ internal sealed class EntryRun(Draft state)
         if (proposal.Mutation is not { } mutation) return new(proposal.Fault, _context.Revision);
         if (Proposal.CheckShape(mutation) is { } fault) return fault.ToOutcome(_context.Revision);
         _context.IsAudited = mutation.IsAnnotated && state.Header.StateVersion >= StateVersions.People;
-        var code = mutation.Apply(_context);
+        var code = SuspensionGate.Apply(_context, mutation);
         if (code == Code.Ok && _context is { IsAudited: true, HasEvents: false, Results.Node: var node })
             _context.Emit(new RequestRecorded(mutation.Kind.ToText(), new(mutation.Subject.Network, node.IsNobody ? null : node)));
         return new(code, _context.Revision, code == Code.Ok ? _context.Results : _context.Refusal) { Transaction = _context.Transaction };

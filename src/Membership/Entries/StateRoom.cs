@@ -82,12 +82,13 @@ internal static class StateRoom
         EnrolNode enrol when state.TryGetKeyHolder(enrol.PublicKey, out var holder) && state.IsMember(enrol.Network, holder.Node) => Need.Outcome,
         SetValue value when state.Tables.Values.Rows.TryGetValue(new(value.Scope, value.Name), out var old) && value.Content.Bytes.Length <= old.Bytes.Length
             => Need.Outcome,
+        AllocateValue value when state.Tables.Values.Rows.ContainsKey(new(value.Scope, value.Name)) => Need.Outcome,
         DeclareValue declare when state.Tables.Values.DeclarationOf(declare.Declaration.Name) is not null => Need.Outcome,
         SetValue { Scope.IsCluster: true, Content.Bytes.Length: <= 32 } value when IsCursor(value.Name) => Need.Reserve,
         DeclareValue declare when IsCursor(declare.Declaration.Name) => Need.Reserve,
         SetMember set when state.IsMember(set.Network, set.Target) => Need.Reserve,
         RotateNodeKey or SetJoinRule or SetNetworkAdminToken or PromoteMember or DemoteMember or TransferOwnership or SetMemberExpiry or SetNodeExpiry
-            or SetNodeEphemeral => Need.Reserve,
+            or SetNodeEphemeral or SetPeerRules or SetMemberSuspended or SetNodeSuspended => Need.Reserve,
         RunTransaction transaction => NeedOfSteps(state, transaction),
         _ => Need.Growth,
     };

@@ -140,9 +140,9 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
         if (c.State.Tables.Values.Unique.TryGetValue(content, out var place)) RemoveScope(new ValueKey(place, value.Name).Scope, actor);
     }
 
-    // The expiry of a node decides whether it succeeds an owner. A successor that queries have already shown must keep its role.
+    // The expiry and the suspension of a node decide whether it succeeds an owner. A successor that queries have already shown must keep its role.
     private bool AffectsAllNetworks(Mutation mutation) =>
-        mutation is DeregisterNode or SetExternalId || (mutation is SetNodeExpiry or SetNodeEphemeral && Ends.AreDates);
+        mutation is DeregisterNode or SetExternalId or SetNodeSuspended || (mutation is SetNodeExpiry or SetNodeEphemeral && Ends.AreDates);
 
     // Finds the ids in the fields by encoding and decoding them, so that no mutation needs code for this.
     private void CollectIds(Mutation mutation)

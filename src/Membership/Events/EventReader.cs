@@ -13,6 +13,8 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
 
     private string? Cause => attributes.GetValueOrDefault("cause") as string;
 
+    private ImmutableArray<string>? OldTags => attributes.ContainsKey("old_tags") ? List<string>("old_tags") : null;
+
     private Scope Scope => new(attributes.ContainsKey("network_id") ? Network : null, attributes.ContainsKey("node_id") ? Node() : null);
 
     /// <summary>Returns null for an unknown action, and when an attribute is missing or has an unknown value.</summary>
@@ -37,9 +39,10 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
             "join_request.removed" => new JoinRequestRemoved(Network, Node(), Text("cause")),
             "member.demoted" => new MemberDemoted(Network, Target, Role("old_role"), Cause),
             "member.expiry_set" => new MemberExpirySet(Network, Target, Number("expires_at")),
-            "member.kicked" => new MemberKicked(Target, Network, Role("role")),
+            "member.kicked" => new MemberKicked(Target, Network, Role("role")) { OldTags = OldTags },
             "member.promoted" => new MemberPromoted(Network, Target, Role("old_role"), Cause),
-            "member_tags.changed" => new MemberTagsChanged(Network, Target, List<string>("tags")),
+            "member.suspension_set" => new MemberSuspensionSet(Network, Target, Flag("suspended")),
+            "member_tags.changed" => new MemberTagsChanged(Network, Target, List<string>("tags")) { OldTags = OldTags },
             "network.admin_token_changed" => new NetworkAdminTokenChanged(Network),
             "network.created" => new NetworkCreated(Network, Text("name"), Rule("join_rule"), Node("creator_node_id"), Flag("enterprise"), Flag("managed")),
             "network.deleted" => new NetworkDeleted(Network, Text("name"), (int)Number("members"), Flag("enterprise")),
@@ -48,9 +51,10 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
             "network.expr_policy_set" => new ExprPolicySet(Network, (int)Number("size")),
             "network.join_rule_changed" => new NetworkJoinRuleChanged(Network, Rule("old_rule"), Rule("new_rule"), Flag("token_changed")),
             "network.joined" => new NetworkJoined(Node(), Network, Role("role")) { KeyId = Optional("key_id") },
-            "network.left" => new NetworkLeft(Node(), Network) { Cause = Cause },
+            "network.left" => new NetworkLeft(Node(), Network) { Cause = Cause, OldTags = OldTags },
             "network.owner_changed" => new OwnerChanged(Network, Node("old_owner"), Node("new_owner"), Text("cause")),
             "network.ownership_transferred" => new OwnershipTransferred(Network, Node("old_owner"), Node("new_owner"), Role("new_owner_old_role")),
+            "network.peer_rules_changed" => PeerRulesChanged.ReadRules(List<string>("pairs")) is { } rules ? new PeerRulesChanged(Network, rules) : null,
             "network.policy_changed" => new NetworkPolicyChanged(Network, Policy("old_"), Policy("new_")),
             "network.renamed" => new NetworkRenamed(Network, Text("old_name"), Text("new_name")),
             "node.deregistered" => new NodeDeregistered(Node()) { Networks = Optional("networks"), Cause = Cause },
@@ -58,6 +62,7 @@ internal sealed class EventReader(IReadOnlyDictionary<string, object> attributes
             "node.expiry_set" => new NodeExpirySet(Node(), Number("expires_at")),
             "node.key_rotated" => new NodeKeyRotated(Node(), Number("key_version")),
             "node.registered" => new NodeRegistered(Node()),
+            "node.suspension_set" => new NodeSuspensionSet(Node(), Flag("suspended")),
             "rbac.preassignments_set" => new PreAssignmentsSet(Network, (int)Number("count")),
             "removal.lifted" => new RemovalLifted(Network, Known(PublicKey.TryParse(Text("public_key"), out var pair), pair)),
             "request.recorded" => new RequestRecorded(Text("command"), Scope) { Name = attributes.GetValueOrDefault("name") as string },

@@ -37,14 +37,18 @@ public sealed record NetworkLeft(NodeId Node, NetworkId Network) : Event
     /// <summary>Null when a request caused the event; otherwise <see cref="DepartureCause.Expired"/>.</summary>
     public string? Cause { get; init; }
 
+    /// <summary>The tags that the member had; null in a network without peer rules.</summary>
+    public ImmutableArray<string>? OldTags { get; init; }
+
     internal override EventSubjects Subjects => new(Network, Node);
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(Cause is null ? 2 : 3);
+        attributes.Begin(2 + (Cause is null ? 0 : 1) + (OldTags is null ? 0 : 1));
         attributes.Add("node_id"u8, Node);
         attributes.Add("network_id"u8, Network);
         if (Cause is not null) attributes.Add("cause"u8, Cause);
+        if (OldTags is { } old) attributes.Add("old_tags"u8, old);
     }
 }
 
@@ -57,14 +61,18 @@ public sealed record MemberKicked(NodeId Target, NetworkId Network, Role Role) :
     /// <inheritdoc/>
     public override string Action => "member.kicked";
 
+    /// <summary>The tags that the member had; null in a network without peer rules.</summary>
+    public ImmutableArray<string>? OldTags { get; init; }
+
     internal override EventSubjects Subjects => new(Network, Target);
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(3);
+        attributes.Begin(OldTags is null ? 3 : 4);
         attributes.Add("target_node_id"u8, Target);
         attributes.Add("network_id"u8, Network);
         attributes.Add("role"u8, Role);
+        if (OldTags is { } old) attributes.Add("old_tags"u8, old);
     }
 }
 
@@ -77,14 +85,18 @@ public sealed record MemberTagsChanged(NetworkId Network, NodeId Target, Immutab
     /// <inheritdoc/>
     public override string Action => "member_tags.changed";
 
+    /// <summary>The tags that the member had; null in a network without peer rules.</summary>
+    public ImmutableArray<string>? OldTags { get; init; }
+
     internal override EventSubjects Subjects => new(Network, Target);
 
     internal override void Describe(ref AttributeWriter attributes)
     {
-        attributes.Begin(3);
+        attributes.Begin(OldTags is null ? 3 : 4);
         attributes.Add("network_id"u8, Network);
         attributes.Add("target_node_id"u8, Target);
         attributes.Add("tags"u8, Tags);
+        if (OldTags is { } old) attributes.Add("old_tags"u8, old);
     }
 }
 

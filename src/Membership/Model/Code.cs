@@ -130,6 +130,10 @@ public enum Code : ushort
     JoinRequestNotFound = 124,
     TooManyJoinRequests = 125,
     TooManyMemberships = 126,
+
+    // Suspension and numbers.
+    Suspended = 130,
+    RangeFull = 131,
 #pragma warning restore CS1591
 }
 

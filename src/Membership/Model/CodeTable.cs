@@ -310,6 +310,12 @@ public static class CodeTable
         new(Code.TooManyMemberships, "too_many_memberships", Outcome, 409, "too many memberships: an ephemeral node can have 100",
             "An ephemeral node has at most 100 memberships: leave a network, or make the node permanent.",
             "let the node leave a network, or make it permanent") { LacksRoomForMember = true },
+        new(Code.Suspended, "suspended", Outcome, 403, "cannot: the member or its node is suspended",
+            "A suspended member has no rights, and its token pauses: resume it with SetMemberSuspendedAsync or SetNodeSuspendedAsync.",
+            "see 'membership member resume' and 'membership node resume'"),
+        new(Code.RangeFull, "range_full", Outcome, 409, "cannot allocate: every number of the range is taken",
+            "Each number of the range has a holder: use a larger range, or remove holders.",
+            "use a larger range, or see 'membership value list'"),
     ]);
 
     private static readonly CodeRow OfUnknownCode = new((Code)ushort.MaxValue, "unknown_code", Fault, 409, "unknown code",

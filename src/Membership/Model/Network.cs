@@ -32,6 +32,9 @@ public sealed record Network
     /// <summary>The rules of a managed network; null for other networks.</summary>
     public RuleSet? Rules { get; init; }
 
+    /// <summary>Determines which members are peers.</summary>
+    public PeerRules PeerRules { get; init; } = PeerRules.Everybody;
+
     /// <summary>
     /// The revision that changed the join rule to <see cref="JoinRule.Open"/>; 0 when the network was created open or is not open. Non-members cannot see
     /// events from before this revision. Snapshots do not store the value, because their audit trail shows it for all events that they keep.

@@ -34,7 +34,7 @@ public readonly record struct Outcome(Code Code, ulong Revision, Results Results
 /// <param name="Role">The role that was assigned.</param>
 /// <param name="Number">
 /// The key version (<c>key_version</c>), the number of pre-assigned roles (<c>count</c>), the seconds by which time was set back (<c>set_back_s</c>),
-/// an expiry in Unix seconds (<c>expires_at</c>), or the id of a join key or a signing key (<c>key_id</c>).
+/// an expiry in Unix seconds (<c>expires_at</c>), the id of a join key or a signing key (<c>key_id</c>), or an allocated number (<c>number</c>).
 /// </param>
 /// <param name="Flag">True when the object existed before (<c>existing</c>, <c>already_invited</c>).</param>
 /// <remarks>Source: command specification, section 5.</remarks>

@@ -20,12 +20,15 @@ public enum RemovalCause : byte
 
     /// <summary>Another caller has kicked or deregistered the node before state version 12.</summary>
     Removed = 5,
+
+    /// <summary>The member was suspended when it ended. If it is admitted again in any way, it is suspended again.</summary>
+    Suspended = 6,
 }
 
 /// <summary>The texts of <see cref="RemovalCause"/>.</summary>
 public static class RemovalCauseText
 {
-    /// <summary>Returns <c>left</c>, <c>expired</c>, <c>kicked</c>, <c>deregistered</c> or <c>removed</c>; an empty text for no cause.</summary>
+    /// <summary>Returns the name of a cause in lower case, such as <c>kicked</c>; an empty text for no cause.</summary>
     public static string ToText(this RemovalCause cause) => cause switch
     {
         RemovalCause.Left => "left",
@@ -33,6 +36,7 @@ public static class RemovalCauseText
         RemovalCause.Kicked => "kicked",
         RemovalCause.Deregistered => "deregistered",
         RemovalCause.Removed => "removed",
+        RemovalCause.Suspended => "suspended",
         _ => "",
     };
 
@@ -43,6 +47,7 @@ public static class RemovalCauseText
         "expired" => RemovalCause.Expired,
         "kicked" => RemovalCause.Kicked,
         "deregistered" => RemovalCause.Deregistered,
+        "suspended" => RemovalCause.Suspended,
         _ => RemovalCause.Removed,
     };
 }

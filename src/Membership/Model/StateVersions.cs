@@ -65,4 +65,7 @@ internal static class StateVersions
 
     /// <summary>Keeps an outcome only while its request can be repeated.</summary>
     public const uint RecentOutcomes = 12;
+
+    /// <summary>Adds peer rules, suspension, and numbers from a range.</summary>
+    public const uint PeerRules = 12;
 }

@@ -44,7 +44,7 @@ public enum ValueAccess : byte
     /// <summary>For a value of a network or a member, the callers that may see the network. For other values, every caller.</summary>
     Viewers = 2,
 
-    /// <summary>For a node's value, the nodes that share a network with it. For a value of a network or a member, the members. Since state version 10.</summary>
+    /// <summary>For a value of a node or a member, its peers. For a value of a network, the members that are not suspended. Since state version 10.</summary>
     Peers = 3,
 }
 

@@ -61,8 +61,9 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         // 3. A member enrols again.
         if (c.State.TryGetNetwork(Network, out var network) && c.State.IsMember(Network, id)) return EnrolAgain(c, id, node!);
 
-        // 4. The key enrols, and does not refuse the pair.
+        // 4. The key enrols, and does not refuse the pair. The node is not suspended.
         if (JoinKeyUse.FindAdmitting(c, KeyName, Proof, PublicKey) is not { Enrols: true } key) return Code.JoinTokenInvalid;
+        if (c.State.Tables.IsSuspended(id)) return Code.Suspended;
 
         // 5. There is room for the member.
         if (Admission.CheckRoom(c, network, id) is var room and not Code.Ok) return room;
@@ -103,9 +104,18 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
     // The date 0 stands for no expiry.
     private static uint EarlierOf(uint one, uint other) => one == 0 || other == 0 ? Math.Max(one, other) : Math.Min(one, other);
 
+    // An agent enrols at each start. For a suspended member, that only renews the lease. A new key takes effect at the first start after it is resumed.
+    private Code RenewSuspended(MutationContext c, NodeId id, Node node, JoinKeyRow? key)
+    {
+        var last = UsedKeys.LastEnrolling(node, Network);
+        if (last is null && key is not { Enrols: true }) return Code.JoinTokenInvalid;
+        return RenewAndAnswer(c, id, wasMember: true, isApplied: last is { IsApplied: true } used && used.Name == KeyName);
+    }
+
     private Code EnrolAgain(MutationContext c, NodeId id, Node node)
     {
         var key = JoinKeyUse.FindValid(c, KeyName, Proof);
+        if (c.State.Tables.IsSuspended(Network, id)) return RenewSuspended(c, id, node, key);
         if (key is { Enrols: true } && !node.UsedJoinKeys.Any(used => used.Name == KeyName))
             return RenewAndAnswer(c, id, wasMember: true, JoinKeyTerms.Apply(c, KeyName, key, id));
 

@@ -44,6 +44,7 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (!network.JoinRule.HasInvites()) return Code.NotInviteNetwork;
         if (!byToken && CheckInviter(c) is var inviter and not Code.Ok) return inviter;
+        if (c.State.Tables.IsSuspended(Network, Inviter)) return Code.Suspended;
 
         // The invites of a guest must end with it, so its token invites only in its name.
         var isOfGuest = byToken && Guest.EndOfActor(c, Network) != EndTables.Never;
@@ -51,19 +52,22 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
         if (!c.State.IsRegistered(Target)) return Code.NodeNotFound;
         if (c.State.IsMember(Network, Target)) return Code.AlreadyMember;
         var isHeld = c.State.TryGetHeldInvite(Target, Network, out var held);
-        if (isHeld && c.State.IsLive(held))
+        var isLive = isHeld && c.State.IsLive(held);
+
+        // The invite of a suspended inviter pauses, so the new one replaces it.
+        if (isLive && !c.State.Tables.IsSuspended(Network, held.Inviter))
         {
             c.Results = new(Flag: true);
             return Code.Ok;
         }
 
-        if (c.State.CountLiveInbox(Target) >= c.Limits.InboxMax) return Code.InboxFull;
+        if (!isLive && c.State.CountLiveInbox(Target) >= c.Limits.InboxMax) return Code.InboxFull;
         if (IsAtLimit(c)) return Code.TooManyInvites;
 
         if (isHeld)
         {
             c.State.RemoveInvite(Target, Network, held);
-            c.Emit(new InviteExpired(Network, Target));
+            c.Emit(isLive ? new InviteRevoked(Network, Target, InviteRevokeCause.Revoked) : new InviteExpired(Network, Target));
         }
 
         c.State.AddInvite(Target, Network, new(Inviter, c.Now, c.Revision) { IsByInviter = isOfGuest || (!byToken && ImposedEnd.RecordsSetters(c)) });

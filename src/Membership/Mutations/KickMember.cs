@@ -35,7 +35,7 @@ public sealed record KickMember(NetworkId Network, NodeId Target, NodeId? Node =
         if (member.Role == Role.Owner) return Code.CannotKickOwner;
         if (member.Role == Role.Admin && RoleGate.ActsAsAdmin(c, Network)) return Code.CannotKickAdmin;
 
-        c.Emit(new MemberKicked(Target, Network, member.Role));
+        c.Emit(new MemberKicked(Target, Network, member.Role) { OldTags = TagChange.OldTagsOf(c, Network, member) });
         Departure.Leave(c, Network, Target, member, InviteRevokeCause.InviterKicked);
         return Code.Ok;
     }

@@ -40,7 +40,7 @@ public sealed record LeaveNetwork(NodeId Node, NetworkId Network) : Mutation
         if (!c.State.TryGetMember(Network, Node, out var member)) return Code.NotAMember;
         if (network.Enterprise && member.Role == Role.Owner) return Code.CannotLeave;
 
-        c.Emit(new NetworkLeft(Node, Network));
+        c.Emit(new NetworkLeft(Node, Network) { OldTags = TagChange.OldTagsOf(c, Network, member) });
         Departure.Leave(c, Network, Node, member, InviteRevokeCause.InviterLeft);
         return Code.Ok;
     }

@@ -52,6 +52,10 @@ public enum MutationKind : byte
     RotateSigningKey = 43,
     EnrolNode = 44,
     LiftRemoval = 45,
+    SetPeerRules = 46,
+    SetMemberSuspended = 47,
+    SetNodeSuspended = 48,
+    AllocateValue = 49,
 #pragma warning restore CS1591
 }
 
@@ -113,6 +117,10 @@ internal static class MutationTable
         new(MutationKind.RotateSigningKey, "rotate_signing_key", 7, RotateSigningKey.Read),
         new(MutationKind.EnrolNode, "enrol_node", StateVersions.Enrolment, EnrolNode.Read),
         new(MutationKind.LiftRemoval, "lift_removal", StateVersions.Guests, LiftRemoval.Read),
+        new(MutationKind.SetPeerRules, "set_peer_rules", StateVersions.PeerRules, SetPeerRules.Read),
+        new(MutationKind.SetMemberSuspended, "set_member_suspended", StateVersions.PeerRules, SetMemberSuspended.Read),
+        new(MutationKind.SetNodeSuspended, "set_node_suspended", StateVersions.PeerRules, SetNodeSuspended.Read),
+        new(MutationKind.AllocateValue, "allocate_value", StateVersions.PeerRules, AllocateValue.Read),
     ];
 
     private static readonly MutationRow?[] ByKind = IndexByKind();

@@ -1,6 +1,7 @@
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -36,6 +37,7 @@ public sealed record RespondInvite(NodeId Node, NetworkId Network, bool Accept) 
         if (ActorGate.NodeItself(c, Node) is var actor and not Code.Ok) return actor;
         if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
         if (!c.State.TryGetLiveInvite(Node, Network, out var invite)) return Code.InviteNotFound;
+        if (c.State.Tables.IsSuspended(Network, invite.Inviter)) return Code.InviteNotFound;
 
         // Because of the invariants, the network exists (I2) and the node is not a member yet (I4).
         c.State.TryGetNetwork(Network, out var network);

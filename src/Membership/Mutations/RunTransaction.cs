@@ -101,7 +101,7 @@ public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mut
     {
         // Join order, token versions and inbox order depend on the revision, so each step has its own.
         if (index > 0) c.State.Header.Revision++;
-        var code = index == 0 || ActorGate.IsCurrent(c) ? done.Resolve(Steps[index]).Apply(c) : Code.NotAuthorized;
+        var code = index == 0 || ActorGate.IsCurrent(c) ? SuspensionGate.Apply(c, done.Resolve(Steps[index])) : Code.NotAuthorized;
         if (code != Code.Ok) return code;
         done.Add(c.Results);
         c.EndStep();

@@ -1,6 +1,7 @@
 using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -31,6 +32,7 @@ public sealed record TransferOwnership(NetworkId Network, NodeId NewOwner, NodeI
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (!c.State.TryGetMember(Network, NewOwner, out var successor)) return Code.NotAMember;
         if (successor.Role == Role.Owner) return Code.AlreadyOwner;
+        if (c.State.Tables.IsSuspended(Network, NewOwner)) return Code.Suspended;
         if (ImposedEnd.ForbidsTransfer(c, Network, NewOwner)) return Code.RoleRequired;
 
         c.Results = new(Node: RoleChange.Transfer(c, Network, NewOwner, successor));

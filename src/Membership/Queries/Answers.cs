@@ -31,6 +31,9 @@ public sealed record NetworkAnswer(
 
     /// <summary>The node that has set the admin token. Null if an admin has set it, and unless the requester manages the network.</summary>
     public NodeId? AdminTokenSetBy { get; init; }
+
+    /// <summary>Determines which members are peers.</summary>
+    public PeerRules PeerRules { get; init; } = PeerRules.Everybody;
 }
 
 /// <summary>A member in the answer of a query.</summary>
@@ -61,6 +64,12 @@ public sealed record MemberAnswer(NodeAddress Address, Role Role, ImmutableArray
 
     /// <summary>The origin of the membership's expiry, or the caller that has removed it. Null as for <see cref="TagsSetBy"/>.</summary>
     public Setter? ExpirySetBy { get; init; }
+
+    /// <summary>True when the member is suspended, in this network or with its node. It then has no peers and no rights.</summary>
+    public bool IsSuspended { get; init; }
+
+    /// <summary>True when the node is suspended in all its networks.</summary>
+    public bool IsNodeSuspended { get; init; }
 }
 
 /// <summary>Selects nodes from the list of all nodes. The answer to such a query also contains the keys and external ids of the nodes.</summary>
@@ -105,13 +114,20 @@ public sealed record NodeAnswer(
 
     /// <summary>For admins: the origin of the lifetime, or the caller that has removed it. Null if it is unknown or there is none.</summary>
     public Setter? LifetimeSetBy { get; init; }
+
+    /// <summary>True when the node is suspended in all its networks.</summary>
+    public bool IsSuspended { get; init; }
 }
 
 /// <summary>The role of a member.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
 /// <param name="Role">The role of the member.</param>
-public sealed record RoleAnswer(NetworkId Network, NodeId Target, Role Role);
+public sealed record RoleAnswer(NetworkId Network, NodeId Target, Role Role)
+{
+    /// <summary>True when the member is suspended, so that its role gives it no rights.</summary>
+    public bool IsSuspended { get; init; }
+}
 
 /// <summary>The tags of a member.</summary>
 /// <param name="Node">The member.</param>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Membership.Queries;
 
-/// <summary>Selects the peers of a node: the other nodes that share a network with it. The backbone does not count.</summary>
+/// <summary>Selects the peers of a node: the other members of its networks to which the peer rules connect it. The backbone does not count.</summary>
 /// <param name="Node">The node.</param>
 public sealed record PeerSelection(NodeId Node)
 {
@@ -14,12 +14,18 @@ public sealed record PeerSelection(NodeId Node)
 
     /// <summary>Up to 16 names of values to include. A peer has only the values that <see cref="Node"/> may read, even when an admin asks.</summary>
     public ImmutableArray<string> Values { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>
+    /// True when a stream also reports the node itself, with its own selected values, so that a machine learns its address. Each change of these values
+    /// begins a new list, whose first page has the node. A query ignores this property.
+    /// </summary>
+    public bool IncludeSelf { get; init; }
 }
 
-/// <summary>A node that shares a network with another node. Two peers are equal when their contents are.</summary>
+/// <summary>A peer of a node. Two peers are equal when their contents are.</summary>
 /// <param name="Node">The peer.</param>
 /// <param name="PublicKey">Its current key.</param>
-/// <param name="Networks">Its memberships of the shared networks, in ascending order.</param>
+/// <param name="Networks">Its memberships of the networks in which it is a peer, in ascending order.</param>
 /// <param name="Values">The selected values of the node and of these memberships, ordered by network and name.</param>
 public sealed record Peer(NodeId Node, PublicKey PublicKey, ImmutableArray<SharedNetwork> Networks, ImmutableArray<StoredValue> Values)
 {

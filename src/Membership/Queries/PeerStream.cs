@@ -17,7 +17,8 @@ internal static class PeerStream
     /// <summary>Returns true for the kinds of events that can change a list of peers.</summary>
     public static bool Follows(Event e) => e is NetworkJoined or NetworkLeft or MemberKicked or MemberTagsChanged or MemberPromoted or MemberDemoted
         or OwnerChanged or OwnershipTransferred or MemberExpirySet or NetworkCreated or NetworkDeleted or InviteResponded { Accepted: true }
-        or NodeKeyRotated or NodeDeregistered or NodeExpirySet or NodeEphemeralSet or ValueEvent { Scope.Node: not null } or ValueDeclared or ClusterTimeCorrected;
+        or NodeKeyRotated or NodeDeregistered or NodeExpirySet or NodeEphemeralSet or ValueEvent { Scope.Node: not null } or ValueDeclared
+        or ClusterTimeCorrected or PeerRulesChanged or MemberSuspensionSet or NodeSuspensionSet;
 
     /// <summary>Returns true when a selected value changes without events, so that a stream would miss its changes.</summary>
     public static bool SelectsQuietValue(this PeerView view) => view.Selection.Values.Any(name => view.State.Tables.Values.DeclarationOf(name) is { Quiet: true });
@@ -35,7 +36,8 @@ internal static class PeerStream
         int listBytes = PeerView.PageBytes, PeerSample? sample = null)
     {
         var (state, left) = (view.State, bytes);
-        var basis = BasisOf(view, isRendered: sample is not null);
+        var self = view.Selection.IncludeSelf ? view.FindSelf() : null;
+        var basis = BasisOf(view, self, isRendered: sample is not null);
         var next = new PeerCursor(state.Revision + 1, basis, state.Tables.Ends.Now, state.Tables.Ends.FixedNow, ListedUntil: default)
         {
             Origin = PeerCursor.OriginOf(state),
@@ -61,7 +63,7 @@ internal static class PeerStream
         if (changed is null || left < 0)
         {
             peers.Clear();
-            return new(peers, [], next with { ListedUntil = List(after: default, bytes) }) { IsReset = true };
+            return new(peers, [], next with { ListedUntil = List(after: default, bytes) }) { IsReset = true, Self = self is null ? null : new(self) };
         }
 
         if (!last.ListedUntil.IsNobody) next = next with { ListedUntil = List(last.ListedUntil, left) };
@@ -106,16 +108,18 @@ internal static class PeerStream
     private static bool IsStranger(PeerView view, NodeId id) => view.NetworksWith(id).All(network => view.IsStranger(network, id));
 
     // The hash covers the facts that change many peers, or that change without an event. With the strangers in it, no page reports their removal.
-    private static uint BasisOf(PeerView view, bool isRendered)
+    private static uint BasisOf(PeerView view, Peer? self, bool isRendered)
     {
         var (state, selection) = (view.State, view.Selection);
         var basis = XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(string.Join(' ', [state.ClusterId, .. selection.Values])));
         basis = Add(Add(basis, state.FoundingId), selection.Node.Value);
         basis = Add(basis, isRendered ? 1UL : 0);
+        if (self is not null) basis = AddSelf(basis, self);
         foreach (var network in view.Networks)
         {
             var own = view.OwnMember(network);
             basis = Add(Add(basis, network.Value), own.JoinRevision);
+            if (view.SightIn(network) is { IsAll: false } sight) basis = Add(basis, sight.Tags);
             basis = Add(Add(basis, own.Role >= Role.Admin && !selection.Values.IsEmpty ? 1UL : 0), state.Tables.HeirOf(network).Value);
             foreach (var ((_, _, id), _) in state.Tables.Ends.MembersByNetwork.Between(new(network, 0, default), new(network, state.Tables.Ends.FixedNow + 1, default)))
             {
@@ -126,8 +130,21 @@ internal static class PeerStream
         return (uint)basis;
     }
 
+    private static ulong AddSelf(ulong basis, Peer self)
+    {
+        foreach (var own in self.Networks) basis = Add(Add(basis, (ulong)own.Role), own.Tags);
+        foreach (var value in self.Values) basis = Add(basis, value.Revision);
+        return Add(basis, (ulong)self.Values.Length);
+    }
+
     // The successor of an expired owner shows its new role before an event reports it.
     private static ulong HeirsOf(PeerView view) => view.Networks.Aggregate(0UL, (basis, network) => Add(basis, view.State.Tables.HeirOf(network).Value));
+
+    private static ulong Add(ulong basis, ImmutableArray<string> tags)
+    {
+        foreach (var tag in tags) basis = XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(tag), (long)basis);
+        return Add(basis, (ulong)tags.Length);
+    }
 
     private static ulong Add(ulong basis, ulong number)
     {
@@ -145,6 +162,9 @@ internal sealed record PeerPage(IReadOnlyList<SharedPeer> Items, ImmutableArray<
 {
     /// <summary>The peers of <see cref="Items"/>.</summary>
     public ImmutableArray<Peer> Peers => [.. Items.Select(static item => item.Peer)];
+
+    /// <summary>The node itself, if the selection includes it and the page begins a new list; otherwise null.</summary>
+    public SharedPeer? Self { get; init; }
 
     /// <summary>True when the page begins a new list.</summary>
     public bool IsReset { get; init; }

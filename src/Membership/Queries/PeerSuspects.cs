@@ -34,7 +34,7 @@ internal static class PeerSuspects
             if (happened is ValueEvent value && !view.Shows(value.Scope, value.Name)) continue;
             foreach (var node in (ReadOnlySpan<NodeId>)[subjects.Node, subjects.Named, subjects.AlsoNamed])
             {
-                if (!node.IsNobody) found.Add(new(node, IsOfNetwork: subjects.Network is not null));
+                if (!node.IsNobody && MayHaveSeen(view, node, happened)) found.Add(new(node, IsOfNetwork: subjects.Network is not null));
             }
         }
 
@@ -52,7 +52,8 @@ internal static class PeerSuspects
         {
             foreach (var ((_, _, id), _) in now.MembersByNetwork.Between(new(network, 0, default), new(network, until, default)))
             {
-                if (then.IsExpired(network, id) != now.IsExpired(network, id)) (found ??= [.. named]).Add(new(id, IsOfNetwork: false));
+                if (then.IsExpired(network, id) == now.IsExpired(network, id) || !view.SeesTagsOf(id)) continue;
+                (found ??= [.. named]).Add(new(id, IsOfNetwork: false));
             }
         }
 
@@ -64,5 +65,24 @@ internal static class PeerSuspects
     {
         found.Sort(static (one, other) => one.Node != other.Node ? one.Node.CompareTo(other.Node) : other.IsOfNetwork.CompareTo(one.IsOfNetwork));
         return [.. found.Where((suspect, i) => i == 0 || found[i - 1].Node != suspect.Node)];
+    }
+
+    // A stream must not name a node that it has never shown. Since the cursor, a member has had only its present tags and those that an event has ended.
+    private static bool MayHaveSeen(PeerView view, NodeId node, Event happened)
+    {
+        if (happened.Subjects.Network is not { } network) return view.SeesTagsOf(node);
+        var sight = view.SightIn(network);
+        if (sight.IsAll) return true;
+        if (sight == TagSight.None) return false;
+        return happened switch
+        {
+            NetworkLeft left => Includes(left.OldTags),
+            MemberKicked kicked => Includes(kicked.OldTags),
+            MemberTagsChanged changed => Includes(changed.OldTags) || view.SeesTagsOf(node),
+            _ => view.SeesTagsOf(node),
+        };
+
+        // An event has no tags if the network had no rules at that time.
+        bool Includes(ImmutableArray<string>? tags) => tags is not { } known || sight.Includes(known);
     }
 }

@@ -27,6 +27,10 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
             .Where(network => state.Tables.Networks.ContainsKey(network) && state.Tables.HasMember(network, selection.Node)),
     ];
 
+    /// <summary>The members that the node sees in each of <see cref="Networks"/>.</summary>
+    public ImmutableArray<TagSight> Sights =>
+        field.IsDefault ? field = ImmutableArray.CreateRange(Networks, static (network, view) => view.FindSight(network), this) : field;
+
     /// <summary>Estimates the size of a peer.</summary>
     public static int BytesOf(Peer? peer) =>
         RecordBytes + (peer is null ? 0 : peer.Networks.Sum(shared => RecordBytes + shared.Tags.Sum(tag => tag.Length)) + peer.Values.Sum(BytesOf));
@@ -37,31 +41,23 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
         : Networks is [var only] ? (state.Tables.Members.Contains(only, other) ? [only] : [])
         : state.Tables.Members.NetworksOfBoth(selection.Node, other).Where(network => Networks.BinarySearch(network) >= 0);
 
+    /// <summary>Returns the members that the node sees in one of its selected networks.</summary>
+    public TagSight SightIn(NetworkId network) => Sights[Networks.BinarySearch(network)];
+
+    /// <summary>Returns true when the node sees a stored member of one of its selected networks. The node can be among the members that it sees.</summary>
+    public bool Sees(NetworkId network, NodeId member) => Peering.Sees(state.Tables, SightIn(network), network, member);
+
+    /// <summary>Returns true when the node sees a member in any selected network. The result is equal for all views with one <see cref="PeerSight"/>.</summary>
+    public bool Sees(NodeId member) => NetworksIncluding(member).Any(network => Sees(network, member));
+
+    /// <summary>Returns true when the node would see a member if that were neither expired nor suspended.</summary>
+    public bool SeesTagsOf(NodeId member) => NetworksIncluding(member).Any(network => Peering.HasSeenTag(state.Tables, SightIn(network), network, member));
+
     /// <summary>Returns a peer; null for any other node.</summary>
-    public Peer? Find(NodeId id)
-    {
-        var networks = ImmutableArray.CreateBuilder<SharedNetwork>(1);
-        foreach (var network in NetworksWith(id))
-        {
-            if (state.Tables.TryGetMember(network, id, out var member)) networks.Add(new(network, member.Role, member.Tags));
-        }
+    public Peer? Find(NodeId id) => Describe(id, NetworksWith(id).Where(network => Sees(network, id)));
 
-        if (networks.Count == 0 || !state.Tables.TryGetNode(id, out var node)) return null;
-        var (values, bytes) = (ImmutableArray.CreateBuilder<StoredValue>(0), 0);
-        for (var i = -1; i < networks.Count && bytes <= ValueBytesMax && !selection.Values.IsEmpty; i++)
-        {
-            var scope = i < 0 ? Scope.Of(id) : Scope.Of(networks[i].Network, id);
-            var (from, to) = ValueKey.RangeOf(scope);
-            foreach (var (key, row) in state.Tables.Values.Rows.Between(from, to))
-            {
-                if (!Shows(scope, key.Name)) continue;
-                var value = new StoredValue(scope, key.Name, row.Content, row.Revision);
-                if ((bytes += BytesOf(value)) <= ValueBytesMax) values.Add(value);
-            }
-        }
-
-        return new(id, node.PublicKey, networks.DrainToImmutable(), values.DrainToImmutable()) { IsTruncated = bytes > ValueBytesMax };
-    }
+    /// <summary>Returns the node itself in the form of a peer; null when it has no selected network.</summary>
+    public Peer? FindSelf() => Describe(selection.Node, Networks);
 
     /// <summary>Returns true when a value is selected, and the node may read it of its peers. The answer is the same for each peer.</summary>
     public bool Shows(Scope scope, string name) => selection.Values.Contains(name) && state.Tables.Values.DeclarationOf(name)?.Readers is { } level
@@ -94,6 +90,37 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
 
     private static int BytesOf(StoredValue value) => RecordBytes + value.Name.Length + value.Content.Bytes.Length;
 
+    private IEnumerable<NetworkId> NetworksIncluding(NodeId member) => member == selection.Node ? Networks : NetworksWith(member);
+
+    private TagSight FindSight(NetworkId network) => Peering.SightOf(state.Tables, network, selection.Node);
+
+    private bool ShowsOwn(string name) => selection.Values.Contains(name) && state.Tables.Values.DeclarationOf(name) is { Readers: not ValueAccess.Admins };
+
+    private Peer? Describe(NodeId id, IEnumerable<NetworkId> shared)
+    {
+        var networks = ImmutableArray.CreateBuilder<SharedNetwork>(1);
+        foreach (var network in shared)
+        {
+            if (state.Tables.TryGetMember(network, id, out var member)) networks.Add(new(network, member.Role, member.Tags));
+        }
+
+        if (networks.Count == 0 || !state.Tables.TryGetNode(id, out var node)) return null;
+        var (values, bytes) = (ImmutableArray.CreateBuilder<StoredValue>(0), 0);
+        for (var i = -1; i < networks.Count && bytes <= ValueBytesMax && !selection.Values.IsEmpty; i++)
+        {
+            var scope = i < 0 ? Scope.Of(id) : Scope.Of(networks[i].Network, id);
+            var (from, to) = ValueKey.RangeOf(scope);
+            foreach (var (key, row) in state.Tables.Values.Rows.Between(from, to))
+            {
+                if (!(id == selection.Node ? ShowsOwn(key.Name) : Shows(scope, key.Name))) continue;
+                var value = new StoredValue(scope, key.Name, row.Content, row.Revision);
+                if ((bytes += BytesOf(value)) <= ValueBytesMax) values.Add(value);
+            }
+        }
+
+        return new(id, node.PublicKey, networks.DrainToImmutable(), values.DrainToImmutable()) { IsTruncated = bytes > ValueBytesMax };
+    }
+
     // No index orders the members of a network by id, so the method reads all of them. Most of them cost only two comparisons.
     private SortedSet<NodeId> FirstAfter(NodeId after, int count)
     {
@@ -103,7 +130,7 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
             var (from, to) = Ranges.ByJoin(network);
             foreach (var (_, id) in state.Tables.MembersByJoin.Between(from, to))
             {
-                if (id <= after || id >= bound || id == selection.Node || state.Tables.Ends.IsExpired(network, id)) continue;
+                if (id <= after || id >= bound || id == selection.Node || !Sees(network, id)) continue;
                 if (first.Add(id) && first.Count > count) first.Remove(bound = first.Max);
             }
         }

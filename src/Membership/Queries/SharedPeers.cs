@@ -87,7 +87,7 @@ internal sealed class SharedPeers
         return shared;
     }
 
-    /// <summary>Returns the members of the sight's networks after an id, in ascending order. The node of the view is among them.</summary>
+    /// <summary>Returns the members of the sight after an id, in ascending order. The node of the view can be among them.</summary>
     public ReadOnlySpan<NodeId> MembersAfter(PeerView view, NodeId after)
     {
         var place = (_members ??= ListMembers(view)).BinarySearch(after);
@@ -109,7 +109,7 @@ internal sealed class SharedPeers
             var (from, to) = Ranges.ByJoin(network);
             foreach (var (_, id) in view.State.Tables.MembersByJoin.Between(from, to))
             {
-                if (!view.State.Tables.Ends.IsExpired(network, id)) members.Add(id);
+                if (view.Sees(network, id)) members.Add(id);
             }
         }
 
@@ -121,9 +121,7 @@ internal sealed class SharedPeers
     {
         if (_peers.Remove(node, out var former)) _peerBytes -= former.Bytes;
         if (_members is null) return;
-        var isMember = node == view.Selection.Node
-            ? !view.Networks.IsEmpty
-            : view.NetworksWith(node).Any(network => !view.State.Tables.Ends.IsExpired(network, node));
+        var isMember = view.Sees(node);
         var place = _members.BinarySearch(node);
         if (isMember && place < 0) _members.Insert(~place, node);
         else if (!isMember && place >= 0) _members.RemoveAt(place);

@@ -15,6 +15,7 @@ public sealed partial class Viewer
     public QueryResult<CertifiedMember> GetCertifiedMember(NetworkId id, NodeId node)
     {
         if (!IsAdmin && !Is(node)) return QueryResult<CertifiedMember>.Rejected(Code.NotAuthorized);
+        if (_state.Tables.HasMember(id, node) && _state.Tables.IsSuspended(id, node)) return QueryResult<CertifiedMember>.Rejected(Code.Suspended);
         if (!TrySee(id, out var network)) return QueryResult<CertifiedMember>.Rejected(Code.NetworkNotFound);
         if (!_state.Tables.TryGetMember(id, node, out var member) || !_state.Tables.TryGetNode(node, out var record))
             return QueryResult<CertifiedMember>.Rejected(Code.NotAMember);

@@ -42,7 +42,7 @@ public sealed partial class Viewer
         foreach (var (arrival, network) in rest)
         {
             _state.Tables.Invites.TryGetValue(new(node, network), out var invite);
-            if (_state.Tables.Ends.IsExpired(network, invite.Inviter)) continue;
+            if (_state.Tables.Ends.IsExpired(network, invite.Inviter) || _state.Tables.IsSuspended(network, invite.Inviter)) continue;
             if (!page.TryAdd(new(network, invite.Inviter, invite.CreatedAt), new(NetworkId.Backbone, arrival))) break;
         }
 

@@ -44,7 +44,7 @@ public sealed partial class Viewer
         if (!TrySee(id, out _)) return QueryResult<RoleAnswer>.Rejected(Code.NetworkNotFound);
         if (target.IsNobody) return QueryResult<RoleAnswer>.Rejected(Code.NodeNotFound);
         return _state.Tables.TryGetMember(id, target, out var member)
-            ? QueryResult<RoleAnswer>.Ok(new(id, target, member.Role))
+            ? QueryResult<RoleAnswer>.Ok(new(id, target, member.Role) { IsSuspended = _state.Tables.IsSuspended(id, target) })
             : QueryResult<RoleAnswer>.Rejected(Code.NotAMember);
     }
 
@@ -106,6 +106,8 @@ public sealed partial class Viewer
         {
             ExpiresAt = end,
             IsTemporary = isTemporary,
+            IsSuspended = _state.Tables.IsSuspended(address.Network, address.Node),
+            IsNodeSuspended = _state.Tables.IsSuspended(address.Node),
             OwnExpiresAt = isTemporary ? DateOf(_state.Tables.Ends.OwnEndOf(address.Network, address.Node)) : null,
             TagsSetBy = manages ? Shown(member.TagsSetter, isSet: !member.Tags.IsEmpty) : null,
             ExpirySetBy = manages ? Shown(member.ExpirySetter, isSet: isTemporary) : null,
@@ -122,10 +124,11 @@ public sealed partial class Viewer
 
     private long? DateOf(long end) => ClusterClock.DateOf(_state.Header, end);
 
-    /// <summary><c>get_node</c>: returns a node.</summary>
+    /// <summary><c>get_node</c>: returns a node. For a member of a network with peer rules, requires the node, a peer, a manager or an admin.</summary>
     public QueryResult<NodeAnswer> GetNode(NodeId id)
     {
         if (!_state.Tables.TryGetNode(id, out var node)) return QueryResult<NodeAnswer>.Rejected(Code.NodeNotFound);
+        if (!MayKnowKeyOf(id)) return QueryResult<NodeAnswer>.Rejected(Code.NotAuthorized);
         return QueryResult<NodeAnswer>.Ok(new(
             id,
             node.PublicKey,
@@ -139,6 +142,7 @@ public sealed partial class Viewer
             ExpiresAt = DateOf(_state.Tables.Ends.EndOf(id)),
             LifetimeS = _state.Tables.Ends.Nodes.TryGetValue(id, out var end) ? end.LifetimeS : 0,
             LifetimeSetBy = IsAdmin ? Shown(node.LifetimeSetter, isSet: end.LifetimeS > 0) : null,
+            IsSuspended = _state.Tables.IsSuspended(id),
         });
     }
 
@@ -156,6 +160,7 @@ public sealed partial class Viewer
             if (selection?.Selects(node.ExternalId) is false || _state.Tables.Ends.IsExpired(id)) continue;
             var end = DateOf(_state.Tables.Ends.EndOf(id));
             var answer = new MemberAnswer(new(NetworkId.Backbone, id), Role.None, [], node.TaskExec, node.RegisteredAt) { ExpiresAt = end };
+            if (_state.Tables.IsSuspended(id)) answer = answer with { IsSuspended = true, IsNodeSuspended = true };
             if (selection is not null) answer = answer with { PublicKey = node.PublicKey, ExternalId = node.ExternalId };
             if (!page.TryAdd(answer, new(id))) break;
         }

@@ -109,5 +109,6 @@ public sealed partial class Viewer
     {
         JoinTokenSetBy = SetterOf(network.Id, network.JoinToken),
         AdminTokenSetBy = SetterOf(network.Id, network.AdminToken),
+        PeerRules = network.PeerRules,
     };
 }

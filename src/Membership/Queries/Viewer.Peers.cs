@@ -15,9 +15,9 @@ public sealed partial class Viewer
         return new(code, view?.List(after ?? default, limit));
     }
 
-    /// <summary><c>are_peers</c>: finds out whether two different nodes share a network. Requires one of them or an admin.</summary>
+    /// <summary><c>are_peers</c>: finds out whether two different nodes are peers in some network. Requires one of them or an admin.</summary>
     public QueryResult<PeersAnswer> ArePeers(NodeId node, NodeId other) => IsAdmin || Is(node) || Is(other)
-        ? QueryResult<PeersAnswer>.Ok(new(node, other, node != other && _state.Tables.ShareNetwork(node, other)))
+        ? QueryResult<PeersAnswer>.Ok(new(node, other, node != other && Peering.ArePeers(_state.Tables, node, other)))
         : QueryResult<PeersAnswer>.Rejected(Code.NotAuthorized);
 
     internal QueryResult<PeerView> ViewPeers(PeerSelection selection)
@@ -32,5 +32,5 @@ public sealed partial class Viewer
 /// <summary>The relation of two nodes.</summary>
 /// <param name="Node">One node.</param>
 /// <param name="Other">The other node.</param>
-/// <param name="ArePeers">True when both exist and share a network other than the backbone.</param>
+/// <param name="ArePeers">True when they share a network whose peer rules connect them, and neither is suspended there.</param>
 public sealed record PeersAnswer(NodeId Node, NodeId Other, bool ArePeers);

@@ -33,7 +33,7 @@ public sealed partial class Viewer
     {
         ArgumentNullException.ThrowIfNull(state);
         _state = state;
-        _requester = requester;
+        _requester = requester is { } actor && state.Tables.IsPausedToken(actor) ? null : requester;
         _access = access;
     }
 
@@ -61,7 +61,7 @@ public sealed partial class Viewer
             // Apart from admins, only the node itself can query its external id. The other properties of a node are public, and so is cluster time.
             ExternalIdSet set => Is(set.Node),
             NodeRegistered or NodeDeregistered or NodeKeyRotated or TaskExecChanged or ClusterTimeCorrected => true,
-            NodeExpirySet or NodeEphemeralSet or SigningKeyRotated => true,
+            NodeExpirySet or NodeEphemeralSet or NodeSuspensionSet or SigningKeyRotated => true,
 
             // Only admins can query the admin tokens and the pre-assigned roles of networks, and the declarations of values.
             NetworkAdminTokenChanged or PreAssignmentsSet or ValueDeclared or RequestRecorded => false,
@@ -72,14 +72,13 @@ public sealed partial class Viewer
         };
     }
 
-    /// <summary>Returns the events that the viewer can see. Only admins see the names of people. Returns the same array when nothing is hidden.</summary>
+    /// <summary>Returns the events that the viewer can see. Returns the same array when nothing is hidden.</summary>
+    /// <remarks>Only admins see the names of people. If peer rules hide the key that has sent a request, its events name the node instead.</remarks>
     public ImmutableArray<AppliedEvent> Show(ImmutableArray<AppliedEvent> events)
     {
         if (IsAdmin) return events;
         var visible = events.RemoveAll(applied => !MaySee(applied));
-        return visible.Any(static applied => applied.OnBehalfOf is not null)
-            ? ImmutableArray.CreateRange(visible, static applied => applied with { OnBehalfOf = null })
-            : visible;
+        return visible.Any(applied => applied.OnBehalfOf is not null || HidesKeyOf(applied)) ? [.. visible.Select(Redact)] : visible;
     }
 
     /// <summary>Returns false when <see cref="MaySee(AppliedEvent)"/> cannot know the answer, because the event lacks the audience of a deleted network.</summary>
@@ -88,6 +87,36 @@ public sealed partial class Viewer
     private bool IsAdmin => _requester is { IsAdmin: true };
 
     private bool Is(NodeId node) => _requester is { } actor && actor.Is(node);
+
+    private AppliedEvent Redact(AppliedEvent applied) =>
+        applied with { OnBehalfOf = null, Actor = HidesKeyOf(applied) ? Actor.ForNode(NodeOfKey(applied)) : applied.Actor };
+
+    // A machine signs its enrolment with its key, so the key is the actor of these events. The key stays hidden after its node has left.
+    private bool HidesKeyOf(AppliedEvent applied)
+    {
+        if (applied.Actor.Kind != ActorKind.Key) return false;
+        var node = NodeOfKey(applied);
+        if (!MayKnowKeyOf(node)) return true;
+        return applied.Event.Subjects.Network is { } network && Peering.HasRules(_state.Tables, network) && !_state.Tables.HasMember(network, node);
+    }
+
+    private NodeId NodeOfKey(AppliedEvent applied) =>
+        _state.Tables.KeyHolders.TryGetValue(applied.Actor.PublicKey, out var holder) ? holder.Node : applied.Event.Subjects.Node;
+
+    // Keys are public, because nodes verify each other's signatures with them. Peer rules restrict the key of a member to its peers and its managers.
+    private bool MayKnowKeyOf(NodeId node)
+    {
+        if (IsAdmin || Is(node)) return true;
+        var isRestricted = false;
+        foreach (var network in _state.Tables.Members.NetworksOf(node))
+        {
+            if (!Peering.HasRules(_state.Tables, network) || !_state.Tables.HasMember(network, node)) continue;
+            if (CheckManages(network) == Code.Ok) return true;
+            isRestricted = true;
+        }
+
+        return !isRestricted || (_requester is { Kind: ActorKind.Node } actor && Peering.ArePeers(_state.Tables, actor.Node, node));
+    }
 
     /// <summary>Finds a network that the viewer can see. The specification calls this <c>See(net)</c>.</summary>
     private bool TrySee(NetworkId id, out Network network) =>
@@ -104,6 +133,7 @@ public sealed partial class Viewer
         if (IsAdmin || _requester is { Kind: ActorKind.NetworkAdmin } token && token.Network == network) return Code.Ok;
         if (_requester is not { Kind: ActorKind.Node } actor) return Code.NotAuthorized;
         if (!_state.Tables.TryGetMember(network, actor.Node, out var member)) return Code.NotAMember;
+        if (_state.Tables.IsSuspended(network, actor.Node)) return Code.Suspended;
         return member.Role >= Role.Admin ? Code.Ok : Code.RoleRequired;
     }
 
@@ -121,7 +151,7 @@ public sealed partial class Viewer
         {
             { Kind: ActorKind.NetworkAdmin } token when token.Network == id => true,
             { Kind: ActorKind.Node } actor when _state.Tables.TryGetMember(id, actor.Node, out var member) && member.JoinRevision <= applied.Revision
-                && !applied.Later.Include(id, actor.Node) => !onlyIfManaged || member.Role >= Role.Admin,
+                && !applied.Later.Include(id, actor.Node) && !_state.Tables.IsSuspended(id, actor.Node) => !onlyIfManaged || member.Role >= Role.Admin,
             _ => !onlyIfManaged && network.JoinRule == JoinRule.Open && network.OpenedRevision <= applied.Revision && !applied.Later.Include(id, NodeId.Nobody),
         };
     }

@@ -147,6 +147,13 @@ internal sealed class SnapshotLoader
                 var (removalKey, removal) = RecordFormat.ReadRemoval(ref r);
                 _draft.PutRemoval(removalKey, removal);
                 break;
+            case RecordKind.Suspension:
+                _draft.TrySetSuspension(PeerRecordFormat.ReadSuspension(ref r), isSuspended: true);
+                break;
+            case RecordKind.Pool:
+                var (pool, history) = PeerRecordFormat.ReadPool(ref r);
+                _draft.PutPool(pool, history);
+                break;
             default:
                 throw new FormatViolationException($"unknown record kind {(byte)kind}");
         }

@@ -8,8 +8,8 @@ internal static class Access
     public static bool MaySee(in Tables tables, Actor? actor, Network network) => network.JoinRule == JoinRule.Open || actor switch
     {
         { IsAdmin: true } => true,
-        { Kind: ActorKind.NetworkAdmin } token => token.Network == network.Id,
-        { Kind: ActorKind.Node } node => tables.HasMember(network.Id, node.Node),
+        { Kind: ActorKind.NetworkAdmin } token => token.Network == network.Id && !tables.IsPausedToken(token),
+        { Kind: ActorKind.Node } node => tables.HasActiveMember(network.Id, node.Node),
         _ => false,
     };
 
@@ -38,9 +38,14 @@ internal static class Access
         _ => Code.Ok,
     };
 
-    private static bool IsPeer(in Tables tables, NodeId node, Scope scope) => scope.Network is { } network
-        ? tables.Networks.ContainsKey(network) && tables.HasMember(network, node)
-        : scope.Node is { } holder && tables.ShareNetwork(node, holder);
+    private static bool IsPeer(in Tables tables, NodeId node, Scope scope)
+    {
+        if (scope.Network is not { } network) return scope.Node is { } other && Peering.ArePeers(tables, node, other);
+        if (scope.Node is not { } holder) return tables.Networks.ContainsKey(network) && tables.HasActiveMember(network, node);
+
+        // The holder may have expired or left, and its former peers still see the events of its values.
+        return !tables.IsSuspended(network, holder) && Peering.HasSeenTag(tables, Peering.SightOf(tables, network, node), network, holder);
+    }
 
     private static bool IsHolder(in Tables tables, Actor actor, Scope scope)
     {
@@ -49,7 +54,7 @@ internal static class Access
         // The members of a deleted network stay in the state for some entries, but their roles have ended.
         if (scope.Network is not { } network || !tables.Networks.ContainsKey(network)) return false;
         return actor.Kind == ActorKind.NetworkAdmin
-            ? actor.Network == network
-            : tables.TryGetMember(network, actor.Node, out var member) && member.Role >= Role.Admin;
+            ? actor.Network == network && !tables.IsPausedToken(actor)
+            : tables.TryGetMember(network, actor.Node, out var member) && member.Role >= Role.Admin && !tables.IsSuspended(network, actor.Node);
     }
 }

@@ -53,9 +53,28 @@ internal sealed partial class Draft
         Subtract(_hasher.Hash(new MemberKey(network, node), member));
         RemoveValuesOf(Scope.Of(network, node));
         RemoveEndOf(network, node);
+        TrySetSuspension(new(node, network), isSuspended: false);
         DropRoleIndex(network, node, member);
         Tables.Members = Tables.Members.Remove(network, node, MemberMap.HasDetails(member), _mark);
         Tables.MembersByJoin = Tables.MembersByJoin.Remove(new(network, member.JoinRevision), _mark);
+    }
+
+    /// <summary>Adds or removes the suspension of a member or a node. Returns false when nothing has changed.</summary>
+    public bool TrySetSuspension(NodeNetworkKey key, bool isSuspended)
+    {
+        if (Tables.Suspensions.ContainsKey(key) == isSuspended) return false;
+        if (isSuspended)
+        {
+            Add(_hasher.HashSuspension(key));
+            Tables.Suspensions = Tables.Suspensions.Set(key, default, _mark);
+        }
+        else
+        {
+            Subtract(_hasher.HashSuspension(key));
+            Tables.Suspensions = Tables.Suspensions.Remove(key, _mark);
+        }
+
+        return true;
     }
 
     /// <summary>

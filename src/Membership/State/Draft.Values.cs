@@ -50,6 +50,15 @@ internal sealed partial class Draft
         values.Names = use.Count == 1 ? values.Names.Remove(new(key.Name), _mark) : values.Names.Set(new(key.Name), use with { Count = use.Count - 1 }, _mark);
     }
 
+    /// <summary>Adds or replaces the history of a pool.</summary>
+    public void PutPool(PoolKey pool, PoolHistory history)
+    {
+        ref var values = ref Tables.Values;
+        if (values.Pools.TryGetValue(pool, out var old)) Subtract(_hasher.Hash(pool, old));
+        Add(_hasher.Hash(pool, history));
+        values.Pools = values.Pools.Set(pool, history, _mark);
+    }
+
     /// <summary>Returns the values with this name that wait for their removal with the members of deleted networks.</summary>
     public List<(ValueKey Key, ValueRow Row)> LeftoverValues(string name)
     {
@@ -90,6 +99,16 @@ internal sealed partial class Draft
         foreach (var (key, row) in Tables.Values.Rows.CopyRange(ValueKey.RangeOf(scope))) RemoveValue(key, row);
     }
 
+    private void RemovePoolsOf(NetworkId network)
+    {
+        ref var values = ref Tables.Values;
+        foreach (var (pool, history) in values.Pools.CopyRange(PoolKey.RangeOf(network)))
+        {
+            Subtract(_hasher.Hash(pool, history));
+            values.Pools = values.Pools.Remove(pool, _mark);
+        }
+    }
+
     private void Charge(ulong writer, long bytes)
     {
         ref var values = ref Tables.Values;
@@ -104,6 +123,10 @@ internal sealed partial class Draft
         ref var values = ref Tables.Values;
         Subtract(_hasher.Hash(key, row));
         Charge(row.Writer, -ValueRow.SizeOf(key.Name, row.Bytes.Length));
-        if (values.DeclarationOf(key.Name) is { Unique: true }) values.Unique = values.Unique.Remove(UniqueKey.Of(key, row.Bytes), _mark);
+        if (values.DeclarationOf(key.Name) is not { Unique: true }) return;
+        var content = UniqueKey.Of(key, row.Bytes);
+        values.Unique = values.Unique.Remove(content, _mark);
+        var pool = new PoolKey(content.Network, key.Name);
+        if (content.Number is { } number && values.Pools.TryGetValue(pool, out var history)) PutPool(pool, history.AfterReleasing(number));
     }
 }

@@ -159,6 +159,7 @@ internal sealed partial class Draft
     public void RemoveNetwork(Network network)
     {
         RemoveValuesOf(network.Id);
+        RemovePoolsOf(network.Id);
         Subtract(_hasher.Hash(network));
         Tables.Networks = Tables.Networks.Remove(network.Id, _mark);
         Tables.NetworkNames = Tables.NetworkNames.Remove(new(network.Name), _mark);
@@ -266,6 +267,7 @@ internal sealed partial class Draft
         RemoveFormerKeys(id, before: long.MaxValue);
         RemoveValuesOf(id);
         RemoveRenewalOf(id);
+        TrySetSuspension(new(id, NetworkId.Backbone), isSuspended: false);
         PutNodeEnd(id, NodeEnd.None);
         Subtract(_hasher.Hash(id, node));
         Tables.Nodes = Tables.Nodes.Remove(id, _mark);

@@ -14,6 +14,11 @@ public static partial class Invariants
 
             foreach (var ((node, network), _) in _t.Ends.Members)
                 Require(_t.Members.Contains(network, node), $"I14: an end belongs to node {node}, which is not a member of network {network}");
+            foreach (var ((node, network), _) in _t.Suspensions)
+            {
+                var isHeld = network.IsBackbone ? _t.Nodes.ContainsKey(node) : _t.Members.Contains(network, node);
+                Require(isHeld, $"I14: a suspension belongs to node {node}, which is not in network {network}");
+            }
         }
 
         private void CheckJoinKeys()
@@ -68,6 +73,7 @@ public static partial class Invariants
             foreach (var (name, key) in _t.Joins.Keys) draft.PutJoinKey(name, key);
             foreach (var (pair, removed) in _t.Joins.RemovedPairs) draft.PutRemovedPair(pair, removed);
             foreach (var (key, removal) in _t.Joins.Removals) draft.PutRemoval(key, removal);
+            foreach (var (key, _) in _t.Suspensions) draft.TrySetSuspension(key, isSuspended: true);
             foreach (var ((node, network), createdAt) in _t.Joins.Requests) draft.AddJoinRequest(network, node, createdAt);
         }
     }

@@ -37,6 +37,8 @@ public static partial class Invariants
             }
 
             Require(unique == _t.Values.Unique.Count, "I13: two values with a unique name have the same content");
+            foreach (var ((network, _), _) in _t.Values.Pools)
+                Require(network.IsBackbone || _t.Networks.ContainsKey(network), $"I12: a pool belongs to network {network}, which does not exist");
         }
 
         private void CheckDerivedValues(in ValueTables rebuilt)
@@ -51,6 +53,7 @@ public static partial class Invariants
         {
             foreach (var (_, declaration) in _t.Values.Declarations) draft.PutDeclaration(declaration);
             foreach (var (key, row) in _t.Values.Rows) draft.PutValue(key, row);
+            foreach (var (pool, history) in _t.Values.Pools) draft.PutPool(pool, history);
             foreach (var (number, record) in _t.Values.Events) draft.TryAppendValueEvent(number, record.Revision, record.Encoded.Span);
         }
     }

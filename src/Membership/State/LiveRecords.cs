@@ -26,17 +26,6 @@ internal static class LiveRecords
         return true;
     }
 
-    /// <summary>Returns true when both nodes are members of one network.</summary>
-    public static bool ShareNetwork(this in Tables t, NodeId one, NodeId other)
-    {
-        foreach (var network in t.Members.NetworksOfBoth(one, other))
-        {
-            if (t.Networks.ContainsKey(network) && !t.Ends.IsExpired(network, one) && !t.Ends.IsExpired(network, other)) return true;
-        }
-
-        return false;
-    }
-
     public static int CountMembers(this in Tables t, NetworkId network)
     {
         var (from, to) = Ranges.ByJoin(network);

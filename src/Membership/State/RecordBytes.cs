@@ -14,6 +14,7 @@ internal static class RecordBytes
     public const int Session = 700;
     public const int Signature = 16;
     public const int Renewal = 120;
+    public const int Suspension = 16;
     public const int Reader = 1_000;
 
     /// <summary>The size of an idempotency key, and of each further unit of <see cref="KeyedOutcome.Weight"/>.</summary>
@@ -31,7 +32,10 @@ internal static class RecordBytes
     public static int Of(Network network) =>
         400 + Of(network.Name) + Of(network.Policy.Description) + 2 * network.Policy.AllowedPorts.Length
         + (network.JoinToken is null ? 0 : 100) + (network.AdminToken is null ? 0 : 100)
-        + (network.Rules is { } rules ? 100 + Of(rules.Cycle.Text) + Of(rules.Grace?.Text ?? "") : 0);
+        + (network.Rules is { } rules ? 100 + Of(rules.Cycle.Text) + Of(rules.Grace?.Text ?? "") : 0)
+        + (network.PeerRules.IsDefault ? 0 : 48 + network.PeerRules.Pairs.Sum(static pair => 16 + Of(pair.First) + Of(pair.Second)));
+
+    public static int Of(PoolKey pool) => 160 + Of(pool.Name);
 
     public static int OfPolicy(ReadOnlyMemory<byte> document) => 64 + document.Length;
 

@@ -122,7 +122,7 @@ internal static partial class RecordFormat
         r.ReadArrayHeaderOf(10);
         var key = new RemovalKey(r.ReadNetworkId(), r.ReadPublicKey());
         var cause = (RemovalCause)r.ReadByte();
-        if (cause > RemovalCause.Removed) throw new FormatViolationException("cause of a removal");
+        if (cause > RemovalCause.Suspended) throw new FormatViolationException("cause of a removal");
         return (key, new(cause, r.ReadNodeId(), r.ReadTime(), r.ReadUInt64(), ReadUsedJoinKeys(ref r))
         {
             MemberEnd = ReadEnd(ref r),

@@ -101,7 +101,8 @@ internal static partial class RecordFormat
 
     public static void Write(ref FieldWriter w, Network n)
     {
-        w.WriteArrayHeader(n.ChangedAt == 0 ? 11 : 12);
+        var fields = !n.PeerRules.IsDefault ? 13 : n.ChangedAt != 0 ? 12 : 11;
+        w.WriteArrayHeader(fields);
         w.Write(n.Id);
         w.Write(n.Name);
         w.Write((byte)n.JoinRule);
@@ -114,12 +115,13 @@ internal static partial class RecordFormat
         foreach (var port in n.Policy.AllowedPorts) w.Write(port);
         w.Write(n.Policy.Description);
         FieldFormats.Write(ref w, n.Rules);
-        if (n.ChangedAt != 0) w.Write(n.ChangedAt);
+        if (fields > 11) w.Write(n.ChangedAt);
+        if (fields > 12) PeerRecordFormat.Write(ref w, n.PeerRules);
     }
 
     public static Network ReadNetwork(ref FieldReader r)
     {
-        var isChanged = r.ReadArrayHeaderOfOneMore(11);
+        var fields = r.ReadArrayHeader(13) is >= 11 and var count ? count : throw new FormatViolationException("wrong number of fields");
         return new Network
         {
             Id = r.ReadNetworkId(),
@@ -131,7 +133,8 @@ internal static partial class RecordFormat
             AdminToken = ReadVersionedVerifier(ref r),
             Policy = ReadPolicy(ref r),
             Rules = FieldFormats.ReadOptionalRuleSet(ref r),
-            ChangedAt = isChanged ? r.ReadUInt64() : 0,
+            ChangedAt = fields > 11 ? r.ReadUInt64() : 0,
+            PeerRules = fields > 12 ? PeerRecordFormat.ReadRules(ref r) : PeerRules.Everybody,
         };
     }
 
@@ -320,4 +323,6 @@ internal enum RecordKind : byte
     RemovedPair = 22,
     Removal = 23,
     Renewal = 24,
+    Suspension = 25,
+    Pool = 26,
 }

@@ -99,6 +99,20 @@ internal sealed class RecordHasher
         return new(End(ref writer), RecordBytes.Renewal);
     }
 
+    public RecordMeasure HashSuspension(NodeNetworkKey key)
+    {
+        var writer = Begin(RecordKind.Suspension);
+        PeerRecordFormat.WriteSuspension(ref writer, key);
+        return new(End(ref writer), RecordBytes.Suspension);
+    }
+
+    public RecordMeasure Hash(PoolKey pool, PoolHistory history)
+    {
+        var writer = Begin(RecordKind.Pool);
+        PeerRecordFormat.Write(ref writer, pool, history);
+        return new(End(ref writer), RecordBytes.Of(pool));
+    }
+
     public RecordMeasure Hash(ValueDeclaration declaration)
     {
         var writer = Begin(RecordKind.ValueDeclaration);

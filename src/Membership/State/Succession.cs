@@ -16,7 +16,7 @@ internal static class Succession
             ?? FindNonGuest(t, network, t.MembersByJoin)
             ?? FindLive(t, network, t.AdminsByJoin)
             ?? FindLive(t, network, t.MembersByJoin)
-            ?? default;
+            ?? FindSuspended(t, network);
     }
 
     /// <summary>Returns true when a network has a member that expires neither itself nor with its node.</summary>
@@ -26,16 +26,28 @@ internal static class Succession
         return t.Ends.CountUntil(network, EndTables.Never - 1) < t.MembersByJoin.CountBetween(from, to);
     }
 
-    /// <summary>Returns the first candidate that has not expired.</summary>
+    /// <summary>Returns the first candidate that is neither expired nor suspended.</summary>
     public static NodeId? FindLive(in Tables t, NetworkId network, in OrderedMap<JoinKey, NodeId> candidates)
     {
         var (from, to) = Ranges.ByJoin(network);
         foreach (var (_, node) in candidates.Between(from, to))
         {
-            if (!t.Ends.IsExpired(network, node)) return node;
+            if (!t.Ends.IsExpired(network, node) && !t.IsSuspended(network, node)) return node;
         }
 
         return null;
+    }
+
+    // A network with members needs an owner (I1). If all of them are suspended, the first one gets the role, and stays without rights.
+    private static NodeId FindSuspended(in Tables t, NetworkId network)
+    {
+        var (from, to) = Ranges.ByJoin(network);
+        foreach (var (_, node) in t.MembersByJoin.Between(from, to))
+        {
+            if (!t.Ends.IsExpired(network, node)) return node;
+        }
+
+        return default;
     }
 
     // Returns the first candidate that never expires, or else the first one that is not a guest.
@@ -47,6 +59,7 @@ internal static class Succession
         foreach (var (_, node) in candidates.Between(from, to))
         {
             if (t.Ends.IsExpired(network, node) || t.Ends.ImposedEndOf(network, node) != EndTables.Never) continue;
+            if (t.IsSuspended(network, node)) continue;
             if (!hasLasting || t.Ends.EndOf(network, node) == EndTables.Never) return node;
             first ??= node;
         }

@@ -32,6 +32,9 @@ internal struct Tables
     /// <summary>The latest renewal of each node that renews itself. The record lasts as long as its node.</summary>
     public OrderedMap<NodeId, LatestRenewal> Renewals;
 
+    /// <summary>The suspended members, and with the backbone the suspended nodes. A record ends with its member or node.</summary>
+    public OrderedMap<NodeNetworkKey, Present> Suspensions;
+
     public ValueTables Values;
 
     public EndTables Ends;

@@ -13,6 +13,9 @@ internal struct ValueTables
     /// <summary>The latest events of values, as of the last published state. They have a trail of their own, so that they displace no audit record.</summary>
     public AuditTrail Events;
 
+    /// <summary>The pools from which a number was allocated. A record ends with its network.</summary>
+    public OrderedMap<PoolKey, PoolHistory> Pools;
+
     // The fields below are derived.
 
     /// <summary>The names in use. All values with one name share its string.</summary>
@@ -85,17 +88,35 @@ internal readonly struct ValueRow(ValueKind kind, byte[] bytes, ulong revision)
 /// <summary>A name, and the number of values that have it.</summary>
 internal readonly record struct NameUse(string Name, int Count);
 
-/// <summary>Orders unique values by name, then by network, then by content.</summary>
+/// <summary>Orders unique values by name, then by network, then by content. Numbers come last, in numerical order.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="Network">The network of a member's value; the backbone for other values.</param>
 /// <param name="Bytes">The content.</param>
 internal readonly record struct UniqueKey(string Name, NetworkId Network, byte[] Bytes) : IComparable<UniqueKey>
 {
+    // The two fields fit into the padding of the key.
+    private readonly uint _number = Numbers.Read(Bytes) ?? 0;
+    private readonly bool _isNumber = Numbers.Read(Bytes) is not null;
+
+    private UniqueKey(PoolKey pool, uint number)
+        : this(pool.Name, pool.Network, [])
+    {
+        _number = number;
+        _isNumber = true;
+    }
+
+    /// <summary>The content as a number; null for any other content.</summary>
+    public uint? Number => _isNumber ? _number : null;
+
+    /// <summary>Returns a key by which to search for a number.</summary>
+    public static UniqueKey Of(PoolKey pool, uint number) => new(pool, number);
+
     public static UniqueKey Of(in ValueKey key, byte[] bytes) => new(key.Name, key.Scope is { Network: { } network, Node: not null } ? network : default, bytes);
 
     public int CompareTo(UniqueKey other)
     {
         if (string.CompareOrdinal(Name, other.Name) is not 0 and var byName) return byName;
-        return Network != other.Network ? Network.CompareTo(other.Network) : Bytes.AsSpan().SequenceCompareTo(other.Bytes);
+        if (Network != other.Network) return Network.CompareTo(other.Network);
+        return _isNumber || other._isNumber ? Nullable.Compare(Number, other.Number) : Bytes.AsSpan().SequenceCompareTo(other.Bytes);
     }
 }

@@ -42,7 +42,7 @@ internal static class Departure
         }
 
         c.State.TryGetMember(network, node, out var member);
-        c.Emit(new NetworkLeft(node, network) { Cause = cause });
+        c.Emit(new NetworkLeft(node, network) { Cause = cause, OldTags = TagChange.OldTagsOf(c, network, member) });
         Leave(c, network, node, member, inviteCause, ending);
     }
 

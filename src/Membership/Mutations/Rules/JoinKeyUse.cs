@@ -7,9 +7,12 @@ namespace Membership.Mutations;
 /// <remarks>Source: command specification, <c>join_with_key</c>.</remarks>
 internal static class JoinKeyUse
 {
-    /// <summary>Returns the key if it is live and the proof is right; otherwise null.</summary>
-    public static JoinKeyRow? FindValid(MutationContext c, JoinKeyName name, TokenMac proof) =>
-        c.State.TryGetJoinKey(name, out var key) && key.Verifier.Mac == proof && c.State.Tables.IsLive(name.Network, key, c.Now) ? key : null;
+    /// <summary>Returns the key if it is live, the proof is right, and its sponsor is not suspended; otherwise null.</summary>
+    public static JoinKeyRow? FindValid(MutationContext c, JoinKeyName name, TokenMac proof)
+    {
+        if (!c.State.TryGetJoinKey(name, out var key) || key.Verifier.Mac != proof) return null;
+        return c.State.Tables.IsLive(name.Network, key, c.Now) && !c.State.Tables.IsSuspended(name.Network, key.Sponsor) ? key : null;
+    }
 
     /// <summary>Returns the key if it is valid, and does not refuse the key pair; otherwise null.</summary>
     public static JoinKeyRow? FindAdmitting(MutationContext c, JoinKeyName name, TokenMac proof, PublicKey pair) =>
@@ -27,7 +30,7 @@ internal static class JoinKeyUse
 
         c.State.TryGetMember(name.Network, id, out var member);
         c.State.PutMember(name.Network, id, member with { Tags = key.Tags, TagsSetter = new(SetterKind.JoinKey), ExpirySetter = setter });
-        if (!key.Tags.IsEmpty) c.Emit(new MemberTagsChanged(name.Network, id, key.Tags));
+        if (!key.Tags.IsEmpty) c.Emit(new MemberTagsChanged(name.Network, id, key.Tags) { OldTags = TagChange.OldTagsOf(c, name.Network, member) });
         var expiresAt = Admission.Limit(c, name.Network, id, key.Sponsor, end);
         Spend(c, name, key);
         UsedKeys.Note(c.State, id, name, key.Enrols);

@@ -14,11 +14,12 @@ internal static class Removals
     public static bool Refuses(Draft state, JoinKeyName name, PublicKey pair) =>
         state.FindRemoval(new(name.Network, pair)) is { } removal && removal.Keys.Any(used => used.Name == name && removal.RefusesFrom(used) <= state.Now);
 
-    /// <summary>Records the departure of a member that has used a join key. The member must still be in the state.</summary>
+    /// <summary>Records the departure of a member that is suspended, or has used a join key. The member must still be in the state.</summary>
     public static void NoteDeparture(MutationContext c, NetworkId network, NodeId id, in Member member, Ending ending)
     {
         c.State.TryGetNode(id, out var node);
         var keys = UsedKeys.In(node, network);
+        if (TryNoteSuspension(c, network, id, node, ending)) return;
         if (keys.IsEmpty) return;
 
         var removal = new Removal(RemovalCause.None, id, c.Now, c.Revision, keys);
@@ -51,7 +52,7 @@ internal static class Removals
             if (old is null && !keys.Any(used => c.State.TryGetJoinKey(used.Name, out _))) continue;
 
             var removal = old ?? new(RemovalCause.None, id, c.Now, c.Revision, keys);
-            if (IsByAnotherCaller(c, id, ending))
+            if (removal.Cause != RemovalCause.Suspended && IsByAnotherCaller(c, id, ending))
             {
                 removal = new(RemovalCause.Deregistered, id, c.Now, c.Revision, keys);
             }
@@ -76,11 +77,20 @@ internal static class Removals
         }
     }
 
-    /// <summary>Ends the record of a new member. Its node takes over the keys, so that a later removal covers them.</summary>
-    public static void NoteAdmission(Draft state, NetworkId network, NodeId id, PublicKey pair)
+    /// <summary>Ends the record of a new member, and returns true if it was suspended.</summary>
+    /// <remarks>Its node takes over the keys, so that a later removal covers them.</remarks>
+    public static bool NoteAdmission(Draft state, NetworkId network, NodeId id, Node node)
     {
-        if (state.TakeRemoval(new(network, pair)) is { } removal) UsedKeys.TakeOver(state, id, removal.Keys);
+        var suspended = FindSuspended(state, network, id, node);
+        if (state.TakeRemoval(new(network, node.PublicKey)) is { } removal) UsedKeys.TakeOver(state, id, removal.Keys);
+        if (suspended is not { } key) return false;
+        state.TakeRemoval(key);
+        return true;
     }
+
+    /// <summary>Returns true when a node is suspended in a network, or would be after its admission.</summary>
+    public static bool IsOrWillBeSuspended(Draft state, NetworkId network, NodeId id, Node node) =>
+        state.Tables.IsSuspended(network, id) || (!state.IsMember(network, id) && FindSuspended(state, network, id, node) is not null);
 
     /// <summary>Lifts a removal. Returns false when there is none.</summary>
     public static bool TryLift(Draft state, RemovalKey key)
@@ -94,6 +104,34 @@ internal static class Removals
     public static void RemoveAll(Draft state, NetworkId network)
     {
         foreach (var (key, _) in state.Tables.Joins.Removals.CopyRange(RemovalKey.RangeOf(network))) state.TakeRemoval(key);
+    }
+
+    // A suspension follows the key pair, so that no departure ends it. The suspension of a node needs this only when the node ends.
+    private static bool TryNoteSuspension(MutationContext c, NetworkId network, NodeId id, Node node, Ending ending)
+    {
+        ref readonly var tables = ref c.State.Tables;
+        if (!tables.IsSuspended(network, id)) return false;
+        var nodeEnds = ending != Ending.Membership || tables.Ends.IsExpired(id);
+        if (!nodeEnds && !tables.Suspensions.ContainsKey(new(id, network))) return false;
+
+        var removal = new Removal(RemovalCause.Suspended, id, c.Now, c.Revision, UsedKeys.In(node, network));
+        c.State.StoreRemoval(new(network, node.PublicKey), removal);
+        if (!nodeEnds) return true;
+        foreach (var (_, former) in tables.FormerKeys.CopyRange(Ranges.FormerKeys(id))) c.State.StoreRemoval(new(network, former), removal);
+        return true;
+    }
+
+    // A node can have replaced its key since its departure.
+    private static RemovalKey? FindSuspended(Draft state, NetworkId network, NodeId id, Node node)
+    {
+        if (state.FindRemoval(new(network, node.PublicKey)) is { Cause: RemovalCause.Suspended }) return new(network, node.PublicKey);
+        if (node.KeyVersion == 1) return null;
+        foreach (var (_, former) in state.Tables.FormerKeys.CopyRange(Ranges.FormerKeys(id)))
+        {
+            if (state.FindRemoval(new(network, former)) is { Cause: RemovalCause.Suspended } removal && removal.Node == id) return new(network, former);
+        }
+
+        return null;
     }
 
     private static RemovalCause CauseByDates(Removal removal) =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Membership.Events;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership.Mutations;
 
@@ -55,13 +56,17 @@ internal readonly record struct TagChange(NetworkId Network, NodeId Target, Immu
         return Code.Ok;
     }
 
+    /// <summary>Returns the tags for an event that ends them; null in a network without peer rules. Streams find the former peers by these tags.</summary>
+    public static ImmutableArray<string>? OldTagsOf(MutationContext c, NetworkId network, in Member member) =>
+        Peering.HasRules(c.State.Tables, network) ? member.Tags : null;
+
     /// <summary>Replaces the tags of a member. A caller that confirms the present tags becomes their setter, too.</summary>
     public static void Set(MutationContext c, NetworkId network, NodeId id, in Member member, ImmutableArray<string> tags, Setter setter)
     {
         if (!tags.AsSpan().SequenceEqual(member.Tags.AsSpan()))
         {
             c.State.ChangeMember(network, id, member with { Tags = tags, TagsSetter = setter });
-            c.Emit(new MemberTagsChanged(network, id, tags));
+            c.Emit(new MemberTagsChanged(network, id, tags) { OldTags = OldTagsOf(c, network, member) });
         }
         else if (member.TagsSetter != setter)
         {

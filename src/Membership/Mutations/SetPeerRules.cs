@@ -1,0 +1,54 @@
+using Membership.Events;
+using Membership.Mutations;
+using Membership.Serialization;
+using Membership.State;
+
+namespace Membership;
+
+/// <summary><c>set_peer_rules</c>: replaces the pairs of tags that decide which members of a network are peers.</summary>
+/// <param name="Network">The network.</param>
+/// <param name="Rules">The rules, with up to 256 pairs.</param>
+/// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+public sealed record SetPeerRules(NetworkId Network, PeerRules Rules, NodeId? Node = null) : Mutation
+{
+    /// <inheritdoc/>
+    public override MutationKind Kind => MutationKind.SetPeerRules;
+
+    internal override MutationSubject Subject => new(Network);
+
+    internal override ShapeFault? CheckShape() => ShapeFault.Node(Node, "node_id") ?? ShapeFault.Network(Network) ?? CheckPairs();
+
+    internal override void WriteFields(ref FieldWriter w)
+    {
+        w.WriteArrayHeader(3);
+        w.Write(Network);
+        PeerRecordFormat.Write(ref w, Rules);
+        w.Write(Node);
+    }
+
+    internal static SetPeerRules Read(ref FieldReader r)
+    {
+        r.ReadArrayHeaderOf(3);
+        return new(r.ReadNetworkId(), PeerRecordFormat.ReadRules(ref r), r.ReadOptionalNodeId());
+    }
+
+    internal override Code Apply(MutationContext c)
+    {
+        if (RoleGate.OwnerOrAdmin(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
+        if (!Rules.Pairs.All(pair => IsSide(pair.First, c.Limits) && IsSide(pair.Second, c.Limits))) return Code.TagInvalid;
+
+        if (Rules.Equals(network.PeerRules)) return Code.Ok;
+        c.State.ChangeNetwork(network with { PeerRules = Rules });
+        c.Emit(new PeerRulesChanged(Network, Rules));
+        return Code.Ok;
+    }
+
+    private static bool IsSide(string side, Limits limits) => side == TagPair.Any || NameRules.IsLabel(side, limits.TagBytesMax);
+
+    private ShapeFault? CheckPairs()
+    {
+        var isWritable = Rules is { Pairs.Length: <= PeerRules.PairsMax }
+            && Rules.Pairs.All(static pair => NameRules.IsWellFormed(pair.First) && NameRules.IsWellFormed(pair.Second));
+        return isWritable ? null : new(Code.InvalidArgument, "pairs");
+    }
+}

@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using System.Globalization;
+
+namespace Membership.State;
+
+/// <summary>Finds free numbers among the values with one unique name. A number is a text of decimal digits without leading zeros, below 2^32.</summary>
+internal static class Numbers
+{
+    /// <summary>Returns the number in the content of a value; null for any other content.</summary>
+    public static uint? Read(ReadOnlySpan<byte> content)
+    {
+        if (content.Length is 0 or > 10 || content is [(byte)'0', _, ..] || content.ContainsAnyExceptInRange((byte)'0', (byte)'9')) return null;
+        return uint.TryParse(content, NumberStyles.None, NumberFormatInfo.InvariantInfo, out var number) ? number : null;
+    }
+
+    /// <summary>Returns the first free number from <paramref name="start"/> on, continuing at the start of the range; null when all are taken.</summary>
+    /// <remarks>A number that was released recently comes last, because machines may still have it in their configuration.</remarks>
+    public static uint? FindFree(in ValueTables values, PoolKey pool, uint first, uint last, uint start, ImmutableArray<uint> released)
+    {
+        for (var skipped = 0; skipped <= released.Length; skipped++)
+        {
+            if ((FindFirstFree(values, pool, start, last) ?? FindFirstFree(values, pool, first, last)) is not { } free) return null;
+            if (!released.Contains(free)) return free;
+            start = free == last ? first : free + 1;
+        }
+
+        foreach (var number in released)
+        {
+            if (number >= first && number <= last && !values.Unique.ContainsKey(UniqueKey.Of(pool, number))) return number;
+        }
+
+        return null;
+    }
+
+    // The index counts its keys, so a binary search finds the first gap without reading the numbers before it.
+    private static uint? FindFirstFree(in ValueTables values, PoolKey pool, uint from, uint to)
+    {
+        if (!values.Unique.ContainsKey(UniqueKey.Of(pool, from))) return from;
+        var before = values.Unique.CountLess(UniqueKey.Of(pool, from));
+        long low = from;
+        var high = Math.Min(to, low + values.Unique.Count) + 1;
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            var key = UniqueKey.Of(pool, (uint)middle);
+            var taken = values.Unique.CountLess(key) - before + (values.Unique.ContainsKey(key) ? 1 : 0);
+            if (taken == middle - from + 1) low = middle + 1;
+            else high = middle;
+        }
+
+        return low <= to ? (uint)low : null;
+    }
+}
+
+/// <summary>The values among which a number is unique: those with one name, of nodes or of the members of one network.</summary>
+/// <param name="Network">The network of the members; the backbone for the values of nodes.</param>
+/// <param name="Name">The name of the values.</param>
+internal readonly record struct PoolKey(NetworkId Network, string Name) : IComparable<PoolKey>
+{
+    // The tilde sorts after every character of a name.
+    public static (PoolKey From, PoolKey To) RangeOf(NetworkId network) => (new(network, ""), new(network, "~"));
+
+    public int CompareTo(PoolKey other) => Network != other.Network ? Network.CompareTo(other.Network) : string.CompareOrdinal(Name, other.Name);
+}
+
+/// <summary>The history of a pool, which keeps it from reusing a number at once.</summary>
+/// <param name="Last">The number that was allocated last.</param>
+/// <param name="Released">The numbers that were released last, the oldest first.</param>
+internal sealed record PoolHistory(uint Last, ImmutableArray<uint> Released)
+{
+    /// <summary>The greatest length of <see cref="Released"/>.</summary>
+    public const int ReleasedMax = 16;
+
+    public PoolHistory AfterAllocating(uint number) => new(number, Released.Remove(number));
+
+    public PoolHistory AfterReleasing(uint number) => this with { Released = [.. Released.Remove(number).TakeLast(ReleasedMax - 1), number] };
+}

@@ -1,0 +1,32 @@
+namespace Membership.State;
+
+/// <summary>Reads the suspensions. A member is suspended by a record of its own, or by that of its node, which names the backbone.</summary>
+internal static class Suspensions
+{
+    /// <summary>Returns true when a node is suspended in a network, or in all networks.</summary>
+    public static bool IsSuspended(this in Tables t, NetworkId network, NodeId node) =>
+        !t.Suspensions.IsEmpty && (t.Suspensions.ContainsKey(new(node, network)) || t.IsSuspended(node));
+
+    /// <summary>Returns true when a node is suspended in all networks.</summary>
+    public static bool IsSuspended(this in Tables t, NodeId node) => t.Suspensions.ContainsKey(new(node, NetworkId.Backbone));
+
+    /// <summary>Returns true when a node is suspended in all networks, or in a live one.</summary>
+    public static bool IsSuspendedAnywhere(this in Tables t, NodeId node)
+    {
+        var (from, to) = Ranges.OfNode(node);
+        foreach (var ((_, network), _) in t.Suspensions.Between(from, to))
+        {
+            if (network.IsBackbone || (t.Networks.ContainsKey(network) && t.HasMember(network, node))) return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns true for a network's admin token that a suspended node has set.</summary>
+    public static bool IsPausedToken(this in Tables t, Actor actor) =>
+        actor.Kind == ActorKind.NetworkAdmin && !t.Suspensions.IsEmpty
+        && t.Networks.TryGetValue(actor.Network, out var network) && t.IsSuspended(network.Id, network.AdminToken?.Setter ?? default);
+
+    /// <summary>Returns true for a member that is neither expired nor suspended.</summary>
+    public static bool HasActiveMember(this in Tables t, NetworkId network, NodeId node) => t.HasMember(network, node) && !t.IsSuspended(network, node);
+}
