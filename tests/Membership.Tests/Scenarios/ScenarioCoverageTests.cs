@@ -73,10 +73,11 @@ public sealed class ScenarioCoverageTests
     private static IEnumerable<MutationRun> Decided(IEnumerable<MutationRun> runs, MutationKind kind) =>
         runs.Where(run => run.Kind == kind && run.Version == MembershipState.NewestVersion && !run.Outcome.Repeated);
 
-    // The common checks come before those of the mutation.
+    // The common checks come before those of the mutation. A code of both kinds counts as the mutation's own.
     private static IEnumerable<string> RejectionsIn(IEnumerable<MutationRun> runs, MutationKind kind)
     {
         var common = CommonChecks.OfStateMachine(EntryOf(kind)).SelectMany(check => check.Codes).ToHashSet();
+        common.RemoveWhere(code => EntryOf(kind).Rejections.Any(row => row.Code == code));
         return Decided(runs, kind).Where(run => !run.Outcome.IsOk && !common.Contains(run.Outcome.Code)).Select(run => RejectionRow.KeyOf(run.Outcome));
     }
 }

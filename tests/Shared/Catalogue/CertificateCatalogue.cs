@@ -20,6 +20,7 @@ internal static class CertificateCatalogue
                 new(ReadOnly, "The caller has a read-only token. A certificate is a credential."),
                 new(InvalidArgument, "The query is not `linearizable`, or has `at_revision`."),
                 NotNodeOrAdmin,
+                new(Suspended, "The node is a suspended member of the network."),
                 HiddenNetworkOrBackbone,
                 new(NotAMember, "The node is not a member of the network, or its membership expires within the present second."),
             ],
@@ -27,6 +28,7 @@ internal static class CertificateCatalogue
                 - Any replica issues the certificate, without a log entry. It is a JWT with the algorithm `EdDSA`, and has [these
                   claims](../queries.md#certificates).
                 - It expires after the option `MemberCertificateLifetime`, or with the membership if that comes first.
+                - A certificate does not enforce [peer rules](set_peer_rules.md), and a later suspension does not end it.
                 """,
             Answer = new() { ["certificate"] = "The JWT.", ["expires_at"] = "The expiry of the certificate, in Unix seconds." },
         },

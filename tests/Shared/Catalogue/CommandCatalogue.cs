@@ -10,6 +10,7 @@ internal static class CommandCatalogue
         ("Networks", NetworkCatalogue.Entries),
         ("Members", MemberCatalogue.Entries),
         ("Tags", TagCatalogue.Entries),
+        ("Suspension", SuspensionCatalogue.Entries),
         ("Invites", InviteCatalogue.Entries),
         ("Expiry", ExpiryCatalogue.Entries),
         ("Join keys and removals", JoinKeyCatalogue.Entries),

@@ -25,6 +25,9 @@ internal sealed record CommandEntry(string Name)
     /// <summary>The condition for <c>state_full</c>; null for a mutation that never gets this code. A query ignores it.</summary>
     public string? WhenFull { get; init; } = FullState.Growth;
 
+    /// <summary>True when the common checks let a suspended caller pass.</summary>
+    public bool IsOpenToSuspended { get; init; }
+
     /// <summary>The changes of a mutation, or the further rules of a query.</summary>
     public string Effects { get; init; } = "";
 

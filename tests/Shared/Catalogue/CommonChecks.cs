@@ -40,6 +40,11 @@ internal static class CommonChecks
         foreach (var check in OfSessions) yield return check;
         if (entry.WhenFull is { } condition) yield return new([StateFull], condition);
         yield return new([Overloaded], "The replica has no room for the request or for its outcome now. Try again.");
+        if (entry.IsOpenToSuspended) yield break;
+        yield return new(
+            [Suspended],
+            "The caller is a [suspended node](set_node_suspended.md). Or the request names a network in which the caller, or the setter of its admin token, "
+            + "is [suspended](set_member_suspended.md).");
     }
 
     /// <summary>Returns the checks of a query or of a command for operators.</summary>

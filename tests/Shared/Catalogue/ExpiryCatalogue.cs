@@ -81,6 +81,7 @@ internal static class ExpiryCatalogue
         },
         new("renew_node")
         {
+            IsOpenToSuspended = true,
             Purpose = "Renew three times in each lifetime, so that one lost renewal does no harm.",
             Callers = Allowed.NodeOrAdmins,
             Methods = ["RenewNodeAsync"],

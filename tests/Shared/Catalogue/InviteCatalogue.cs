@@ -32,6 +32,7 @@ internal static class InviteCatalogue
                 new(NotInviteNetwork, "The join rule is neither `invite` nor `approval`."),
                 new(ActorNotAMember, "The inviter sends the request itself, and is not a member."),
                 new(RoleRequired, "The inviter sends the request itself, and is a plain member."),
+                new(Suspended, "The inviter is suspended."),
                 AsGuest("the inviter is not this guest"),
                 new(NodeNotFound, "The target is not registered."),
                 new(AlreadyMember, "The target is a member of the network already."),
@@ -45,9 +46,14 @@ internal static class InviteCatalogue
                 - The target gets an invite, which expires when it is more than 30 days old.
                 - If the target has a live invite to the network, from any inviter, the command succeeds and changes nothing.
                 - The invite ends when its inviter leaves the network or is demoted.
+                - The invite pauses while its inviter is [suspended](set_member_suspended.md). A new invite then replaces it.
                 - If a [guest](../admission.md#guests) or its admin token sends the invite, the new member inherits the guest's expiry.
                 """,
-            Events = [new("invite.created", "The target had no live invite to the network.")],
+            Events =
+            [
+                new("invite.revoked", "The target had an invite whose inviter is suspended.", "revoked"),
+                new("invite.created", "The target had no live invite to the network, or one whose inviter is suspended."),
+            ],
             MayYieldNoEvent = true,
             Answer = new() { ["target_node_id"] = "The invited node.", ["status"] = "`already_invited` if the target had a live invite." },
         },
@@ -63,7 +69,7 @@ internal static class InviteCatalogue
                 BadField,
                 NamesBackbone,
                 new(NotAuthorized, "The caller is not the node in `node_id`."),
-                new(InviteNotFound, "The node has no live invite to the network, or the network does not exist."),
+                new(InviteNotFound, "The node has no live invite to the network, the inviter is suspended, or the network does not exist."),
                 .. Room("This check applies only if `accept` is true. The invite is kept."),
             ],
             WhenFull = $"{FullState.Growth} A request that declines still passes.",
@@ -77,6 +83,7 @@ internal static class InviteCatalogue
             [
                 new("invite.responded", "Always."),
                 new("network.joined", "The node accepts."),
+                SuspendedAgain,
                 RequestEndsByJoining,
                 InheritedExpiry,
                 FirstJoiner,
@@ -110,7 +117,7 @@ internal static class InviteCatalogue
             Rejections = [BadField, NotNodeOrAdmin, UnknownNode],
             Answer = new()
             {
-                ["invites"] = "The live invites, in the order of their arrival.",
+                ["invites"] = "The live invites, in the order of their arrival, without those of suspended inviters.",
                 ["invites[].timestamp"] = "The time of the invite, in Unix seconds.",
             },
         },

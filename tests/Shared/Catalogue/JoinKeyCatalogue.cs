@@ -8,7 +8,7 @@ namespace Membership.TestSupport.Catalogue;
 internal static class JoinKeyCatalogue
 {
     private const string KeyInvalidCases =
-        "The key is wrong, expired, used up or revoked, or a [removal](../admission.md#removals) makes it refuse this machine.";
+        "The key is wrong, expired, used up or revoked, its creator is suspended, or a [removal](../admission.md#removals) makes it refuse this machine.";
 
     private const string TermsOfKey = """
         - The member gets the tags of the key, and expires after the key's `member_lifetime_s`, if it has one.
@@ -53,7 +53,7 @@ internal static class JoinKeyCatalogue
             Effects = """
                 - The network gets a key with a random id. The state holds only a verifier of the secret, so store the text of the key.
                 - The key expires by cluster time, so an outage does not extend it.
-                - A key that a member has created ends when this member leaves in any way, or is demoted.
+                - A key that a member has created ends when this member leaves in any way, or is demoted. It pauses while the member is suspended.
                 - If the random id is in use, the replica proposes the request again with another id. In a transaction, the step is rejected with
                   `key_in_use` instead.
                 """,
@@ -105,6 +105,7 @@ internal static class JoinKeyCatalogue
             Events =
             [
                 new("network.joined", "Always. The event names the key in `key_id`."),
+                SuspendedAgain,
                 RequestEndsByJoining,
                 new("member_tags.changed", "The key has tags."),
                 new("member.expiry_set", "The member gets an expiry."),
@@ -140,6 +141,7 @@ internal static class JoinKeyCatalogue
                 new(
                     JoinTokenInvalid,
                     $"{KeyInvalidCases} Or the key lacks `enrols`. A member that a key with `enrols` has admitted to this network passes with any key."),
+                new(Suspended, "The node is suspended in all networks, and is not a member of this one."),
                 .. Room("This check applies only to a new member."),
                 NodesAtLimit,
             ],
@@ -160,6 +162,7 @@ internal static class JoinKeyCatalogue
                 - A live key with `enrols` that is new to the node replaces the lifetime, the tags and the expiry, as far as no caller has set them. It changes
                   neither the lifetime nor the expiry of an owner or an admin, and not the lifetime of a node with another membership.
                 - A lifetime that the node has chosen itself counts as different from the key's, even if both have the same length.
+                - A [suspended](set_member_suspended.md) member only renews its lease. A new key takes effect when it enrols again after it is resumed.
 
                 The replica checks the request before it writes to the log:
 
@@ -175,6 +178,7 @@ internal static class JoinKeyCatalogue
                 new("node.ephemeral_set", "The key changes the node's lifetime. For a registered node that joins, this event follows those of joining."),
                 new("node.expiry_set", "The machine returns before the fixed expiry of its former node, and keeps that date."),
                 new("network.joined", "The node was not a member. The event names the key in `key_id`."),
+                SuspendedAgain,
                 RequestEndsByJoining,
                 new("member_tags.changed", "The key changes the member's tags."),
                 new("member.expiry_set", "The key changes the member's expiry."),
@@ -200,7 +204,10 @@ internal static class JoinKeyCatalogue
             Fields = new() { ["public_key"] = "The Ed25519 key of the removed machine: 32 bytes in base64." },
             Rejections = [BadFieldInParser, NamesBackbone, NotAdmin, UnknownNetwork],
             WhenFull = null,
-            Effects = "- The removal ends. The machine must then join or enrol again. Each admission of the key pair ends its removal, too.",
+            Effects = """
+                - The removal ends. The machine must then join or enrol again. Each admission of the key pair ends its removal, too.
+                - After a removal with the cause `suspended` was lifted, the machine returns as an active member.
+                """,
             Events = [new("removal.lifted", "The key pair had a removal.")],
             MayYieldNoEvent = true,
             Answer = new() { ["existing"] = "True when the key pair had a removal." },
@@ -221,7 +228,8 @@ internal static class JoinKeyCatalogue
         },
         new("list_removals")
         {
-            Purpose = "A machine that has used a join key gets a [removal](../admission.md#removals) when it is kicked or deregistered, expires or leaves.",
+            Purpose = "A machine that has used a join key gets a [removal](../admission.md#removals) when it is kicked or deregistered, expires or leaves. "
+                + "So does every suspended member.",
             Callers = Allowed.Managers,
             Methods = ["ListRemovalsAsync"],
             Tool = ["removal list"],
@@ -230,7 +238,7 @@ internal static class JoinKeyCatalogue
             Answer = new()
             {
                 ["removals[].node_id"] = "The node that had the key pair, if it is known.",
-                ["removals[].cause"] = "`kicked`, `deregistered`, `expired`, `left` or `removed`. Later releases add causes.",
+                ["removals[].cause"] = "`kicked`, `deregistered`, `expired`, `left`, `suspended` or `removed`. Later releases add causes.",
             },
         },
     ];

@@ -59,6 +59,7 @@ internal static class JoinRequestCatalogue
                 new("join_request.removed", "The caller approves.", "approved"),
                 new("join_request.removed", "The caller declines.", "declined"),
                 new("network.joined", "The caller approves."),
+                SuspendedAgain,
                 InheritedExpiry,
                 InviteEndsByJoining,
                 FirstJoiner,

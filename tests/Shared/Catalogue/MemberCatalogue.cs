@@ -23,7 +23,9 @@ internal static class MemberCatalogue
                 NotNodeOrAdmin,
                 UnknownNode,
                 UnknownNetwork,
-                new(JoinTokenInvalid, "The join rule is `token`, and the token is wrong or missing. A registry admin needs the token, too."),
+                new(
+                    JoinTokenInvalid,
+                    "The join rule is `token`, and the token is wrong or missing, or its setter is suspended. A registry admin needs the token, too."),
                 new(InviteOnly, "The join rule is `invite` or `approval`."),
                 IsMember,
                 .. Room(),
@@ -35,7 +37,7 @@ internal static class MemberCatalogue
                 {Admitted}
                 - If the setter of the join token is a [guest](../admission.md#guests), the new member inherits its expiry.
                 """,
-            Events = [new("network.joined", "Always."), InheritedExpiry, FirstJoiner],
+            Events = [new("network.joined", "Always."), SuspendedAgain, InheritedExpiry, FirstJoiner],
             Answer = new() { ["expires_at"] = "The expiry that the member has inherited from a guest, in Unix seconds." },
         },
         new("leave_network")
@@ -153,6 +155,7 @@ internal static class MemberCatalogue
                 NotEnterprise,
                 new(NotAMember, "The new owner is not a member of the network."),
                 new(AlreadyOwner, "The new owner is the owner already."),
+                new(Suspended, "The new owner is suspended."),
             ],
             WhenFull = FullState.Reserve,
             Effects = """
@@ -177,6 +180,7 @@ internal static class MemberCatalogue
                 UnknownNetwork,
                 UnknownNode,
                 new(CannotChangeOwner, "The node is the owner, and the request has another role. Make another member the owner instead."),
+                new(Suspended, "The node would become the owner, but it is suspended, or has a removal with the cause `suspended`."),
                 .. Room("This check applies only to a new member."),
             ],
             WhenFull = $"{FullState.Growth} For a node that is a member already, the command may also use the reserve above the limit.",
@@ -190,6 +194,7 @@ internal static class MemberCatalogue
             Events =
             [
                 new("network.joined", "The node was not a member."),
+                SuspendedAgain,
                 RequestEndsByJoining,
                 new("network.ownership_transferred", "The member replaces the owner."),
                 new("member.promoted", "The member becomes an admin."),
@@ -232,6 +237,8 @@ internal static class MemberCatalogue
                 ["nodes[].joined_at"] = "The time of joining, in Unix seconds. For the backbone: the time of registration.",
                 ["nodes[].expires_at"] = "The expiry of the membership or of its node, the earlier one, in Unix seconds.",
                 ["nodes[].temporary"] = "True when the membership has an expiry of its own.",
+                ["nodes[].suspended"] = "True when the member is suspended, in this network or with its node.",
+                ["nodes[].node_suspended"] = "True when the node is suspended in all its networks.",
                 ["nodes[].public_key"] = "The key of the node. Present for the backbone if the request has `details`, `public_key` or `external_id`.",
                 ["nodes[].external_id"] = "The external id of the node. Present together with `public_key`.",
                 ["nodes[].tags_set_by"] = "The setter of the tags, if it is known: `admin`, `network_token`, `join_key`, or a node such as `node:7`. "
@@ -246,6 +253,7 @@ internal static class MemberCatalogue
             Methods = ["GetMemberRoleAsync"],
             Tool = ["member role"],
             Rejections = [BadField, HiddenNetworkOrBackbone, new(NodeNotFound, "`target_node_id` is 0."), TargetNotMember],
+            Answer = new() { ["suspended"] = "True when the member is suspended, in this network or with its node. Its role then gives it no rights." },
         },
     ];
 }

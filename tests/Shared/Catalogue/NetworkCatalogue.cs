@@ -63,7 +63,7 @@ internal static class NetworkCatalogue
             WhenFull = null,
             Effects = """
                 - The network is removed with all that belongs to it: members, tags, invites, join requests, join keys, removals, pre-assigned roles,
-                  policies, tokens and values.
+                  policies, peer rules, tokens and values.
                 - Its name is free at once. Its id is used again only after all 65 535 ids have been used.
                 """,
             Events =
@@ -149,6 +149,7 @@ internal static class NetworkCatalogue
             Effects = """
                 - The new token replaces the old one, which stops working at once.
                 - The token acts for the node that has set it. It ends if that node expires as a [guest](../admission.md#guests), or by its fixed expiry.
+                - While that node is [suspended](set_member_suspended.md), the token's changes get `suspended`, and its queries count as anonymous.
                 """,
             Events = [new("network.admin_token_changed", "The request sets a token, even the present one, or removes a token.")],
             MayYieldNoEvent = true,
@@ -235,7 +236,7 @@ internal static class NetworkCatalogue
             },
             Rejections = [BadField, ListTooLarge],
             Effects = """
-                - A caller sees the networks with the join rule `open`, and those of which it is a member.
+                - A caller sees the networks with the join rule `open`, and those of which it is a member that is not suspended.
                 - Registry admins see all networks, and so does every caller if the option `DirectoryAccess` is `open`.
                 """,
             Answer = new(NetworkFields("networks[].")) { ["networks"] = "The networks, ordered by id. The backbone comes first." },
@@ -283,6 +284,7 @@ internal static class NetworkCatalogue
         [path + "approval"] = "True when the join rule is `approval`.",
         [path + "members"] = "The number of members. For the backbone, only registry admins get it, unless the option `DirectoryAccess` is `open`.",
         [path + "max_members"] = "The limit of members, if there is one.",
+        [path + "peer_rules"] = "The [pairs of tags](set_peer_rules.md) that decide which members are peers. Absent for the default, `*:*`.",
         [path + "join_token_set_by"] = $"The node that has set the join token. It is shown to {Allowed.Managers}.",
         [path + "admin_token_set_by"] = "The node that has set the admin token. It is shown to the same callers.",
     };

@@ -47,7 +47,7 @@ internal static class NodeCatalogue
             Callers = Allowed.NodeOrAdmins,
             Methods = ["DeregisterNodeAsync"],
             Tool = ["node deregister"],
-            Rejections = [BadField, NotNodeOrAdmin],
+            Rejections = [BadField, new(Suspended, "The caller is a node that is suspended in one of its networks."), NotNodeOrAdmin],
             WhenFull = null,
             Effects = $"""
                 - The node is removed with its values, its join requests, and the invites that it has sent or received.
@@ -138,12 +138,14 @@ internal static class NodeCatalogue
         new("get_node")
         {
             Purpose = "Node ids and public keys are public, because nodes verify each other's signatures with them.",
-            Callers = Allowed.Everyone,
+            Callers = $"{Allowed.Everyone}. A member of a network with peer rules is shown only to itself, its peers, the callers that manage such a network "
+                + "of it, and registry admins",
             Methods = ["GetNodeAsync"],
             Tool = ["node get"],
-            Rejections = [BadField, UnknownNode],
+            Rejections = [BadField, UnknownNode, new(NotAuthorized, "The node is a member of a network with peer rules, which hide it from the caller.")],
             Answer = new()
             {
+                ["suspended"] = "True when the node is suspended in all its networks.",
                 ["expires_at"] = "The earlier of the node's fixed expiry and the end of its lease, in Unix seconds. Absent if the node has neither.",
                 ["lifetime_s"] = "The lifetime of an ephemeral node, in seconds.",
                 ["networks"] = "The networks of the node that the caller may see, without the backbone.",

@@ -10,16 +10,19 @@ internal static class SharedEffects
 
     public const string Admitted = """
         - The new member loses its invite and its join request to the network. The admission also ends a [removal](../admission.md#removals) of its key pair.
+        - If that removal has the cause `suspended`, the new member is [suspended](set_member_suspended.md) again.
         """;
 
     public const string Departed = """
         - The member loses its tags, its expiry and its values. The invites that it has sent to the network, and the join keys that it has created, are removed.
+        - A [suspended](set_member_suspended.md) member gets a [removal](../admission.md#removals) with the cause `suspended`.
+        - In a network with [peer rules](set_peer_rules.md), the event of the departure has the member's tags in `old_tags`.
         """;
 
     public const string Succession = """
         - If the owner departs, another member takes over. Members that are not [guests](../admission.md#guests) come before guests, and within each group,
           admins come before plain members. Among those that are not guests, a member that never expires comes before others of its role. Then the member that
-          joined first wins. A network without members is kept.
+          joined first wins. A suspended member takes over only if all others are suspended, too. A network without members is kept.
         """;
 
     public const string GuestTokens = """
@@ -36,6 +39,8 @@ internal static class SharedEffects
     public static EventRow InviteEndsByJoining { get; } = new("invite.revoked", "The new member had an invite to the network.", "joined");
 
     public static EventRow RequestEndsByJoining { get; } = new("join_request.removed", "The new member had asked to join the network.", "joined");
+
+    public static EventRow SuspendedAgain { get; } = new("member.suspension_set", "The new member had a removal with the cause `suspended`.");
 
     public static EventRow InheritedExpiry { get; } = new("member.expiry_set", "The new member inherits the expiry of a guest.");
 

@@ -11,7 +11,8 @@ internal static class TagCatalogue
           [replaces the tags](../admission.md#enrolling-again).
         """;
 
-    private static EventRow TagsChanged { get; } = new("member_tags.changed", "The tags change.");
+    private static EventRow TagsChanged { get; } = new(
+        "member_tags.changed", "The tags change. In a network with peer rules, the event has the former tags in `old_tags`.");
 
     public static CommandEntry[] Entries { get; } =
     [

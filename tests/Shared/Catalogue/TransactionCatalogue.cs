@@ -36,7 +36,7 @@ internal static class TransactionCatalogue
         new(
             null,
             "A step fails a check of its command, on the state that the earlier steps have left. The code is `not_authorized` if an earlier step has "
-            + "replaced or removed the caller's key or token."),
+            + "replaced or removed the caller's key or token. Each step of a suspended caller gets `suspended` if it would as a single command."),
     ];
 
     public static CommandEntry[] Entries { get; } =
@@ -50,6 +50,7 @@ internal static class TransactionCatalogue
             Tool = ["transaction run"],
             Fields = Fields,
             Rejections = Checks,
+            IsOpenToSuspended = true,
             WhenFull = "One of the steps would get this code as a single command.",
             Effects = """
                 - The steps take effect in order. Each step takes one revision, and the answer has the last one. A transaction without steps only checks its
@@ -77,6 +78,7 @@ internal static class TransactionCatalogue
             Tool = ["transaction run --dry-run"],
             Fields = Fields,
             Rejections = Checks,
+            IsOpenToSuspended = true,
             WhenFull = "One of the steps would get this code as a single command.",
             Effects = """
                 - The replica applies the transaction to a private copy of a state that includes every acknowledged change. It adds no log entry.

@@ -78,7 +78,7 @@ internal static class ValueCatalogue
                 | --- | --- | --- | --- |
                 | `admins` | registry admins | registry admins | registry admins |
                 | `holder` | the node | the owner, the members with the role `admin`, and the admin token | all holders of the node and of the network |
-                | `peers` | the node's [peers](list_peers.md) | the members | the members |
+                | `peers` | the node's [peers](list_peers.md) | the members that are not suspended | the member's peers in this network |
                 | `viewers` | all callers | the [viewers](../queries.md#viewers) of the network | the viewers of the network |
 
                 A value of the cluster has neither a holder nor peers. With `viewers`, all callers may read it.
@@ -119,6 +119,50 @@ internal static class ValueCatalogue
             Events = [new("value.set", "The value changes, and its name is not `quiet`.")],
             MayYieldNoEvent = true,
             Answer = new() { ["name"] = "The name of the value.", ["existing"] = "True when the scope had a value with this name before." },
+        },
+        new("allocate_value")
+        {
+            Purpose = "Use it to give each machine an address. The value is the number in decimal digits, so [`set_value`](set_value.md) chooses or moves a "
+                + "number, and [`find_value`](find_value.md) finds its holder.",
+            Callers = Writers,
+            Methods = ["AllocateValueAsync"],
+            Tool = ["value allocate"],
+            Fields = new()
+            {
+                ["network_id"] = "The network of the member. Without this field, the holder is the node.",
+                ["node_id"] = "The node that gets the number.",
+                ["name"] = "A name that is declared as unique.",
+                ["first"] = "The lowest number of the range, from 0 to 4 294 967 295.",
+                ["last"] = "The highest number of the range. It must not be less than `first`.",
+            },
+            Rejections =
+            [
+                .. WriterGate,
+                new(ValueNotUnique, "The name is not declared as unique."),
+                new(ValueInvalid, "The holder has a value with this name that is not a number."),
+                new(RangeFull, "The holder has no number, and each number of the range is taken."),
+                new(NotAuthorized, "The number is new, and the `scopes` of the declaration do not allow this kind of scope."),
+                new(ValueTooLarge, "The number is new, and has more digits than the declared `max_bytes`."),
+                new(TooManyValues, "The number is new, and its node or member has 64 values."),
+                new(ValuesFull, "The number is new, and there is no room for it, as for [`set_value`](set_value.md)."),
+            ],
+            WhenFull = $"{FullState.Growth} A request for a holder that has a value with this name still passes.",
+            Effects = """
+                - A holder that has a number keeps it, even outside the range. To give it another number, remove its value first.
+                - Otherwise the holder gets a free number as a text. The numbers of members are unique within their network, and those of nodes among all nodes.
+                - The search continues after the number that was allocated last for this name and network, and wraps at the end of the range. It takes one of
+                  the 16 numbers that were released last only when no other is free.
+                - The number ends with its holder. A suspended holder keeps it.
+                - In a [transaction](run_transaction.md), the step can follow an enrolment and name its node, so that both take one commit.
+                """,
+            Events = [new("value.set", "The number is new, and its name is not `quiet`.")],
+            MayYieldNoEvent = true,
+            Answer = new()
+            {
+                ["name"] = "The name of the value.",
+                ["number"] = "The number of the holder.",
+                ["existing"] = "True when the holder had this number before.",
+            },
         },
         new("remove_value")
         {
