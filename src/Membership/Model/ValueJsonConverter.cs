@@ -8,8 +8,8 @@ using System.Text.Json.Serialization;
 namespace Membership;
 
 /// <summary>
-/// Writes ids as numbers, and keys, addresses and request ids as texts. These types name this converter, so an application does not have to. It also reads
-/// the objects that the serializer wrote for them up to release 0.4.0.
+/// Writes ids as numbers, keys, addresses, request ids and pairs of tags as texts, and peer rules as a list of pairs. These types name this converter, so an
+/// application does not have to. It also reads the objects that the serializer wrote for them up to release 0.4.0.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ValueJsonConverter : JsonConverterFactory
@@ -18,10 +18,14 @@ public sealed class ValueJsonConverter : JsonConverterFactory
 
     internal static NumberConverter<NetworkId> Network { get; } = new(id => id.Value, NetworkId.TryParse);
 
+    internal static TextConverter<TagPair> Pair { get; } = new(pair => pair.ToString(), TagPair.TryParse);
+
     internal static JsonConverter[] All { get; } =
     [
         Node,
         Network,
+        Pair,
+        new PeerRulesConverter(),
         new TextConverter<PublicKey>(key => key.ToString(), PublicKey.TryParse),
         new TextConverter<NodeAddress>(
             address => address.ToString(), NodeAddress.TryParse, json => new(Network.FromObject(Field(json, "Network")), Node.FromObject(Field(json, "Node")))),
@@ -91,4 +95,23 @@ internal sealed class NumberConverter<T>(Func<T, uint> toNumber, TryReadText<T> 
     private static string ToText(uint number) => number.ToString(NumberFormatInfo.InvariantInfo);
 
     private T Parse(string? text) => tryRead(text, out var value) ? value : throw new JsonException();
+}
+
+/// <summary>Converts peer rules, which are a list of texts in JSON.</summary>
+internal sealed class PeerRulesConverter : JsonConverter<PeerRules>
+{
+    public override PeerRules Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        if (reader.TokenType != JsonTokenType.StartArray) throw new JsonException();
+        var pairs = new List<TagPair>();
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndArray) pairs.Add(ValueJsonConverter.Pair.Read(ref reader, typeof(TagPair), options));
+        return new(pairs);
+    }
+
+    public override void Write(Utf8JsonWriter writer, PeerRules value, JsonSerializerOptions options)
+    {
+        writer.WriteStartArray();
+        foreach (var pair in value.Pairs) ValueJsonConverter.Pair.Write(writer, pair, options);
+        writer.WriteEndArray();
+    }
 }
