@@ -254,6 +254,23 @@ public abstract class ForwardingMembership(IMembership inner) : IMembership
         Inner.DryRunAsync(transaction, cancel);
 
     /// <inheritdoc/>
+    public virtual Task<ClientOutcome<NetworkPeerRules>> SetPeerRulesAsync(NetworkId network, PeerRules rules, CancellationToken cancel = default) =>
+        Inner.SetPeerRulesAsync(network, rules, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<MemberSuspension>> SetMemberSuspendedAsync(
+        NetworkId network, NodeId target, bool suspended, CancellationToken cancel = default) =>
+        Inner.SetMemberSuspendedAsync(network, target, suspended, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<NodeSuspension>> SetNodeSuspendedAsync(NodeId node, bool suspended, CancellationToken cancel = default) =>
+        Inner.SetNodeSuspendedAsync(node, suspended, cancel);
+
+    /// <inheritdoc/>
+    public virtual Task<ClientOutcome<AllocatedValue>> AllocateValueAsync(
+        Scope scope, string name, uint first, uint last, CancellationToken cancel = default) => Inner.AllocateValueAsync(scope, name, first, last, cancel);
+
+    /// <inheritdoc/>
     public virtual Task<ClientOutcome<ImmutableArray<Peer>>> GetPeersAsync(PeerSelection selection, QueryOptions? options = null, CancellationToken cancel = default) =>
         Inner.GetPeersAsync(selection, options, cancel);
 

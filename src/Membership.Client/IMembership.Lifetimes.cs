@@ -103,6 +103,22 @@ public partial interface IMembership
     Task<ClientOutcome<ImmutableArray<CertificateKey>>> GetCertificateKeysAsync(QueryOptions? options = null, CancellationToken cancel = default) =>
         throw new NotSupportedException();
 
+    /// <inheritdoc cref="MembershipClient.SetPeerRulesAsync"/>
+    Task<ClientOutcome<NetworkPeerRules>> SetPeerRulesAsync(NetworkId network, PeerRules rules, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.SetMemberSuspendedAsync"/>
+    Task<ClientOutcome<MemberSuspension>> SetMemberSuspendedAsync(NetworkId network, NodeId target, bool suspended, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.SetNodeSuspendedAsync"/>
+    Task<ClientOutcome<NodeSuspension>> SetNodeSuspendedAsync(NodeId node, bool suspended, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
+    /// <inheritdoc cref="MembershipClient.AllocateValueAsync"/>
+    Task<ClientOutcome<AllocatedValue>> AllocateValueAsync(Scope scope, string name, uint first, uint last, CancellationToken cancel = default) =>
+        throw new NotSupportedException();
+
     /// <inheritdoc cref="MembershipClient.GetPeersAsync"/>
     Task<ClientOutcome<ImmutableArray<Peer>>> GetPeersAsync(PeerSelection selection, QueryOptions? options = null, CancellationToken cancel = default) =>
         throw new NotSupportedException();

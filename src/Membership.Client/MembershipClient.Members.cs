@@ -32,6 +32,16 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<TargetOfNetwork>> KickMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.KickMember.With((network, target)), cancel);
 
+    /// <summary>Suspends a member of an enterprise network, or resumes it.</summary>
+    /// <remarks>
+    /// A suspended member keeps its role, tags and values, but has no peers and no rights. Its join keys, tokens and invites pause. Certificates that were
+    /// issued before stay valid until they expire.
+    /// </remarks>
+    /// <returns><include file="Commands.xml" path="commands/set_member_suspended/*"/></returns>
+    public Task<ClientOutcome<MemberSuspension>> SetMemberSuspendedAsync(
+        NetworkId network, NodeId target, bool suspended, CancellationToken cancel = default) =>
+        MutateAsync(MemberCommands.SetMemberSuspended.With((network, target, suspended)), cancel);
+
     /// <summary>Promotes a member of an enterprise network to admin.</summary>
     /// <remarks>An owner that is a guest can promote only a member that cannot outlast it. See <see cref="Rejected{T}.ExpiresAt"/>.</remarks>
     /// <returns><include file="Commands.xml" path="commands/promote_member/*"/></returns>

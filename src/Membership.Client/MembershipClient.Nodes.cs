@@ -63,6 +63,12 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<NodeTaskExec>> SetTaskExecAsync(NodeId node, bool enabled, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.SetTaskExec.With((node, enabled)), cancel);
 
+    /// <summary>Suspends a node in all its networks, or resumes it. A suspended node can only renew its lease.</summary>
+    /// <remarks>The suspensions of single memberships stay as they are. See <see cref="SetMemberSuspendedAsync"/>.</remarks>
+    /// <returns><include file="Commands.xml" path="commands/set_node_suspended/*"/></returns>
+    public Task<ClientOutcome<NodeSuspension>> SetNodeSuspendedAsync(NodeId node, bool suspended, CancellationToken cancel = default) =>
+        MutateAsync(NodeCommands.SetNodeSuspended.With((node, suspended)), cancel);
+
     /// <summary>Reads a node.</summary>
     /// <returns><include file="Commands.xml" path="commands/get_node/*"/></returns>
     public Task<ClientOutcome<NodeInfo>> GetNodeAsync(NodeId node, QueryOptions? options = null, CancellationToken cancel = default) =>

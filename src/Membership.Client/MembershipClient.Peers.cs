@@ -11,6 +11,12 @@ public sealed partial class MembershipClient
 {
     private const int ListAttemptsMax = 3;
 
+    /// <summary>Replaces the pairs of tags that decide which members of a network are peers. Open streams follow the change.</summary>
+    /// <remarks>The rules hide keys and values. The ids, roles and tags of all members stay visible, and certificates do not enforce the rules.</remarks>
+    /// <returns><include file="Commands.xml" path="commands/set_peer_rules/*"/></returns>
+    public Task<ClientOutcome<NetworkPeerRules>> SetPeerRulesAsync(NetworkId network, PeerRules rules, CancellationToken cancel = default) =>
+        MutateAsync(PeerCommands.SetPeerRules.With((network, Required(rules))), cancel);
+
     /// <summary>Returns all peers of a node at one revision, ordered by id.</summary>
     /// <returns><include file="Commands.xml" path="commands/list_peers/*"/></returns>
     public async Task<ClientOutcome<ImmutableArray<Peer>>> GetPeersAsync(PeerSelection selection, QueryOptions? options = null, CancellationToken cancel = default)
@@ -21,7 +27,7 @@ public sealed partial class MembershipClient
         if (page.Next is null) return new Done<ImmutableArray<Peer>>([.. page.Items], outcome.Revision, sent: null) { Age = outcome.Age };
 
         // A stream cannot follow a quiet value, and replicas of 0.6 refuse a stale one. Only these lists need a kept state, which slows down changes.
-        var streamed = await ListByStreamAsync(selection,
+        var streamed = await ListByStreamAsync(selection with { IncludeSelf = false },
             new() { Consistency = first.Consistency, MaxLagMs = first.MaxLagMs, MinRevision = first.MinRevision }, cancel)
             .ConfigureAwait(false);
         return streamed.Code is Code.InvalidArgument or Code.UnknownCommand
@@ -34,7 +40,7 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<ListPage<Peer>>> ListPeersAsync(PeerSelection selection, ListOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(PeerCommands.ListPeers.With(Required(selection)), options, cancel);
 
-    /// <summary>Returns true when two different nodes share a network other than the backbone.</summary>
+    /// <summary>Returns true when two different nodes are peers in one of their networks.</summary>
     /// <returns><include file="Commands.xml" path="commands/are_peers/*"/></returns>
     public Task<ClientOutcome<bool>> ArePeersAsync(NodeId node, NodeId other, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(PeerCommands.ArePeers.With((node, other)), options, cancel);
@@ -62,6 +68,7 @@ public sealed partial class MembershipClient
         var (client, isFirst) = (this, true);
         FollowingAnswers? following = null;
         Dictionary<NodeId, Peer>? listed = null;
+        Peer? self = null;
         while (true)
         {
             var page = await NextPageAsync<PeerUpdate>(channel, following, PeerCommands.WatchPeers, wait, cancel).ConfigureAwait(false);
@@ -70,11 +77,12 @@ public sealed partial class MembershipClient
             // Within the process, each page needs a request. A restore changes the id of the cluster, and the stream continues with a new list.
             watch = watch with { Cursor = page.Cursor, IsFollowed = following is not null };
             if (client.NamedCluster is not null) client = new(this) { NamedCluster = null };
+            if (page.IsReset) self = page.Self;
             if (page.IsPartial || listed is not null)
             {
                 Merge(page, listed ??= []);
                 if (page.IsPartial) continue;
-                (page, listed) = (page with { IsReset = true, Peers = InOrder(listed), Removed = [] }, null);
+                (page, listed) = (page with { IsReset = true, Peers = InOrder(listed), Removed = [], Self = self }, null);
             }
 
             if (isFirst || page is not { IsReset: false, Peers: [], Removed: [] }) yield return page;

@@ -27,6 +27,17 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<ValueChange>> RemoveValueAsync(Scope scope, string name, CancellationToken cancel = default) =>
         MutateAsync(ValueCommands.RemoveValue.With((scope, Required(name))), cancel);
 
+    /// <summary>Gives a node or a member a free number of a range, or returns the number that it has.</summary>
+    /// <remarks>The value is the number in decimal, so <see cref="SetValueAsync"/> moves it, and <see cref="FindValueAsync"/> finds its holder.</remarks>
+    /// <param name="scope">The node or the member. The numbers of members are unique within their network.</param>
+    /// <param name="name">A name that is declared as <see cref="ValueDeclaration.Unique"/>.</param>
+    /// <param name="first">The lowest number of the range.</param>
+    /// <param name="last">The highest number of the range.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <returns><include file="Commands.xml" path="commands/allocate_value/*"/></returns>
+    public Task<ClientOutcome<AllocatedValue>> AllocateValueAsync(Scope scope, string name, uint first, uint last, CancellationToken cancel = default) =>
+        MutateAsync(ValueCommands.AllocateValue.With((scope, Required(name), first, last)), cancel);
+
     /// <summary>Reads a value.</summary>
     /// <returns><include file="Commands.xml" path="commands/get_value/*"/></returns>
     public Task<ClientOutcome<StoredValue>> GetValueAsync(Scope scope, string name, QueryOptions? options = null, CancellationToken cancel = default) =>

@@ -13,16 +13,20 @@ internal sealed record PeerHistory(ImmutableSortedDictionary<NodeId, Peer> Curre
 
     public static PeerHistory Empty { get; } = new(ImmutableSortedDictionary<NodeId, Peer>.Empty, [], 0);
 
+    /// <summary>The node itself, as the last whole list has shown it; null for none.</summary>
+    public Peer? Self { get; private init; }
+
     /// <summary>Returns the history after a whole new list.</summary>
     public PeerHistory With(IEnumerable<Peer> peers) => new(peers.ToImmutableSortedDictionary(peer => peer.Node, peer => peer), [], Position + 1);
 
     /// <summary>Returns the history after an item of the stream.</summary>
     public PeerHistory After(PeerUpdate update)
     {
-        if (update.IsReset) return With(update.Peers);
+        if (update.IsReset) return With(update.Peers) with { Self = update.Self };
         NodeId[] named = [.. update.Removed, .. update.Peers.Select(peer => peer.Node)];
         var recent = Recent.AddRange(named);
-        return new(update.ApplyTo(Current), recent.RemoveRange(0, Math.Max(0, recent.Count - Math.Max(RecentMax, named.Length))), Position + named.Length);
+        var kept = recent.RemoveRange(0, Math.Max(0, recent.Count - Math.Max(RecentMax, named.Length)));
+        return this with { Current = update.ApplyTo(Current), Recent = kept, Position = Position + named.Length };
     }
 
     /// <summary>Returns the difference from an earlier list of the same history.</summary>
@@ -37,6 +41,6 @@ internal sealed record PeerHistory(ImmutableSortedDictionary<NodeId, Peer> Curre
             if (before != now) (before is null ? added : now is null ? removed : changed).Add(now ?? before!);
         }
 
-        return new(Current, [.. added], [.. changed], [.. removed]);
+        return new(Current, [.. added], [.. changed], [.. removed]) { Self = Self };
     }
 }

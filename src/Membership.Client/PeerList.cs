@@ -7,8 +7,8 @@ namespace Membership.Client;
 
 /// <summary>Keeps the current peers of one node, until it is disposed or the node's access ends.</summary>
 /// <remarks>
-/// The list becomes empty only when the node or its membership is gone, or its key was replaced. After any other failure, the object keeps the last list, and
-/// tries again with pauses that grow to ten seconds. Thread-safe.
+/// A failure empties the list only when the node or its membership is gone, or its key was replaced. After any other failure, the object keeps the last list,
+/// and tries again with pauses that grow to ten seconds. A suspension is no failure: the list is empty until the node is resumed. Thread-safe.
 /// </remarks>
 public sealed class PeerList : IAsyncDisposable
 {
@@ -27,6 +27,9 @@ public sealed class PeerList : IAsyncDisposable
 
     /// <summary>The peers by id.</summary>
     public ImmutableSortedDictionary<NodeId, Peer> Current => _stage.Peers.Current;
+
+    /// <summary>The node itself with its own values, if <see cref="PeerSelection.IncludeSelf"/> is set and the node has a network. Otherwise null.</summary>
+    public Peer? Self => _stage.Peers.Self;
 
     /// <summary>The revision of the last update of <see cref="Current"/>.</summary>
     public ulong Revision => _stage.Revision;
@@ -62,8 +65,8 @@ public sealed class PeerList : IAsyncDisposable
     }
 
     /// <summary>
-    /// Returns the current list as added peers, and then each difference from the previous item. A slow caller gets merged changes. The sequence ends when
-    /// the object is disposed.
+    /// Returns the current list as added peers, and then each difference from the previous item. A change of <see cref="Self"/> is a difference, too.
+    /// A slow caller gets merged changes. The sequence ends when the object is disposed.
     /// </summary>
     /// <exception cref="MembershipRequestException">The access has ended. The last item has removed all peers.</exception>
     /// <exception cref="ObjectDisposedException">The client was disposed.</exception>
@@ -74,7 +77,7 @@ public sealed class PeerList : IAsyncDisposable
         {
             var stage = _stage;
             var changes = stage.Peers.Since(seen ?? PeerHistory.Empty);
-            if (seen is null || changes is not { Added: [], Changed: [], Removed: [] }) yield return changes;
+            if (seen is null || changes.Self != seen.Self || changes is not { Added: [], Changed: [], Removed: [] }) yield return changes;
             seen = stage.Peers;
             if (stage is { IsLast: true, Failure: { } failure }) ExceptionDispatchInfo.Throw(failure);
             if (stage.IsLast) yield break;
@@ -138,4 +141,8 @@ public sealed class PeerList : IAsyncDisposable
 /// <param name="Changed">The peers that differ, as they are in the later list.</param>
 /// <param name="Removed">The peers that only the earlier list has.</param>
 public sealed record PeerChanges(
-    ImmutableSortedDictionary<NodeId, Peer> Current, ImmutableArray<Peer> Added, ImmutableArray<Peer> Changed, ImmutableArray<Peer> Removed);
+    ImmutableSortedDictionary<NodeId, Peer> Current, ImmutableArray<Peer> Added, ImmutableArray<Peer> Changed, ImmutableArray<Peer> Removed)
+{
+    /// <summary>The <see cref="PeerList.Self"/> of the later list.</summary>
+    public Peer? Self { get; init; }
+}

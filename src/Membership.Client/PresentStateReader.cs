@@ -81,8 +81,10 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
         var listed = (await ReadAllAsync(page => client.ListNetworksAsync(page, cancel)).ConfigureAwait(false))!;
         _times = new(listed.Oldest);
         if (filter.Network is { } network) return [network];
-        if (filter.Node is not { } node) return [.. listed.Items.Select(info => info.Network).Where(id => !id.IsBackbone)];
-        var known = await client.GetNodeAsync(node, _fresh, cancel).ConfigureAwait(false);
+        var known = filter.Node is { } node ? await client.GetNodeAsync(node, _fresh, cancel).ConfigureAwait(false) : null;
+
+        // Peer rules can hide the record of a node. The lists of members still show its networks.
+        if (known is null or { Code: Code.NotAuthorized }) return [.. listed.Items.Select(info => info.Network).Where(id => !id.IsBackbone)];
         return known.Code == Code.NodeNotFound ? [] : [.. known.Require().Networks];
     }
 
@@ -122,8 +124,8 @@ internal sealed class PresentStateReader(MembershipClient client, WatchFilter fi
     {
         // The replica can refuse the query for invites, and a refusal contains no revision. So this query is the first one. The members are read after it,
         // and their revision is also valid for the refusal.
-        var invites = await ReadAllAsync(
-            page => client.ListInvitesAsync(id, page, cancel), Code.NetworkNotFound, Code.NotAuthorized, Code.NotAMember, Code.RoleRequired).ConfigureAwait(false);
+        Code[] refusals = [Code.NetworkNotFound, Code.NotAuthorized, Code.NotAMember, Code.RoleRequired, Code.Suspended];
+        var invites = await ReadAllAsync(page => client.ListInvitesAsync(id, page, cancel), refusals).ConfigureAwait(false);
         var networkTask = client.GetNetworkAsync(id, _fresh, cancel);
         var members = await ReadAllAsync(page => client.ListNodesAsync(id, page, cancel), Code.NetworkNotFound).ConfigureAwait(false);
         var network = await networkTask.ConfigureAwait(false);

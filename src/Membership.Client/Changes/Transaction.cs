@@ -160,6 +160,16 @@ public sealed class Transaction
     /// <summary>Extends the lease of an ephemeral node to one lifetime from now.</summary>
     public Transaction RenewNode(NodeId node) => Add(NodeCommands.RenewNode.With(node));
 
+    /// <summary>Replaces the pairs of tags that decide which members of a network are peers.</summary>
+    public Transaction SetPeerRules(NetworkRef network, PeerRules rules) => Add(PeerCommands.SetPeerRules.With((network, Required(rules))));
+
+    /// <summary>Suspends a member of an enterprise network, or resumes it.</summary>
+    public Transaction SetMemberSuspended(NetworkRef network, NodeId target, bool suspended) =>
+        Add(MemberCommands.SetMemberSuspended.With((network, target, suspended)));
+
+    /// <summary>Suspends a node in all its networks, or resumes it.</summary>
+    public Transaction SetNodeSuspended(NodeId node, bool suspended) => Add(NodeCommands.SetNodeSuspended.With((node, suspended)));
+
     /// <summary>Generates a join key. The answer of the step shows it.</summary>
     public Transaction CreateJoinKey(NetworkRef network, NewJoinKey key) => Add(JoinCommands.CreateJoinKey.With((network, Copy(key))));
 
@@ -189,6 +199,10 @@ public sealed class Transaction
 
     /// <summary>Removes a value.</summary>
     public Transaction RemoveValue(ScopeRef scope, string name) => Add(ValueCommands.RemoveValue.With((scope, Required(name))));
+
+    /// <summary>Gives a node or a member a free number of a range, unless it has one. The answer of the step is an <see cref="AllocatedValue"/>.</summary>
+    public Transaction AllocateValue(ScopeRef scope, string name, uint first, uint last) =>
+        Add(ValueCommands.AllocateValue.With((scope, Required(name), first, last)));
 
     /// <summary>The tag of this transaction's <see cref="StandIns"/>.</summary>
     internal int Tag => _tag;

@@ -223,13 +223,14 @@ public sealed partial class AnswerWriter : IDisposable
         return false;
     }
 
-    // Only members can see the documents of a network. After the node has left or the network was deleted, the answer to a repeated request therefore has no
-    // documents.
+    // Only members can see the documents of a network. After the node has left or was suspended, or the network was deleted, the answer to a repeated
+    // request therefore has no documents.
     private static NetworkVersion? FindVisibleNetwork(Command command, MembershipState present, Actor actor)
     {
         var member = (command as MutationCommand)?.Mutation.Subject.Member ?? (actor.Kind == ActorKind.Node ? actor.Node : null);
         if (command.Network is not { } network) return null;
-        var isVisible = member is null || new Viewer(present, requester: null, DirectoryAccess.Open).GetMemberRole(network, member.Value).IsOk;
+        var isVisible = member is null
+            || new Viewer(present, requester: null, DirectoryAccess.Open).GetMemberRole(network, member.Value).Answer is { IsSuspended: false };
         return isVisible ? NetworkVersion.Find(present, network) : null;
     }
 

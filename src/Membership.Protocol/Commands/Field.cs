@@ -34,7 +34,7 @@ internal static class Field
     public static readonly Field<bool> Approval = new(
         "approval", FieldTypes.Flag, "True when the join rule is approval. The field join_rule is then invite, which earlier clients know.", "true");
     public static readonly Field<bool> Approve = new("approve", FieldTypes.Flag, "True to approve the request, false to decline it.", "true");
-    public static readonly Field<bool> ArePeers = new("are_peers", FieldTypes.Flag, "True when the nodes share a network other than the backbone.", "true");
+    public static readonly Field<bool> ArePeers = new("are_peers", FieldTypes.Flag, "True when the nodes are peers in one of their networks.", "true");
     public static readonly Field<ulong> AtRevision = new(
         "at_revision", FieldTypes.ULong, "Gives all pages one revision: 0 for the first page, and then the revision of that page.", "12");
     public static readonly Field<object> Attributes = new(
@@ -43,7 +43,8 @@ internal static class Field
     public static readonly Field<ReadOnlyMemory<byte>> Bytes = new("bytes", FieldTypes.Base64, "The content as bytes, in base64.", Quoted("AQID"));
     public static readonly Field<ulong> Call = new("call", FieldTypes.ULong, "Repeats the field call, which only clients of the wire protocol need.", "1");
     public static readonly Field<RemovalCause> Cause = new(
-        "cause", FieldTypes.RemovalCause, "The reason: kicked, deregistered, expired, left or removed. Later releases add causes.", Quoted("kicked"));
+        "cause", FieldTypes.RemovalCause, "The reason: kicked, deregistered, expired, left, removed or suspended. Later releases add causes.",
+        Quoted("kicked"));
     public static readonly Field<string> Certificate = new(
         "certificate", FieldTypes.Text, "A JWT with the claims iss, aud, sub, iat, exp, network, public_key, role, tags and revision.", Quoted("e30.e30.AQID"));
     public static readonly Field<long> CertificateUntil = new("certificate_until", FieldTypes.Long, "The end of the certificate that expires first, in Unix ms.", "1795436000000");
@@ -103,6 +104,7 @@ internal static class Field
     public static readonly Field<string> InvalidField = new("field", FieldTypes.Text, "The invalid field.", Quoted("name"));
     public static readonly Field<long> Fill = new("fill", FieldTypes.Long, "The number of links that a cycle adds.", "1");
     public static readonly Field<string> FillHow = new("fill_how", FieldTypes.Text, "How a cycle chooses new links: random.", Quoted("random"));
+    public static readonly Field<uint> First = new("first", FieldTypes.UInt, "The lowest number of the range.", "1");
     public static readonly Field<bool> Follow = new("follow", FieldTypes.Flag, "True to receive a stream of pages as server-sent events.", "true");
     public static readonly Field<ImmutableArray<PublicKey>> FormerKeys = new(
         "former_keys", new ListType<PublicKey>(FieldTypes.Key), "The replaced keys of the node.", """["jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4="]""");
@@ -127,6 +129,8 @@ internal static class Field
     public static readonly Field<ImmutableArray<string>> IgnoredFields = new(
         "ignored_fields", FieldTypes.Texts, "The first unknown fields of the request. They had no effect.", """["comment"]""");
     public static readonly Field<long> Index = new("index", FieldTypes.Long, "The log index of the snapshot.", "40");
+    public static readonly Field<bool> IncludeSelf = new(
+        "include_self", FieldTypes.Flag, "True to receive the node itself in the field self. A change of its values then begins a new list.", "true");
     public static readonly Field<NodeId> InviterId = new("inviter_id", FieldTypes.AnyNode, "The inviting node.", "1");
     public static readonly NamedField Invites = new("invites", "The invites.");
     public static readonly Field<ulong> IssuedAt = new("issued_at", FieldTypes.ULong, "The time at which the client made the request, in Unix seconds.", "1763900000");
@@ -159,6 +163,7 @@ internal static class Field
     public static readonly Field<string> Label = new("label", FieldTypes.Note, "A text about the key, up to 256 bytes.", Quoted("build machines"));
     public static readonly Field<long> Lag = new("lag", FieldTypes.Long, "The committed entries that the replica has not applied.", "0");
     public static readonly Field<long> LagMs = new("lag_ms", FieldTypes.Long, "The time since the replica was last known to be current.", "0");
+    public static readonly Field<uint> Last = new("last", FieldTypes.UInt, "The highest number of the range.", "254");
     public static readonly Field<string> Leader = new("leader", FieldTypes.Text, "The id of the leader.", Quoted("a"));
     public static readonly Field<long> LeaseGraceMs = new("lease_grace_ms", FieldTypes.Long, "The remaining grace period of ephemeral nodes after an outage.", "86400000");
     public static readonly Field<int> Length = new("length", new NumberType<int>(1, SnapshotRead.LengthMax), "The number of bytes to read.", "65536");
@@ -195,6 +200,7 @@ internal static class Field
     public static readonly Field<NodeId> NodeId = new("node_id", FieldTypes.AnyNode, "The id of the node. In a command that needs a role, the acting node.", "2");
     public static readonly Field<long> NodeLifetimeS = new(
         "node_lifetime_s", new NumberType<long>(0, uint.MaxValue), "Makes the nodes that the key registers ephemeral, with this lifetime in seconds.", "300");
+    public static readonly Field<bool> NodeSuspended = new("node_suspended", FieldTypes.Flag, "True when the node is suspended in all its networks.", "true");
     public static readonly NamedField Nodes = new("nodes", "The members.");
     public static readonly Field<ulong> Number = new("number", FieldTypes.ULong, "The position of the record in the audit trail.", "7");
     public static readonly Field<long> Offset = new("offset", FieldTypes.Long, "The position in the snapshot.", "0");
@@ -204,12 +210,17 @@ internal static class Field
     public static readonly Field<ulong> Oldest = new("oldest", FieldTypes.ULong, "The oldest revision whose records or events the replica holds completely.", "5");
     public static readonly Field<long> OwnExpiresAt = new(
         "own_expires_at", FieldTypes.Seconds, "The expiry of the membership itself, in Unix seconds. Present only when its node expires earlier.", "1795436000");
+    public static readonly Field<PeerRules> Pairs = new(
+        "pairs", FieldTypes.PeerRules, "Up to 256 pairs of tags whose members are peers. The side * is any member, and an empty list is nobody.",
+        """["laptop:server"]""");
     public static readonly Field<bool> Partial = new("partial", FieldTypes.Flag, "True when the list continues on the next page.", "false");
     public static readonly Field<string> Payload = new("payload", FieldTypes.Text, "The request with its claims as JSON, in base64.", Quoted("e30="));
     public static readonly Field<string> PayloadType = new(
         "payloadType", TextType.OneOf(SignedEnvelope.PayloadType), "The type of the payload.", Quoted(SignedEnvelope.PayloadType));
     public static readonly Field<string> PeerAddress = new(
         "peer_address", FieldTypes.Text, "The second address of the replica. With one address, it equals raft_address.", Quoted("10.0.0.1:7002"));
+    public static readonly Field<PeerRules> PeerRules = new(
+        "peer_rules", FieldTypes.PeerRules, "The pairs of tags whose members are peers. Without the field, all members are peers.", """["laptop:server"]""");
     public static readonly NamedField Peers = new("peers", "The peers, ordered by id.");
     public static readonly Field<bool> PeersRead = new(
         "peers_read", FieldTypes.Flag, "True when the readers are peers. The field readers is then holder, which earlier clients know.", "true");
@@ -253,6 +264,7 @@ internal static class Field
         "scopes", FieldTypes.Texts, "The kinds of scope in which the value can be set: cluster, node, network or member. Empty for all.", """["node"]""");
     public static readonly Field<string> OtherSecretId = new("other_secret_id", FieldTypes.Text, "The second secret during a replacement.", Quoted("60303ae2"));
     public static readonly Field<string> SecretId = new("secret_id", FieldTypes.Text, "Equal on replicas that have the same secret.", Quoted("1b4f0e98"));
+    public static readonly NamedField Self = new("self", "With include_self: the node itself with its own values, on each page that begins a new list.");
     public static readonly Field<uint> SetBackS = new("set_back_s", FieldTypes.UInt, "The seconds by which cluster time went back.", "0");
     public static readonly Field<string> Settled = new(
         "settled", FieldTypes.Text, "The client has the answers to its changes up to this number: 16 hex digits.", Quoted("0000000000000000"));
@@ -273,6 +285,8 @@ internal static class Field
     public static readonly NamedField Steps = new(
         "steps", "The changes, which take effect in order.",
         """[{"type":"create_network","node_id":1,"name":"ops"},{"type":"join_network","node_id":2,"network_id":{"step":0}}]""");
+    public static readonly Field<bool> Suspended = new(
+        "suspended", FieldTypes.Flag, "True for a suspended member or node: it has no peers and no rights.", "true");
     public static readonly Field<ImmutableArray<string>> Tags = new(
         "tags", new ListType<string>(FieldTypes.Text, FieldTypes.ItemsKeptMax), "The tags of the member.", """["gateway"]""");
     public static readonly Field<Setter> TagsSetBy = new(

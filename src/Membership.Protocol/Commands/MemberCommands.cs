@@ -43,6 +43,8 @@ internal static class MemberCommands
             ExternalId = a.Maybe(Field.ExternalId, m => m.ExternalId),
             TagsSetBy = a.Maybe(Field.TagsSetBy, m => m.TagsSetBy),
             ExpirySetBy = a.Maybe(Field.ExpirySetBy, m => m.ExpirySetBy),
+            IsSuspended = a.IfTrue(Field.Suspended, m => m.IsSuspended),
+            IsNodeSuspended = a.IfTrue(Field.NodeSuspended, m => m.IsNodeSuspended),
         };
     });
 
@@ -113,6 +115,12 @@ internal static class MemberCommands
         Example = Field.ExpiresInS,
     };
 
+    public static readonly Change<(NetworkRef Network, NodeId Target, bool Suspended), SetMemberSuspended, MemberSuspension> SetMemberSuspended = new(
+        "set_member_suspended", "Suspends or resumes a member.", Credential.Any, CommandOrder.Pipelined,
+        request: f => new SetMemberSuspended(
+            f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.Take(Field.Suspended, i => i.Suspended), f.ActingNode()),
+        answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Flag(Field.Suspended, x => x.Mutation.Suspended)));
+
     public static readonly Change<Tagged, SetMemberTags, MemberTags> SetMemberTags = new(
         "set_member_tags", "Replaces the tags of a member.", Credential.Any, CommandOrder.Pipelined,
         request: f =>
@@ -150,7 +158,10 @@ internal static class MemberCommands
         "get_member_role", "Returns the role of a member.",
         request: f => new(f.Take(Field.NetworkId, i => i.Network), f.Take(Field.Target, i => i.Target)),
         find: (q, s) => s.State.GetMemberRole(q.Id, q.Target),
-        answer: a => new(a.Network(x => x.Value.Network), a.Take(Field.Target, x => x.Value.Target), a.Take(Field.Role, x => x.Value.Role)));
+        answer: a => new(a.Network(x => x.Value.Network), a.Take(Field.Target, x => x.Value.Target), a.Take(Field.Role, x => x.Value.Role))
+        {
+            IsSuspended = a.IfTrue(Field.Suspended, x => x.Value.IsSuspended),
+        });
 
     public static readonly Question<(NetworkId Network, NodeId? Target), GetMemberTags, FoundTags, ListPage<MemberTags>> GetMemberTags = new(
         "get_member_tags", "Returns the tags of one member, or of all members.",

@@ -52,6 +52,7 @@ internal static class NetworkCommands
         {
             JoinTokenSetBy = a.Maybe(Field.JoinTokenSetBy, n => n.JoinTokenSetBy),
             AdminTokenSetBy = a.Maybe(Field.AdminTokenSetBy, n => n.AdminTokenSetBy),
+            PeerRules = a.Maybe(Field.PeerRules, n => n.PeerRules.IsDefault ? null : n.PeerRules) ?? PeerRules.Everybody,
         };
     });
 

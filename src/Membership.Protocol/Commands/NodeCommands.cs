@@ -72,6 +72,11 @@ internal static class NodeCommands
         request: f => new RenewNode(f.Node(node => node)),
         answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.NewExpiry()));
 
+    public static readonly Change<(NodeId Node, bool Suspended), SetNodeSuspended, NodeSuspension> SetNodeSuspended = new(
+        "set_node_suspended", "Suspends a node in all its networks, or resumes it.", Credential.Admin, CommandOrder.Pipelined,
+        request: f => new SetNodeSuspended(f.Node(i => i.Node), f.Take(Field.Suspended, i => i.Suspended)),
+        answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.Flag(Field.Suspended, x => x.Mutation.Suspended)));
+
     public static readonly Question<NodeId, GetNode, NodeAnswer, NodeInfo> GetNode = new(
         "get_node", "Returns a node with its networks.",
         request: f => new(f.Take(Field.NodeId, node => node)),
@@ -104,6 +109,7 @@ internal static class NodeCommands
             ExpiresAt = expiresAt,
             Lifetime = Lifetime(lifetime),
             LifetimeSetBy = a.Maybe(Field.LifetimeSetBy, n => n.LifetimeSetBy),
+            IsSuspended = a.IfTrue(Field.Suspended, n => n.IsSuspended),
         };
     }
 }

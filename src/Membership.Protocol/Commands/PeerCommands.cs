@@ -13,6 +13,7 @@ namespace Membership.Protocol.Commands;
 internal static class PeerCommands
 {
     private static readonly Field<NodeId> AfterNode = Field.After.As(FieldTypes.AnyNode);
+    private static readonly Field<ImmutableArray<string>> PairTexts = Field.Pairs.As(new ListType<string>(FieldTypes.Text, FieldTypes.ItemsKeptMax));
 
     private static readonly Shape<SharedNetwork, SharedNetwork> Shared = new("SharedNetwork", a => new(
         a.Network(n => n.Network), a.Take(Field.Role, n => n.Role), a.Take(Field.Tags, n => n.Tags)));
@@ -24,14 +25,19 @@ internal static class PeerCommands
         IsTruncated = a.IfTrue(Field.ValuesTruncated, p => p.IsTruncated),
     });
 
+    public static readonly Change<(NetworkRef Network, PeerRules Rules), SetPeerRules, NetworkPeerRules> SetPeerRules = new(
+        "set_peer_rules", "Replaces the pairs of tags that decide which members are peers.", Credential.Any, CommandOrder.Pipelined,
+        request: f => new SetPeerRules(f.MutatedNetwork(i => i.Network), Rules(f.Of(i => i.Rules)), f.ActingNode()),
+        answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Pairs, x => x.Mutation.Rules)));
+
     public static readonly Question<PeerSelection, ListPeers, Page<Peer, NodeId>, ListPage<Peer>> ListPeers = new(
-        "list_peers", "Lists the nodes that share a network with a node.",
+        "list_peers", "Lists the peers of a node.",
         request: f => new(Selection(f), f.Limit(), f.After(AfterNode)),
         find: (q, s) => s.State.ListPeers(q.Selection, q.Limit, q.After),
         answer: a => new(a.List(Field.Peers, Peer, x => x.Value.Items), a.Maybe(Field.Next, x => Cursor(x.Value.Next?.Value))));
 
     public static readonly Question<(NodeId Node, NodeId Other), ArePeers, PeersAnswer, bool> ArePeers = new(
-        "are_peers", "Finds out whether two nodes share a network.",
+        "are_peers", "Finds out whether two nodes are peers.",
         request: f => new(f.Take(Field.NodeId, i => i.Node), f.Take(Field.Target, i => i.Other)),
         find: (q, s) => s.State.ArePeers(q.Node, q.Other),
         answer: a =>
@@ -44,18 +50,20 @@ internal static class PeerCommands
     public static readonly Question<WatchPeers, WatchPeers, FoundPeers, PeerUpdate> WatchPeers = new(
         "watch_peers", "Returns the peers of a node, and then waits for their changes.",
         request: f => new(
-            Selection(f.Of(w => w.Selection)), f.Filled(Field.Cursor, w => w.Cursor), f.Maybe(Field.WaitMs, w => w.WaitMs) ?? Requests.WatchPeers.UsualWaitMs,
+            Selection(f.Of(w => w.Selection)) with { IncludeSelf = f.IfTrue(Field.IncludeSelf, w => w.Selection.IncludeSelf) },
+            f.Filled(Field.Cursor, w => w.Cursor), f.Maybe(Field.WaitMs, w => w.WaitMs) ?? Requests.WatchPeers.UsualWaitMs,
             f.IfTrue(Field.Follow, w => w.IsFollowed)),
         find: null,
         answer: a =>
         {
             var page = a.Of(x => x.Value.Page);
             var (isReset, isPartial) = (page.IfTrue(Field.Reset, p => p.IsReset), page.IfTrue(Field.Partial, p => p.IsPartial));
+            var self = Self(page);
             var update = new PeerUpdate(
                 a.Revision(), isReset, SharedPeers(a.Of(x => x.Value)), page.Take(Field.Removed, p => p.Removed),
                 page.Take(Field.Cursor, p => p.Cursor.ToString()));
             a.IfTrue(Field.More, x => x.Value.IsFollowed);
-            return update with { IsPartial = isPartial };
+            return update with { IsPartial = isPartial, Self = self };
         },
         CommandOrder.Waiting)
     {
@@ -71,6 +79,26 @@ internal static class PeerCommands
         return [];
     }
 
+    // A host's rendering has set the text already, and an empty one omits the field.
+    private static Peer? Self(Fields<PeerPage> a)
+    {
+        var message = a.Message;
+        message.Schema?.Add(Field.Self, message.Schema.Describe(Peer), isRequired: false);
+        if (!message.HasSender) return message.Peek(Field.Self.Name).IsAbsent ? null : a.Object(Field.Self, Peer, _ => null!);
+        if (a.Sent(page => page.Self) is not { } self) return null;
+        if (message.IsWriting) message.TrySendJson(Field.Self, self.Text ??= AnswerWriter.ToText(Peer, self.Peer));
+        return self.Peer;
+    }
+
+    // The limit counts duplicates, because a replica keeps only the start of a long list.
+    private static PeerRules Rules(Fields<PeerRules> f)
+    {
+        var texts = f.Take(PairTexts, FieldTypes.TextsOf);
+        if (texts.Length <= PeerRules.PairsMax && Events.PeerRulesChanged.ReadRules(texts) is { } rules) return rules;
+        f.Message.Refuse(new FieldProblem(Field.Pairs.Name, "must be at most 256 texts such as laptop:server"));
+        return PeerRules.Nobody;
+    }
+
     private static PeerSelection Selection(Fields<PeerSelection> f)
     {
         var (node, network) = (f.Take(Field.NodeId, s => s.Node), f.Maybe(Field.NetworkId, s => s.Network));
@@ -84,7 +112,11 @@ internal static class PeerCommands
 /// <summary>A host's form of peers. All streams with this object share the results.</summary>
 /// <param name="Render">Returns a peer as valid JSON, or no bytes to hide it.</param>
 /// <param name="Version">Differs between two functions whose results may differ.</param>
-internal sealed record PeerRendering(Func<Peer, byte[]> Render, string Version);
+internal sealed record PeerRendering(Func<Peer, byte[]> Render, string Version)
+{
+    /// <summary>Returns the stream's own node in the same way; null when the streams do not include it.</summary>
+    public Func<Peer, byte[]>? RenderSelf { get; init; }
+}
 
 /// <summary>A page of a stream of peers, and whether the replica sends another one without a request.</summary>
 internal sealed record FoundPeers(PeerPage Page, bool IsFollowed);

@@ -38,7 +38,14 @@ internal static class RequestParts
     public static Scope Scope<T>(this Fields<T> f, Func<T, ScopeRef> get)
     {
         var scope = f.Of(get);
-        return new(scope.Maybe(ChangedNetwork, s => s.Network) is { } network ? f.Message.Mutate(network.Id) : null, scope.Maybe(SomeNode, s => s.Node));
+        return new(NetworkOf(scope), scope.Maybe(SomeNode, s => s.Node));
+    }
+
+    /// <summary>Takes the scope of a node or of a member.</summary>
+    public static Scope Holder<T>(this Fields<T> f, Func<T, ScopeRef> get)
+    {
+        var scope = f.Of(get);
+        return new(NetworkOf(scope), scope.Node(s => s.Node ?? NodeId.Nobody));
     }
 
     /// <summary>Takes an expiry from one of its two fields. The value 0 means none.</summary>
@@ -85,6 +92,9 @@ internal static class RequestParts
     /// <summary>Reads a whole list again. A legacy signature covers it, and the mutation may have only its beginning.</summary>
     public static ImmutableArray<TItem> Reread<T, TItem>(this Fields<T> f, NamedField list, FieldType<TItem> item) =>
         f.Message.Receive(new Field<ImmutableArray<TItem>>(list.Name, new ListType<TItem>(item), list.Meaning, ""));
+
+    private static NetworkId? NetworkOf(Fields<ScopeRef> scope) =>
+        scope.Maybe(ChangedNetwork, s => s.Network) is { } network ? scope.Message.Mutate(network.Id) : null;
 
     private static Fields<ListOptions?> PageOf(Message message) => new(message, message.IsWriting ? null : message.Options as ListOptions);
 

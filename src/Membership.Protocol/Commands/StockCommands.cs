@@ -81,7 +81,9 @@ internal static class StockCommands
     public static readonly Question<NodeId, GetNode, NodeAnswer, None> GetIdentity = new(
         "get_identity", "Returns the external id of a node.",
         request: f => new(f.Take(Field.NodeId, node => node)),
-        find: (q, s) => s.State.GetNode(q.Node) is var node && node.Answer is not { ExternalId: null } ? (Found<NodeAnswer>)node : new ErrorAnswer(Code.AdminRequired),
+        find: (q, s) => s.State.GetNode(q.Node) is var node && node is not ({ Answer.ExternalId: null } or { Code: Code.NotAuthorized })
+            ? (Found<NodeAnswer>)node
+            : new ErrorAnswer(Code.AdminRequired),
         answer: a =>
         {
             a.Give(Field.NodeId, x => x.Value.Id);

@@ -19,6 +19,7 @@ internal static class ValueCommands
 
     private static readonly Field<ScopeKinds> KnownScopes = Field.Scopes.As(FieldTypes.Texts.Map<ScopeKinds>(kinds => kinds.ToTexts(), ScopeKindsText.TryParse));
     private static readonly Field<ValueCursor> AfterValue = Field.After.As(FieldTypes.Text.Map<ValueCursor>(TextOf, TryParse));
+    private static readonly Field<uint> Allocated = new(Field.Number.Name, FieldTypes.UInt, "The number that the node or the member holds.", "1");
 
     internal static readonly Shape<StoredValue, StoredValue> Value = new("Value", a => new(
         new(a.Maybe(Field.NetworkId, v => v.Scope.Network), a.Maybe(Field.NodeId, v => v.Scope.Node)), a.Take(Field.Name, v => v.Name),
@@ -63,6 +64,12 @@ internal static class ValueCommands
         "remove_value", "Removes a value of the application.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RemoveValue(f.Scope(i => i.Scope), f.Take(Field.Name, i => i.Name)),
         answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Flag(Field.Existing, x => x.Results.Flag)));
+
+    public static readonly Change<(ScopeRef Scope, string Name, uint First, uint Last), AllocateValue, AllocatedValue> AllocateValue = new(
+        "allocate_value", "Gives a node or a member a free number as a unique value.", Credential.Any, CommandOrder.Pipelined,
+        request: f => new AllocateValue(
+            f.Holder(i => i.Scope), f.Take(Field.Name, i => i.Name), f.Take(Field.First, i => i.First), f.Take(Field.Last, i => i.Last)),
+        answer: a => new(a.Take(Allocated, x => x.Results.Number), a.Flag(Field.Existing, x => x.Results.Flag)));
 
     public static readonly Question<(ScopeRef Scope, string Name), GetValue, StoredValue, StoredValue> GetValue = new(
         "get_value", "Returns a value of the application.",

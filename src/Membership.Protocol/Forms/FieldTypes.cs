@@ -46,6 +46,7 @@ internal static class FieldTypes
     public static readonly FieldType<JoinRule> JoinRule = Text.Map<JoinRule>(rule => rule.ToText(), JoinRuleText.TryParse);
     public static readonly FieldType<RemovalCause> RemovalCause = Text.Map<RemovalCause>(cause => cause.ToText(), ValueConverters.TryReadCause);
     public static readonly FieldType<Setter> Setter = Text.Map<Setter>(setter => setter.ToString(), ValueConverters.TryReadSetter);
+    public static readonly FieldType<PeerRules> PeerRules = Texts.Map<PeerRules>(TextsOf, TryReadPeerRules);
 
     /// <summary>The position of the next page. Its schema is that of the field <c>after</c>.</summary>
     public static readonly FieldType<PageCursor> Cursor = new JsonType(_ => []).Map<PageCursor>(cursor => JsonValue.Of(cursor.Json!), ToCursor);
@@ -55,6 +56,14 @@ internal static class FieldTypes
     /// <summary>Returns the type of a document. A request may also have it within a text.</summary>
     public static FieldType<JsonValue> Document(Func<System.Text.Json.Nodes.JsonObject> schema) =>
         new JsonType(isRequest => isRequest ? Schemas.OneOf(schema(), Schemas.Text()) : schema());
+
+    public static ImmutableArray<string> TextsOf(PeerRules rules) => ImmutableArray.CreateRange(rules.Pairs, static pair => pair.ToString());
+
+    private static bool TryReadPeerRules(ImmutableArray<string> texts, out PeerRules rules)
+    {
+        rules = Events.PeerRulesChanged.ReadRules(texts)!;
+        return rules is not null;
+    }
 
     private static bool ToNetwork(ushort number, out NetworkId network)
     {

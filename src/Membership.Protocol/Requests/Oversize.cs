@@ -29,8 +29,11 @@ internal static class Oversize
         AddMemberTags m when AreLong(m.Tags) => m with { Tags = Cut(m.Tags) },
         RemoveMemberTags m when AreLong(m.Tags) => m with { Tags = Cut(m.Tags) },
         CreateJoinKey m when AreLong(m.Tags) => m with { Tags = Cut(m.Tags) },
+        SetPeerRules m when m.Rules.Pairs.Any(static pair => IsLong(pair.First) || IsLong(pair.Second)) =>
+            m with { Rules = new(m.Rules.Pairs.Select(static pair => new TagPair(Cut(pair.First), Cut(pair.Second)))) },
         DeclareValue m when IsLong(m.Declaration.Name) => m with { Declaration = m.Declaration with { Name = Cut(m.Declaration.Name) } },
         RemoveValue m when IsLong(m.Name) => m with { Name = Cut(m.Name) },
+        AllocateValue m when IsLong(m.Name) => m with { Name = Cut(m.Name) },
         SetValue m when IsLong(m.Name) || m.Content.Bytes.Length > Limits.ValueBytesMax =>
             m with { Name = Cut(m.Name), Content = m.Content with { Bytes = Cut(m.Content.Bytes, Limits.ValueBytesMax) } },
         _ => mutation,

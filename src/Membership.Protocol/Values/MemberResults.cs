@@ -34,6 +34,9 @@ public sealed record MemberRole(NetworkId Network, NodeId Target, Role Role)
 
     /// <summary>After an approval by a guest: the expiry that the new member has inherited, to the second. Otherwise null. Equality ignores it.</summary>
     public DateTimeOffset? ExpiresAt { get => _expiresAt.Value; init => _expiresAt = new(value); }
+
+    /// <summary>In the answer to a query: true when the member is suspended, so that its role gives it no rights.</summary>
+    public bool IsSuspended { get; init; }
 }
 
 /// <summary>The tags of a member.</summary>
@@ -79,6 +82,12 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 
     /// <summary>The origin of the membership's expiry, or the caller that has removed it. Null and ignored as <see cref="TagsSetBy"/> is.</summary>
     public Setter? ExpirySetBy { get => _expirySetBy.Value; init => _expirySetBy = new(value); }
+
+    /// <summary>True when the member is suspended, in this network or with its node. It then has no peers and no rights.</summary>
+    public bool IsSuspended { get; init; }
+
+    /// <summary>True when the node is suspended in all its networks.</summary>
+    public bool IsNodeSuspended { get; init; }
 }
 
 /// <summary>The expiry of a membership.</summary>
@@ -86,3 +95,9 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 /// <param name="Target">The member.</param>
 /// <param name="ExpiresAt">The expiry, to the second; null for none.</param>
 public sealed record MemberExpiry(NetworkId Network, NodeId Target, DateTimeOffset? ExpiresAt);
+
+/// <summary>The suspension of a membership. That of its node is independent of it.</summary>
+/// <param name="Network">The network.</param>
+/// <param name="Target">The member.</param>
+/// <param name="Suspended">True when the membership is suspended.</param>
+public sealed record MemberSuspension(NetworkId Network, NodeId Target, bool Suspended);

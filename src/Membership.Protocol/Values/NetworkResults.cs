@@ -26,6 +26,11 @@ public sealed record NetworkEnterprise(NetworkId Network, bool Enterprise);
 /// <param name="JoinRule">The join rule.</param>
 public sealed record NetworkJoinRule(NetworkId Network, JoinRule JoinRule);
 
+/// <summary>The peer rules of a network.</summary>
+/// <param name="Network">The network.</param>
+/// <param name="Rules">The rules.</param>
+public sealed record NetworkPeerRules(NetworkId Network, PeerRules Rules);
+
 /// <summary>The policy of a network.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Policy">The policy. Null in the answer to a repeated change, if the network was deleted or the caller's node has left it since then.</param>
@@ -77,4 +82,7 @@ public sealed record NetworkInfo(
 
     /// <summary>The node that has set the admin token; null if no node has, or if the caller does not manage the network. Equality ignores it.</summary>
     public NodeId? AdminTokenSetBy { get => _adminTokenSetBy.Value; init => _adminTokenSetBy = new(value); }
+
+    /// <summary>Determines which members are peers.</summary>
+    public PeerRules PeerRules { get; init; } = PeerRules.Everybody;
 }

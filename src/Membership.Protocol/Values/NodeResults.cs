@@ -52,9 +52,17 @@ public sealed record NodeInfo(
 
     /// <summary>For admins: who has set or removed the lifetime; null if that is unknown or nobody has. Equality ignores it.</summary>
     public Setter? LifetimeSetBy { get => _lifetimeSetBy.Value; init => _lifetimeSetBy = new(value); }
+
+    /// <summary>True when the node is suspended in all its networks.</summary>
+    public bool IsSuspended { get; init; }
 }
 
 /// <summary>The expiry of a node.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="ExpiresAt">The expiry, to the second; null for none. After a renewal, it is the earlier of the fixed expiry and that of the lease.</param>
 public sealed record NodeExpiry(NodeId Node, DateTimeOffset? ExpiresAt);
+
+/// <summary>The suspension of a node.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Suspended">True when the node is suspended in all its networks.</param>
+public sealed record NodeSuspension(NodeId Node, bool Suspended);

@@ -11,6 +11,10 @@ namespace Membership.Client;
 /// <param name="Cursor">Continues the stream after this item, at any replica.</param>
 public sealed record PeerUpdate(ulong Revision, bool IsReset, ImmutableArray<Peer> Peers, ImmutableArray<NodeId> Removed, string Cursor)
 {
+    /// <summary>With <see cref="PeerSelection.IncludeSelf"/> and <see cref="IsReset"/>: the node itself, with its own values. Otherwise null.</summary>
+    /// <remarks>It stays valid until the next new list. It is also null while the node has no network.</remarks>
+    public Peer? Self { get; init; }
+
     /// <summary>True for a page after which the list continues. The client merges such pages.</summary>
     internal bool IsPartial { get; init; }
 

@@ -154,6 +154,7 @@ internal sealed class PeerWatchHandler(
     private PeerPage Render(PeerPage page, PeerRendering? rendering)
     {
         if (rendering is null) return page;
+        if (page.Self is { } self) self.Text = TryRender(self.Peer, rendering.RenderSelf!);
         var hidden = page.Items.Where(item => TextOf(item, rendering).Length == 0).Select(static item => item.Peer.Node).ToArray();
         return hidden.Length == 0 ? page : page with
         {
@@ -161,13 +162,13 @@ internal sealed class PeerWatchHandler(
         };
     }
 
-    private byte[] TextOf(SharedPeer item, PeerRendering rendering) => item.Text ??= TryRender(item.Peer, rendering);
+    private byte[] TextOf(SharedPeer item, PeerRendering rendering) => item.Text ??= TryRender(item.Peer, rendering.Render);
 
-    private byte[] TryRender(Peer peer, PeerRendering rendering)
+    private byte[] TryRender(Peer peer, Func<Peer, byte[]> render)
     {
         try
         {
-            return rendering.Render(peer);
+            return render(peer);
         }
         catch (Exception e)
         {
@@ -199,6 +200,10 @@ internal sealed class PeerWatchHandler(
         if (!MemberCondition.AllHold(consumer.Conditions, view.State)) return new(null, MemberCondition.Lost);
         if (view.SelectsQuietValue()) return new(null, new(Code.InvalidArgument) { Field = Field.ValueNames.Name, Detail = "a quiet value has no changes to watch" });
         var page = _pages.Continue(view, cursor, consumer.Rendering, consumer.Sample, consumer.Send is null ? PeerView.PageBytes : FollowedListBytes);
+
+        // The sample covers only peers. So a resumed stream of a host repeats the node itself, whose rendering may have changed.
+        if (view.Selection.IncludeSelf && consumer.Sample is { IsTaken: false } && !page.IsReset && view.FindSelf() is { } self)
+            page = page with { Self = new(self) };
         var expiry = Earlier(view.NextExpiry(now), MemberCondition.NextExpiry(consumer.Conditions, state, now));
         return new(page, null) { Networks = view.Networks, NextExpiry = expiry };
     }

@@ -60,11 +60,16 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
         !state.Tables.Joins.Keys.TryGetValue(new(shown.Network, shown.Id), out var key) ? null
         : secret.MakeKeyProof(shown, key.Verifier) != key.Verifier.Mac ? "its secret is wrong, or the cluster's secret was replaced"
         : !state.Tables.IsLive(shown.Network, key, Math.Max(state.ClusterTime, replica.ClockMs)) ? "the key or the member that created it has expired"
+        : state.Tables.IsSuspended(shown.Network, key.Sponsor) ? "the member that created it is suspended"
         : mutation is EnrolNode && !key.Enrols ? "the key was created without 'enrols', so it admits only registered nodes, by join_with_key"
+        : isMember && IsOfSuspendedMember(state, shown, mutation) ? "the member is suspended"
         : isMember ? "the member has used the key before, or keeps tags, an expiry or a lifetime that a key must not replace"
         : FindRemoval(state, shown, mutation) is { } removal
             ? $"the machine has a removal with the cause {removal.Cause.ToText()}. An admin can lift it with 'membership removal lift'"
         : "the key has admitted this machine before, and its membership has ended. The machine needs a new key";
+
+    private static bool IsOfSuspendedMember(MembershipState state, JoinKeyText shown, Mutation mutation) =>
+        mutation.RegisteredKey is { } pair && new CredentialRecords(state).FindNode(pair) is { } node && state.Tables.IsSuspended(shown.Network, node);
 
     private static RemovalAnswer? FindRemoval(MembershipState state, JoinKeyText shown, Mutation mutation)
     {
