@@ -20,8 +20,8 @@ public static class MembershipPeerEndpoints
     /// endpoint. The host needs <c>AddNodeSignatures</c>.
     /// </summary>
     /// <remarks>
-    /// The stream ends when a <see cref="MemberRequirement"/> of the route no longer holds. A node that resumes it after a change of the function's results
-    /// gets a new list.
+    /// The stream ends when a <see cref="MemberRequirement"/> of the route no longer holds, also by a suspension. Without such a requirement, a suspended
+    /// node keeps its stream with an empty list. A node that resumes a stream after a change of the function's results gets a new list.
     /// </remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="pattern">The route. Its parameter <c>network</c> selects one network. Without it, the node gets the peers of all its networks.</param>
@@ -37,7 +37,7 @@ public static class MembershipPeerEndpoints
         this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, IEnumerable<string> values, Func<Peer, JsonNode?> render)
     {
         ArgumentNullException.ThrowIfNull(render);
-        return endpoints.MapMembershipPeers(pattern, values, render, $"{render.Method.Module.ModuleVersionId}");
+        return endpoints.MapMembershipPeers(pattern, values, render, BuildOf(render));
     }
 
     /// <summary>Adds the same route with your own version of the rendering, in place of the build of the function's assembly.</summary>
@@ -54,7 +54,34 @@ public static class MembershipPeerEndpoints
     /// <exception cref="ArgumentException">A name is invalid, or there are too many.</exception>
     /// <exception cref="InvalidOperationException">The application has no registry.</exception>
     public static IEndpointConventionBuilder MapMembershipPeers(
-        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, IEnumerable<string> values, Func<Peer, JsonNode?> render, string version)
+        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, IEnumerable<string> values, Func<Peer, JsonNode?> render,
+        string version) => Map(endpoints, pattern, values, render, renderSelf: null, version);
+
+    /// <summary>Adds the same route, whose pages also have the node itself in the field <c>self</c>. So a machine learns of a new address.</summary>
+    /// <remarks>The first page of a stream has the field, and so has each page that begins a new list. A change of the node's own values begins one.</remarks>
+    /// <param name="endpoints">The application, or a group of its routes.</param>
+    /// <param name="pattern">The route.</param>
+    /// <param name="values">Up to 16 names of values that the two functions need.</param>
+    /// <param name="render">Returns the JSON for a peer.</param>
+    /// <param name="renderSelf">Returns the JSON for the node itself, and must not block. After null or an exception, the field is missing.</param>
+    /// <param name="version">Any text that changes with the code and the settings of <paramref name="render"/>; null for the build of its assembly.</param>
+    /// <returns>The route, so that the application can add conventions to it.</returns>
+    /// <exception cref="ArgumentException">A name is invalid, or there are too many.</exception>
+    /// <exception cref="InvalidOperationException">The application has no registry.</exception>
+    public static IEndpointConventionBuilder MapMembershipPeers(
+        this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string pattern, IEnumerable<string> values, Func<Peer, JsonNode?> render,
+        Func<Peer, JsonNode?> renderSelf, string? version = null)
+    {
+        ArgumentNullException.ThrowIfNull(render);
+        ArgumentNullException.ThrowIfNull(renderSelf);
+        return Map(endpoints, pattern, values, render, renderSelf, version ?? BuildOf(render));
+    }
+
+    private static string BuildOf(Func<Peer, JsonNode?> render) => $"{render.Method.Module.ModuleVersionId}";
+
+    private static IEndpointConventionBuilder Map(
+        IEndpointRouteBuilder endpoints, string pattern, IEnumerable<string> values, Func<Peer, JsonNode?> render, Func<Peer, JsonNode?>? renderSelf,
+        string version)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);
@@ -62,7 +89,7 @@ public static class MembershipPeerEndpoints
         ArgumentNullException.ThrowIfNull(render);
         ArgumentNullException.ThrowIfNull(version);
         RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembershipRegistry");
-        var (commands, route) = (new CommandEndpoint(endpoints.ServiceProvider), new PeerRoute([.. values], render, version));
+        var (commands, route) = (new CommandEndpoint(endpoints.ServiceProvider), new PeerRoute([.. values], render, renderSelf, version));
         RequestDelegate follow = context => commands.FollowPeersAsync(context, route);
         return endpoints.MapGet(pattern, follow).WithMetadata(new NoBody(), PeerRequests.Route)
             .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());

@@ -17,10 +17,10 @@ internal sealed class PeerRoute
 
     private readonly string[] _values;
 
-    public PeerRoute(string[] values, Func<Peer, JsonNode?> render, string version)
+    public PeerRoute(string[] values, Func<Peer, JsonNode?> render, Func<Peer, JsonNode?>? renderSelf, string version)
     {
         _values = values;
-        Rendering = new(peer => Encoding.UTF8.GetBytes(render(peer)?.ToJsonString() ?? ""), version);
+        Rendering = new(AsBytes(render), version) { RenderSelf = renderSelf is null ? null : AsBytes(renderSelf) };
         if (Compose(new(1), network: null).Request is null) throw new ArgumentException("A route selects at most 16 valid names of values.", nameof(values));
     }
 
@@ -35,6 +35,8 @@ internal sealed class PeerRoute
         return read;
     }
 
+    private static Func<Peer, byte[]> AsBytes(Func<Peer, JsonNode?> render) => peer => Encoding.UTF8.GetBytes(render(peer)?.ToJsonString() ?? "");
+
     // A text that is not the id of a network stays a text, which the parser refuses.
     private ReadRequest Compose(NodeId node, string? network)
     {
@@ -43,6 +45,7 @@ internal sealed class PeerRoute
             [Field.Type.Name] = Command,
             [Field.NodeId.Name] = node.Value,
             [Field.ValueNames.Name] = new JsonArray([.. _values.Select(name => (JsonNode)name)]),
+            [Field.IncludeSelf.Name] = Rendering.RenderSelf is not null,
             [Field.Follow.Name] = true,
         };
         if (network is not null) request[Field.NetworkId.Name] = NetworkId.TryParse(network, out var id) ? (JsonNode)id.Value : (JsonNode)network;

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Membership.Web;
 
-/// <summary>Requires that the calling node is a member of a network. The backbone, and a network that does not exist, admit no caller.</summary>
+/// <summary>Requires that the calling node is a member of a network, and is not suspended. The backbone and an unknown network admit nobody.</summary>
 /// <remarks>
 /// A replica answers from a state with every change that was acknowledged before the request, and the library's streams end when the requirement no longer
 /// holds. A gateway answers from the certificate.
