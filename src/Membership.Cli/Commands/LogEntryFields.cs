@@ -56,7 +56,7 @@ internal static class LogEntryFields
     // Hides everything that is derived from a token, because a short token could be guessed from it.
     private static object? ValueOf(object? value) => value switch
     {
-        null or string or bool or int or uint or long or ulong or ushort or NodeId or NetworkId or PublicKey => value,
+        null or string or bool or int or uint or long or ulong or ushort or NodeId or NetworkId or PublicKey or PeerRules => value,
         TokenVerifier or TokenProof or TokenMac => Hidden,
         ValueContent or Scope => value.ToString(),
         TransactionStep step => new Fields { { "kind", step.Mutation.Kind.ToText() }, { "network_from", step.NetworkFrom }, { "fields", PropertiesOf(step.Mutation) } },

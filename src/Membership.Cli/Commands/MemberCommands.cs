@@ -84,7 +84,8 @@ internal static class MemberCommands
         new RegistryCommand(
             "member role", "Shows a member's role.", [Network, Node, ConnectionOptions.Consistency],
             (context, registry) => context.ShowAsync(
-                registry.Client.GetMemberRoleAsync(context.Get(Network), context.Get(Node), registry.ReadOptions, context.Cancel), ToFields)),
+                registry.Client.GetMemberRoleAsync(context.Get(Network), context.Get(Node), registry.ReadOptions, context.Cancel),
+                member => ToFields(member).With(new() { { "suspended", member.IsSuspended } }))),
 
         new ChangeCommand(
             "member promote", "Makes a member of an enterprise network an admin.", [Network, Node],
@@ -127,9 +128,12 @@ internal static class MemberCommands
                 { "expires_at", Timestamp.OfEnd(member.ExpiresAt) },
                 { "tags_set_by", member.TagsSetBy },
                 { "expiry_set_by", member.ExpirySetBy },
+                { "suspended", member.IsSuspended },
+                { "node_suspended", member.IsNodeSuspended },
             });
         string[] columns = ["node_id", "address", "role", "member_tags", "task_exec", "joined_at", "expires_at"];
-        return context.ShowAsync(new("nodes", columns, members) { Header = new() { { "network_id", network } } });
+        string[] rare = ["suspended", "node_suspended"];
+        return context.ShowAsync(new("nodes", columns, members) { Header = new() { { "network_id", network } }, RareColumns = rare });
     }
 
     private static Task TagsAsync(CommandContext context, RegistryConnection registry)

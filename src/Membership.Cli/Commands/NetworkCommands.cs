@@ -70,7 +70,10 @@ internal static class NetworkCommands
             (context, registry) => context.ShowAsync(new(
                 "networks",
                 ["network_id", "name", "join_rule", "enterprise", "members", "max_members", "created", "description"],
-                registry.Client.EnumerateNetworksAsync(registry.ReadOptions, context.Cancel).Select(NetworkFields.WithSetters)))),
+                registry.Client.EnumerateNetworksAsync(registry.ReadOptions, context.Cancel).Select(NetworkFields.WithSetters))
+            {
+                RareColumns = ["peer_rules"],
+            })),
 
         new RegistryCommand(
             "network get", "Shows a network.", [Network, ConnectionOptions.Consistency],

@@ -21,6 +21,7 @@ internal static class NetworkFields
         { "description", network.Description },
         { "rules", ToJson(network.Rules) },
         { "has_expr_policy", network.HasExprPolicy },
+        { "peer_rules", network.PeerRules },
     };
 
     /// <summary>Returns a network with the nodes that have set its tokens. A watch omits them, because its events do not keep them current.</summary>

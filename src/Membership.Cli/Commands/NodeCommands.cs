@@ -75,8 +75,10 @@ internal static class NodeCommands
                     { "public_key", node.PublicKey },
                     { "external_id", node.ExternalId },
                     { "expires_at", Timestamp.OfEnd(node.ExpiresAt) },
+                    { "suspended", node.IsSuspended },
                 });
-                return context.ShowAsync(new("nodes", ["node_id", "address", "task_exec", "registered_at", "public_key", "external_id"], nodes));
+                string[] columns = ["node_id", "address", "task_exec", "registered_at", "public_key", "external_id"];
+                return context.ShowAsync(new("nodes", columns, nodes) { RareColumns = ["suspended"] });
             }),
 
         new RegistryCommand(
@@ -93,6 +95,7 @@ internal static class NodeCommands
                 { "expires_at", Timestamp.OfEnd(node.ExpiresAt) },
                 { "lifetime_s", (long?)node.Lifetime?.TotalSeconds },
                 { "lifetime_set_by", node.LifetimeSetBy },
+                { "suspended", node.IsSuspended },
             })),
 
         new ChangeCommand(

@@ -19,11 +19,11 @@ internal static class PeerCommands
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
-            "node peers", "Lists the nodes that share a network with a node. For the node itself and registry admins.",
+            "node peers", "Lists the peers of a node. For the node itself and registry admins.",
             [Node, Network, Values, ConnectionOptions.Consistency], ListAsync),
 
         new RegistryCommand(
-            "node are-peers", "Shows whether two nodes share a network. For both nodes and registry admins.", [Node, Other, ConnectionOptions.Consistency],
+            "node are-peers", "Shows whether two nodes are peers. For both nodes and registry admins.", [Node, Other, ConnectionOptions.Consistency],
             (context, registry) => context.ShowAsync(
                 registry.Client.ArePeersAsync(context.Get(Node), context.Get(Other), registry.ReadOptions, context.Cancel), are => new() { { "are_peers", are } })),
 

@@ -25,6 +25,12 @@ internal static class ValueCommands
     private static readonly Option<ValueAccess> Readers = Access("--readers", "who may read; default admins", ValueAccess.Peers);
     private static readonly Option<ValueAccess> Writers = Access("--writers", "who may set and remove; default admins", ValueAccess.Holder);
 
+    private static readonly Argument<uint> First = Bound("FIRST", "the lowest number of the range");
+    private static readonly Argument<uint> Last = Bound("LAST", "the highest number of the range");
+
+    private static readonly Option<IdOrName<NodeId>> Holder =
+        Arguments.NodeOption("--of", "the node that gets the number; with --network, its member gets it (required)", isRequired: true);
+
     private static readonly Option<uint> MaxBytes = new("--max-bytes")
     {
         Description = "the largest size of a value; default 65536",
@@ -56,6 +62,10 @@ internal static class ValueCommands
                 registry.Client.SetValueAsync(ScopeOf(context), context.Get(Name), ContentOf(context), context.Cancel), ToFields)),
 
         new ChangeCommand(
+            "value allocate", "Gives a node or a member a free number of a range as a unique value, or shows the number that it has.",
+            [Name, First, Last, Network, Holder], AllocateAsync),
+
+        new ChangeCommand(
             "value remove", "Removes a value.", [Name, Network, Of, CommonOptions.Yes],
             (context, registry) =>
             {
@@ -82,6 +92,15 @@ internal static class ValueCommands
         new RegistryCommand("value declarations", "Lists the names that have rules.", [ConnectionOptions.Consistency], ListDeclarationsAsync),
     ];
 
+    private static Task AllocateAsync(CommandContext context, RegistryConnection registry)
+    {
+        if (context.Get(Last) < context.Get(First)) throw ToolException.WrongArgument("LAST is below FIRST, correct the range");
+        var scope = new Scope(context.Get(Network), context.Get(Holder));
+        return context.ShowAsync(
+            registry.Client.AllocateValueAsync(scope, context.Get(Name), context.Get(First), context.Get(Last), context.Cancel),
+            held => new() { { "name", context.Get(Name) }, { "number", held.Number }, { "existing", held.Existing } });
+    }
+
     private static Task ListAsync(CommandContext context, RegistryConnection registry)
     {
         var values = registry.Client.EnumerateValuesAsync(
@@ -105,6 +124,12 @@ internal static class ValueCommands
             CustomParser = Parsing.Of<ValueAccess>(word => ValueAccessText.TryParse(word, out var access) && access <= max ? access : null, string.Join(" or ", words)),
         };
     }
+
+    private static Argument<uint> Bound(string name, string description) => new(name)
+    {
+        Description = description,
+        CustomParser = Parsing.Of<uint>(word => Parsing.Number<uint>(word), $"a number from 0 to {uint.MaxValue}"),
+    };
 
     private static Scope ScopeOf(CommandContext context) => new(context.Get(Network), context.Get(Of));
 

@@ -105,6 +105,12 @@ internal static class WatchCommand
         { "invites", network.Invites.Select(invite => new Fields { { "target_node_id", invite.Target }, { "inviter_id", invite.Inviter } }) },
     });
 
-    private static Fields ToFields(MemberInfo member) =>
-        new() { { "node_id", member.Address.Node }, { "role", member.Role.ToText() }, { "member_tags", member.Tags } };
+    private static Fields ToFields(MemberInfo member) => new()
+    {
+        { "node_id", member.Address.Node },
+        { "role", member.Role.ToText() },
+        { "member_tags", member.Tags },
+        { "suspended", member.IsSuspended },
+        { "node_suspended", member.IsNodeSuspended },
+    };
 }

@@ -10,8 +10,8 @@ namespace Membership.Cli.Output;
 /// </summary>
 /// <remarks>
 /// Values can be null, strings, flags, whole numbers, <see cref="NodeId"/> and <see cref="NetworkId"/> (as numbers), <see cref="Timestamp"/>,
-/// <see cref="RawJson"/>, <see cref="Fields"/>, and lists and dictionaries of these. For any other value, the result of <see cref="object.ToString"/> is
-/// written.
+/// <see cref="RawJson"/>, <see cref="PeerRules"/>, <see cref="Fields"/>, and lists and dictionaries of these. For any other value, the result of
+/// <see cref="object.ToString"/> is written.
 /// </remarks>
 [DebuggerDisplay("Count = {_items.Count}")]
 internal sealed class Fields : IEnumerable<KeyValuePair<string, object?>>

@@ -74,6 +74,9 @@ internal static class JsonFormat
             case Timestamp time:
                 json.WriteNumberValue(time.Number);
                 break;
+            case PeerRules rules:
+                Write(json, rules.Pairs);
+                break;
             case NodeId or NetworkId or int or uint or long or ulong or ushort:
                 json.WriteRawValue(string.Create(CultureInfo.InvariantCulture, $"{value}"));
                 break;

@@ -19,6 +19,9 @@ internal sealed record Listing(string Name, IReadOnlyList<string> Columns, IAsyn
     /// <summary>Fields that JSON has before the list. A table leaves them out.</summary>
     public Fields Header { get; init; } = [];
 
+    /// <summary>Further fields that a table shows only when a row differs from the default. Other tables keep the columns that programs expect.</summary>
+    public IReadOnlyList<string> RareColumns { get; init; } = [];
+
     /// <summary>Returns the rows in parts, and at least one part. If reading fails, the rows before the failure are returned first.</summary>
     public async IAsyncEnumerable<IReadOnlyList<Fields>> PartsAsync()
     {

@@ -25,7 +25,7 @@ internal static class TableFormat
     /// <summary>Returns a list as columns, in parts: first the heading, then some rows at a time.</summary>
     /// <remarks>
     /// A column is as wide as its longest value so far, so later parts of a long list may be wider. At a terminal, a short list omits columns
-    /// without a value. Plain output has all columns, because programs find them by position.
+    /// without a value. Plain output has all columns, because programs find them by position. The heading is repeated when a later part adds a rare column.
     /// </remarks>
     public static async IAsyncEnumerable<string> PartsAsync(Listing listing, bool isPlain)
     {
@@ -34,14 +34,18 @@ internal static class TableFormat
         {
             var isFirst = columns.Count == 0;
             if (isFirst) columns.AddRange(listing.Columns.Where(name => isPlain || HasValue(rows, name)).Select(name => new Column(name)));
+            var rare = listing.RareColumns.Except(columns.Select(column => column.Name)).Where(name => rows.Any(row => !IsDefault(row[name]))).ToList();
+            columns.AddRange(rare.Select(name => new Column(name)));
             var cells = rows.Select(row => columns.ConvertAll(column => column.Fit(CellOf(row[column.Name], isLast: column == columns[^1])))).ToList();
-            if (isFirst) yield return Line(columns, columns.Select(column => column.Name), isPlain);
+            if (isFirst || rare.Count > 0) yield return Line(columns, columns.Select(column => column.Name), isPlain);
             yield return string.Concat(cells.Select(row => Line(columns, row, isPlain)));
         }
     }
 
     // No field follows the last column, so its text may have spaces.
     private static string CellOf(object? value, bool isLast) => isLast ? TextFormat.Of(value) : TextFormat.AsCell(value);
+
+    private static bool IsDefault(object? value) => value is false or PeerRules { IsDefault: true };
 
     private static bool HasValue(IReadOnlyList<Fields> rows, string name) =>
         rows.Count is 0 or Listing.RowsInPart || rows.Any(row => TextFormat.Of(row[name]) != TextFormat.Nothing);

@@ -26,6 +26,7 @@ internal static class TextFormat
         null or "" => Nothing,
         bool flag => flag ? "yes" : "no",
         Timestamp time => time.Text,
+        PeerRules rules => rules.Pairs.IsEmpty ? "nobody" : Write(rules.Pairs, needsQuotes),
         string text => SafeText.Of(needsQuotes(text) ? Quote(text) : text),
         IEnumerable<KeyValuePair<string, object?>> names => Join(names.Select(item => $"{AsItem(item.Key)}={AsItem(item.Value)}"), " "),
         IEnumerable list => Join(list.Cast<object?>().Select(AsItem), ","),

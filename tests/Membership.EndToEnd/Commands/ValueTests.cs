@@ -30,6 +30,22 @@ public sealed class ValueTests(RunningCluster cluster)
     }
 
     [Fact]
+    [RunsCommand("value allocate")]
+    public async Task A_member_gets_a_number_once()
+    {
+        var (network, owner) = await cluster.CreateAsync();
+        var member = await cluster.JoinAsync(network);
+        (await cluster.RunAsync("value declare slot --unique")).Succeeded();
+        var allocate = $"value allocate slot 7 7 --network {network}";
+
+        Assert.Equal("7", (await cluster.RunAsync($"{allocate} --of {owner.Id}")).Value("number"));
+        Assert.True((await cluster.RunAsync($"{allocate} --of {owner.Id} -o json")).Document().GetProperty("existing").GetBoolean());
+        (await cluster.RunAsync($"{allocate} --of {member.Id}")).Failed(ExitCode.Refused, "range_full");
+        Assert.Equal(ExitCode.WrongArgument, (await cluster.RunAsync(allocate)).ExitCode);
+        (await cluster.RunAsync($"value allocate slot 8 7 --of {member.Id}")).Failed(ExitCode.WrongArgument, "wrong_argument");
+    }
+
+    [Fact]
     [RunsCommand("value declare")]
     [RunsCommand("value declarations")]
     [RunsCommand("value find")]

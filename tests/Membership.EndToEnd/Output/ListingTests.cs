@@ -99,6 +99,15 @@ public sealed class ListingTests
         Assert.EndsWith("late", lines[4_999], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Rare_column_begins_with_the_first_part_that_needs_it()
+    {
+        var rows = Enumerable.Range(1, 1_002).Select(id => new Fields { { "node_id", id }, { "suspended", id == 1_002 } });
+        var text = await JoinAsync(TableFormat.PartsAsync(new("nodes", ["node_id"], rows) { RareColumns = ["suspended"] }, isPlain: true));
+        Assert.StartsWith("node_id\n1\n", text, StringComparison.Ordinal);
+        Assert.EndsWith("\n1000\nnode_id suspended\n1001    no\n1002    yes\n", text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(0, false)]
     [InlineData(1, true)]
