@@ -31,7 +31,8 @@ public sealed class EnrolmentContext
 
     /// <summary>Enrols the machine as <see cref="EnrolAsync"/> does, and also returns the answers of the host's steps, in their order.</summary>
     /// <example><code>
-    /// var (enrolled, answers) = await machine.EnrolWithAnswersAsync((change, node, network) => change.AllocateValue(new(network, node), "address", 1, 254));
+    /// var (enrolled, answers) = await machine.EnrolWithAnswersAsync(
+    ///     (change, node, network) => change.AllocateValue(Scope.Of(network, node), "address", 1, 254));
     /// var number = answers.OfType&lt;AllocatedValue&gt;().Single().Number;
     /// </code></example>
     /// <param name="addSteps">Gets the transaction, a stand-in for the node, and the network of the join key.</param>
