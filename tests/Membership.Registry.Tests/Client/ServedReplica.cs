@@ -27,7 +27,7 @@ internal sealed class ServedReplica : IAsyncDisposable
         return StartAsync(handlers, ReplicaHost.ClusterId, host.Time, RegistryClient.AdminToken, certificate);
     }
 
-    public static Task<ServedReplica> StartAsync(Testing.TestReplica replica, X509Certificate2 certificate) =>
+    public static Task<ServedReplica> StartAsync(Testing.TestReplica replica, X509Certificate2? certificate = null) =>
         StartAsync(replica.Handlers, replica.Cluster.Topology.ClusterId, replica.Cluster.Time, Testing.MembershipTestCluster.AdminToken, certificate);
 
     public MembershipClient As(TestNode node) => Admin.As(ClientIdentity.Node(node.Id, node.Key));

@@ -33,8 +33,11 @@ public sealed class PeerClusterProperties
             var reader = await cluster.AddReaderAsync();
             foreach (var client in cluster.Replicas.Append(reader).Select(replica => replica.Client).Append(cluster.Client))
             {
-                foreach (var selection in Enumerable.Range(1, Nodes).Select(node => new PeerSelection(new((uint)node)) { Values = ["host", "note"] }))
+                for (var node = 1u; node <= Nodes; node++)
+                {
+                    var selection = new PeerSelection(new(node)) { Values = ["host", "note"], IncludeSelf = node % 2 == 0 };
                     lists.Add((selection, await PeerList.StartAsync(client, selection)));
+                }
             }
 
             var parts = requests.Skip(Nodes).Chunk((requests.Count - Nodes + 3) / 4).ToList();
@@ -67,16 +70,19 @@ public sealed class PeerClusterProperties
         async Task CompareAfterAsync(Proposal[] some)
         {
             await SendAsync(some);
-            var networks = await ListMembersAsync(cluster.Client);
+            var pairs = await ListPairsAsync(cluster.Client);
             foreach (var (selection, list) in lists)
             {
                 var fresh = await cluster.Client.GetPeersAsync(selection);
                 var expected = fresh.Code == Code.NodeNotFound ? [] : fresh.Require();
 
-                // Sharing a network is mutual, so equal sets also show that peers are mutual.
-                var sharing = networks.Where(members => members.Contains(selection.Node)).SelectMany(members => members).Where(node => node != selection.Node);
-                Assert.Equal(sharing.ToHashSet(), expected.Select(peer => peer.Node).ToHashSet());
+                // The pairs have both orders, so equal sets also show that peers are mutual.
+                Assert.Equal(pairs[selection.Node].ToHashSet(), expected.Select(peer => peer.Node).ToHashSet());
                 await Wait.UntilAsync(() => list.Current.Values.SequenceEqual(expected) || HasMetQuietValue(list), $"the peers of node {selection.Node}");
+                if (!selection.IncludeSelf || fresh.Code == Code.NodeNotFound || HasMetQuietValue(list)) continue;
+
+                var self = (await cluster.Client.WatchPeersAsync(selection).FirstAsync()).Self;
+                await Wait.UntilAsync(() => list.Self == self, $"node {selection.Node} in its own list");
             }
         }
 
@@ -84,12 +90,24 @@ public sealed class PeerClusterProperties
         static bool HasMetQuietValue(PeerList list) => list.Failure is MembershipRequestException { Field: "value_names" };
     }
 
-    private static async Task<List<NodeId[]>> ListMembersAsync(IMembership admin)
+    private static async Task<ILookup<NodeId, NodeId>> ListPairsAsync(IMembership admin)
     {
-        List<NodeId[]> networks = [];
+        List<(NodeId One, NodeId Other)> pairs = [];
         foreach (var found in (await admin.ListNetworksAsync()).Require().Items.Where(found => !found.Network.IsBackbone))
-            networks.Add([.. (await admin.ListNodesAsync(found.Network)).Require().Items.Select(member => member.Address.Node)]);
-        return networks;
+        {
+            var active = (await admin.ListNodesAsync(found.Network)).Require().Items.Where(member => !member.IsSuspended).ToList();
+            var connected =
+                from rule in found.PeerRules.Pairs
+                from one in active.Where(member => Matches(member, rule.First))
+                from other in active.Where(member => Matches(member, rule.Second))
+                where one.Address != other.Address
+                select (One: one.Address.Node, Other: other.Address.Node);
+            pairs.AddRange(connected.SelectMany(pair => new[] { pair, (pair.Other, pair.One) }));
+        }
+
+        return pairs.ToLookup(pair => pair.One, pair => pair.Other);
+
+        static bool Matches(MemberInfo member, string side) => side == TagPair.Any || member.Tags.Contains(side);
     }
 
     // The leader drops old entries after a few snapshots.

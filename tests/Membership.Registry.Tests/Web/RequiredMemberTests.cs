@@ -144,6 +144,8 @@ public sealed class RequiredMemberTests
             ("a member's expiry", () => admin.SetMemberExpiryAsync(network, node, lifetime)),
             ("a node's expiry", () => admin.SetNodeExpiryAsync(node, lifetime)),
             ("a deletion", () => admin.DeleteNetworkAsync(mayDelete)),
+            ("a member's suspension", () => admin.SetMemberSuspendedAsync(mayDelete, node, suspended: true)),
+            ("a node's suspension", () => admin.SetNodeSuspendedAsync(node, suspended: true)),
             ("a deregistration", () => admin.DeregisterNodeAsync(node)),
             ("a new key", () => admin.RotateNodeKeyAsync(node, cluster.NewKey())),
             ("a value", () => admin.SetValueAsync(node, "note", $"{random.Next()}")),
