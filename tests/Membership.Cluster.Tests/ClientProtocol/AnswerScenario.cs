@@ -18,6 +18,8 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
 
     private static readonly string[] Tags = ["x", "y"];
     private static readonly string[] NoTags = [];
+    private static readonly string[] Pairs = ["y:x"];
+    private static readonly string[] Everybody = ["*:*"];
     private static readonly int[] Ssh = [22];
     private static readonly int[] Web = [80, 443];
 
@@ -31,7 +33,7 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
     public IEnumerable<string> Requests() =>
     [
         .. Nodes(), .. Networks(), .. Refusals(), .. Policies(), .. Members(), .. Invites(), .. Joins(), .. Lifetimes(), .. Values(),
-        .. Transactions(), .. Repetitions(), .. Ends(),
+        .. RulesAndSuspension(), .. Transactions(), .. Repetitions(), .. Ends(),
     ];
 
     private IEnumerable<string> Nodes()
@@ -197,6 +199,29 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
         yield return Admin("list_value_declarations");
         yield return client.Signed(_owner, "remove_value", host);
         yield return Admin("declare_value", ("name", "host"));
+    }
+
+    // The network ends as it began.
+    private IEnumerable<string> RulesAndSuspension()
+    {
+        (string, object?)[] target = [("network_id", _open), ("target_node_id", _stranger.Id)];
+        yield return Admin("set_member", [.. target, ("role", "member")]);
+        yield return client.Signed(_owner, "set_peer_rules", ("network_id", _open), ("pairs", Pairs));
+        yield return client.Signed(_stranger, "get_network", ("network_id", _open));
+        yield return client.Signed(_stranger, "get_node", ("node_id", _owner.Id));
+        yield return client.Signed(_owner, "set_peer_rules", ("network_id", _open), ("pairs", Everybody));
+
+        yield return Admin("declare_value", ("name", "address"), ("unique", true));
+        foreach (var node in new[] { _stranger, _stranger, _owner })
+            yield return Admin("allocate_value", ("network_id", _open), ("node_id", node.Id), ("name", "address"), ("first", 5), ("last", 5));
+
+        foreach (var suspended in new[] { true, false })
+        {
+            yield return client.Signed(_owner, "set_member_suspended", [.. target, ("suspended", suspended)]);
+            yield return Admin("set_node_suspended", ("node_id", _stranger.Id), ("suspended", suspended));
+            yield return Admin("list_nodes", ("network_id", _open));
+            yield return client.Signed(_stranger, "leave_network", ("node_id", _stranger.Id), ("network_id", _open));
+        }
     }
 
     // The second attempt fails at its condition, and the third one at its first step.

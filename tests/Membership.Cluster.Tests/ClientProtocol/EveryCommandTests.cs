@@ -23,6 +23,7 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
 
     private static readonly string[] TagsAB = ["a", "b"];
     private static readonly int[] Ports = [22, 443];
+    private static readonly string[] Pairs = ["server:laptop", "hub:*", "laptop:server"];
 
     private readonly HashSet<string> _answered = [];
     private WireClient _client = null!;
@@ -48,6 +49,7 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
             await TransactionsAsync(alice);
             await JoinsAsync(alice, carol);
             await LifetimesAsync(alice, carol);
+            await RulesAndSuspensionAsync(alice, carol);
             await OperatorQueriesAsync(group.Replicas.ClusterId, replica.Status.ReplicaId, replica.Status.Leader!);
             await EndsAsync(net, alice, carol);
         }
@@ -266,6 +268,22 @@ public sealed class EveryCommandTests(ITestOutputHelper output)
         await AdminAsync("rotate_signing_key", """ "key_id":1 """);
         await AdminAsync("get_certificate_keys", $""" "keys":[{Key(1)},{Key(2)},{Key(0)}] """);
         await SignedAsync(carol, "get_certificate", """ "network_id":1,"node_id":3,"certificate":"*","expires_at":"*" """, ("network_id", 1), ("node_id", 3));
+    }
+
+    private async Task RulesAndSuspensionAsync(WireNode alice, WireNode carol)
+    {
+        (string, object?)[] target = [("network_id", 1), ("target_node_id", carol.Id)];
+        await SignedAsync(alice, "set_peer_rules", """ "network_id":1,"pairs":["*:hub","laptop:server"] """, ("network_id", 1), ("pairs", Pairs));
+
+        (string, object?)[] address = [("network_id", 1), ("node_id", carol.Id), ("name", "address"), ("first", 10), ("last", 20)];
+        await AdminAsync("declare_value", """ "name":"address" """, ("name", "address"), ("unique", true));
+        await AdminAsync("allocate_value", """ "number":10,"existing":false """, address);
+        await AdminAsync("allocate_value", """ "number":10,"existing":true """, address);
+
+        await SignedAsync(alice, "set_member_suspended", """ "network_id":1,"target_node_id":3,"suspended":true """, [.. target, ("suspended", true)]);
+        await SignedAsync(alice, "get_member_role", """ "network_id":1,"target_node_id":3,"role":"admin","suspended":true """, target);
+        await SignedAsync(alice, "set_member_suspended", """ "network_id":1,"target_node_id":3,"suspended":false """, [.. target, ("suspended", false)]);
+        await AdminAsync("set_node_suspended", """ "node_id":3,"suspended":false """, ("node_id", 3), ("suspended", false));
     }
 
     private async Task OperatorQueriesAsync(string cluster, string replica, string leader)

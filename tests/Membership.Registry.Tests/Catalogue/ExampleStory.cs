@@ -27,6 +27,7 @@ internal sealed class ExampleStory(ReplicaHost host) : IDisposable
         await story.InvitesAndJoinRequestsAsync();
         await story.JoinKeysAsync();
         await story.EndsAsync();
+        await story.RulesAndSuspensionAsync();
         await story.ClusterAsync();
         return story._examples;
     }
@@ -153,6 +154,15 @@ internal sealed class ExampleStory(ReplicaHost host) : IDisposable
             """);
         await ShowAsync("delete_network", """{"network_id": 2}""", signer: 1);
         await ShowAsync("deregister_node", """{"node_id": 4}""");
+    }
+
+    private async Task RulesAndSuspensionAsync()
+    {
+        await ShowAsync("set_peer_rules", """{"network_id": 1, "pairs": ["laptop:server", "gateway:*"]}""", signer: 1);
+        await SendAsync("declare_value", """{"name": "address", "unique": true, "readers": "peers"}""");
+        await ShowAsync("allocate_value", """{"network_id": 1, "node_id": 2, "name": "address", "first": 1, "last": 254}""");
+        await ShowAsync("set_member_suspended", """{"network_id": 1, "target_node_id": 3, "suspended": true}""", signer: 1);
+        await ShowAsync("set_node_suspended", """{"node_id": 3, "suspended": true}""");
     }
 
     // The cluster has one voter, so the commands that add it and make it the leader find their work done.

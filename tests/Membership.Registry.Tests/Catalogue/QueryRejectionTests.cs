@@ -9,7 +9,10 @@ using Membership.TestSupport.Catalogue;
 namespace Membership.Registry.Tests.Catalogue;
 
 /// <summary>Every caller sends each query with all combinations of a few values. The codes of the answers must be those of the query's entry.</summary>
-/// <remarks>Node 1 owns the open network 1 and the closed network 2. Node 2 is a plain member of both, and node 3 is a member of neither.</remarks>
+/// <remarks>
+/// Node 1 owns the open network 1 and the closed network 2, which has peer rules. Node 2 is a plain member of both, and node 3 is a member of neither.
+/// Node 4 is a suspended member of network 1.
+/// </remarks>
 public sealed class QueryRejectionTests
 {
     private const string ReadOnlyToken = "the-read-only-token";
@@ -19,7 +22,7 @@ public sealed class QueryRejectionTests
     private readonly Dictionary<string, object[]> _values = new()
     {
         ["network_id"] = [0, 1, 2, 99],
-        ["node_id"] = [0, 2, 3, 99],
+        ["node_id"] = [0, 2, 3, 4, 99],
         ["target_node_id"] = [0, 2, 3],
         ["name"] = ["hostname", "note"],
         ["text"] = ["gateway"],
@@ -78,7 +81,11 @@ public sealed class QueryRejectionTests
         var member = await client.JoinAsync(1);
         RegistryClient.Ok(await client.AdminAsync("set_member", ("network_id", 2), ("target_node_id", member.Id), ("role", "member")));
         RegistryClient.Ok(await client.AdminAsync("declare_value", ("name", "hostname"), ("unique", true)));
-        return [member, await client.RegisterAsync()];
+        RegistryClient.Ok(await client.AdminAsync("set_peer_rules", ("network_id", 2), ("pairs", Array.Empty<string>())));
+        var stranger = await client.RegisterAsync();
+        var suspended = await client.JoinAsync(1);
+        RegistryClient.Ok(await client.AdminAsync("set_node_suspended", ("node_id", suspended.Id), ("suspended", true)));
+        return [member, stranger, suspended];
     }
 
     private static async Task<List<Code>> AskAsync(RegistryClient client, TestNode[] nodes, string query, (string, object?)[] fields)

@@ -52,6 +52,9 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
 
     private string[] Tags() => Usually<string[]>([Text("web")!, Text("web", "db")!], [], [.. Enumerable.Repeat("web", 1001)]);
 
+    private PeerRules Pairs() => new(Usually(
+        [new(Text("web", "db") ?? "", Usually(Any("web", "*"), "a:b"))], Enumerable.Range(0, 257).Select(i => new TagPair("web", $"t{i}")).ToArray()));
+
     private TimeSpan? Lifetime() => Usually<TimeSpan?>(Any(null, (TimeSpan?)TimeSpan.FromHours(1.0001)), TimeSpan.FromTicks(-1), TimeSpan.FromDays(100_000));
 
     private Expiry Expiry() => Any(Membership.Expiry.Never, TimeSpan.FromHours(1), DateTimeOffset.UnixEpoch.AddYears(130), DateTimeOffset.UnixEpoch.AddYears(1), TimeSpan.FromDays(99_999));
@@ -90,6 +93,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
     {
         nameof(CancellationToken) => CancellationToken.None,
         nameof(Boolean) => Any(true, true, false),
+        nameof(UInt32) when name is "first" or "last" => Usually(name == "first" ? 1u : 3u, 0u, uint.MaxValue),
         nameof(UInt32) => keys.Count > 0 ? Usually(Any(keys).KeyId, 0u) : 1u,
         nameof(String) when name == "document" => Any([.. Documents, null]),
         nameof(String) when name is "key" or "joinKey" && keys.Count > 0 => Text(Any(keys).Key),
@@ -111,6 +115,7 @@ internal sealed class ArgumentPicker(int seed, IReadOnlyList<CreatedJoinKey> key
         nameof(NodeSelection) => new NodeSelection(Any(null, (PublicKey?)Any(NodeKeys).PublicKey), Text(null, "one")),
         nameof(ValueSelection) => new ValueSelection(Scope()) { Name = Text(null, "one"), Nested = Any(true, false) },
         nameof(PeerSelection) => new PeerSelection(Node()) { Network = Any(null, (NetworkId?)Network()), Values = [Text("one")!, "two"] },
+        nameof(PeerRules) => Any(PeerRules.Everybody, PeerRules.Nobody, Pairs(), Pairs()),
         nameof(AuditFilter) => Any(null, new AuditFilter { Network = Any(null, (NetworkId?)Network()), Action = Text(null, "network.joined") }),
         nameof(ValueContent) => new ValueContent(Word<ValueKind>(), Usually(Encoding.UTF8.GetBytes(Any(Documents)), [0xff], new byte[5 << 20])),
         nameof(PolicyChange) => new PolicyChange { MaxMembers = Any<uint?>(null, 9, uint.MaxValue), AllowedPorts = Any<uint[]?>(null, [22, 22], [70_000]), Description = Text("one") },

@@ -225,6 +225,10 @@ public sealed class CommandTests
         await client.DecideJoinRequestAsync(ops, Bob, approve: false);
         await client.WithdrawJoinRequestAsync(Bob, ops);
         await client.RotateSigningKeyAsync();
+        await client.SetPeerRulesAsync(ops, PeerRules.Nobody);
+        await client.SetMemberSuspendedAsync(ops, Bob, suspended: true);
+        await client.SetNodeSuspendedAsync(Bob, suspended: false);
+        await client.AllocateValueAsync(Scope.Of(ops, Bob), "address", 1, 254);
         await client.ListJoinKeysAsync(ops);
         await client.ListJoinRequestsAsync(ops);
         await client.GetCertificateAsync(ops, Bob);

@@ -106,10 +106,27 @@ internal sealed class CommandStory(MembershipClient admin, bool signs)
         await ChangeAsync("kick_member.removal", c => c.KickMemberAsync(Plain, Dave));
         await ChangeAsync("deregister_node.allow_return", c => c.DeregisterNodeAsync(enrolled!.Require().Node, allowReturn: true));
         await ChangeAsync("lift_removal", c => c.LiftRemovalAsync(Plain, Keys[7].PublicKey));
+        await ChangeAsync("set_peer_rules.nobody", c => c.SetPeerRulesAsync(Garden, PeerRules.Nobody));
+        await ChangeAsync("set_peer_rules", c => As(c, Bob).SetPeerRulesAsync(Garden, new(new TagPair("c", "*"), new TagPair("a", "b"))));
+        await ChangeAsync("set_member_suspended", c => As(c, Bob).SetMemberSuspendedAsync(Garden, Dave, suspended: true));
+        await ChangeAsync("set_member_suspended.resumed", c => c.SetMemberSuspendedAsync(Garden, Alice, suspended: false));
+        await ChangeAsync("set_node_suspended", c => c.SetNodeSuspendedAsync(Dave, suspended: true));
+        await ChangeAsync("declare_value.address", c => c.DeclareValueAsync(new("address") { Unique = true, Readers = ValueAccess.Peers }));
+        await ChangeAsync("allocate_value", c => c.AllocateValueAsync(Scope.Of(Garden, Bob), "address", 10, 20));
+        await ChangeAsync("allocate_value.node", c => c.AllocateValueAsync(Alice, "address", 0, uint.MaxValue));
     }
 
     /// <summary>Asks the queries of later releases, after <see cref="ChangeMoreAsync"/>.</summary>
-    public Task AskMoreAsync() => AskAsync("list_removals", c => c.ListRemovalsAsync(Plain, Keys[4].PublicKey, new() { Limit = 5 }));
+    public async Task AskMoreAsync()
+    {
+        await AskAsync("list_removals", c => c.ListRemovalsAsync(Plain, Keys[4].PublicKey, new() { Limit = 5 }));
+        await AskAsync("get_network.peer_rules", c => c.GetNetworkAsync(Garden));
+        await AskAsync("list_nodes.suspended", c => c.ListNodesAsync(Garden));
+        await AskAsync("get_member_role.suspended", c => c.GetMemberRoleAsync(Garden, Dave));
+        await AskAsync("get_node.suspended", c => c.GetNodeAsync(Dave));
+        Step = "watch_peers.self";
+        await admin.WatchPeersAsync(new(Bob) { Network = Garden, Values = ["address"], IncludeSelf = true }).FirstAsync();
+    }
 
     private async Task NodesAsync()
     {

@@ -16,6 +16,7 @@ public sealed class CommandTests(SharedReplica shared)
         "set_member", "set_member_expiry", "set_node_expiry", "set_node_ephemeral", "renew_node", "create_join_key", "revoke_join_key", "join_with_key",
         "request_join", "decide_join_request", "withdraw_join_request", "rotate_signing_key", "list_join_keys", "list_join_requests", "get_certificate",
         "get_certificate_keys", "list_peers", "are_peers", "watch_peers", "enrol_node", "lift_removal", "list_removals",
+        "set_peer_rules", "set_member_suspended", "set_node_suspended", "allocate_value",
     ];
 
     private static readonly string[] Tags = ["web", "web", "eu"];

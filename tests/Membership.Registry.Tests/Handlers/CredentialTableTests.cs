@@ -63,6 +63,10 @@ public sealed class CredentialTableTests
         decide_join_request     signature_required network_not_found
         withdraw_join_request   signature_required not_authorized
         rotate_signing_key      admin_required     admin_required
+        set_peer_rules          signature_required network_not_found
+        set_member_suspended    signature_required network_not_found
+        set_node_suspended      admin_required     admin_required
+        allocate_value          signature_required not_authorized
         list_join_keys          signature_required network_not_found
         list_removals           signature_required network_not_found
         list_join_requests      signature_required network_not_found

@@ -44,23 +44,34 @@ public sealed class MembershipJsonConverterTests
     {
         AssertJson(
             """{"address":"1:0001.0000.0007","role":"admin","tags":["web"],"taskExec":false,"joinedAt":5,"publicKey":null,"externalId":null,"""
-                + """ "expiresAt":null,"isTemporary":false,"ownExpiresAt":null,"tagsSetBy":"node:3","expirySetBy":null}""".TrimStart(),
+                + """ "expiresAt":null,"isTemporary":false,"ownExpiresAt":null,"tagsSetBy":"node:3","expirySetBy":null,""".TrimStart()
+                + """ "isSuspended":false,"isNodeSuspended":false}""".TrimStart(),
             new MemberAnswer(new(new(1), new(7)), Role.Admin, ["web"], false, 5) { TagsSetBy = new(SetterKind.Node, new(3)) });
         AssertJson(
             $$"""{"publicKey":"{{Key}}","node":7,"cause":"kicked","removedAt":5,"keyIds":[9],"refusedFrom":null}""",
             new RemovalAnswer(Key, new NodeId(7), RemovalCause.Kicked, 5, [9]));
         AssertJson(
             $$"""{"id":7,"publicKey":"{{Key}}","keyVersion":1,"taskExec":true,"registeredAt":5,"networks":[1,2],"externalId":null,"formerKeys":[],"""
-                + """ "expiresAt":null,"lifetimeS":0,"lifetimeSetBy":null}""".TrimStart(),
+                + """ "expiresAt":null,"lifetimeS":0,"lifetimeSetBy":null,"isSuspended":false}""".TrimStart(),
             new NodeAnswer(new(7), Key, 1, true, 5, [new(1), new(2)], null));
         AssertJson(
             """
             {"id":1,"name":"ops","joinRule":"invite","enterprise":true,"createdAt":5,"members":2,
             "policy":{"maxMembers":0,"allowedPorts":[],"description":""},
-            "rules":{"links":4,"cycle":"24h","prune":1,"fill":1,"prune_by":"score"},"hasExprPolicy":false,"joinTokenSetBy":null,"adminTokenSetBy":null}
+            "rules":{"links":4,"cycle":"24h","prune":1,"fill":1,"prune_by":"score"},"hasExprPolicy":false,"joinTokenSetBy":null,"adminTokenSetBy":null,
+            "peerRules":["*:*"]}
             """.ReplaceLineEndings(""),
             new NetworkAnswer(new(1), "ops", JoinRule.Invite, true, 5, 2, NetworkPolicy.None, Rules, false));
         AssertJson("""{"items":[{"network":1,"inviter":7,"createdAt":5}],"next":1}""", new Page<InboxAnswer, NetworkId>([new(new(1), new(7), 5)], new(1)));
+    }
+
+    [Fact]
+    public void Peer_rules_are_a_list_of_texts_even_without_the_converter()
+    {
+        var rules = new PeerRules(new TagPair("server", "laptop"), new TagPair("hub", "*"));
+        AssertJson("""["*:hub","laptop:server"]""", rules);
+        Assert.Equal(rules, JsonSerializer.Deserialize<PeerRules>(JsonSerializer.Serialize(rules)));
+        Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<PeerRules>("""["laptop"]"""));
     }
 
     [Fact]
@@ -112,7 +123,7 @@ public sealed class MembershipJsonConverterTests
         await app.StartAsync();
         using var http = new HttpClient { BaseAddress = new(app.Urls.Single()) };
 
-        Assert.Equal("""{"network":1,"target":7,"role":"member"}""", await http.GetStringAsync("networks/1/nodes/7"));
+        Assert.Equal("""{"network":1,"target":7,"role":"member","isSuspended":false}""", await http.GetStringAsync("networks/1/nodes/7"));
         Assert.Equal(Key, JsonSerializer.Deserialize<PublicKey>(await http.GetStringAsync("keys/" + Key.ToString().Replace('/', '_').Replace('+', '-')), Web));
         using var wrong = await http.GetAsync("networks/ops/nodes/7");
         Assert.Equal(StatusCodes.Status400BadRequest, (int)wrong.StatusCode);

@@ -161,7 +161,7 @@ public sealed class MutationRequestTests : IDisposable
         [
             "create_network", "set_external_id", "set_network_enterprise", "set_rbac_preassignments", "get_rbac_preassignments", "get_audit",
             "cluster_status", "cluster_add", "cluster_add_reader", "cluster_remove", "cluster_transfer", "snapshot_read", "correct_cluster_time", "declare_value",
-            "list_value_declarations", "set_member", "set_node_expiry", "rotate_signing_key", "lift_removal",
+            "list_value_declarations", "set_member", "set_node_expiry", "rotate_signing_key", "lift_removal", "set_node_suspended",
         ];
         string[] open =
         [
@@ -185,6 +185,18 @@ public sealed class MutationRequestTests : IDisposable
             var names = fields.Any(field => field.Name == "network_id" || field.Kind == "join_key");
             Assert.Equal((type, names ? new NetworkId(7) : null), (type, Wire.Read(CommandTable.Request(type)).Command.Network));
         }
+    }
+
+    [Theory]
+    [InlineData("laptop", 1)]
+    [InlineData("a:b:c", 1)]
+    [InlineData("a:b", 257)]
+    [InlineData("a:b", 1_001)]
+    public void A_wrong_list_of_pairs_is_refused_and_never_cut(string pair, int count)
+    {
+        var fault = Wire.Refuse(CommandTable.Request("set_peer_rules", ("pairs", $"[{string.Join(',', Enumerable.Repeat($"\"{pair}\"", count))}]")));
+
+        Assert.Equal((Code.InvalidArgument, "pairs", "must be at most 256 texts such as laptop:server"), (fault.Code, fault.Field, fault.Problem));
     }
 
     [Theory]

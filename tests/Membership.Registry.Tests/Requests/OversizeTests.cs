@@ -35,6 +35,8 @@ public sealed class OversizeTests(SharedReplica shared)
             (new DeclareValue(new(text)), Code.ValueNameInvalid),
             (new SetValue(Scope.Cluster, text, new(ValueKind.Text, "a"u8.ToArray())), Code.ValueNameInvalid),
             (new RemoveValue(Scope.Cluster, text), Code.ValueNameInvalid),
+            (new AllocateValue(node, text, 1, 9), Code.ValueNameInvalid),
+            (new SetPeerRules(network, new(new TagPair("a", text))), Code.TagInvalid),
         ];
         foreach (var (single, code) in all)
         {

@@ -171,7 +171,7 @@ public sealed class OpenApiTests(SharedReplica shared)
         return types == kind switch
         {
             "flag" => JsonSchemaType.Boolean,
-            "ports" or "texts" or "roles" or "steps" or "conditions" => JsonSchemaType.Array,
+            "ports" or "texts" or "pairs" or "roles" or "steps" or "conditions" => JsonSchemaType.Array,
             "document" or "clearable" => JsonSchemaType.Object | JsonSchemaType.String,
             "member" or "inbox" => JsonSchemaType.Integer | JsonSchemaType.String,
             "text" or "token" or "request_id" or "settled" or "consistency" or "access" or "value" or "role" or "join_key" or "public_key" =>
