@@ -142,7 +142,7 @@ public sealed class StandInTests(SharedReplica shared)
         object[] valid =
         [
             new NodeId(1), network, (NetworkRef)network, "name", new[] { "tag" }, Role.Member, TestNode.NewKey(), (ValueContent)"text", new PolicyChange(),
-            Array.Empty<PreAssignment>(), new NewJoinKey(), 1u,
+            Array.Empty<PreAssignment>(), new NewJoinKey(), 1u, PeerRules.Nobody,
         ];
         return parameter.HasDefaultValue ? parameter.DefaultValue : Array.Find(valid, parameter.ParameterType.IsInstanceOfType);
     }

@@ -26,6 +26,8 @@ public sealed class PeerClusterProperties
     {
         await using var cluster = await MembershipTestCluster.StartAsync(3, new() { ConfigureReplica = options => (options.SnapshotBytes, options.SegmentBytes) = (64 << 10, 64 << 10) });
         var requests = history.Steps.SelectMany(step => step.Proposals).Where(sent => sent.Mutation is not DeclareValue { Declaration.Quiet: true }).ToList();
+        var random = new Random(Seed.Value + requests.Count);
+        for (var at = requests.Count; at > Nodes; at -= 3) requests.Insert(at, new(default, default, Actor.Admin(), ChangeOfSight(random)));
         var lists = new List<(PeerSelection Selection, PeerList List)>();
         try
         {
@@ -88,6 +90,24 @@ public sealed class PeerClusterProperties
 
         // A transaction can make a name quiet.
         static bool HasMetQuietValue(PeerList list) => list.Failure is MembershipRequestException { Field: "value_names" };
+    }
+
+    // The generators seldom give one network both rules and matching tags.
+    private static Mutation ChangeOfSight(Random random)
+    {
+        var network = new NetworkId((ushort)random.Next(1, 3));
+        var node = new NodeId((uint)random.Next(1, Nodes + 1));
+        var tags = random.GetItems<string>(["web", "db"], 2);
+        Mutation[] changes =
+        [
+            new SetPeerRules(network, new(new TagPair(tags[0], random.Next(3) == 0 ? TagPair.Any : tags[1]))),
+            new SetMemberTags(network, node, [tags[0]]),
+            new SetMemberTags(network, node, [.. tags]),
+            new SetMemberSuspended(network, node, Suspended: random.Next(3) > 0),
+            new SetNodeSuspended(node, Suspended: random.Next(3) == 0),
+            new SetMember(network, node, Role.Member),
+        ];
+        return changes[random.Next(changes.Length)];
     }
 
     private static async Task<ILookup<NodeId, NodeId>> ListPairsAsync(IMembership admin)
