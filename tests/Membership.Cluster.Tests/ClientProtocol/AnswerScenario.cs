@@ -201,7 +201,7 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
         yield return Admin("declare_value", ("name", "host"));
     }
 
-    // The network ends as it began.
+    // The network and the declarations end as they began.
     private IEnumerable<string> RulesAndSuspension()
     {
         (string, object?)[] target = [("network_id", _open), ("target_node_id", _stranger.Id)];
@@ -211,9 +211,9 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
         yield return client.Signed(_stranger, "get_node", ("node_id", _owner.Id));
         yield return client.Signed(_owner, "set_peer_rules", ("network_id", _open), ("pairs", Everybody));
 
-        yield return Admin("declare_value", ("name", "address"), ("unique", true));
+        yield return Admin("declare_value", ("name", "host"), ("unique", true));
         foreach (var node in new[] { _stranger, _stranger, _owner })
-            yield return Admin("allocate_value", ("network_id", _open), ("node_id", node.Id), ("name", "address"), ("first", 5), ("last", 5));
+            yield return Admin("allocate_value", ("network_id", _open), ("node_id", node.Id), ("name", "host"), ("first", 5), ("last", 5));
 
         foreach (var suspended in new[] { true, false })
         {
@@ -222,6 +222,8 @@ internal sealed class AnswerScenario(WireClient client, uint lastNode, int lastN
             yield return Admin("list_nodes", ("network_id", _open));
             yield return client.Signed(_stranger, "leave_network", ("node_id", _stranger.Id), ("network_id", _open));
         }
+
+        yield return Admin("declare_value", ("name", "host"));
     }
 
     // The second attempt fails at its condition, and the third one at its first step.

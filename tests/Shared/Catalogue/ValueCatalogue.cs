@@ -159,7 +159,6 @@ internal static class ValueCatalogue
             MayYieldNoEvent = true,
             Answer = new()
             {
-                ["name"] = "The name of the value.",
                 ["number"] = "The number of the holder.",
                 ["existing"] = "True when the holder had this number before.",
             },
