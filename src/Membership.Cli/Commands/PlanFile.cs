@@ -21,9 +21,12 @@ internal sealed partial class PlanFile
     private const string NetworkExample = $$"""{"name":"ops","join_rule":"open","members":[{{MemberExample}}]}""";
 
     private static readonly string[] NetworkKeys =
-        ["name", "renamed_from", "join_rule", "enterprise", "max_members", "allowed_ports", "description", "rules", "expr_policy", "roles", "members"];
+    [
+        "name", "renamed_from", "join_rule", "enterprise", "max_members", "allowed_ports", "description", "rules", "expr_policy", "roles", "members",
+        "peer_rules",
+    ];
 
-    private static readonly string[] MemberKeys = ["node_id", "role", "tags", "expires_at", "optional"];
+    private static readonly string[] MemberKeys = ["node_id", "role", "tags", "expires_at", "optional", "suspended"];
 
     private readonly JsonFile _file;
 
@@ -94,8 +97,13 @@ internal sealed partial class PlanFile
             ExprPolicy = ReadExprPolicy(fields),
             Roles = ListOf(fields, "roles", role => NetworkFiles.ReadRole(_file, ObjectOf(role, NetworkFiles.RoleExample, "external_id", "role"))),
             Members = ListOf(fields, "members", ReadMember),
+            PeerRules = ListOf(fields, "peer_rules", ReadPair) is { } pairs ? new(pairs) : null,
         };
     }
+
+    private TagPair ReadPair(JsonValue item) => item.Token == JsonTokenType.String && TagPair.TryParse(item.ToText(), out var pair)
+        ? pair
+        : throw _file.Wrong(item, "each of peer_rules must be a pair of tags such as \"laptop:server\"");
 
     private string? ReadExprPolicy(JsonObject fields) => fields["expr_policy"] switch
     {
@@ -113,7 +121,12 @@ internal sealed partial class PlanFile
         Role? role = TextOf(fields, "role") is not { } word ? null
             : word.Length > 0 && RoleText.TryParse(word, out var known) ? known : throw _file.Wrong(fields, new("role", "must be owner, admin or member"));
         var tags = ListOf(fields, "tags", tag => tag.Token == JsonTokenType.String ? tag.ToText() : throw _file.Wrong(tag, "each of tags must be a text"));
-        return new(new((uint)node), role, tags) { Expiry = ReadExpiry(fields), IsOptional = FlagOf(fields, "optional") ?? false };
+        return new(new((uint)node), role, tags)
+        {
+            Expiry = ReadExpiry(fields),
+            IsOptional = FlagOf(fields, "optional") ?? false,
+            IsSuspended = FlagOf(fields, "suspended") ?? false,
+        };
     }
 
     private Expiry? ReadExpiry(JsonObject fields) => fields["expires_at"] switch

@@ -68,11 +68,19 @@ internal static class PlanFileWriter
         if (network.ExprPolicy is not { Length: > 0 } policy) json.WriteNullValue();
         else if (IsReadable(policy)) JsonElement.Parse(policy).WriteTo(json);
         else json.WriteStringValue(policy);
+        if (network.PeerRules is { } peerRules)
+        {
+            json.WriteStartArray("peer_rules");
+            foreach (var pair in peerRules.Pairs) json.WriteStringValue(pair.ToString());
+            json.WriteEndArray();
+        }
+
         WriteLines(json, "roles", network.Roles!.Select(role => $"\"external_id\": {Quote(role.ExternalId)}, \"role\": {Quote(role.Role.ToText())}"));
         WriteLines(json, "members", network.Members!.Select(member =>
             $"\"node_id\": {member.Node}, \"role\": {Quote(member.Role!.Value.ToText())}, \"tags\": [{string.Join(", ", member.Tags!.Select(Quote))}]"
             + (member.Expiry is { } expiry ? $", \"expires_at\": {Quote(DateOf(expiry))}" : "")
-            + (member.IsOptional ? ", \"optional\": true" : "")));
+            + (member.IsOptional ? ", \"optional\": true" : "")
+            + (member.IsSuspended ? ", \"suspended\": true" : "")));
         json.WriteEndObject();
     }
 

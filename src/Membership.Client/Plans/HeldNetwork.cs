@@ -32,6 +32,7 @@ internal sealed record HeldNetwork(NetworkInfo Info, NetworkDescription Settings
     {
         Expiry = member.OwnExpiresAt is { } date ? Expiry.At(date) : null,
         IsOptional = member.ExpiresAt != member.OwnExpiresAt,
+        IsSuspended = member is { IsSuspended: true, IsNodeSuspended: false },
     };
 
     private static async Task<HeldNetwork> ReadAsync(IMembership membership, NetworkInfo info, QueryOptions? options, CancellationToken cancel)
@@ -45,6 +46,7 @@ internal sealed record HeldNetwork(NetworkInfo Info, NetworkDescription Settings
             AllowedPorts = [.. (await membership.GetNetworkPolicyAsync(id, options, cancel).ConfigureAwait(false)).Require().Policy!.AllowedPorts.Select(port => (uint)port)],
             Description = info.Description,
             Rules = info.Rules,
+            PeerRules = info.PeerRules.IsDefault ? null : info.PeerRules,
             ExprPolicy = info.HasExprPolicy ? (await membership.GetExprPolicyAsync(id, options, cancel).ConfigureAwait(false)).Require().Document ?? "" : "",
             Roles = await membership.EnumerateRbacPreassignmentsAsync(id, options, cancel).ToListAsync(cancel).ConfigureAwait(false),
         };

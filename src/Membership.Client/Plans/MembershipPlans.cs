@@ -116,12 +116,24 @@ public static class MembershipPlans
 
         void Append(NetworkDescription network, object more)
         {
-            var settings = network with { AllowedPorts = null, Roles = null, Members = null };
-            Add($"{more} {settings} {Join(network.AllowedPorts)} {Join(network.Roles)} {network.Members?.Count}");
-            foreach (var member in network.Members ?? []) Add($"{member with { Tags = null }} {Join(member.Tags)}");
+            var settings = network with { AllowedPorts = null, Roles = null, Members = null, PeerRules = null };
+            Add($"{more} {Before(nameof(network.PeerRules), settings)} {Join(network.AllowedPorts)} {Join(network.Roles)} {network.Members?.Count}");
+            if (network.PeerRules is { } rules) Add(Join(rules.Pairs.AsEnumerable()));
+            foreach (var member in network.Members ?? [])
+            {
+                Add($"{Before(nameof(member.IsSuspended), member with { Tags = null })} {Join(member.Tags)}");
+                if (member.IsSuspended) Add("suspended");
+            }
         }
 
         void Add(string line) => hash.AppendData(Encoding.UTF8.GetBytes(line + "\n"));
+    }
+
+    // Returns the text of a record without its last properties. These count only where they are used, so that a plan keeps its id over an upgrade.
+    private static string Before(string property, object record)
+    {
+        var text = $"{record}";
+        return $"{text.AsSpan(0, text.LastIndexOf($", {property} = ", StringComparison.Ordinal))} }}";
     }
 
     private static string Join<T>(IEnumerable<T>? items) => items is null ? "-" : $"[{string.Join(',', items)}]";

@@ -36,6 +36,9 @@ public sealed record NetworkDescription(string Name)
 
     /// <summary>The members. A new network needs an owner among them.</summary>
     public IReadOnlyList<MemberDescription>? Members { get; init; }
+
+    /// <summary>The peer rules. An export leaves them null when they are the default.</summary>
+    public PeerRules? PeerRules { get; init; }
 }
 
 /// <summary>A member as it should be. A property that is null leaves the current value unchanged.</summary>
@@ -49,4 +52,7 @@ public sealed record MemberDescription(NodeId Node, Role? Role = null, IReadOnly
 
     /// <summary>True to skip the member when its node is not registered. An export sets it for nodes that expire, such as ephemeral ones.</summary>
     public bool IsOptional { get; init; }
+
+    /// <summary>True to suspend the member in this network. False changes nothing, because a plan never resumes a member.</summary>
+    public bool IsSuspended { get; init; }
 }

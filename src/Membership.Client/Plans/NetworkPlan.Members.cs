@@ -18,6 +18,12 @@ internal sealed partial class NetworkPlan
     // The expiries after the steps so far.
     private readonly Dictionary<NodeId, Expiry> _expiries;
 
+    // The suspended members after the steps so far.
+    private readonly HashSet<NodeId> _suspended;
+
+    // The tags that members have between the two steps of a change.
+    private readonly Dictionary<NodeId, string[]> _keptTags = [];
+
     private NodeId? _formerOwner;
 
     // The present owner, when the described one has expired or is gone.
@@ -79,7 +85,7 @@ internal sealed partial class NetworkPlan
         if (_info?.JoinTokenSetBy == removed && _wanted.JoinRule is null or JoinRule.Token) Remark("has set the join token, which stays valid", removed);
     }
 
-    // Sets the owner, and removes members.
+    // Sets the owner, removes and suspends members, and replaces the peer rules.
     private void MakeRoom(NodeId? owner)
     {
         var (listed, former, removed) = (_listed.Select(member => member.Node).ToHashSet(), _formerOwner = Owner, FindRemoved());
@@ -88,17 +94,55 @@ internal sealed partial class NetworkPlan
         var (count, max) = (_members.Count - removed.Count + listed.Count(node => !_members.ContainsKey(node)), _wanted.MaxMembers ?? _now.MaxMembers);
         if (max > 0 && count > max) throw Fault("max_members", $"the network would have {count} members, and allows {max}");
 
+        var leavesEarly = removed.ToLookup(node => HasPeerRules && node != former);
+        foreach (var node in leavesEarly[true]) Remove(node);
+        foreach (var member in _listed.Where(member => member.Node != former && _held.ContainsKey(member.Node))) Suspend(member);
+
         // The owner changes first, because an owner cannot leave. A full network needs room for a new one.
+        var first = Steps.Count;
         if (owner is { } joining && !_members.ContainsKey(joining) && _now.MaxMembers > 0 && _members.Count >= _now.MaxMembers)
             SetMaxMembers(_members.Count < Limits.Production.PolicyMembersMax ? (uint)_members.Count + 1 : 0);
         if (owner is { } next && next != former) SetOwner(next, former, changesAgain: former is { } old && (removed.Contains(old) || BecomesPlain(old)));
-        foreach (var node in removed)
+        foreach (var node in leavesEarly[false]) Remove(node);
+        foreach (var member in _listed.Where(member => member.Node == former)) Suspend(member);
+        SetPeerRules();
+
+        // A new owner must meet neither the former rules, nor a former owner that goes.
+        if (HasPeerRules) KeepTogether(first);
+    }
+
+    private void Remove(NodeId node)
+    {
+        Guard(node);
+        Note("loses access", node, AccessEffect.Loses);
+        Removes(all => all.OfMember(node, leaves: true));
+        Add("members", (all, network) => all.LeaveNetwork(node, network));
+        RemarkOnTokens(node);
+        _members.Remove(node);
+    }
+
+    private void Suspend(MemberDescription member)
+    {
+        var node = member.Node;
+        if (!member.IsSuspended || !_suspended.Add(node)) return;
+        if (_members[node].Role == Role.Owner) throw Fault("suspended", "an owner cannot be suspended", node);
+        SetEnterprise(true);
+        Guard(node);
+        Note("is suspended", node);
+        Add("suspended", (all, network) => all.SetMemberSuspended(network, node, suspended: true), node);
+    }
+
+    // Takes from each member the tags that it loses, before any member gains one.
+    private void DropTags()
+    {
+        var named = Mesh.TagsOf(FormerRules);
+        named.UnionWith(Mesh.TagsOf(FinalRules));
+        foreach (var member in _listed)
         {
-            Guard(node);
-            Note("loses access", node, AccessEffect.Loses);
-            Removes(all => all.OfMember(node, leaves: true));
-            Add("members", (all, network) => all.LeaveNetwork(node, network));
-            RemarkOnTokens(node);
+            if (member.Tags is not { } tags || !_held.TryGetValue(member.Node, out var held) || !named.Overlaps(held.Tags.Except(tags))) continue;
+            string[] kept = [.. tags.Intersect(held.Tags)];
+            _keptTags[member.Node] = kept;
+            AddTags(member.Node, kept);
         }
     }
 
@@ -111,6 +155,7 @@ internal sealed partial class NetworkPlan
             SetExpiry(member);
             if (!member.IsOptional && _held.TryGetValue(member.Node, out var present) && present.ExpiresAt != present.OwnExpiresAt)
                 Remark("expires with its registration, and then stops the plan unless it is optional", member.Node);
+            if (!member.IsSuspended && _suspended.Contains(member.Node)) Remark("is suspended, and stays so", member.Node);
             SetTags(member.Node, member.Tags?.Distinct(StringComparer.Ordinal).ToArray());
         }
     }
@@ -139,17 +184,18 @@ internal sealed partial class NetworkPlan
         // A node that has joined since the plan could have an end or another role.
         if (!isMember && !Id.IsBackbone) _guards.Add(Condition.Absent(Scope.Of(Id, node)));
         Guard(node);
+        var first = Steps.Count;
         Add(isMember ? "role" : "node_id", (all, network) => all.SetMember(network, node, role), node);
         _members[node] = (role, held.Tags ?? []);
-        if (!isMember) SetFirstExpiry(member);
+        if (!isMember) SetFirstTerms(member, first);
     }
 
-    // A plan in several transactions must not leave a new member without its expiry.
-    private void SetFirstExpiry(MemberDescription member)
+    // A plan in several transactions must not leave a new member without its expiry or its suspension.
+    private void SetFirstTerms(MemberDescription member, int joinStep)
     {
-        if (member.Expiry is not { IsDate: true }) return;
-        Steps[^1] = Steps[^1] with { NeedsNext = true };
-        SetExpiry(member);
+        if (member.Expiry is { IsDate: true }) SetExpiry(member);
+        Suspend(member);
+        KeepTogether(joinStep);
     }
 
     private void SetExpiry(MemberDescription member)
@@ -167,8 +213,14 @@ internal sealed partial class NetworkPlan
     private void SetTags(NodeId node, string[]? tags)
     {
         if (tags is null || tags.SequenceEqual(_members[node].Tags)) return;
-        Guard(node);
         Note($"tags: {ListOf(_members[node].Tags)} -> {ListOf(tags)}", node);
+        _members[node] = _members[node] with { Tags = tags };
+        if (!_keptTags.TryGetValue(node, out var kept) || !tags.SequenceEqual(kept)) AddTags(node, tags);
+    }
+
+    private void AddTags(NodeId node, string[] tags)
+    {
+        Guard(node);
         Add("tags", (all, network) => all.SetMemberTags(network, node, tags), node, tags.Sum(tag => 3 + tag.Length));
     }
 

@@ -6,6 +6,10 @@ using Membership.Protocol.Json;
 namespace Membership.Client;
 
 /// <summary>Compares the description of one network with the registry, and lists the steps that remove the differences.</summary>
+/// <remarks>
+/// With peer rules, the steps first only take away, then replace the rules, and then only add. So between two transactions, each pair of peers is one that
+/// the network had before, or one that the description allows.
+/// </remarks>
 internal sealed partial class NetworkPlan
 {
     private readonly NetworkDescription _wanted;
@@ -27,6 +31,7 @@ internal sealed partial class NetworkPlan
         _members = held?.Members.ToDictionary(member => member.Address.Node, member => (member.Role, (IReadOnlyList<string>)member.Tags)) ?? [];
         _held = held?.Members.ToDictionary(member => member.Address.Node) ?? [];
         _unguarded = [.. _members.Keys];
+        _suspended = [.. _held.Keys.Where(node => _held[node].IsSuspended)];
         _listed = [.. (wanted.Members ?? []).Where(member => !basis.HasExpired(member) && !basis.IsGone(member))];
         _expiries = _held.Values.Where(member => member.OwnExpiresAt is not null).ToDictionary(member => member.Address.Node, member => Expiry.At(member.OwnExpiresAt!.Value));
         if (held is not null) _guards.Add(Condition.UnchangedSince(basis.Revision, held.Id));
@@ -43,32 +48,30 @@ internal sealed partial class NetworkPlan
 
     public List<PlanRemark> Remarks { get; } = [];
 
+    /// <summary>The line that counts the pairs of peers. The id of a plan leaves it out, because it changes with each ephemeral machine.</summary>
+    public List<PlannedChange> Totals { get; } = [];
+
     public bool IsDeletion { get; private init; }
+
+    private PeerRules FormerRules => _info?.PeerRules ?? PeerRules.Everybody;
+
+    private PeerRules FinalRules => _wanted.PeerRules ?? FormerRules;
+
+    private bool HasPeerRules => !FormerRules.IsDefault || !FinalRules.IsDefault;
 
     /// <summary>Plans a network of the description.</summary>
     /// <param name="wanted">The description.</param>
     /// <param name="held">The network in the registry; null when it does not exist.</param>
     /// <param name="basis">The facts of the whole plan.</param>
+    /// <param name="stepsMax">A lower limit of steps than that of a transaction.</param>
     /// <exception cref="PlanException">The description contradicts itself or the network.</exception>
-    public static NetworkPlan Of(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis)
+    public static NetworkPlan Of(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis, int stepsMax = int.MaxValue)
     {
-        var plan = new NetworkPlan(wanted, held, basis);
-        plan.SetName(isNew: held is null);
-        var enterprise = wanted.Enterprise ?? plan._now.Enterprise!.Value;
-        if (!enterprise && (wanted.JoinRule ?? plan._now.JoinRule)?.HasInvites() is true) throw plan.Fault("enterprise", "this join rule needs the value true");
-        if (enterprise != plan._now.Enterprise) plan.Note($"enterprise: {(enterprise ? "on" : "off")}");
-
-        var owner = plan.FindOwner();
-        if (held is null) plan.Create(owner, enterprise);
-        else if (wanted.Rules is { } rules && rules != held.Settings.Rules) throw plan.Fault("rules", "they cannot change after the creation of the network");
-        plan.SetJoinRule();
-
-        // The settings are final before members join, so a plan that fails between two transactions leaves no provisional setting for long.
-        plan.MakeRoom(owner);
-        plan.SetPolicy(held?.Settings.MaxMembers ?? 0);
-        plan.SetDocuments();
-        plan.SetEnterprise(enterprise);
-        plan.SetMembers();
+        // A change of tags can take two steps, which only a plan with several transactions needs.
+        var plan = Make(wanted, held, basis, splitsTags: false);
+        if (plan.HasPeerRules && new PlanBatch(stepsMax).Fill(plan.Steps, plan.Id) < plan.Steps.Count) plan = Make(wanted, held, basis, splitsTags: true);
+        plan.RemarkOnPeerRules();
+        plan.CountPeers();
         return plan;
     }
 
@@ -79,7 +82,11 @@ internal sealed partial class NetworkPlan
         plan.Changes.Add(new(plan.Name, null, AccessEffect.None, "is deleted") { Deletes = true });
         plan.Removes(all => all.OfNetwork(held.Settings));
         foreach (var member in held.Members) plan.Note("loses access", member.Address.Node, AccessEffect.Loses);
+        foreach (var member in held.Members.Select(HeldNetwork.Describe).Where(member => member.IsSuspended))
+            plan.Remark("is suspended, which ends with the network", member.Node);
         plan.Add("name", (all, network) => all.DeleteNetwork(network));
+        plan._members.Clear();
+        plan.CountPeers();
         return plan;
     }
 
@@ -94,6 +101,34 @@ internal sealed partial class NetworkPlan
         PlannedChange[] WithLosses(PlannedChange change) => _losses.TryGetValue(change, out var find) && string.Join(", ", find(belongings)) is { Length: > 0 } text
             ? [change, new(Name, change.Node, AccessEffect.None, $"loses {text}") { Deletes = true }]
             : [change];
+    }
+
+    private static NetworkPlan Make(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis, bool splitsTags)
+    {
+        var plan = new NetworkPlan(wanted, held, basis);
+        plan.SetName(isNew: held is null);
+        var enterprise = wanted.Enterprise ?? plan._now.Enterprise!.Value;
+        if (!enterprise && (wanted.JoinRule ?? plan._now.JoinRule)?.HasInvites() is true) throw plan.Fault("enterprise", "this join rule needs the value true");
+        if (enterprise != plan._now.Enterprise) plan.Note($"enterprise: {(enterprise ? "on" : "off")}");
+
+        var owner = plan.FindOwner();
+        if (held is null) plan.Create(owner, enterprise);
+        else if (wanted.Rules is { } rules && rules != held.Settings.Rules) throw plan.Fault("rules", "they cannot change after the creation of the network");
+
+        // Strangers must not join under the former peer rules.
+        var opensLate = plan.HasPeerRules && wanted.JoinRule == JoinRule.Open;
+        if (!opensLate) plan.SetJoinRule();
+        if (splitsTags) plan.DropTags();
+        plan.MakeRoom(owner);
+        if (opensLate) plan.SetJoinRule();
+
+        // The settings are final before members join, so a plan that fails between two transactions leaves no provisional setting for long.
+        plan.SetPolicy(held?.Settings.MaxMembers ?? 0);
+        plan.SetDocuments();
+        plan.SetEnterprise(enterprise);
+        plan.SetMembers();
+        plan.SetEnterprise(enterprise);
+        return plan;
     }
 
     private static bool IsSameDocument(string one, string other)
@@ -147,13 +182,14 @@ internal sealed partial class NetworkPlan
             Rules = _wanted.Rules,
             ExprPolicy = Quote(_wanted.ExprPolicy),
         };
+        var first = Steps.Count;
         Steps.Add(new(new(Name, null, "name"), (all, _) => all.CreateNetwork(network), [], network.ExprPolicy?.Length ?? 0));
         Changes.Insert(0, new(Name, null, AccessEffect.None, $"is created, join rule {TextOf(rule)}"));
         if (network.ExprPolicy is not null) Note("expression policy is set");
         Note("joins as owner", owner, AccessEffect.Gains);
         _now = _now with { JoinRule = rule, Enterprise = enterprise, ExprPolicy = _wanted.ExprPolicy ?? "" };
         _members[network.Creator] = (Role.Owner, []);
-        SetFirstExpiry(_listed.First(member => member.Node == owner));
+        SetFirstTerms(_listed.First(member => member.Node == owner), first);
     }
 
     private void SetJoinRule()
@@ -211,7 +247,35 @@ internal sealed partial class NetworkPlan
         Add("roles", (all, network) => all.SetRbacPreassignments(network, roles), bytes: roles.Sum(role => 40 + (6 * role.ExternalId.Length)));
     }
 
-    // A network keeps its policy and its pre-assigned roles without the flag. So the flag is set for the steps that change them.
+    private void SetPeerRules()
+    {
+        var rules = FinalRules;
+        if (rules.Equals(FormerRules)) return;
+        if (rules.Pairs.Length > PeerRules.PairsMax) throw Fault("peer_rules", $"a network can have at most {PeerRules.PairsMax} pairs");
+        if (Mesh.TagsOf(rules).FirstOrDefault(tag => !NameRules.IsLabel(tag, Limits.Production.TagBytesMax)) is { } wrong)
+            throw Fault("peer_rules", $"'{wrong}' is neither a tag nor *");
+        Note($"peer rules: {ListOf(FormerRules.Pairs)} -> {ListOf(rules.Pairs)}");
+        Add("peer_rules", (all, network) => all.SetPeerRules(network, rules), bytes: 70 * rules.Pairs.Length);
+    }
+
+    private void RemarkOnPeerRules()
+    {
+        if (_wanted.PeerRules is null && HasPeerRules) Remark($"keeps its peer rules {ListOf(FormerRules.Pairs)}, which are not listed");
+        var unused = Mesh.TagsOf(FinalRules);
+        unused.ExceptWith(_members.Values.SelectMany(member => member.Tags));
+        foreach (var tag in unused) Remark($"no member has the tag {tag} of the peer rules");
+    }
+
+    private void CountPeers()
+    {
+        if (!HasPeerRules || Steps.Count == 0) return;
+        var before = _held.Where(member => !member.Value.IsSuspended).ToDictionary(member => member.Key, member => (IReadOnlyList<string>)member.Value.Tags);
+        var after = _members.Where(member => !_suspended.Contains(member.Key)).ToDictionary(member => member.Key, member => member.Value.Tags);
+        var change = PeerChange.Between(new(FormerRules, before), new(FinalRules, after));
+        Totals.Add(new(Name, null, AccessEffect.None, $"pairs of peers: {change.Gained} gained, {change.Lost} lost"));
+    }
+
+    // A network keeps its policy, its pre-assigned roles and its suspensions without the flag. So the flag is set for the steps that change them.
     private void SetEnterprise(bool enterprise)
     {
         if (enterprise != _now.Enterprise) Add("enterprise", (all, network) => all.SetNetworkEnterprise(network, enterprise));
@@ -228,6 +292,12 @@ internal sealed partial class NetworkPlan
             add(all, network);
             return network;
         }
+    }
+
+    // Puts the steps from this index on into one transaction.
+    private void KeepTogether(int first)
+    {
+        for (var i = first; i < Steps.Count - 1; i++) Steps[i] = Steps[i] with { NeedsNext = true };
     }
 
     private void Note(string text, NodeId? node = null, AccessEffect effect = AccessEffect.None) => Changes.Add(new(Name, node, effect, text));

@@ -13,7 +13,7 @@ public sealed class Plan
     {
         Remarks = [.. networks.SelectMany(network => network.Remarks), .. remarks];
         (_membership, _networks, Id) = (membership, [.. networks.Where(network => network.Steps.Count > 0)], id);
-        Changes = [.. _networks.SelectMany(network => network.Changes)];
+        Changes = [.. _networks.SelectMany(network => network.Changes.Concat(network.Totals))];
         if (!_networks.All(network => _whole.Fill(network.Steps, network.Id) == network.Steps.Count)) _whole = null;
     }
 

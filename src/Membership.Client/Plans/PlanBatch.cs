@@ -7,12 +7,13 @@ namespace Membership.Client;
 /// <param name="Bytes">An upper bound for the size of the step's documents in a request.</param>
 internal sealed record PlanStep(PlanPlace Place, Func<Transaction, NetworkRef, NetworkRef> Add, IReadOnlyList<Condition> Guards, int Bytes)
 {
-    /// <summary>True when the next step must be in the same transaction. The next step has no conditions and no documents.</summary>
+    /// <summary>True when the next step must be in the same transaction.</summary>
     public bool NeedsNext { get; init; }
 }
 
 /// <summary>As many steps of a plan as one transaction holds.</summary>
-internal sealed class PlanBatch
+/// <param name="stepsMax">A lower limit of steps than that of a transaction.</param>
+internal sealed class PlanBatch(int stepsMax = int.MaxValue)
 {
     // The envelope of a request needs some room in the frame of 4 MiB, and so does each step.
     private const int BytesMax = 2_500_000;
@@ -30,14 +31,24 @@ internal sealed class PlanBatch
     public int Fill(IEnumerable<PlanStep> steps, NetworkId id)
     {
         var (network, before, max) = ((NetworkRef)id, Transaction.Count, Limits.Production.TransactionStepsMax);
-        foreach (var step in steps)
+        List<PlanStep> unit = [];
+        foreach (var next in steps)
         {
-            var count = Transaction.Count + (step.NeedsNext ? 2 : 1);
-            if (Transaction.Count > 0 && (count > max || _conditions + step.Guards.Count > max || _bytes + step.Bytes > BytesMax)) break;
-            foreach (var guard in step.Guards) Transaction.Require(guard);
-            _networks[step.Place.Network] = network = step.Add(Transaction, network);
-            (_conditions, _bytes) = (_conditions + step.Guards.Count, _bytes + step.Bytes);
-            _places.Add(step.Place);
+            unit.Add(next);
+            if (next.NeedsNext) continue;
+            var conditions = _conditions + unit.Sum(step => step.Guards.Count);
+            var bytes = _bytes + unit.Sum(step => step.Bytes);
+            if (Transaction.Count > 0 && (Transaction.Count + unit.Count > Math.Min(max, stepsMax) || conditions > max || bytes > BytesMax)) break;
+            foreach (var step in unit)
+            {
+                foreach (var guard in step.Guards) Transaction.Require(guard);
+                _networks[step.Place.Network] = network = step.Add(Transaction, network);
+                _places.Add(step.Place);
+            }
+
+            _conditions = conditions;
+            _bytes = bytes;
+            unit.Clear();
         }
 
         return Transaction.Count - before;

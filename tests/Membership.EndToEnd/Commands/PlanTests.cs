@@ -38,6 +38,45 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
     }
 
     [Fact]
+    public async Task An_export_restores_peer_rules_and_suspensions()
+    {
+        var (network, _) = await cluster.CreateAsync();
+        var member = await cluster.JoinAsync(network);
+        await cluster.JoinAsync(network);
+        var plain = await ExportAsync();
+        Assert.DoesNotContain("peer_rules", plain, StringComparison.Ordinal);
+        Assert.DoesNotContain("suspended", plain, StringComparison.Ordinal);
+
+        (await cluster.Client.SetPeerRulesAsync(network, new(new TagPair("hub", "*")))).Require();
+        (await cluster.Client.SetMemberSuspendedAsync(network, member.Id, suspended: true)).Require();
+        Assert.Equal("0", (await cluster.RunAsync($"plan {cluster.Write(plain)} --prune")).Value("steps"));
+        var export = await ExportAsync();
+        Assert.Contains("\"*:hub\"", export, StringComparison.Ordinal);
+        Assert.Contains("\"suspended\": true", export, StringComparison.Ordinal);
+
+        var opened = cluster.Write(export.Replace("*:hub", "*:*", StringComparison.Ordinal));
+        Assert.Contains("pairs of peers: 1 gained, 0 lost", (await cluster.RunAsync($"plan {opened}")).Succeeded().Output, StringComparison.Ordinal);
+        foreach (var wrong in new[] { "hub", "*:Hub", "*: hub" })
+        {
+            var refused = await cluster.RunAsync($"plan {cluster.Write(export.Replace("*:hub", wrong, StringComparison.Ordinal))}");
+            Assert.Matches("line [0-9]+: .*peer_rules", refused.Failed(ExitCode.WrongArgument, "wrong_argument").Error);
+        }
+
+        var name = (await cluster.Client.GetNetworkAsync(network)).Require().Name;
+        (await cluster.Client.DeleteNetworkAsync(network)).Require();
+        (await cluster.RunAsync($"apply {cluster.Write(export)} --yes")).Succeeded();
+        Assert.Equal(export, await ExportAsync());
+        (await cluster.RunAsync($"network delete {name} --yes")).Succeeded();
+
+        async Task<string> ExportAsync()
+        {
+            var file = cluster.NewPath();
+            (await cluster.RunAsync($"export {file}")).Succeeded();
+            return await File.ReadAllTextAsync(file);
+        }
+    }
+
+    [Fact]
     public async Task Another_cluster_needs_a_flag()
     {
         var file = cluster.Write("""{"cluster":"staging","networks":[]}""");

@@ -148,6 +148,37 @@ public sealed class PlanTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_plan_counts_peers_names_unused_tags_and_keeps_rules_that_it_lacks()
+    {
+        var wanted = Network("ops", new(Owner, Tags: ["hub"]), new(Guest), new(Other)) with { PeerRules = new(new TagPair("hub", "*"), new("db", "db")) };
+        Assert.Equal(["! ops: no member has the tag db of the peer rules"], await RemarksAsync(true, wanted));
+        var closed = await Admin.PlanAsync([wanted with { PeerRules = PeerRules.Nobody }]);
+        Assert.Equal("~ ops: pairs of peers: 0 gained, 1 lost", $"{closed.Changes[^1]}");
+        Assert.Equal("~ ops: pairs of peers: 1 gained, 0 lost", (await ApplyAsync(wanted))[^1]);
+
+        Assert.Empty(await ApplyAsync(wanted with { PeerRules = null }));
+        Assert.Contains("! ops: keeps its peer rules [*:hub, db:db], which are not listed", await RemarksAsync(true, wanted with { PeerRules = null }));
+        Assert.Equal("~ ops: pairs of peers: 0 gained, 2 lost", (await ChangesAsync())[^1]);
+        Assert.Equal(
+            ["~ ops: peer rules: [*:hub, db:db] -> [*:*]", "~ ops: pairs of peers: 1 gained, 0 lost"],
+            await ApplyAsync(wanted with { PeerRules = PeerRules.Everybody }));
+    }
+
+    [Fact]
+    public async Task No_plan_resumes_a_member()
+    {
+        var wanted = Network("ops", new(Owner), new(Guest));
+        Assert.Equal(["~ ops: node 2 is suspended"], await ApplyAsync(Network("ops", new(Owner), new(Guest) { IsSuspended = true })));
+        Assert.Equal(["! ops: node 2 is suspended, and stays so"], await RemarksAsync(true, wanted));
+        Assert.Equal(["! ops: node 2 is suspended, which ends with the network"], await RemarksAsync(true));
+
+        await ApplyAsync(Network("ops", new MemberDescription(Owner)));
+        await ApplyAsync(wanted);
+
+        Assert.True((await Admin.GetMemberRoleAsync(Ops, Guest)).Require().IsSuspended);
+    }
+
+    [Fact]
     public void A_new_member_and_its_expiry_are_in_one_transaction()
     {
         var members = Enumerable.Range(1, 600).Select(id => new MemberDescription(new((uint)id), id == 1 ? Role.Owner : null)
