@@ -14,3 +14,9 @@ internal sealed record JoinRequestView(ushort Network, string? NetworkName, uint
     public static JoinRequestView Of(JoinRequestAnswer request, Names names) =>
         new(request.Network.Value, names.OfNetwork(request.Network.Value), request.Node.Value, names.OfNode(request.Node.Value), request.CreatedAt);
 }
+
+/// <summary>A machine that was removed from a network.</summary>
+internal sealed record RemovalView(string PublicKey, string Cause)
+{
+    public static RemovalView Of(RemovalAnswer removal) => new(removal.PublicKey.ToString(), removal.Cause.ToText());
+}

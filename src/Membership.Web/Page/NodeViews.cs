@@ -33,6 +33,9 @@ internal sealed record NodeView(
     /// <summary>The setter of the lifetime; null when it is unknown or there is none.</summary>
     public string? LifetimeSetBy { get; init; }
 
+    /// <summary>True when the node is suspended in all its networks.</summary>
+    public bool IsSuspended { get; init; }
+
     /// <summary>The join requests of the node.</summary>
     public IReadOnlyList<JoinRequestView> Requests { get; init; } = [];
 
@@ -42,7 +45,8 @@ internal sealed record NodeView(
         var memberships =
             from network in networks.Take(NetworksMax)
             let member = viewer.GetMember(network, node.Id).Answer!
-            select new MembershipView(network.Value, names.OfNetwork(network.Value), member.Role.ToText(), member.Address.ToString(), member.Tags);
+            select new MembershipView(
+                network.Value, names.OfNetwork(network.Value), member.Role.ToText(), member.Address.ToString(), member.Tags, member.IsSuspended);
         var invites =
             from invite in viewer.PollInvites(node.Id).Answer!.Items
             select InviteView.Of(viewer.GetNetwork(invite.Network).Answer!, new(node.Id, invite.Inviter, invite.CreatedAt), state, now, names);
@@ -51,10 +55,11 @@ internal sealed record NodeView(
             ExpiresAt = node.ExpiresAt,
             LifetimeS = node.LifetimeS,
             LifetimeSetBy = node.LifetimeSetBy?.ToString(),
+            IsSuspended = node.IsSuspended,
             Requests = [.. viewer.ListJoinRequests(node.Id).Answer!.Select(request => JoinRequestView.Of(request, names))],
         };
     }
 }
 
 /// <summary>The place of a node in a network.</summary>
-internal sealed record MembershipView(ushort Network, string? Name, string Role, string Address, IReadOnlyList<string> Tags);
+internal sealed record MembershipView(ushort Network, string? Name, string Role, string Address, IReadOnlyList<string> Tags, bool IsSuspended);

@@ -11,8 +11,9 @@ internal sealed record ListPart<TItem, TCursor>(IEnumerable<TItem> Items, TCurso
 /// <summary>The first nodes that a search has found.</summary>
 internal sealed record FoundNodes(IEnumerable<NodeView> Items, bool HasMore);
 
-/// <summary>The ways into a network.</summary>
-internal sealed record JoinsView(IEnumerable<JoinKeyView> Keys, IEnumerable<JoinRequestView> Requests);
+/// <summary>The ways into a network, and the first of its removals.</summary>
+internal sealed record JoinsView(
+    IEnumerable<JoinKeyView> Keys, IEnumerable<JoinRequestView> Requests, IEnumerable<RemovalView> Removals, bool HasMoreRemovals);
 
 /// <summary>The events of one message of the feed.</summary>
 internal sealed record NewEvents(IEnumerable<EventView> Events);

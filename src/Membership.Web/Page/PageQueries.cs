@@ -78,7 +78,8 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         var (viewer, _) = ReadState();
         if (ToId(id) is not { } network || viewer.ListJoinKeys(network).Answer is not { } keys) return HttpResults.NotFound();
         var requests = viewer.ListJoinRequests(network).Answer!.Select(request => JoinRequestView.Of(request, new(viewer)));
-        return Json(PageJson.Default.JoinsView, new(keys.Select(JoinKeyView.Of), requests));
+        var removals = viewer.ListRemovals(network, limit: PageDefault).Answer!;
+        return Json(PageJson.Default.JoinsView, new(keys.Select(JoinKeyView.Of), requests, removals.Items.Select(RemovalView.Of), removals.Next is not null));
     }
 
     // A number can be an id and an external id, so the answer has the nodes of each reading. Several nodes can have the same external id.

@@ -23,6 +23,9 @@ internal sealed record NetworkView(
     uint? JoinTokenSetBy,
     uint? AdminTokenSetBy)
 {
+    /// <summary>The pairs of the peer rules; null for the default.</summary>
+    public IReadOnlyList<string>? PeerRules { get; init; }
+
     public static NetworkView Of(NetworkAnswer network, Limits limits) => new(
         network.Id.Value,
         network.Name,
@@ -37,7 +40,10 @@ internal sealed record NetworkView(
         network.Rules is not null,
         network.HasExprPolicy,
         network.JoinTokenSetBy?.Value,
-        network.AdminTokenSetBy?.Value);
+        network.AdminTokenSetBy?.Value)
+    {
+        PeerRules = network.PeerRules.IsDefault ? null : [.. network.PeerRules.Pairs.Select(pair => pair.ToString())],
+    };
 }
 
 /// <summary>A member.</summary>
@@ -52,6 +58,12 @@ internal sealed record MemberView(uint Node, string? Name, string Address, strin
     /// <summary>The setter of the membership's expiry; null when it is unknown or there is none.</summary>
     public string? ExpirySetBy { get; init; }
 
+    /// <summary>True when the member is suspended, in this network or with its node.</summary>
+    public bool IsSuspended { get; init; }
+
+    /// <summary>True when the node is suspended in all its networks.</summary>
+    public bool IsNodeSuspended { get; init; }
+
     public static MemberView Of(MemberAnswer member, Limits limits, Names names) => new(
         member.Address.Node.Value, names.OfNode(member.Address.Node.Value), member.Address.ToString(), member.Role.ToText(), member.Tags, limits.TagsMax,
         member.TaskExec, member.JoinedAt)
@@ -59,6 +71,8 @@ internal sealed record MemberView(uint Node, string? Name, string Address, strin
         ExpiresAt = member.ExpiresAt,
         TagsSetBy = member.TagsSetBy?.ToString(),
         ExpirySetBy = member.ExpirySetBy?.ToString(),
+        IsSuspended = member.IsSuspended,
+        IsNodeSuspended = member.IsNodeSuspended,
     };
 }
 

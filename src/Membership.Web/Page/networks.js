@@ -93,6 +93,7 @@ function showNetwork(element, network) {
   const facts = [
     `#${network.id}`, network.joinRule, used,
     network.enterprise && "enterprise", network.isManaged && "managed", network.hasExprPolicy && "expression policy",
+    network.peerRules && "peer rules",
   ];
   setText(element.querySelector(".facts"), facts.filter(Boolean).join(" · "));
   const about = element.querySelector(".about");
@@ -109,6 +110,7 @@ function showAbout(about, network) {
     ["Ports", [...usage("Ports used", network.ports.length, network.portsMax), make("span", { className: "soft", text: network.ports.join(", ") })]],
     ["Created", [moment(network.createdAt)]],
     ["Description", [network.description || "none"]],
+    ...network.peerRules ? [["Peer rules", [network.peerRules.join(", ") || "no pair, so no member has a peer"]]] : [],
     ...network.joinTokenSetBy ? [["Join token", [`set by node ${network.joinTokenSetBy}`]]] : [],
     ...network.adminTokenSetBy ? [["Admin token", [`set by node ${network.adminTokenSetBy}`]]] : [],
   ];
@@ -128,16 +130,18 @@ function open(id, inside) {
   for (const one of lists) one.refresh();
 }
 
-// The join keys and the join requests of a network.
+// The join keys, the join requests and the removals of a network.
 const joinsOf = (id, element) => ({
   async refresh() {
-    const { keys, requests } = await ask(`api/networks/${id}/joins`);
-    const said = JSON.stringify([keys, requests]);
+    const { keys, requests, removals, hasMoreRemovals } = await ask(`api/networks/${id}/joins`);
+    const said = JSON.stringify([keys, requests, removals, hasMoreRemovals]);
     if (element.dataset.said === said) return;
     element.dataset.said = said;
     element.replaceChildren(
       listOf("Join keys", ["Join key", "Used", "Members get", "Ends"], keys.map(cellsOfKey), "The network has no join key."),
-      listOf("Join requests", ["Asks to join", "Since"], requests.map(one => [named(one.node, one.name), moment(one.createdAt)]), "No node waits for approval."));
+      listOf("Join requests", ["Asks to join", "Since"], requests.map(one => [named(one.node, one.name), moment(one.createdAt)]), "No node waits for approval."),
+      listOf("Removals", ["Removed machine", "Cause"], removals.map(one => [one.publicKey, one.cause]), "The network has no removal."),
+      ...hasMoreRemovals ? [make("p", { className: "soft", text: `These are the first removals. “membership removal list ${id}” shows all.` })] : []);
   },
 });
 
@@ -164,6 +168,7 @@ function showMembers(body, items) {
     node.title = member.address;
     role.textContent = [member.role, member.taskExec && "task exec"].filter(Boolean).join(", ") || "–";
     role.className = member.role === "owner" ? "good" : "";
+    if (member.isSuspended) role.append(make("div", { className: "warn", text: member.isNodeSuspended ? "suspended in all networks" : "suspended" }));
     tags.replaceChildren(...member.tags.map(text => make("span", { className: "tag", text })), ...member.tags.length > 0 ? usedOf(member) : ["–"]);
     if (member.tagsSetBy) tags.append(make("div", { className: "soft", text: `set by ${member.tagsSetBy}` }));
     joined.textContent = moment(member.joinedAt);

@@ -21,11 +21,12 @@ form.addEventListener("submit", async event => {
 });
 
 function createNode(node) {
-  const networks = node.networks.map(one => [named(one.network, one.name), one.role, one.tags.join(", ") || "–"]);
+  const networks = node.networks.map(one => [named(one.network, one.name), one.isSuspended ? `${one.role}, suspended` : one.role, one.tags.join(", ") || "–"]);
   const invites = node.invites.map(one => [named(one.network, one.name), named(one.inviter, one.inviterName), duration(one.left)]);
   const requests = node.requests.map(one => [named(one.network, one.networkName), moment(one.createdAt)]);
   return make("li", {},
     make("h3", { text: named(node.id, node.name) }),
+    ...node.isSuspended ? [make("p", { className: "warn", text: "The node is suspended in all networks." })] : [],
     make("p", { className: "soft", text: `Key ${node.keyVersion}: ${node.publicKey} · registered ${moment(node.registeredAt)}${endOf(node)}` }),
     listOf("Networks of the node", ["Member of", "Role", "Tags"], networks, "The node has joined no network."),
     ...node.networkCount > networks.length ? [make("p", { className: "soft", text: `These are the first of ${count(node.networkCount)} networks.` })] : [],

@@ -93,6 +93,37 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
     }
 
     [BrowserFact]
+    public async Task Shows_peer_rules_and_suspensions()
+    {
+        var (network, _) = await cluster.CreateAsync();
+        var member = await cluster.JoinAsync(network);
+        var node = await cluster.JoinAsync(network);
+        await using var page = await browser.OpenAsync(cluster.PageOf("a"));
+        await page["input[name=search]"].FillAsync((await cluster.Client.GetNetworkAsync(network)).Require().Name);
+        var row = page[$"#network-list > [data-key='{network.Value}']"];
+        await row.Locator("summary").ClickAsync();
+
+        (await cluster.Client.SetPeerRulesAsync(network, PeerRules.Nobody)).Require();
+        await Expect(row.Locator(".about")).ToContainTextAsync("no member has a peer");
+        (await cluster.Client.SetPeerRulesAsync(network, new(new TagPair("server", "laptop"), new("hub", "*")))).Require();
+        (await cluster.Client.SetMemberSuspendedAsync(network, member.Id, suspended: true)).Require();
+        (await cluster.Client.SetNodeSuspendedAsync(node.Id, suspended: true)).Require();
+
+        await Expect(row.Locator(".about")).ToContainTextAsync("*:hub, laptop:server");
+        await Expect(row.Locator("tbody .warn")).ToHaveTextAsync(["suspended", "suspended in all networks"]);
+        await Expect(page["#event-list > li"]).ToContainTextAsync(["node.suspension_set", "member.suspension_set", "pairs [*:hub, laptop:server]"]);
+        await page["input[name=wanted]"].FillAsync($"{node.Id}");
+        await page["#node-search button"].ClickAsync();
+        await Expect(page["#node-list"]).ToContainTextAsync("The node is suspended in all networks.");
+        await Expect(page["#node-list tbody tr"]).ToContainTextAsync(["member, suspended"]);
+        (await cluster.Client.KickMemberAsync(network, member.Id)).Require();
+        await Expect(row.Locator(".joins tbody td:last-child")).ToHaveTextAsync(["suspended"]);
+        await page.Page.ScreenshotAsync(new() { Path = PageBrowser.Kept("page-suspensions.png"), FullPage = true });
+        Assert.Empty((await page.Page.RunAxe()).Violations);
+        Assert.Empty(page.Faults);
+    }
+
+    [BrowserFact]
     public async Task Finds_audit_records_by_network_node_action_actor_and_time()
     {
         var (network, owner) = await cluster.CreateAsync();
