@@ -43,7 +43,8 @@ public sealed class SuspensionTests(RunningCluster cluster)
         Assert.Equal("yes", (await cluster.RunAsync($"node suspend {node.Id}")).Value("suspended"));
         Assert.True((await cluster.RunAsync($"node suspend {node.Id} -o json")).Document().GetProperty("suspended").GetBoolean());
 
-        Assert.Contains($"'membership node resume {node.Id}'", (await cluster.RunAsync(owner, $"member resume {network} {node.Id}")).Error, StringComparison.Ordinal);
+        var resumed = await cluster.RunAsync(owner, $"member resume {network} {node.Id}");
+        Assert.Contains($"'membership node resume {node.Id}'", resumed.Error, StringComparison.Ordinal);
         Assert.Equal("yes", (await cluster.RunAsync($"node get {node.Id}")).Value("suspended"));
         Assert.Contains((await cluster.RunAsync("node list")).Rows(), row => row[0] == $"{node.Id}" && row[^1] == "yes");
         Assert.Equal(["node_suspended", "no", "yes"], (await cluster.RunAsync($"member list {network}")).Succeeded().Rows().Select(row => row[^1]));

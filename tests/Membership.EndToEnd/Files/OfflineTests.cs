@@ -47,6 +47,21 @@ public sealed class OfflineTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task Dump_shows_peer_rules_as_pairs()
+    {
+        _replicas.StartAll("alone");
+        await _replicas.AgreeAsync();
+        (await _replicas.RunAsync("network", "peer-rules", "ops", "--set", "*:*")).Succeeded();
+        (await _replicas.RunAsync("node", "suspend", "2")).Succeeded();
+        await _replicas.StopAllAsync();
+
+        var mutations = (await Tool.RunAsync("log", "dump", Data, "-o", "json")).Lines().SelectMany(entry => entry.GetProperty("mutations").EnumerateArray())
+            .ToLookup(mutation => mutation.GetProperty("kind").GetString(), mutation => mutation.GetProperty("fields"));
+        Assert.Equal("*:*", mutations["set_peer_rules"].First().GetProperty("rules")[0].GetString());
+        Assert.True(mutations["set_node_suspended"].First().GetProperty("suspended").GetBoolean());
+    }
+
+    [Fact]
     [RunsCommand("log verify")]
     public async Task Verify()
     {
