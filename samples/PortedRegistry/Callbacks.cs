@@ -27,8 +27,16 @@ internal sealed partial class Callbacks(MembershipReplica replica, Database data
         foreach (var network in NetworksOf(Scope.Cluster)) PublishMembershipChanged(network);
     }
 
-    private IEnumerable<NetworkId> NetworksOf(Scope changed) =>
-        changed.Network is { } network ? [network] : new Viewer(replica.State, Actor.Admin()).ListNetworks().Items.Select(listed => listed.Id);
+    private IEnumerable<NetworkId> NetworksOf(Scope changed)
+    {
+        var state = new Viewer(replica.State, Actor.Admin());
+        return changed switch
+        {
+            ({ } network, _) => [network],
+            (null, { } node) => (state.GetNode(node).Answer?.Networks ?? []).Where(network => !network.IsBackbone),
+            _ => state.ListNetworks().Items.Select(listed => listed.Id),
+        };
+    }
 
     // The log stands for the registry's message bus.
     [LoggerMessage(LogLevel.Information, "The members of network {Network} have changed.")]

@@ -3,10 +3,11 @@ namespace Membership.Events;
 /// <summary>Finds the members that an event has changed.</summary>
 public static class MemberChanges
 {
-    /// <summary>Returns the members that the event has added or removed, or whose role, tags or own expiry it has changed.</summary>
+    /// <summary>Returns the members that the event has added or removed, or whose role, tags, own expiry or suspension it has changed.</summary>
     /// <returns>
-    /// A scope for each of these members, and an empty list for most events. The scope of a deleted network stands for all its members. A correction of cluster
-    /// time can bring expired members back, so it returns <see cref="Scope.Cluster"/>, which stands for the members of all networks.
+    /// A scope for each of these members, and an empty list for most events. The scope of a deleted network stands for all its members, and that of a
+    /// suspended or resumed node for all its memberships. A correction of cluster time can bring expired members back, so it returns
+    /// <see cref="Scope.Cluster"/>, which stands for the members of all networks.
     /// </returns>
     /// <remarks>
     /// The backbone does not count as a network. Queries hide an expired member before the event of its removal. Before state version 9, an outage also moves
@@ -20,6 +21,8 @@ public static class MemberChanges
             NetworkJoined or NetworkLeft or MemberKicked => MembersIn(happened.Subjects),
             MemberPromoted or MemberDemoted or MemberTagsChanged or MemberExpirySet => MembersIn(happened.Subjects),
             NetworkCreated or OwnerChanged or OwnershipTransferred => MembersIn(happened.Subjects),
+            MemberSuspensionSet => MembersIn(happened.Subjects),
+            NodeSuspensionSet set => [Scope.Of(set.Node)],
             NetworkDeleted deleted => [Scope.Of(deleted.Network)],
             ClusterTimeCorrected => [Scope.Cluster],
             _ => [],

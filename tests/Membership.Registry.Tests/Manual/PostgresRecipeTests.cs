@@ -77,7 +77,7 @@ public sealed class PostgresRecipeTests : IAsyncLifetime
         await StartWithTableAsync();
         await using var database = _server.NewConnection();
         await database.OpenAsync();
-        await database.QueryAsync("INSERT INTO members SELECT 999, generate_series(1, 200), 'Member', repeat('x', 100000)");
+        await database.QueryAsync("INSERT INTO members SELECT 999, generate_series(1, 200), 'Member', repeat('x', 100000), FALSE");
         var silence = _machines[_cluster.Leader].Relay.GoSilentAfterAsync("FROM members WHERE TRUE");
         await Subscriptions.RestartAsync(SqlRecipe.Subscription);
         await silence;

@@ -11,6 +11,8 @@ internal static class SqlRecipe
 {
     public const string Subscription = "members";
 
+    private const string RowText = "network || ' ' || node || ' ' || role || ' ' || tags || CASE WHEN suspended THEN '!' ELSE '' END";
+
     private static readonly Type Recipe = typeof(SqlRecipe).Assembly.GetType("Examples.Of_sql.Program+MemberTable", throwOnError: true)!;
     private static readonly MethodInfo Copy = Recipe.GetMethod("CopyAsync", BindingFlags.NonPublic | BindingFlags.Instance)!;
 
@@ -27,12 +29,12 @@ internal static class SqlRecipe
         var rows = from network in viewer.ListNetworks().Items
                    where !network.Id.IsBackbone
                    from member in viewer.ListNodes(network.Id).Answer!.Items
-                   select $"{network.Id} {member.Address.Node} {member.Role} {string.Join(' ', member.Tags)}";
+                   select $"{network.Id} {member.Address.Node} {member.Role} {string.Join(' ', member.Tags)}{(member.IsSuspended ? "!" : "")}";
         return new(rows, StringComparer.Ordinal);
     }
 
     public static async Task<SortedSet<string>> ReadRowsAsync(DbConnection database) =>
-        new(await database.QueryAsync("SELECT network || ' ' || node || ' ' || role || ' ' || tags FROM members"), StringComparer.Ordinal);
+        new(await database.QueryAsync($"SELECT {RowText} FROM members"), StringComparer.Ordinal);
 
     /// <summary>Runs statements on an open connection, and returns the first column of their result.</summary>
     public static async Task<List<string>> QueryAsync(this DbConnection database, string sql)

@@ -65,7 +65,7 @@ public sealed class SqlRecipeProperties : IAsyncLifetime, IDisposable
     {
         var state = Generate(0).State;
         var expected = SqlRecipe.RowsOf(state);
-        await _database.QueryAsync("INSERT INTO members VALUES (999, 1, 'Member', '')");
+        await _database.QueryAsync("INSERT INTO members VALUES (999, 1, 'Member', '', FALSE)");
 
         for (var node = 1u; node <= 100; node++) await SqlRecipe.CopyAsync(_database, state, [Scope.Of(new NodeId(node))]);
 

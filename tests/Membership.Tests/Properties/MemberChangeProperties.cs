@@ -53,6 +53,7 @@ public sealed partial class MemberChangeProperties(ITestOutputHelper output) : H
                 Assert.True(Listed.Contains(happened.Action) == named.Count > 0, $"The manual is wrong about {happened.Action}.");
                 if (happened is not (NetworkDeleted or ClusterTimeCorrected)) Assert.All(named, scope => Assert.NotNull(scope.Node));
                 unnamed.RemoveWhere(member => named.Any(scope => scope == member || scope == new Scope(member.Network, null) || scope.IsCluster));
+                unnamed.RemoveWhere(member => named.Contains(new Scope(null, member.Node)));
             }
 
             if (step.After.Tables.Ends.ExpiredMembers == 0) Assert.Empty(unnamed);
@@ -64,7 +65,11 @@ public sealed partial class MemberChangeProperties(ITestOutputHelper output) : H
         .. from network in state.Networks()
            from member in state.Members(network.Id)
            let expiry = hasDates ? member.OwnExpiresAt : null
-           select new Member(Scope.Of(network.Id, member.Address.Node), member.Role, string.Join(' ', member.Tags), member.IsTemporary, expiry),
+           select new Member(Scope.Of(network.Id, member.Address.Node), member.Role, string.Join(' ', member.Tags), member.IsTemporary, expiry)
+           {
+               IsSuspended = member.IsSuspended,
+               IsNodeSuspended = member.IsNodeSuspended,
+           },
     ];
 
     private static string[] ReadListedActions()
@@ -77,5 +82,10 @@ public sealed partial class MemberChangeProperties(ITestOutputHelper output) : H
     [GeneratedRegex("`([^`]+)`")]
     private static partial Regex Quoted();
 
-    private sealed record Member(Scope Scope, Role Role, string Tags, bool IsTemporary, long? ExpiresAt);
+    private sealed record Member(Scope Scope, Role Role, string Tags, bool IsTemporary, long? ExpiresAt)
+    {
+        public bool IsSuspended { get; init; }
+
+        public bool IsNodeSuspended { get; init; }
+    }
 }

@@ -7,7 +7,7 @@ namespace Membership.Simulator.Actors;
 /// <summary>A table of members outside the cluster. It follows the manual's recipe for a SQL table, and each call stands for one SQL transaction.</summary>
 internal sealed class MemberTable
 {
-    private readonly HashSet<(NetworkId Network, NodeId Node, Role Role, string Tags)> _rows = [];
+    private readonly HashSet<(NetworkId Network, NodeId Node, Role Role, string Tags, bool IsSuspended)> _rows = [];
     private (string History, long Term) _fence = ("", 0);
 
     /// <summary>Replaces the rows of the changed members by those of the state. Returns false for a former leader.</summary>
@@ -37,12 +37,12 @@ internal sealed class MemberTable
         if (different.Count > 0) throw new ViolationException($"The subscriber's table and the state differ in {string.Join(", ", different.Order())}.");
     }
 
-    private static IEnumerable<(NetworkId Network, NodeId Node, Role Role, string Tags)> RowsOf(MembershipState state)
+    private static IEnumerable<(NetworkId Network, NodeId Node, Role Role, string Tags, bool IsSuspended)> RowsOf(MembershipState state)
     {
         var viewer = new Viewer(state, Actor.Admin());
         return from network in viewer.ListNetworks().Items
                where !network.Id.IsBackbone
                from member in viewer.ListNodes(network.Id).Answer!.Items
-               select (network.Id, member.Address.Node, member.Role, string.Join(' ', member.Tags));
+               select (network.Id, member.Address.Node, member.Role, string.Join(' ', member.Tags), member.IsSuspended);
     }
 }
