@@ -90,6 +90,11 @@ public sealed class PeerRules : IEquatable<PeerRules>
         return seen is null ? TagSight.None : seen.Contains(TagPair.Any) ? TagSight.All : new([.. seen]);
     }
 
+    /// <summary>Returns true when each side is a valid tag, or stands for every member.</summary>
+    internal bool HasValidTags(Limits limits) => IsDefault || Pairs.All(pair => IsSide(pair.First, limits) && IsSide(pair.Second, limits));
+
+    private static bool IsSide(string side, Limits limits) => side == TagPair.Any || NameRules.IsLabel(side, limits.TagBytesMax);
+
     private static bool Matches(string side, ImmutableArray<string> tags) => side == TagPair.Any || tags.Contains(side);
 }
 

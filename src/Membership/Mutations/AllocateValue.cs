@@ -51,9 +51,9 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
 
         var pool = new PoolKey(Scope.Network ?? NetworkId.Backbone, Name);
         c.State.Tables.Values.Pools.TryGetValue(pool, out var history);
-        var free = Numbers.FindFree(c.State.Tables.Values, pool, First, Last, StartAfter(c, history), history?.Released ?? []);
+        var free = Numbers.FindFree(Numbers.CounterOf(c.State.Tables.Values, pool), First, Last, StartAfter(history), history?.Released ?? []);
         if (free is not { } number) return Code.RangeFull;
-        if (new SetValue(Scope, Name, number.ToString(CultureInfo.InvariantCulture)).Apply(c) is var stored and not Code.Ok) return stored;
+        if (new SetValue(Scope, Name, number.ToString(CultureInfo.InvariantCulture)).ApplyFor(c, Kind) is var stored and not Code.Ok) return stored;
 
         c.State.PutPool(pool, history?.AfterAllocating(number) ?? new(number, []));
         c.Results = new(Number: number);
@@ -68,10 +68,10 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
     }
 
     // The search continues after the last number. If that was from another range, a start at the first number would prefer the numbers that were released.
-    private uint StartAfter(MutationContext c, PoolHistory? history)
+    private uint StartAfter(PoolHistory? history)
     {
         if (history is null || history.Last == Last) return First;
         if (history.Last >= First && history.Last < Last) return history.Last + 1;
-        return First + (uint)(c.Revision % (Last - First + 1UL));
+        return First + (uint)(history.Last % (Last - First + 1L));
     }
 }

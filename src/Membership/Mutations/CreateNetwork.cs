@@ -1,6 +1,7 @@
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -86,6 +87,7 @@ public sealed record CreateNetwork : Mutation
         if (NetworkNames.Check(c, Name) is var name and not Code.Ok) return name;
         if (JoinRules.Check(c, JoinRule, JoinToken is not null, Enterprise) is var rule and not Code.Ok) return rule;
         if (!c.State.IsRegistered(Creator)) return Code.NodeNotFound;
+        if (c.State.Tables.IsSuspended(Creator)) return Code.Suspended;
         if (Admission.IsAtItsLimit(c, Creator)) return Code.TooManyMemberships;
         if (NetworkNames.IsTaken(c, Name)) return Code.NameTaken;
         if (!NetworkIds.TryTake(c, out var id)) return Code.IdSpaceExhausted;

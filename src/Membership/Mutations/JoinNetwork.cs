@@ -54,7 +54,7 @@ public sealed record JoinNetwork(NodeId Node, NetworkId Network, TokenProof? Pro
         if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
         if (!c.State.TryGetNetwork(Network, out var network)) return Code.NetworkNotFound;
         if (CheckRule(network) is var rule and not Code.Ok) return rule;
-        if (network.JoinToken is { } shown && c.State.Tables.IsSuspended(Network, shown.Setter)) return Code.JoinTokenInvalid;
+        if (network.JoinToken is { } shown && c.State.Tables.AreSecretsPaused(Network, shown.Setter)) return Code.JoinTokenInvalid;
         if (c.State.IsMember(Network, Node)) return Code.AlreadyMember;
         if (Admission.CheckRoom(c, network, Node) is var room and not Code.Ok) return room;
 

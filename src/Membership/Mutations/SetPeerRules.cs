@@ -35,15 +35,13 @@ public sealed record SetPeerRules(NetworkId Network, PeerRules Rules, NodeId? No
     internal override Code Apply(MutationContext c)
     {
         if (RoleGate.OwnerOrAdmin(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
-        if (!Rules.Pairs.All(pair => IsSide(pair.First, c.Limits) && IsSide(pair.Second, c.Limits))) return Code.TagInvalid;
+        if (!Rules.HasValidTags(c.Limits)) return Code.TagInvalid;
 
         if (Rules.Equals(network.PeerRules)) return Code.Ok;
         c.State.ChangeNetwork(network with { PeerRules = Rules });
         c.Emit(new PeerRulesChanged(Network, Rules));
         return Code.Ok;
     }
-
-    private static bool IsSide(string side, Limits limits) => side == TagPair.Any || NameRules.IsLabel(side, limits.TagBytesMax);
 
     private ShapeFault? CheckPairs()
     {

@@ -41,7 +41,10 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         };
     }
 
-    internal override Code Apply(MutationContext c)
+    internal override Code Apply(MutationContext c) => ApplyFor(c, Kind);
+
+    /// <summary>Stores the value for a command. The audit record of a quiet value names that command.</summary>
+    internal Code ApplyFor(MutationContext c, MutationKind command)
     {
         if (ValueGate.Check(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;
         if (declaration?.Allows(Scope) is false) return Code.NotAuthorized;
@@ -65,7 +68,7 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
 
         c.State.PutValue(key, row);
         if (declaration is not { Quiet: true }) c.Emit(new ValueSet(Scope, Name));
-        else if (c.IsAudited) c.Emit(new RequestRecorded(Kind.ToText(), Scope) { Name = Name });
+        else if (c.IsAudited) c.Emit(new RequestRecorded(command.ToText(), Scope) { Name = Name });
         return Code.Ok;
     }
 

@@ -16,7 +16,7 @@ public sealed record PeerSelection(NodeId Node)
     public ImmutableArray<string> Values { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>
-    /// True when a stream also reports the node itself, with its own selected values, so that a machine learns its address. Each change of these values
+    /// True when a stream also reports the node itself, with its own selected values, so that a machine learns its address. Each change of the node
     /// begins a new list, whose first page has the node. A query ignores this property.
     /// </summary>
     public bool IncludeSelf { get; init; }

@@ -6,7 +6,7 @@ namespace Membership.Queries;
 /// The facts about a node that determine what it sees of its peers. Nodes with equal sights have the same list, except that each lacks itself.
 /// </summary>
 /// <param name="Networks">The selected networks of the node.</param>
-/// <param name="Seen">The members that the node sees in each of them.</param>
+/// <param name="Seen">The members that the node sees in each of them; empty when it sees all.</param>
 /// <param name="Managed">Those of them in which the node's role may show it further values.</param>
 /// <param name="Values">The selected names of values.</param>
 internal readonly record struct PeerSight(

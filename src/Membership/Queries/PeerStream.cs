@@ -132,6 +132,7 @@ internal static class PeerStream
 
     private static ulong AddSelf(ulong basis, Peer self)
     {
+        basis = XxHash64.HashToUInt64(self.PublicKey.ToArray(), (long)basis);
         foreach (var own in self.Networks) basis = Add(Add(basis, (ulong)own.Role), own.Tags);
         foreach (var value in self.Values) basis = Add(basis, value.Revision);
         return Add(basis, (ulong)self.Values.Length);

@@ -27,9 +27,8 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
             .Where(network => state.Tables.Networks.ContainsKey(network) && state.Tables.HasMember(network, selection.Node)),
     ];
 
-    /// <summary>The members that the node sees in each of <see cref="Networks"/>.</summary>
-    public ImmutableArray<TagSight> Sights =>
-        field.IsDefault ? field = ImmutableArray.CreateRange(Networks, static (network, view) => view.FindSight(network), this) : field;
+    /// <summary>The members that the node sees in each of <see cref="Networks"/>; empty when no rule and no suspension of the node limits its sight.</summary>
+    public ImmutableArray<TagSight> Sights => field.IsDefault ? field = FindSights() : field;
 
     /// <summary>Estimates the size of a peer.</summary>
     public static int BytesOf(Peer? peer) =>
@@ -42,19 +41,36 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
         : state.Tables.Members.NetworksOfBoth(selection.Node, other).Where(network => Networks.BinarySearch(network) >= 0);
 
     /// <summary>Returns the members that the node sees in one of its selected networks.</summary>
-    public TagSight SightIn(NetworkId network) => Sights[Networks.BinarySearch(network)];
+    public TagSight SightIn(NetworkId network) => Sights.IsEmpty ? TagSight.All : Sights[Networks.BinarySearch(network)];
 
     /// <summary>Returns true when the node sees a stored member of one of its selected networks. The node can be among the members that it sees.</summary>
     public bool Sees(NetworkId network, NodeId member) => Peering.Sees(state.Tables, SightIn(network), network, member);
 
     /// <summary>Returns true when the node sees a member in any selected network. The result is equal for all views with one <see cref="PeerSight"/>.</summary>
-    public bool Sees(NodeId member) => NetworksIncluding(member).Any(network => Sees(network, member));
+    public bool Sees(NodeId member)
+    {
+        foreach (var network in NetworksIncluding(member))
+        {
+            if (Sees(network, member)) return true;
+        }
 
-    /// <summary>Returns true when the node would see a member if that were neither expired nor suspended.</summary>
-    public bool SeesTagsOf(NodeId member) => NetworksIncluding(member).Any(network => Peering.HasSeenTag(state.Tables, SightIn(network), network, member));
+        return false;
+    }
+
+    /// <summary>Returns true when the node would see a member of its networks if that were neither expired nor suspended.</summary>
+    public bool SeesTagsOf(NodeId member)
+    {
+        if (Sights.IsEmpty) return true;
+        foreach (var network in NetworksIncluding(member))
+        {
+            if (Peering.HasSeenTag(state.Tables, SightIn(network), network, member)) return true;
+        }
+
+        return false;
+    }
 
     /// <summary>Returns a peer; null for any other node.</summary>
-    public Peer? Find(NodeId id) => Describe(id, NetworksWith(id).Where(network => Sees(network, id)));
+    public Peer? Find(NodeId id) => Describe(id, NetworksWith(id));
 
     /// <summary>Returns the node itself in the form of a peer; null when it has no selected network.</summary>
     public Peer? FindSelf() => Describe(selection.Node, Networks);
@@ -92,7 +108,17 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
 
     private IEnumerable<NetworkId> NetworksIncluding(NodeId member) => member == selection.Node ? Networks : NetworksWith(member);
 
-    private TagSight FindSight(NetworkId network) => Peering.SightOf(state.Tables, network, selection.Node);
+    // Each page of each stream has its own view, so the usual case allocates nothing.
+    private ImmutableArray<TagSight> FindSights()
+    {
+        foreach (var network in Networks)
+        {
+            if (Peering.HasRules(state.Tables, network) || state.Tables.IsSuspended(network, selection.Node))
+                return ImmutableArray.CreateRange(Networks, static (one, view) => Peering.SightOf(view.State.Tables, one, view.Selection.Node), this);
+        }
+
+        return [];
+    }
 
     private bool ShowsOwn(string name) => selection.Values.Contains(name) && state.Tables.Values.DeclarationOf(name) is { Readers: not ValueAccess.Admins };
 
@@ -101,6 +127,7 @@ internal sealed class PeerView(MembershipState state, PeerSelection selection)
         var networks = ImmutableArray.CreateBuilder<SharedNetwork>(1);
         foreach (var network in shared)
         {
+            if (id != selection.Node && !Sees(network, id)) continue;
             if (state.Tables.TryGetMember(network, id, out var member)) networks.Add(new(network, member.Role, member.Tags));
         }
 

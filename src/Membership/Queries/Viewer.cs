@@ -88,8 +88,13 @@ public sealed partial class Viewer
 
     private bool Is(NodeId node) => _requester is { } actor && actor.Is(node);
 
-    private AppliedEvent Redact(AppliedEvent applied) =>
-        applied with { OnBehalfOf = null, Actor = HidesKeyOf(applied) ? Actor.ForNode(NodeOfKey(applied)) : applied.Actor };
+    // The key pair may have another node by now, so the event's own node is preferred.
+    private AppliedEvent Redact(AppliedEvent applied)
+    {
+        if (!HidesKeyOf(applied)) return applied with { OnBehalfOf = null };
+        var named = applied.Event.Subjects.Node;
+        return applied with { OnBehalfOf = null, Actor = Actor.ForNode(named.IsNobody ? NodeOfKey(applied) : named) };
+    }
 
     // A machine signs its enrolment with its key, so the key is the actor of these events. The key stays hidden after its node has left.
     private bool HidesKeyOf(AppliedEvent applied)

@@ -62,6 +62,7 @@ public static partial class Invariants
             RequireSame(_t.Ends.MembersByNetwork, rebuilt.Ends.MembersByNetwork, "members by network and end");
             RequireSame(_t.Joins.KeysByEnd, rebuilt.Joins.KeysByEnd, "join keys by their end");
             RequireSame(_t.Joins.RemovalsByAge, rebuilt.Joins.RemovalsByAge, "removals by age");
+            RequireSame(_t.Joins.SuspendedPairs, rebuilt.Joins.SuspendedPairs, "suspended key pairs");
             RequireSame(_t.Joins.RequestsByNetwork, rebuilt.Joins.RequestsByNetwork, "join requests by network");
             RequireSame(_t.Joins.RequestsByAge, rebuilt.Joins.RequestsByAge, "join requests by age");
         }

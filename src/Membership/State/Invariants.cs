@@ -112,6 +112,7 @@ public static partial class Invariants
                 Require(
                     !network.JoinRule.HasInvites() || network.Enterprise,
                     $"I7: network {id} has the join rule invite without the enterprise flag");
+                Require(network.PeerRules.HasValidTags(_limits), $"I7: a peer rule of network {id} has a tag that is not valid");
                 Require(!id.IsBackbone && id.Value <= state.Header.LastNetworkId, $"I10: the id of network {id} was never assigned");
             }
         }

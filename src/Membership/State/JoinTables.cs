@@ -26,6 +26,9 @@ internal struct JoinTables
     public OrderedMap<TimeKey, Present> RequestsByAge;
 
     public OrderedMap<RemovalAgeKey, Present> RemovalsByAge;
+
+    /// <summary>The removals with the cause <see cref="RemovalCause.Suspended"/>. Such a node need not have used a join key that names the network.</summary>
+    public OrderedMap<PairAndNetwork, Present> SuspendedPairs;
 }
 
 /// <summary>Orders key pairs by the join key that remembers them.</summary>

@@ -42,10 +42,11 @@ internal static class LiveRecords
     public static bool IsLive(this in Tables t, NetworkId network, JoinKeyRow key, long now) =>
         key.End > now && !t.Ends.IsExpired(network, key.Creator) && !t.HaveTokensExpired(network, key.TokenSetter);
 
-    /// <summary>Returns true when a member has expired as a guest, or by the fixed expiry of its node. The tokens that it has set end with it.</summary>
+    /// <summary>Returns true when a member has expired as a guest, while suspended, or by the fixed expiry of its node. Its tokens end with it.</summary>
     public static bool HaveTokensExpired(this in Tables t, NetworkId network, NodeId setter)
     {
         if (setter.IsNobody || !t.Ends.IsExpired(network, setter) || !t.Members.Contains(network, setter)) return false;
+        if (t.IsSuspended(network, setter)) return true;
         return t.Ends.ImposedEndOf(network, setter) != EndTables.Never || (t.Ends.Nodes.TryGetValue(setter, out var end) && end.Fixed <= t.Ends.FixedNow);
     }
 

@@ -13,44 +13,50 @@ internal static class Numbers
         return uint.TryParse(content, NumberStyles.None, NumberFormatInfo.InvariantInfo, out var number) ? number : null;
     }
 
+    /// <summary>Returns the counter of a pool. The index of unique values counts its keys, so each call takes logarithmic time.</summary>
+    public static TakenBelow CounterOf(in ValueTables values, PoolKey pool)
+    {
+        var index = values.Unique;
+        var greatest = UniqueKey.Of(pool, uint.MaxValue);
+        return bound => bound <= uint.MaxValue
+            ? index.CountLess(UniqueKey.Of(pool, (uint)bound))
+            : index.CountLess(greatest) + (index.ContainsKey(greatest) ? 1 : 0);
+    }
+
     /// <summary>Returns the first free number from <paramref name="start"/> on, continuing at the start of the range; null when all are taken.</summary>
     /// <remarks>A number that was released recently comes last, because machines may still have it in their configuration.</remarks>
-    public static uint? FindFree(in ValueTables values, PoolKey pool, uint first, uint last, uint start, ImmutableArray<uint> released)
+    public static uint? FindFree(TakenBelow taken, uint first, uint last, uint start, ImmutableArray<uint> released)
     {
         for (var skipped = 0; skipped <= released.Length; skipped++)
         {
-            if ((FindFirstFree(values, pool, start, last) ?? FindFirstFree(values, pool, first, last)) is not { } free) return null;
+            if ((FindFirstFree(taken, start, last) ?? FindFirstFree(taken, first, last)) is not { } free) return null;
             if (!released.Contains(free)) return free;
             start = free == last ? first : free + 1;
         }
 
-        foreach (var number in released)
-        {
-            if (number >= first && number <= last && !values.Unique.ContainsKey(UniqueKey.Of(pool, number))) return number;
-        }
-
-        return null;
+        return released.First(number => number >= first && number <= last && taken(number + 1L) == taken(number));
     }
 
-    // The index counts its keys, so a binary search finds the first gap without reading the numbers before it.
-    private static uint? FindFirstFree(in ValueTables values, PoolKey pool, uint from, uint to)
+    // A binary search finds the first gap without reading the numbers before it.
+    private static uint? FindFirstFree(TakenBelow taken, uint from, uint to)
     {
-        if (!values.Unique.ContainsKey(UniqueKey.Of(pool, from))) return from;
-        var before = values.Unique.CountLess(UniqueKey.Of(pool, from));
-        long low = from;
-        var high = Math.Min(to, low + values.Unique.Count) + 1;
+        var before = taken(from);
+        if (taken(from + 1L) == before) return from;
+        var low = from + 1L;
+        var high = to + 1L;
         while (low < high)
         {
             var middle = (low + high) / 2;
-            var key = UniqueKey.Of(pool, (uint)middle);
-            var taken = values.Unique.CountLess(key) - before + (values.Unique.ContainsKey(key) ? 1 : 0);
-            if (taken == middle - from + 1) low = middle + 1;
+            if (taken(middle + 1) - before == middle + 1 - from) low = middle + 1;
             else high = middle;
         }
 
         return low <= to ? (uint)low : null;
     }
 }
+
+/// <summary>Counts the taken numbers below a bound of up to 2^32. All results may have the same offset.</summary>
+internal delegate long TakenBelow(long bound);
 
 /// <summary>The values among which a number is unique: those with one name, of nodes or of the members of one network.</summary>
 /// <param name="Network">The network of the members; the backbone for the values of nodes.</param>

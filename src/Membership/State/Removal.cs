@@ -56,6 +56,18 @@ internal readonly record struct RemovalKey(int NetworkNumber, PublicKey Pair) : 
     public int CompareTo(RemovalKey other) => NetworkNumber != other.NetworkNumber ? NetworkNumber.CompareTo(other.NetworkNumber) : Pair.CompareTo(other.Pair);
 }
 
+/// <summary>Orders removals by key pair, and then by network.</summary>
+internal readonly record struct PairAndNetwork(PublicKey Pair, int NetworkNumber) : IComparable<PairAndNetwork>
+{
+    public NetworkId Network => new((ushort)NetworkNumber);
+
+    public static PairAndNetwork Of(in RemovalKey key) => new(key.Pair, key.NetworkNumber);
+
+    public static (PairAndNetwork From, PairAndNetwork To) RangeOf(PublicKey pair) => (new(pair, 0), new(pair, int.MaxValue));
+
+    public int CompareTo(PairAndNetwork other) => Pair != other.Pair ? Pair.CompareTo(other.Pair) : NetworkNumber.CompareTo(other.NetworkNumber);
+}
+
 /// <summary>Orders the removals of each network and group by their age.</summary>
 internal readonly record struct RemovalAgeKey(NetworkId Network, RemovalGroup Group, ulong Revision, PublicKey Pair) : IComparable<RemovalAgeKey>
 {

@@ -22,10 +22,14 @@ internal static class Suspensions
         return false;
     }
 
-    /// <summary>Returns true for a network's admin token that a suspended node has set.</summary>
+    /// <summary>Returns true when the tokens and join keys that a node has made pause. Those of a former member belong to the network.</summary>
+    public static bool AreSecretsPaused(this in Tables t, NetworkId network, NodeId sponsor) =>
+        t.IsSuspended(network, sponsor) && t.Members.Contains(network, sponsor);
+
+    /// <summary>Returns true for a network's admin token that a suspended member has set.</summary>
     public static bool IsPausedToken(this in Tables t, Actor actor) =>
         actor.Kind == ActorKind.NetworkAdmin && !t.Suspensions.IsEmpty
-        && t.Networks.TryGetValue(actor.Network, out var network) && t.IsSuspended(network.Id, network.AdminToken?.Setter ?? default);
+        && t.Networks.TryGetValue(actor.Network, out var network) && t.AreSecretsPaused(network.Id, network.AdminToken?.Setter ?? default);
 
     /// <summary>Returns true for a member that is neither expired nor suspended.</summary>
     public static bool HasActiveMember(this in Tables t, NetworkId network, NodeId node) => t.HasMember(network, node) && !t.IsSuspended(network, node);

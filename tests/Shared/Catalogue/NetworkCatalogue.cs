@@ -42,6 +42,7 @@ internal static class NetworkCatalogue
                 new(TokenRequired, "The join rule is `token`, and the request has no token."),
                 RuleNeedsEnterprise,
                 UnknownNode,
+                new(Suspended, "The node is suspended."),
                 new(TooManyMemberships, "The node is ephemeral, and has 100 memberships."),
                 new(NameTaken, "Another network has the name."),
                 new(IdSpaceExhausted, "All 65 535 network ids are in use."),

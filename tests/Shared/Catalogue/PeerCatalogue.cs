@@ -45,7 +45,8 @@ internal static class PeerCatalogue
                 - The rules decide [`list_peers`](list_peers.md), [`watch_peers`](watch_peers.md), [`are_peers`](are_peers.md), and the values whose readers
                   are `peers`. Owners and admins have no more peers than other members.
                 - With other rules than `*:*`, a plain member gets the keys of its peers only, also from [`get_node`](get_node.md) and in events.
-                - The ids, roles, tags and events of all members stay visible, and so do the rules and the values whose readers are `viewers`.
+                - The ids, roles, tags and events of all members stay visible, and so do the rules and the values whose readers are `viewers`. The key of a node is
+                  public before the node joins, and after it has left.
                 """,
             Events = [new("network.peer_rules_changed", "The rules change.")],
             MayYieldNoEvent = true,
@@ -108,7 +109,7 @@ internal static class PeerCatalogue
                 - The answer is sent as soon as the peers differ from the cursor, or after `wait_ms`. With `follow`, the first page comes at once.
                 - With `reset`, discard your list first. This happens without a cursor, and when the changes are unknown, large, or about the node's own
                   memberships. It also happens when other rules, tags or a suspension change what the node may see.
-                - With `include_self`, each page with `reset` has `self`, and a change of the node's own roles, tags or selected values begins a new list.
+                - With `include_self`, each page with `reset` has `self`, and a change of the node's own key, roles, tags or selected values begins a new list.
                 - Then add or replace `peers`, and remove the nodes in `removed`.
                 - With `partial`, the list continues on the next page. After any other page, your list equals [`list_peers`](list_peers.md) at `revision`.
                 - The checks are made for each page. So a stream ends with an error when its node is gone or has left the selected network.

@@ -26,8 +26,9 @@ internal static class SharedEffects
         """;
 
     public const string GuestTokens = """
-        - If a guest ends the membership of a guest, even its own, the tokens that the departing member has set end. The admin token is removed, the join token
-          is replaced by one that admits nobody, and the join keys that the admin token has created are revoked. After any other request, the tokens stay.
+        - If the member is suspended, or a guest ends the membership of a guest, even its own, the tokens that the departing member has set end. The admin
+          token is removed, the join token is replaced by one that admits nobody, and the join keys that the admin token has created are revoked. In all
+          other cases, the tokens stay.
         """;
 
     /// <summary>The events that any mutation can yield, in place of another event or beside its own. The pages describe them in one sentence.</summary>

@@ -29,7 +29,7 @@ internal static class SuspensionCatalogue
                   sees the network only as a stranger does.
                 - Each of its changes that names the network gets `suspended`, and so does its request to deregister itself. It can still renew its lease,
                   enrol again, replace its key, set the values of its node, and use its other networks.
-                - Its join keys, its invites and the tokens that it has set pause until it is resumed.
+                - Its join keys, its invites and the tokens that it has set pause until it is resumed. If it departs before, they end.
                 - It cannot be made the owner, and succession skips it. If only suspended members remain, the first one becomes the owner and stays suspended.
                 - If it departs in any way, it gets a [removal](../admission.md#removals) with the cause `suspended`. Its join keys then refuse the machine,
                   and any other admission makes it a suspended member again. [`lift_removal`](lift_removal.md) ends this.
@@ -53,7 +53,8 @@ internal static class SuspensionCatalogue
                 - A suspended node can only renew its lease, by [`renew_node`](renew_node.md) or by [enrolling again](enrol_node.md). All its other changes get
                   `suspended`.
                 - An owner stays the owner, without rights.
-                - If the node ends, it gets a [removal](../admission.md#removals) with the cause `suspended` in each of its networks.
+                - Each of its memberships that ends leaves a [removal](../admission.md#removals) with the cause `suspended`. So if the node ends, its key pair
+                  stays suspended in these networks, but not in others.
                 - Resuming the node does not end the suspensions of its single memberships.
                 """,
             Events = [new("node.suspension_set", "The suspension changes.")],

@@ -150,9 +150,9 @@ internal static class ValueCatalogue
             Effects = """
                 - A holder that has a number keeps it, even outside the range. To give it another number, remove its value first.
                 - Otherwise the holder gets a free number as a text. The numbers of members are unique within their network, and those of nodes among all nodes.
-                - The search continues after the number that was allocated last for this name and network, and wraps at the end of the range. It takes one of
-                  the 16 numbers that were released last only when no other is free.
-                - The number ends with its holder. A suspended holder keeps it.
+                - The search continues after the number that was allocated last for this name and network, and wraps at the end of the range. If that number
+                  was from another range, the search can start anywhere. It takes one of the 16 numbers that were released last only when no other is free.
+                - The number ends with its holder. A suspended holder keeps it. The number of an expired holder is free once that holder has been removed.
                 - In a [transaction](run_transaction.md), the step can follow an enrolment and name its node, so that both take one commit.
                 """,
             Events = [new("value.set", "The number is new, and its name is not `quiet`.")],

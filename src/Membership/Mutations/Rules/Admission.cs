@@ -33,7 +33,7 @@ internal static class Admission
         c.Emit(new NetworkJoined(id, network.Id, role) { KeyId = keyId });
         if (empty) c.EmitOwnerChanged(new(network.Id, NodeId.Nobody, id, OwnerChangeCause.FirstJoiner));
         if (c.HasFormerRules) ImposedEnd.RevokeTokens(c, network.Id, id);
-        else if (Removals.NoteAdmission(c.State, network.Id, id, node)) Suspension.Set(c, network.Id, id, isSuspended: true);
+        else if (Removals.NoteAdmission(c.State, network.Id, id, node.PublicKey)) Suspension.Set(c, network.Id, id, isSuspended: true);
         if (!network.JoinRule.HasInvites()) return;
         InviteRemoval.Remove(c, id, network.Id, InviteRevokeCause.Joined);
         JoinRequestRemoval.Remove(c, network.Id, id, JoinRequestCause.Joined);

@@ -11,7 +11,7 @@ internal static class JoinKeyUse
     public static JoinKeyRow? FindValid(MutationContext c, JoinKeyName name, TokenMac proof)
     {
         if (!c.State.TryGetJoinKey(name, out var key) || key.Verifier.Mac != proof) return null;
-        return c.State.Tables.IsLive(name.Network, key, c.Now) && !c.State.Tables.IsSuspended(name.Network, key.Sponsor) ? key : null;
+        return c.State.Tables.IsLive(name.Network, key, c.Now) && !c.State.Tables.AreSecretsPaused(name.Network, key.Sponsor) ? key : null;
     }
 
     /// <summary>Returns the key if it is valid, and does not refuse the key pair; otherwise null.</summary>

@@ -15,10 +15,10 @@ internal static class MemberTokens
     };
 
     /// <summary>Returns true when the tokens of a member end with its present departure.</summary>
-    /// <remarks>A guest must not save its tokens by leaving early, or by a kick from another guest.</remarks>
+    /// <remarks>A guest must not save its tokens by leaving early, or by a kick from another guest. Paused tokens must not resume, either.</remarks>
     public static bool EndWithDeparture(MutationContext c, NetworkId network, NodeId node)
     {
-        if (c.State.Tables.HaveTokensExpired(network, node)) return true;
+        if (c.State.Tables.HaveTokensExpired(network, node) || c.State.Tables.IsSuspended(network, node)) return true;
         if (Guest.EndOf(c, network, node) == EndTables.Never) return false;
         return Guest.EndOfActor(c, network) != EndTables.Never;
     }

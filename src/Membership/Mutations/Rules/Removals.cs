@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Membership.State;
 
 namespace Membership.Mutations;
@@ -19,7 +20,13 @@ internal static class Removals
     {
         c.State.TryGetNode(id, out var node);
         var keys = UsedKeys.In(node, network);
-        if (TryNoteSuspension(c, network, id, node, ending)) return;
+        if (c.State.Tables.IsSuspended(network, id))
+        {
+            // The suspension follows the key pair, so that no departure ends it.
+            c.State.StoreRemoval(new(network, node.PublicKey), new(RemovalCause.Suspended, id, c.Now, c.Revision, keys));
+            return;
+        }
+
         if (keys.IsEmpty) return;
 
         var removal = new Removal(RemovalCause.None, id, c.Now, c.Revision, keys);
@@ -42,10 +49,10 @@ internal static class Removals
         if (removal.Cause != RemovalCause.None) c.State.StoreRemoval(new(network, node.PublicKey), removal);
     }
 
-    /// <summary>Records the end of a node in each network whose join keys it has used. Its memberships must have ended.</summary>
+    /// <summary>Records the end of a node in each network that has admitted it by a key, or has suspended it. Its memberships must have ended.</summary>
     public static void NoteDeregistration(MutationContext c, NodeId id, Node node, Ending ending)
     {
-        foreach (var network in UsedKeys.NetworksOf(node))
+        foreach (var network in NetworksOf(c.State, node))
         {
             var old = c.State.FindRemoval(new(network, node.PublicKey));
             var keys = UsedKeys.In(node, network);
@@ -71,7 +78,7 @@ internal static class Removals
     /// <summary>Moves the records of a node to its new key pair.</summary>
     public static void NoteRotation(Draft state, Node node, PublicKey pair)
     {
-        foreach (var network in UsedKeys.NetworksOf(node))
+        foreach (var network in NetworksOf(state, node))
         {
             if (state.TakeRemoval(new(network, node.PublicKey)) is { } removal) state.PutRemoval(new(network, pair), removal);
         }
@@ -79,18 +86,16 @@ internal static class Removals
 
     /// <summary>Ends the record of a new member, and returns true if it was suspended.</summary>
     /// <remarks>Its node takes over the keys, so that a later removal covers them.</remarks>
-    public static bool NoteAdmission(Draft state, NetworkId network, NodeId id, Node node)
+    public static bool NoteAdmission(Draft state, NetworkId network, NodeId id, PublicKey pair)
     {
-        var suspended = FindSuspended(state, network, id, node);
-        if (state.TakeRemoval(new(network, node.PublicKey)) is { } removal) UsedKeys.TakeOver(state, id, removal.Keys);
-        if (suspended is not { } key) return false;
-        state.TakeRemoval(key);
-        return true;
+        if (state.TakeRemoval(new(network, pair)) is not { } removal) return false;
+        UsedKeys.TakeOver(state, id, removal.Keys);
+        return removal.Cause == RemovalCause.Suspended;
     }
 
     /// <summary>Returns true when a node is suspended in a network, or would be after its admission.</summary>
-    public static bool IsOrWillBeSuspended(Draft state, NetworkId network, NodeId id, Node node) =>
-        state.Tables.IsSuspended(network, id) || (!state.IsMember(network, id) && FindSuspended(state, network, id, node) is not null);
+    public static bool IsOrWillBeSuspended(Draft state, NetworkId network, NodeId id, PublicKey pair) =>
+        state.Tables.IsSuspended(network, id) || (!state.IsMember(network, id) && state.FindRemoval(new(network, pair))?.Cause == RemovalCause.Suspended);
 
     /// <summary>Lifts a removal. Returns false when there is none.</summary>
     public static bool TryLift(Draft state, RemovalKey key)
@@ -106,32 +111,13 @@ internal static class Removals
         foreach (var (key, _) in state.Tables.Joins.Removals.CopyRange(RemovalKey.RangeOf(network))) state.TakeRemoval(key);
     }
 
-    // A suspension follows the key pair, so that no departure ends it. The suspension of a node needs this only when the node ends.
-    private static bool TryNoteSuspension(MutationContext c, NetworkId network, NodeId id, Node node, Ending ending)
+    // Returns the networks in which the node's key pair can have a record, in ascending order.
+    private static ImmutableArray<NetworkId> NetworksOf(Draft state, Node node)
     {
-        ref readonly var tables = ref c.State.Tables;
-        if (!tables.IsSuspended(network, id)) return false;
-        var nodeEnds = ending != Ending.Membership || tables.Ends.IsExpired(id);
-        if (!nodeEnds && !tables.Suspensions.ContainsKey(new(id, network))) return false;
-
-        var removal = new Removal(RemovalCause.Suspended, id, c.Now, c.Revision, UsedKeys.In(node, network));
-        c.State.StoreRemoval(new(network, node.PublicKey), removal);
-        if (!nodeEnds) return true;
-        foreach (var (_, former) in tables.FormerKeys.CopyRange(Ranges.FormerKeys(id))) c.State.StoreRemoval(new(network, former), removal);
-        return true;
-    }
-
-    // A node can have replaced its key since its departure.
-    private static RemovalKey? FindSuspended(Draft state, NetworkId network, NodeId id, Node node)
-    {
-        if (state.FindRemoval(new(network, node.PublicKey)) is { Cause: RemovalCause.Suspended }) return new(network, node.PublicKey);
-        if (node.KeyVersion == 1) return null;
-        foreach (var (_, former) in state.Tables.FormerKeys.CopyRange(Ranges.FormerKeys(id)))
-        {
-            if (state.FindRemoval(new(network, former)) is { Cause: RemovalCause.Suspended } removal && removal.Node == id) return new(network, former);
-        }
-
-        return null;
+        var used = UsedKeys.NetworksOf(node);
+        if (state.Tables.Joins.SuspendedPairs.IsEmpty) return used;
+        var suspended = state.Tables.Joins.SuspendedPairs.CopyRange(PairAndNetwork.RangeOf(node.PublicKey)).Select(static held => held.Key.Network);
+        return [.. used.Union(suspended).Order()];
     }
 
     private static RemovalCause CauseByDates(Removal removal) =>
