@@ -78,7 +78,7 @@ internal static class MemberGenerators
         from sent in pick.Manage(network, request(network, node))
         select sent;
 
-    // Members with the role admin can have invites and join keys, which end with their role.
-    private static Gen<string> Target(Picker pick, string network) =>
+    /// <summary>Often picks a member with the role admin. It can have invites and join keys, which end with its role.</summary>
+    public static Gen<string> Target(Picker pick, string network) =>
         Prefer(25, pick.Members(network, Role.Admin).Except(pick.Members(network, Role.Owner)), () => pick.Member(network));
 }

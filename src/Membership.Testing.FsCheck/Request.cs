@@ -170,6 +170,19 @@ internal sealed record Request(string Sender, string Words, Func<Lookup, Mutatio
     public static Request RemoveTag(string network, string node, params string[] tags) =>
         new(Admin, $"remove_member_tags {network} {node}{List(tags)}", ids => new RemoveMemberTags(ids.Network(network), ids.Node(node), [.. tags]));
 
+    // Peer rules and suspension.
+
+    public static Request SetPeerRules(string network, params (string One, string Other)[] pairs) => new(
+        Admin,
+        $"set_peer_rules {network}{List([.. pairs.Select(pair => $"{pair.One}:{pair.Other}")])}",
+        ids => new SetPeerRules(ids.Network(network), new(pairs.Select(pair => new TagPair(pair.One, pair.Other)))));
+
+    public static Request SuspendMember(string network, string node, bool on = true) =>
+        new(Admin, $"set_member_suspended {network} {node} {OnOrOff(on)}", ids => new SetMemberSuspended(ids.Network(network), ids.Node(node), on));
+
+    public static Request SuspendNode(string node, bool on = true) =>
+        new(Admin, $"set_node_suspended {node} {OnOrOff(on)}", ids => new SetNodeSuspended(ids.Node(node), on));
+
     // Invites, join keys and join requests.
 
     public static Request Invite(string network, string inviter, string node) => new(
@@ -244,6 +257,9 @@ internal sealed record Request(string Sender, string Words, Func<Lookup, Mutatio
 
     public static Request SetValue(Place place, string name, string words, ValueContent content) =>
         new(Admin, $"set_value {Field.Quote(name)}{place} {words}", ids => new SetValue(place.In(ids), name, content));
+
+    public static Request Allocate(Place place, string name, uint first, uint last) =>
+        new(Admin, $"allocate_value {Field.Quote(name)}{place} first={first} last={last}", ids => new AllocateValue(place.In(ids), name, first, last));
 
     public static Request RemoveValue(Place place, string name) =>
         new(Admin, $"remove_value {Field.Quote(name)}{place}", ids => new RemoveValue(place.In(ids), name));

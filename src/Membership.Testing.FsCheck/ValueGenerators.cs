@@ -17,6 +17,8 @@ internal static class ValueGenerators
         .. new[] { 0, 4, 5, 16, 17 }.Select(length => new string('1', length)).Select(text => ($"text={Field.Quote(text)}", (ValueContent)text)),
     ];
 
+    private static readonly (uint, uint)[] Ranges = [(1, 3), (1, 3), (1, 3), (0, 4), (1, 1), (uint.MaxValue - 1, uint.MaxValue)];
+
     /// <summary>Often sets a unique content that another value has.</summary>
     public static Gen<Command> Set(Picker pick) => Gen.Frequency(
         (8, from place in AnyPlace(pick)
@@ -39,6 +41,14 @@ internal static class ValueGenerators
         from value in pick.OrMistake(Held(pick), 30, () => Any(pick))
         from place in pick.OrMistake(Gen.Constant(value.Place), 5, new Place(Node: "#0"), new Place(Node: "#99"))
         from sent in AsHolder(pick, place, Request.RemoveValue(place, value.Name))
+        select sent;
+
+    /// <summary>The ranges are small, so that they fill up. They overlap each other, and the contents of other values.</summary>
+    public static Gen<Command> Allocate(Picker pick) =>
+        from place in pick.OrMistake(Holder(pick), 10, () => AnyPlace(pick))
+        from name in Prefer(80, ["host"], () => Name(pick))
+        from range in pick.OrMistake(Gen.Elements(Ranges), 12, (10_000u, 10_001u), (2u, 1u))
+        from sent in AsHolder(pick, place, Request.Allocate(place, name, range.Item1, range.Item2))
         select sent;
 
     public static Gen<Command> Declare(Picker pick) =>
@@ -87,6 +97,10 @@ internal static class ValueGenerators
 
     public static Place PlaceOf(Picker pick, Scope scope) =>
         new(scope.Network is { } network ? pick.Names.Of(network) : null, scope.Node is { } node ? pick.Names.Of(node) : null);
+
+    private static Gen<Place> Holder(Picker pick) => Gen.OneOf(
+        pick.Node().Select(node => new Place(Node: node)),
+        pick.Network(network => network.Members > 1).SelectMany(network => pick.Member(network), (network, node) => new Place(network, node)));
 
     private static Gen<string> Name(Picker pick) => pick.OrMistake(
         Gen.Elements("host", "host", "note"),

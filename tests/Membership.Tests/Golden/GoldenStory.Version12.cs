@@ -31,4 +31,16 @@ internal static partial class GoldenStory
             Admin(51, new EnrolNode(Key(44), Ops, 10, Verifier(4).Mac)),
             Node(1, 10, new SetMemberTags(Ops, new(11), ["web"]))),
     ];
+
+    /// <summary>The entry after <see cref="Removals"/> that adds peer rules, both kinds of suspension, a suspended key pair and a released number.</summary>
+    public static byte[] PeersAndNumbers => Entry(
+        11_000,
+        Admin(52, new SetPeerRules(Ops, new(new TagPair("web", "db")))),
+        Admin(53, new DeclareValue(new("address") { Unique = true })),
+        Admin(54, new AllocateValue(Scope.Of(Ops, new(11)), "address", 5, 9)),
+        Admin(55, new AllocateValue(Scope.Of(Ops, new(1)), "address", 5, 9)),
+        Admin(56, new SetMemberSuspended(Ops, new(11), true)),
+        Admin(57, new KickMember(Ops, new(11))),
+        Admin(58, new SetMemberSuspended(Ops, new(2), true)),
+        Admin(59, new SetNodeSuspended(new(3), true)));
 }

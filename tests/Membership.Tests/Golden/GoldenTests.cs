@@ -31,6 +31,11 @@ public sealed class GoldenTests
         ["story.version10"] = [.. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment],
         ["story.version11"] = [.. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines],
         ["story.version12"] = [.. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals],
+        ["story.version12.peers"] =
+        [
+            .. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals,
+            GoldenStory.PeersAndNumbers,
+        ],
     };
 
     public static TheoryData<string> StoryNames => [.. Stories.Keys];
@@ -282,6 +287,16 @@ public sealed class GoldenTests
         Assert.Equal([RemovalCause.None, RemovalCause.Removed, RemovalCause.Expired], causes);
         Assert.True(t.Members.TryGetValue(new(1), new(11), out var member));
         Assert.Equal((new Setter(SetterKind.Node, new(1)), new Setter(SetterKind.JoinKey)), (member.TagsSetter, member.ExpirySetter));
+    }
+
+    [Fact]
+    public void The_story_of_peers_has_rules_suspensions_and_a_released_number()
+    {
+        var t = Play(Stories["story.version12.peers"]).Tables;
+        Assert.True(Peering.HasRules(t, new(1)));
+        Assert.Equal((2, 1), (t.Suspensions.Count, t.Joins.SuspendedPairs.Count));
+        Assert.True(t.Values.Pools.TryGetValue(new(new(1), "address"), out var pool));
+        Assert.Equal((6u, 5u), (pool.Last, Assert.Single(pool.Released)));
     }
 
     [Fact]

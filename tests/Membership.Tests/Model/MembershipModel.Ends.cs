@@ -158,7 +158,7 @@ internal sealed partial class MembershipModel
 
     private void Expire(ModelNetwork network, uint node)
     {
-        Own("network.left", ("node_id", node), ("network_id", network.Id), ("cause", "expired"));
+        OwnEndingTags(network, node, "network.left", ("node_id", node), ("network_id", network.Id), ("cause", "expired"));
         TakeOut(network, node, new(EndsNode: Node(new(node))!.End <= NowOfEnds));
         DropSentIn(network, node, "inviter_left");
         PublishAsSystem();

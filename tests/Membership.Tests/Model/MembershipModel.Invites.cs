@@ -13,27 +13,30 @@ internal sealed partial class MembershipModel
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (!network.HasInvites) return Code.NotInviteNetwork;
         if (_actor.Kind == ActorKind.Node && InviterRole(network) is not Code.Ok and var refusal) return refusal;
+        if (IsSuspended(network, m.Inviter.Value)) return Code.Suspended;
         var isOfGuest = HasGuests && ImposedEndOfActor(network) is not null;
         if (isOfGuest && m.Inviter.Value != Sponsor) return RefuseGuest(network);
         if (Node(m.Target) is null) return Code.NodeNotFound;
         if (network.Member(m.Target.Value) is not null) return Code.AlreadyMember;
-        if (LiveInvite(m.Network, m.Target) is not null)
+        var live = LiveInvite(m.Network, m.Target);
+        if (live is not null && !IsSuspended(network, live.Inviter))
         {
             _results = new(Flag: true);
             return Code.Ok;
         }
 
-        if (Invites.Count(invite => invite.Target == m.Target.Value && IsLive(invite)) >= Limits.InboxMax) return Code.InboxFull;
+        if (live is null && Invites.Count(invite => invite.Target == m.Target.Value && IsLive(invite)) >= Limits.InboxMax) return Code.InboxFull;
         var sent = Invites.Where(invite => invite.Inviter == m.Inviter.Value);
         if (sent.Count(invite => Version >= 11 ? invite.Network == m.Network.Value : IsLive(invite)) >= Limits.InvitesByInviterMax)
             return Code.TooManyInvites;
 
         // The event about the end of the old invite must come before the event about the new invite. Otherwise watchers would assume that the new invite has
         // ended.
-        if (Invites.Find(invite => invite.Network == m.Network.Value && invite.Target == m.Target.Value) is { } expired)
+        if (Invites.Find(invite => invite.Network == m.Network.Value && invite.Target == m.Target.Value) is { } replaced)
         {
-            Invites.Remove(expired);
-            Own("invite.expired", ("network_id", m.Network), ("target_node_id", m.Target));
+            Invites.Remove(replaced);
+            if (live is null) Own("invite.expired", ("network_id", m.Network), ("target_node_id", m.Target));
+            else Own("invite.revoked", ("network_id", m.Network), ("target_node_id", m.Target), ("cause", "revoked"));
         }
 
         Own("invite.created", ("network_id", network.Id), ("inviter_id", m.Inviter), ("target_node_id", m.Target));
@@ -56,6 +59,7 @@ internal sealed partial class MembershipModel
         if (Node(m.Node) is not { } node) return Code.NodeNotFound;
         if (LiveInvite(m.Network, m.Node) is not { } invite) return Code.InviteNotFound;
         var network = Network(m.Network)!;
+        if (IsSuspended(network, invite.Inviter)) return Code.InviteNotFound;
         if (m.Accept && network.IsFull) return Code.NetworkFull;
         if (m.Accept && IsAtItsLimit(m.Node)) return Code.TooManyMemberships;
 

@@ -12,6 +12,8 @@ internal sealed partial class MembershipModel
         if (Node(m.Target) is not { } node) return Code.NodeNotFound;
         var old = network.Member(node.Id);
         if (old?.Role == Role.Owner && m.Role != Role.Owner) return Code.CannotChangeOwner;
+        var isSuspended = IsSuspended(network, node.Id) || (old is null && ModelRemovals.IsSuspended(network, node));
+        if (m.Role == Role.Owner && old?.Role != Role.Owner && isSuspended) return Code.Suspended;
         if (old is null && network.IsFull) return Code.NetworkFull;
         if (old is null && IsAtItsLimit(m.Target)) return Code.TooManyMemberships;
 
@@ -87,6 +89,7 @@ internal sealed partial class MembershipModel
         if (Network(m.Network) is not { } network) return Code.JoinTokenInvalid;
         if (node is not null && network.Member(node.Id) is not null) return EnrolAgain(m, network, node);
         if (ShownKey(m.Network, m.KeyId, m.Proof, m.PublicKey, node) is not { Made.Enrols: true } key) return Code.JoinTokenInvalid;
+        if (node is { IsSuspended: true }) return Code.Suspended;
         if (network.IsFull) return Code.NetworkFull;
         if (node is not null && IsAtItsLimit(new(node.Id))) return Code.TooManyMemberships;
         if (node is null)
@@ -109,6 +112,13 @@ internal sealed partial class MembershipModel
         var member = network.Member(node.Id)!;
         var used = node.UsedKeys.FindAll(held => held.Network == network.Id);
         var key = LiveKey(m.Network, m.KeyId) is { Made.Enrols: true } live && live.Made.Verifier.Mac == m.Proof ? live : null;
+        if (IsSuspended(network, node.Id))
+        {
+            // A suspended member needs the same proof, but no key takes effect.
+            if (key is not null && !used.Exists(held => held.Enrols)) return Enrolled(network, node, wasMember: true, isApplied: false);
+            key = null;
+        }
+
         if (key is not null && !used.Exists(held => held.Id == m.KeyId))
         {
             bool?[] terms = [OfferLifetime(network, key, node), OfferTags(network, key, member), OfferExpiry(network, key, member)];
@@ -157,9 +167,8 @@ internal sealed partial class MembershipModel
         if (member.Tags.SequenceEqual(key.Tags)) return null;
         if (member.TagsSetter.Kind is not (SetterKind.Nobody or SetterKind.JoinKey)) return false;
         if (key.Made.MemberLifetimeS > 0 && !MayReplaceExpiry(member)) return false;
-        member.Tags = key.Tags;
+        GiveTags(network, member, key.Tags);
         member.TagsSetter = new(SetterKind.JoinKey);
-        Own("member_tags.changed", ("network_id", network.Id), ("target_node_id", member.Node), ("tags", key.Tags));
         return true;
     }
 
@@ -251,9 +260,8 @@ internal sealed partial class MembershipModel
         var id = key.Made.KeyId;
         var former = ModelRemovals.Find(network, node.Key, id);
         var member = Admit(network, node, key: id);
-        member.Tags = key.Tags;
         member.TagsSetter = member.ExpirySetter = Recorded(SetterKind.JoinKey);
-        if (key.Tags.Count > 0) Own("member_tags.changed", ("network_id", network.Id), ("target_node_id", node.Id), ("tags", key.Tags));
+        if (key.Tags.Count > 0) GiveTags(network, member, key.Tags);
         if (HasGuests) LimitByKey(network, key, member, former);
         else Inherit(network, member, key.Creator, EndIn(key.Made.MemberLifetimeS * 1000L), RefusesFrom(network.Id, key, node.Key, node));
         _results = new(Role: member.Role, Number: DateOf(member.End));
@@ -283,7 +291,11 @@ internal sealed partial class MembershipModel
     }
 
     private ModelJoinKey? ShownKey(NetworkId network, uint id, TokenMac proof, PublicKey pair, ModelNode? node) =>
-        LiveKey(network, id) is { } key && key.Made.Verifier.Mac == proof && !Refuses(Network(network)!, key, pair, node) ? key : null;
+        LiveKey(network, id) is { } key && key.Made.Verifier.Mac == proof && !IsPaused(Network(network)!, key) && !Refuses(Network(network)!, key, pair, node)
+            ? key
+            : null;
+
+    private bool IsPaused(ModelNetwork network, ModelJoinKey key) => IsSuspendedMember(network, key.Creator) || IsSuspendedMember(network, key.TokenSetter);
 
     private bool Refuses(ModelNetwork network, ModelJoinKey key, PublicKey pair, ModelNode? node) =>
         HasGuests ? Removals.Refuses(network, pair, key.Made.KeyId) : RefusesFrom(network.Id, key, pair, node) <= Time;

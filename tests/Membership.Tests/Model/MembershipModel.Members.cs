@@ -11,6 +11,7 @@ internal sealed partial class MembershipModel
         if (Network(m.Network) is not { } network) return Code.NetworkNotFound;
         if (network.HasInvites) return Code.InviteOnly;
         if (network.JoinRule == JoinRule.Token && m.Proof?.Mac != network.JoinToken!.Value.Verifier.Mac) return Code.JoinTokenInvalid;
+        if (IsSuspendedMember(network, network.JoinToken?.Setter.Value ?? 0)) return Code.JoinTokenInvalid;
         if (network.Member(node.Id) is not null) return Code.AlreadyMember;
         if (network.IsFull) return Code.NetworkFull;
         if (IsAtItsLimit(m.Node)) return Code.TooManyMemberships;
@@ -26,6 +27,7 @@ internal sealed partial class MembershipModel
         var isFirst = network.Members.Count == 0;
         var role = isFirst ? Role.Owner : given ?? PreAssigned(network, node) ?? Role.Member;
         network.Members.Add(NewMember(node.Id, role));
+        var wasSuspended = ModelRemovals.IsSuspended(network, node);
         ModelRemovals.Admit(network, node);
         _results = new(Role: role);
 
@@ -33,6 +35,7 @@ internal sealed partial class MembershipModel
         if (key is { } id) attributes.Add(("key_id", id));
         Own("network.joined", [.. attributes]);
         if (isFirst) OwnerChanged(network, 0, node.Id, "first_joiner");
+        Suspend(network, network.Members[^1], wasSuspended);
         RevokeTokensOf(node.Id);
         if (Invites.Find(invite => invite.Network == network.Id && invite.Target == node.Id) is { } held) Drop(held, "joined");
         DropRequest(network, node.Id, "joined");
@@ -51,7 +54,7 @@ internal sealed partial class MembershipModel
         if (network.Member(node.Id) is not { } member) return Code.NotAMember;
         if (member.Role == Role.Owner && network.Enterprise) return Code.CannotLeave;
 
-        Own("network.left", ("node_id", node.Id), ("network_id", network.Id));
+        OwnEndingTags(network, node.Id, "network.left", ("node_id", node.Id), ("network_id", network.Id));
         TakeOut(network, node.Id, IsAdmin ? new(RemovalCause.Kicked) : new(IsChosen: true));
         DropSentIn(network, node.Id, "inviter_left");
         return Code.Ok;
@@ -67,7 +70,7 @@ internal sealed partial class MembershipModel
         if (target.Role == Role.Owner) return Code.CannotKickOwner;
         if (target.Role == Role.Admin && ActsAsAdminOf(network)) return Code.CannotKickAdmin;
 
-        Own("member.kicked", ("target_node_id", target.Node), ("network_id", network.Id), ("role", target.Role));
+        OwnEndingTags(network, target.Node, "member.kicked", ("target_node_id", target.Node), ("network_id", network.Id), ("role", target.Role));
         TakeOut(network, target.Node, new(RemovalCause.Kicked));
         DropSentIn(network, target.Node, "inviter_kicked");
         return Code.Ok;
@@ -76,22 +79,25 @@ internal sealed partial class MembershipModel
     private void TakeOut(ModelNetwork network, uint node, ModelDeparture departure)
     {
         var member = network.Member(node)!;
-        if (HasGuests) Removals.Depart(network, Node(new(node))!, departure);
+        if (IsSuspended(network, node)) Removals.DepartSuspended(network, Node(new(node))!);
+        else if (HasGuests) Removals.Depart(network, Node(new(node))!, departure);
         else RememberEnd(network, Node(new(node))!, departure.IsByCaller);
-        if (DoTokensEndWith(network, member)) EndTokens(network, node);
+        if (IsSuspended(network, node) || DoTokensEndWith(network, member)) EndTokens(network, node);
         network.Members.Remove(member);
+        EndValuesWithoutScope();
         DropKeysOf(network, node, "creator_left");
-        if (member.Role != Role.Owner || network.Members.Where(left => !IsExpired(left)).MinBy(RankAsHeir) is not { } heir) return;
+        if (member.Role != Role.Owner || network.Members.Where(left => !IsExpired(left)).MinBy(left => RankAsHeir(network, left)) is not { } heir) return;
         heir.Role = Role.Owner;
         OwnerChanged(network, node, heir.Node, "succession");
     }
 
     /// <summary>The member with the lowest rank succeeds an owner. Among equals, the first member wins.</summary>
-    private (bool, bool, bool) RankAsHeir(ModelMember member)
+    private (bool, bool, bool, bool) RankAsHeir(ModelNetwork network, ModelMember member)
     {
+        if (IsSuspended(network, member.Node)) return (true, true, true, true);
         var expires = EndOf(member.Node, member.End) is not null;
         var isPlain = member.Role != Role.Admin;
-        return HasGuests ? (member.ImposedEnd is not null, isPlain, expires) : (HasDates && expires, isPlain, false);
+        return HasGuests ? (false, member.ImposedEnd is not null, isPlain, expires) : (false, HasDates && expires, isPlain, false);
     }
 
     private void OwnerChanged(ModelNetwork network, uint oldOwner, uint newOwner, string cause) =>
@@ -154,6 +160,7 @@ internal sealed partial class MembershipModel
         if (!network.Enterprise) return Code.EnterpriseRequired;
         if (network.Member(m.NewOwner.Value) is not { } successor) return Code.NotAMember;
         if (successor.Role == Role.Owner) return Code.AlreadyOwner;
+        if (IsSuspended(network, successor.Node)) return Code.Suspended;
         if (!HasGuests && OutlastsActor(network, successor)) return Code.RoleRequired;
 
         _results = new(Node: new(network.Owner!.Node));
@@ -183,8 +190,13 @@ internal sealed partial class MembershipModel
 
         target.TagsSetter = Caller;
         if (tags.SequenceEqual(target.Tags)) return Code.Ok;
-        target.Tags = tags;
-        Own("member_tags.changed", ("network_id", network), ("target_node_id", target.Node), ("tags", tags));
+        GiveTags(Network(network)!, target, tags);
         return Code.Ok;
+    }
+
+    private void GiveTags(ModelNetwork network, ModelMember member, List<string> tags)
+    {
+        OwnEndingTags(network, member.Node, "member_tags.changed", ("network_id", network.Id), ("target_node_id", member.Node), ("tags", tags));
+        member.Tags = tags;
     }
 }

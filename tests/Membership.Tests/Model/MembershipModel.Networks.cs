@@ -16,6 +16,7 @@ internal sealed partial class MembershipModel
         if (m.JoinRule == JoinRule.Token && m.JoinToken is null) return Code.TokenRequired;
         if (m.JoinRule is JoinRule.Invite or JoinRule.Approval && !m.Enterprise) return Code.EnterpriseRequired;
         if (Node(m.Creator) is null) return Code.NodeNotFound;
+        if (IsSuspended(null, m.Creator.Value)) return Code.Suspended;
         if (IsAtItsLimit(m.Creator)) return Code.TooManyMemberships;
         if (Networks.Any(network => network.Name == m.Name)) return Code.NameTaken;
         if (LastNetworkId >= Limits.MaxNetworkId && FreedNetworkIds.Count == 0) return Code.IdSpaceExhausted;

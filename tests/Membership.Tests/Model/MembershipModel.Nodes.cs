@@ -44,7 +44,7 @@ internal sealed partial class MembershipModel
     {
         foreach (var network in Networks.Where(network => network.Member(node.Id) is not null).OrderBy(network => network.Id))
         {
-            Own("network.left", ("node_id", node.Id), ("network_id", network.Id));
+            OwnEndingTags(network, node.Id, "network.left", ("node_id", node.Id), ("network_id", network.Id));
             TakeOut(network, node.Id, departure);
         }
 
@@ -55,6 +55,7 @@ internal sealed partial class MembershipModel
         else RememberPairs(node, departure.IsByCaller);
         Nodes.Remove(node);
         Leftovers.RemoveAll(member => member.Node == node.Id);
+        EndValuesWithoutScope();
     }
 
     private Code Rotate(RotateNodeKey m)

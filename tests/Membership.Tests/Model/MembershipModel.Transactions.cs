@@ -18,9 +18,10 @@ internal sealed partial class MembershipModel
     {
         var saved = (
             Revision, LastNodeId, LastNetworkId, Nodes.ConvertAll(node => node.Copy()), Networks.ConvertAll(network => network.Copy()), Invites.ToList(),
-            FreedNetworkIds.ToList(), Declarations.ToList(), Values.ToList(), Leftovers.ToList(), _changes, SigningKey, RenewalWait);
-        return () =>
-            (Revision, LastNodeId, LastNetworkId, Nodes, Networks, Invites, FreedNetworkIds, Declarations, Values, Leftovers, _changes, SigningKey, RenewalWait) = saved;
+            FreedNetworkIds.ToList(), Declarations.ToList(), Values.ToList(), Leftovers.ToList(), _changes, SigningKey, RenewalWait, Pools);
+        return () => (
+            Revision, LastNodeId, LastNetworkId, Nodes, Networks, Invites,
+            FreedNetworkIds, Declarations, Values, Leftovers, _changes, SigningKey, RenewalWait, Pools) = saved;
     }
 
     private Outcome Transact(RunTransaction m, List<(string Role, string Text)> events)
@@ -66,12 +67,16 @@ internal sealed partial class MembershipModel
         var step = m.Steps[index];
         if (step.Mutation is CorrectClusterTime) return Code.InvalidArgument;
         if (step.NetworkFrom is { } from && (from >= index || m.Steps[from].Mutation is not CreateNetwork)) return Code.InvalidArgument;
+        return FaultOfFields(step.Mutation) ?? Code.Ok;
+    }
 
+    private Code? FaultOfFields(Mutation mutation)
+    {
         // Every command checks its fields first, and none permits this actor.
         (var actor, _actor) = (_actor, Actor.System);
-        var code = Row(step.Mutation);
+        var code = Row(mutation);
         _actor = actor;
-        return code is Code.InvalidArgument or Code.Backbone ? code : Code.Ok;
+        return code is Code.InvalidArgument or Code.Backbone ? code : null;
     }
 
     /// <summary>Returns the mutation of a step with the ids that earlier steps have returned.</summary>

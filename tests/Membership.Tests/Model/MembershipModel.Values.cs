@@ -41,7 +41,7 @@ internal sealed partial class MembershipModel
         return Code.Ok;
     }
 
-    private Code Set(SetValue m)
+    private Code Set(SetValue m, string command = "set_value")
     {
         if (WriterGate(m.Scope, m.Name) is not Code.Ok and var refusal) return refusal;
         var (rules, (kind, bytes)) = (RulesOf(m.Name), m.Content);
@@ -60,7 +60,8 @@ internal sealed partial class MembershipModel
         if (others.Append(added).Sum(value => value.Name.Length + value.Content.Bytes.Length + 128) > Limits.ValuesBytesMax) return Code.ValuesFull;
 
         Values = [.. others, added];
-        OwnOfValue("value.set", added);
+        if (old is not null) Release(old);
+        OwnOfValue("value.set", command, added);
         return Code.Ok;
     }
 
@@ -71,7 +72,8 @@ internal sealed partial class MembershipModel
 
         _results = new(Flag: true);
         Values.Remove(value);
-        OwnOfValue("value.removed", value);
+        Release(value);
+        OwnOfValue("value.removed", "remove_value", value);
         return Code.Ok;
     }
 
@@ -96,18 +98,29 @@ internal sealed partial class MembershipModel
         || (level == ValueAccess.Peers && IsPeer(scope))
         || (level == ValueAccess.Viewers && (scope.Network is not { } network || IsViewer(network)));
 
-    private bool IsPeer(Scope scope) => scope.Network is { } network
-        ? ActorAsMember(network) is not null
-        : scope.Node is { } node && _actor.Kind == ActorKind.Node && Networks.Exists(one => one.Member(node.Value) is not null && one.Member(_actor.Id) is not null);
+    private bool IsPeer(Scope scope) => scope switch
+    {
+        ({ } id, { } holder) when Network(id) is { } network && network.Member(holder.Value) is not null => ArePeers(network, _actor.Node.Value, holder.Value),
+
+        // A member that sees all others may also learn that a node is not a member.
+        ({ } id, { } holder) => ActorAsMember(id) is { } member && !IsSuspended(null, holder.Value)
+            && member.Tags.Append("*").Any(tag => Network(id)!.Pairs.Contains($"*:{tag}")),
+        ({ } id, null) => ActorAsMember(id) is not null,
+        (null, { } holder) => Networks.Exists(network => ArePeers(network, _actor.Node.Value, holder.Value)),
+        _ => false,
+    };
 
     private bool IsHolder(Scope scope) =>
         (scope.Node is { } node && _actor.Is(node))
-        || (scope.Network is { } network && (IsNetworkAdminOf(network) || ActorAsMember(network) is { Role: Role.Owner or Role.Admin }));
+        || (scope.Network is { } network && (HasActiveTokenOf(network) || ActorAsMember(network) is { Role: Role.Owner or Role.Admin }));
 
     private bool IsViewer(NetworkId network) =>
-        IsAdmin || IsNetworkAdminOf(network) || Network(network)?.JoinRule == JoinRule.Open || ActorAsMember(network) is not null;
+        IsAdmin || HasActiveTokenOf(network) || Network(network)?.JoinRule == JoinRule.Open || ActorAsMember(network) is not null;
 
-    private ModelMember? ActorAsMember(NetworkId network) => _actor.Kind == ActorKind.Node ? Network(network)?.Member(_actor.Id) : null;
+    private bool HasActiveTokenOf(NetworkId network) => IsNetworkAdminOf(network) && !HasPausedToken;
+
+    private ModelMember? ActorAsMember(NetworkId network) =>
+        _actor.Kind == ActorKind.Node && !IsSuspended(Network(network), _actor.Id) ? Network(network)?.Member(_actor.Id) : null;
 
     /// <summary>I13: the values of members are compared within their network, and all other values with each other.</summary>
     private static bool Collide(StoredValue one, StoredValue other) =>
@@ -126,14 +139,14 @@ internal sealed partial class MembershipModel
     private static bool IsValueName(string name) =>
         name.Length is >= 1 and <= 128 && name.All(c => "abcdefghijklmnopqrstuvwxyz0123456789._-/:".Contains(c, StringComparison.Ordinal));
 
-    private void OwnOfValue(string action, StoredValue value)
+    private void OwnOfValue(string action, string command, StoredValue value)
     {
         if (RulesOf(value.Name).Quiet && !_isAudited) return;
         List<(string, object)> attributes = [("name", value.Name)];
         if (value.Scope.Network is { } network) attributes.Add(("network_id", network));
         if (value.Scope.Node is { } node) attributes.Add(("node_id", node));
         if (!RulesOf(value.Name).Quiet) Own(action, [.. attributes]);
-        else Own("request.recorded", [.. attributes, ("command", action == "value.set" ? "set_value" : "remove_value")]);
+        else Own("request.recorded", [.. attributes, ("command", command)]);
     }
 
     private void RemoveLeftovers()
@@ -142,7 +155,13 @@ internal sealed partial class MembershipModel
         EndValuesWithoutScope();
     }
 
-    private void EndValuesWithoutScope() => Values.RemoveAll(value =>
-        Absence(value.Scope) != Code.Ok
-        && !(value.Scope is ({ } network, { } node) && Leftovers.Exists(left => (left.Network, left.Node) == (network.Value, node.Value))));
+    private void EndValuesWithoutScope()
+    {
+        Pools = Pools.RemoveRange(Pools.Keys.Where(pool => pool.Network != 0 && Network(new(pool.Network)) is null));
+        Values.FindAll(HasEnded).ForEach(Release);
+        Values.RemoveAll(HasEnded);
+
+        bool HasEnded(StoredValue value) => Absence(value.Scope) != Code.Ok
+            && !(value.Scope is ({ } network, { } node) && Leftovers.Exists(left => (left.Network, left.Node) == (network.Value, node.Value)));
+    }
 }

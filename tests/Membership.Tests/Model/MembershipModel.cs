@@ -155,7 +155,7 @@ internal sealed partial class MembershipModel(Limits limits)
         RunTransaction or SetValue or RemoveValue or DeclareValue or AddMemberTags or RemoveMemberTags when Version < 5 => Code.UnknownCommand,
         { Kind: >= MutationKind.SetMember } when Version < 7 => Code.UnknownCommand,
         EnrolNode when Version < 10 => Code.UnknownCommand,
-        LiftRemoval when Version < 12 => Code.UnknownCommand,
+        LiftRemoval or SetPeerRules or SetMemberSuspended or SetNodeSuspended or AllocateValue when Version < 12 => Code.UnknownCommand,
         DeregisterNode { AllowReturn: true } when Version < 12 => Code.InvalidArgument,
         RegisterNode { RequireNew: true } when Version < 11 => Code.InvalidArgument,
         CreateJoinKey { Enrols: true } when Version < 10 => Code.InvalidArgument,
@@ -174,7 +174,7 @@ internal sealed partial class MembershipModel(Limits limits)
         _results = default;
         _refusal = default;
 
-        var code = Row(mutation);
+        var code = IsRefusedAsSuspended(mutation) ? FaultOfFields(mutation) ?? Code.Suspended : Row(mutation);
         var texts = TakeEvents();
         if (code != Code.Ok) return new(code, Revision, _refusal);
         events.AddRange(texts.Select(text => (_actorRole, text)));
@@ -248,6 +248,10 @@ internal sealed partial class MembershipModel(Limits limits)
         JoinWithKey m => UseKey(m),
         EnrolNode m => Enrol(m),
         LiftRemoval m => Lift(m),
+        SetPeerRules m => SetRules(m),
+        SetMemberSuspended m => SuspendMember(m),
+        SetNodeSuspended m => SuspendNode(m),
+        AllocateValue m => Allocate(m),
         RequestJoin m => Ask(m),
         DecideJoinRequest m => DecideRequest(m),
         WithdrawJoinRequest m => Withdraw(m),

@@ -12,6 +12,7 @@ internal sealed class ModelNode
     public uint KeyVersion { get; set; } = 1;
     public string ExternalId { get; set; } = "";
     public bool TaskExec { get; set; }
+    public bool IsSuspended { get; set; }
     public long? FixedEnd { get; set; }
 
     public long? RenewedEnd { get; set; }
@@ -46,6 +47,7 @@ internal sealed class ModelMember
     public required Role Role { get; set; }
     public required long JoinedAt { get; init; }
     public List<string> Tags { get; set; } = [];
+    public bool IsSuspended { get; set; }
 
     public long? End { get; set; }
 
@@ -75,6 +77,7 @@ internal sealed class ModelNetwork
     public RuleSet? Rules { get; init; }
     public byte[] ExprPolicy { get; set; } = [];
     public List<PreAssignment> PreAssignments { get; set; } = [];
+    public List<string> Pairs { get; set; } = ["*:*"];
 
     /// <summary>In join order.</summary>
     public List<ModelMember> Members { get; private set; } = [];
@@ -122,7 +125,7 @@ internal sealed record ModelRemoval(RemovalCause Cause, uint Node, long At, ulon
 
     public long? NodeEnd { get; init; }
 
-    public bool IsByCaller => Cause is RemovalCause.Kicked or RemovalCause.Deregistered or RemovalCause.Removed;
+    public bool IsByCaller => Cause is RemovalCause.Kicked or RemovalCause.Deregistered or RemovalCause.Removed or RemovalCause.Suspended;
 
     public long? End => IsByCaller ? 0 : new[] { MemberEnd, NodeEnd }.Min();
 }
@@ -135,6 +138,8 @@ internal sealed record ModelDeparture(RemovalCause Cause = RemovalCause.None, bo
 {
     public bool IsByCaller => Cause != RemovalCause.None;
 }
+
+internal sealed record ModelPool(uint Last, ImmutableList<uint> Released);
 
 internal sealed record ModelLeftover(ushort Network, uint Node, long? End);
 

@@ -24,6 +24,10 @@ internal sealed class ModelRemovals(MembershipModel model)
     public bool Refuses(ModelNetwork network, PublicKey pair, uint key) => Find(network, pair, key) is { } removal
         && (removal.End <= model.Time || (removal.Cause == RemovalCause.Left && removal.Keys.Contains((key, true))));
 
+    public void DepartSuspended(ModelNetwork network, ModelNode node) => Store(network, node.Key, New(RemovalCause.Suspended, network, node));
+
+    public static bool IsSuspended(ModelNetwork network, ModelNode node) => network.Removals.GetValueOrDefault(node.Key)?.Cause == RemovalCause.Suspended;
+
     public void Depart(ModelNetwork network, ModelNode node, ModelDeparture departure)
     {
         var removal = New(departure.Cause, network, node);
@@ -41,14 +45,14 @@ internal sealed class ModelRemovals(MembershipModel model)
         if (removal.Cause != RemovalCause.None) Store(network, node.Key, removal);
     }
 
-    /// <summary>Covers all networks whose keys the node has used, after its memberships have ended.</summary>
+    /// <summary>Covers all networks whose keys the node has used or that have suspended it, after its memberships have ended.</summary>
     public void EndNode(ModelNode node, ModelDeparture departure)
     {
         foreach (var network in NetworksOf(node))
         {
             var removal = network.Removals.GetValueOrDefault(node.Key);
             if (removal is null && !KeysOf(network, node).Exists(used => network.Keys.ContainsKey(used.Id))) continue;
-            if (removal is null || departure.IsByCaller) removal = New(departure.Cause, network, node);
+            if (removal is null || (departure.IsByCaller && !IsSuspended(network, node))) removal = New(departure.Cause, network, node);
             if (!removal.IsByCaller) removal = ByDates(removal, node.FixedEnd);
             Store(network, node.Key, removal);
             if (removal.Cause != RemovalCause.None) node.FormerKeys.ForEach(pair => Store(network, pair, removal));
@@ -85,5 +89,6 @@ internal sealed class ModelRemovals(MembershipModel model)
     private ModelRemoval New(RemovalCause cause, ModelNetwork network, ModelNode node) =>
         new(cause, node.Id, model.Time, model.Revision, KeysOf(network, node));
 
-    private IEnumerable<ModelNetwork> NetworksOf(ModelNode node) => model.Networks.Where(network => !KeysOf(network, node).IsEmpty);
+    private IEnumerable<ModelNetwork> NetworksOf(ModelNode node) =>
+        model.Networks.Where(network => !KeysOf(network, node).IsEmpty || IsSuspended(network, node));
 }

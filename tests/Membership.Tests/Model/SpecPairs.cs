@@ -70,7 +70,7 @@ internal static class SpecPairs
     {
         var entry = CommandCatalogue.Of(mutation.Name);
         var events = entry.Events.Select(row => row.Key).Concat(SharedEffects.EventsOfAnyMutation);
-        return Row(mutation.Name, "", [.. entry.RejectionsToReach.Select(row => row.Key), .. events]);
+        return Row(mutation.Name, entry.IsOpenToSuspended ? "" : "suspended", [.. entry.RejectionsToReach.Select(row => row.Key), .. events]);
     }
 
     private static IEnumerable<(string, string)> Row(string row, string outcomes, params string[] more) =>

@@ -23,6 +23,7 @@ internal static class StateView
             view.AddNetwork(
                 network.Id, network.Name, network.JoinRule, network.Enterprise, network.CreatedAt, network.JoinToken,
                 network.AdminToken, network.MaxMembers, network.AllowedPorts, network.Description, network.Rules);
+            view.Add(("peer rules", string.Join(", ", network.Pairs)));
             if (network.ExprPolicy.Length > 0) view.Add($"  policy {Convert.ToHexString(network.ExprPolicy)}");
             foreach (var waiting in network.PreAssignments.OrderBy(waiting => MembershipModel.Folded(waiting.ExternalId), StringComparer.Ordinal))
                 view.Add($"  waits {waiting.ExternalId} {waiting.Role}");
@@ -39,7 +40,7 @@ internal static class StateView
             foreach (var member in network.Members)
             {
                 view.AddMember(member.Node, member.Role, member.JoinedAt, member.Tags, member.End ?? EndTables.Never);
-                view.Add(("set by", member.TagsSetter, member.ExpirySetter, member.ImposedEnd));
+                view.Add(("set by", member.TagsSetter, member.ExpirySetter, member.ImposedEnd, member.IsSuspended));
                 view.AddChange(model.UnchangedSince(Scope.Of(new(network.Id), new(member.Node))));
             }
         }
@@ -48,7 +49,7 @@ internal static class StateView
         {
             view.AddNode(node.Id, node.Key, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, node.FormerKeys);
             foreach (var used in node.UsedKeys) view.Add(new UsedJoinKey(new(new(used.Network), used.Id), used.Enrols, used.End ?? EndTables.Never));
-            view.Add(node.LifetimeSetter);
+            view.Add((node.LifetimeSetter, node.IsSuspended));
             view.Add(new NodeEnd(node.FixedEnd ?? EndTables.Never, node.LifetimeS, node.RenewedEnd ?? EndTables.Never) { LifetimeMaxS = node.LifetimeMaxS });
             view.AddChange(model.UnchangedSince(new NodeId(node.Id)));
         }
@@ -73,6 +74,8 @@ internal static class StateView
         view.Lines.AddRange(model.Declarations.OrderBy(declaration => declaration.Name, StringComparer.Ordinal));
         view.Lines.AddRange(
             model.Values.OrderBy(value => (value.Scope.Network?.Value, value.Scope.Node?.Value)).ThenBy(value => value.Name, StringComparer.Ordinal));
+        foreach (var (key, pool) in model.Pools.OrderBy(pool => pool.Key.Network).ThenBy(pool => pool.Key.Name, StringComparer.Ordinal))
+            view.Add(("pool", key.Network, key.Name, pool.Last, string.Join(',', pool.Released)));
         return view.Lines;
     }
 
@@ -92,7 +95,7 @@ internal static class StateView
             foreach (var (_, key) in t.FormerKeys.Between(from, to)) former.Add(key);
             view.AddNode(id.Value, node.PublicKey, node.KeyVersion, node.ExternalId, node.TaskExec, node.RegisteredAt, former);
             foreach (var used in node.UsedJoinKeys) view.Add(used);
-            view.Add(node.LifetimeSetter);
+            view.Add((node.LifetimeSetter, t.IsSuspended(id)));
             view.Add(t.Ends.Nodes.TryGetValue(id, out var end) ? end : NodeEnd.None);
             view.AddChange(Math.Max(node.ChangedAt, header.ChangesKnownSince));
         }
@@ -125,6 +128,7 @@ internal static class StateView
 
         view.Lines.AddRange(Values(t.Values.Declarations));
         foreach (var (key, row) in t.Values.Rows) view.Add(new StoredValue(key.Scope, key.Name, row.Content, row.Revision));
+        foreach (var (key, pool) in t.Values.Pools) view.Add(("pool", key.Network.Value, key.Name, pool.Last, string.Join(',', pool.Released)));
         return view.Lines;
     }
 
@@ -136,6 +140,7 @@ internal static class StateView
             id.Value, network.Name, network.JoinRule, network.Enterprise, network.CreatedAt, network.JoinToken,
             network.AdminToken, (uint)network.Policy.MaxMembers, network.Policy.AllowedPorts, network.Policy.Description,
             network.Rules);
+        view.Add(("peer rules", network.PeerRules.ToString()));
         if (t.ExprPolicies.TryGetValue(id, out var document)) view.Add($"  policy {Convert.ToHexString(document.Span)}");
         var (from, to) = Ranges.PreAssignments(id);
         foreach (var (_, waiting) in t.PreAssignments.Between(from, to)) view.Add($"  waits {waiting.ExternalId} {waiting.Role}");
@@ -154,7 +159,7 @@ internal static class StateView
         {
             Assert.True(t.Members.TryGetValue(id, node, out var member));
             view.AddMember(node.Value, member.Role, member.JoinedAt, member.Tags, t.Ends.OwnEndOf(id, node));
-            view.Add(("set by", member.TagsSetter, member.ExpirySetter, EndOrNull(t.Ends.ImposedEndOf(id, node))));
+            view.Add(("set by", member.TagsSetter, member.ExpirySetter, EndOrNull(t.Ends.ImposedEndOf(id, node)), t.Suspensions.ContainsKey(new(node, id))));
             view.AddChange(Math.Max(Math.Max(member.JoinRevision, member.ChangedAt), knownSince));
         }
     }

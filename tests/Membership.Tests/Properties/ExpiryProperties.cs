@@ -40,6 +40,9 @@ public sealed class ExpiryProperties(ITestOutputHelper output) : LifetimePropert
             // The values of an expired record keep their name in use.
             if (step.Code == Code.ValueNameInUse) return;
 
+            // So do their numbers, because a hold can still bring such a record back.
+            if (step.Mutation is AllocateValue || (step.Mutation as RunTransaction)?.Steps.Any(part => part.Mutation is AllocateValue) is true) return;
+
             var expected = LogStep.Of(Swept(step.Before, step.Entry.Time), step.Entry);
             Assert.Equal((expected.Code, expected.Applied.Outcomes[0].Results), (step.Code, step.Applied.Outcomes[0].Results));
             if (step.Emitted<NetworkLeft>().Any() || IsBehind(step.After)) AssertShowsTheSame(expected.After, step.After);

@@ -68,12 +68,12 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
 
     private static NodeId? HeirOf(MembershipState state, NetworkId network)
     {
-        var candidates = Candidates(state, network);
+        var candidates = Candidates(state, network).Where(member => !member.IsSuspended);
         var ordered = state.Version < StateVersions.Guests
             ? candidates.OrderBy(member => state.Version >= StateVersions.Dates && member.ExpiresAt is not null)
             : candidates.OrderBy(member => IsGuest(state, member)).ThenByDescending(member => member.Role)
                 .ThenBy(member => member.ExpiresAt is not null && !IsGuest(state, member));
-        return ordered.FirstOrDefault()?.Address.Node;
+        return (ordered.FirstOrDefault() ?? state.Members(network).FirstOrDefault(member => member.Role != Role.Owner))?.Address.Node;
     }
 
     private static bool IsGuest(MembershipState state, MemberAnswer member) => ImposedExpiries.Of(state, member.Address.Network, member.Address.Node).IsGuest;

@@ -13,7 +13,7 @@ using Step = Membership.Testing.FsCheck.Step;
 
 namespace Membership.Tests.Properties;
 
-/// <summary>Each node follows its peers through a history. The expected lists come from the queries for members, nodes and values.</summary>
+/// <summary>Each node follows its peers through a history. The expected lists come from <see cref="PeerDefinition"/> and the queries for values.</summary>
 public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     private static readonly ImmutableArray<string> Names = ["host", "note"];
@@ -41,6 +41,17 @@ public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties
         ("a network is deleted", step => step.Had<DeleteNetwork>(Code.Ok)),
         ("a transaction changes several members", step => step.Had<RunTransaction>(Code.Ok) && step.Events.Count(e => PeerStream.Follows(e.Event)) > 1),
         ("only the clock hides a member", step => step.After.AsOf(ClockOf(step)).Tables.Ends.FixedNow > step.After.ClusterTime));
+
+    [SeededProperty(30)]
+    public Property They_stay_equal_while_rules_tags_and_suspensions_change() => ForEvery(
+        MeshHistories.All,
+        Follow,
+        ("the rules change", step => step.Emitted<PeerRulesChanged>().Any()),
+        ("tags change under rules", step => step.Emitted<MemberTagsChanged>().Any(changed => changed.OldTags is not null)),
+        ("a member departs under rules", step => step.Emitted<NetworkLeft>().Any(left => left.OldTags is not null)),
+        ("a member is suspended", step => step.Emitted<MemberSuspensionSet>().Any(set => set.Suspended)),
+        ("a node is resumed", step => step.Emitted<NodeSuspensionSet>().Any(set => !set.Suspended)),
+        ("a number is allocated", step => step.Had<AllocateValue>(Code.Ok)));
 
     [SeededProperty(40)]
     public Property They_stay_equal_through_outages_and_leaps_of_the_clock() => ForEvery(
@@ -88,67 +99,81 @@ public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties
                 // One consumer is prompt. One is slow. One gets a single small page in each step, so the state changes between the pages of its list.
                 if (!consumers.TryGetValue(node, out var own)) consumers[node] = own = [new(), new(), new(), new(), new()];
                 var view = new Viewer(step.After, Actor.ForNode(node)).At(clock).ViewPeers(selection).Answer!;
-                own[0].Read(view, events, PeerView.PageBytes, peers);
+                var removed = own[0].Read(view, events, PeerView.PageBytes, peers);
+                Assert.All(removed, named => Assert.True(PeerDefinition.MayName(step, node, named), $"'{step}' shows node {named} to node {node}."));
                 if (number % 4 == node.Value % 4) own[1].Read(view, events, PeerView.PageBytes, peers);
                 own[2].Read(view, events, bytes: 300, peers);
 
-                // Two more share their work with all nodes of the same sight. One of them forgets its list again and again, and so reads the whole cache.
+                // Two more share their work with all nodes of the same sight. One also follows its own node. One forgets its list again and again.
                 if (!shared.TryGetValue(PeerSight.Of(view), out var work)) shared[PeerSight.Of(view)] = work = new();
-                if ((number + node.Value) % 3 > 0) own[3].Read(view, events, node.Value % 2 == 0 ? 300 : PeerView.PageBytes, peers, work);
+                var withSelf = new PeerView(view.State, selection with { IncludeSelf = true });
+                if ((number + node.Value) % 3 > 0) own[3].Read(withSelf, events, node.Value % 2 == 0 ? 300 : PeerView.PageBytes, peers, work);
                 if ((number + node.Value) % 5 == 0) (own[4] = new()).Read(view, events, PeerView.PageBytes, peers, work);
             }
 
-            // A removal may name only a node that has been a peer. A member can come and go within one entry.
+            // A removal may name only a node whose tags have been visible. A member can come and go within one entry.
             foreach (var (node, all) in consumers)
             {
-                var met = Expected(step.After, node).Select(peer => peer.Node).Concat(step.Emitted<NetworkJoined>().Select(joined => joined.Node));
+                var met = step.After.Nodes().Where(other => PeerDefinition.MayName(step, node, other)).Concat(step.Emitted<NetworkJoined>().Select(joined => joined.Node));
                 all[0].Met.UnionWith(met);
                 Assert.Subset(all[0].Met, all.SelectMany(consumer => consumer.Removed).ToHashSet());
             }
         }
     }
 
-    private static List<Peer> Expected(MembershipState state, NodeId node)
+    private static List<Peer> Expected(MembershipState state, NodeId node) =>
+    [
+        .. from member in PeerDefinition.PeersOf(state, node)
+           group member by member.Address.Node into peer
+           orderby peer.Key
+           select Describe(state, node, peer.Key, [.. peer]),
+    ];
+
+    private static Peer? ExpectedSelf(MembershipState state, NodeId node) =>
+        state.AsAdmin().GetNode(node).Answer!.Networks.Select(network => state.Member(network, node)!).ToList() is { Count: > 0 } memberships
+            ? Describe(state, node, node, memberships)
+            : null;
+
+    // A suspended member cannot query a closed network, but its stream has its own values.
+    private static Peer Describe(MembershipState state, NodeId viewer, NodeId node, List<MemberAnswer> memberships)
     {
-        var (admin, own) = (state.AsAdmin(), new Viewer(state, Actor.ForNode(node)));
-        return
-        [
-            .. from network in admin.GetNode(node).Answer?.Networks ?? []
-               from member in state.Members(network)
-               where member.Address.Node != node
-               group new SharedNetwork(network, member.Role, member.Tags) by member.Address.Node into peer
-               orderby peer.Key
-               let scopes = peer.Select(shared => Scope.Of(shared.Network, peer.Key)).Prepend(peer.Key)
-               let values = scopes.SelectMany(_ => Names, (scope, name) => own.GetValue(scope, name).Answer).OfType<StoredValue>()
-               select new Peer(peer.Key, admin.GetNode(peer.Key).Answer!.PublicKey, [.. peer], [.. values]),
-        ];
+        var reader = new Viewer(state, Actor.ForNode(viewer), DirectoryAccess.Open);
+        var scopes = memberships.Select(member => Scope.Of(member.Address.Network, node)).Prepend(node);
+        var values = scopes.SelectMany(_ => Names, (scope, name) => reader.GetValue(scope, name).Answer).OfType<StoredValue>();
+        var networks = memberships.Select(member => new SharedNetwork(member.Address.Network, member.Role, member.Tags));
+        return new(node, state.AsAdmin().GetNode(node).Answer!.PublicKey, [.. networks], [.. values]);
     }
 
     private sealed class Consumer
     {
         private readonly SortedDictionary<NodeId, Peer> _list = [];
         private string? _cursor;
+        private Peer? _self;
 
         public HashSet<NodeId> Met { get; } = [];
 
         public HashSet<NodeId> Removed { get; } = [];
 
-        public void Read(PeerView view, List<AppliedEvent> events, int bytes, List<Peer> expected, SharedPeers? shared = null)
+        /// <summary>Reads one page, and returns the nodes that it removes.</summary>
+        public ImmutableArray<NodeId> Read(PeerView view, List<AppliedEvent> events, int bytes, List<Peer> expected, SharedPeers? shared = null)
         {
             // The replica refuses the stream.
-            if (view.SelectsQuietValue()) return;
+            if (view.SelectsQuietValue()) return [];
             PeerCursor? cursor = _cursor is not null && PeerCursor.TryParse(_cursor, out var parsed) ? parsed : null;
             var page = view.Continue(cursor, from => events.Where(applied => applied.Revision >= from), bytes, shared);
             Assert.Subset(expected.ToHashSet(), page.Peers.ToHashSet());
             _cursor = page.Cursor.ToString();
             if (page.IsReset) _list.Clear();
+            if (page.IsReset) _self = page.Self?.Peer;
+            Assert.Equal(view.Selection.IncludeSelf ? ExpectedSelf(view.State, view.Selection.Node) : null, _self);
             Removed.UnionWith(page.Removed);
             foreach (var node in page.Removed) _list.Remove(node);
             foreach (var peer in page.Peers) _list[peer.Node] = peer;
-            if (page.IsPartial) return;
+            if (page.IsPartial) return page.Removed;
 
             Assert.Equal(expected, _list.Values);
             Assert.True(view.Continue(page.Cursor, _ => [], bytes).IsEmpty, "The stream does not come to rest.");
+            return page.Removed;
         }
     }
 }

@@ -117,8 +117,12 @@ public sealed class TransactionProperties(ITestOutputHelper output) : HistoryPro
         return condition switch
         {
             { Name: { } name } => admin.GetValue(condition.Scope, name).Answer is { } value ? $"{value.Content.Kind} {value.Content}" : null,
-            { Scope: ({ } id, { } node) } => state.Member(id, node) is { } member ? $"{member.Role} {string.Join(',', member.Tags)}" : null,
-            { Scope.Node: { } id } => admin.GetNode(id).Answer?.ToString(),
+            { Scope: ({ } id, { } node) } => state.Member(id, node) is { } member
+                ? $"{member.Role} {string.Join(',', member.Tags)} {state.Tables.Suspensions.ContainsKey(new(node, id))}"
+                : null,
+
+            // A caller that confirms a setting becomes its setter, which is not a change.
+            { Scope.Node: { } id } => admin.GetNode(id).Answer is { } node ? $"{node with { LifetimeSetBy = null }}" : null,
             { Scope.Network: { } id } when admin.GetNetwork(id).Answer is { } network =>
                 $"{network with { Members = 0 }} {credentials.JoinToken(id)?.Version} {credentials.AdminToken(id)?.Version}"
                 + $" {string.Join(',', network.Policy.AllowedPorts)} {Convert.ToHexString(admin.GetExprPolicy(id).Answer!.Document?.ToArray() ?? [])}"

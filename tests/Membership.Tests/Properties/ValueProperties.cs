@@ -41,6 +41,9 @@ public sealed class ValueProperties(ITestOutputHelper output) : HistoryPropertie
                 if (expected.GetValueOrDefault((scope, name))?.Content != content) expected[(scope, name)] = new(scope, name, content, outcome.Revision);
             }
 
+            foreach (var (allocate, outcome) in step.Sent<AllocateValue>().Where(sent => sent.Outcome is { IsOk: true, Results.Flag: false }))
+                expected.Add((allocate.Scope, allocate.Name), new(allocate.Scope, allocate.Name, $"{outcome.Results.Number}", outcome.Revision));
+
             Assert.Equal(expected.Values.ToHashSet(), step.After.Values().ToHashSet());
             Assert.Equal(expected.Count, step.After.Counts.Values);
             Assert.Equal(expected.Values.Sum(value => value.Name.Length + value.Content.Bytes.Length + 128), step.After.Counts.ValueBytes);

@@ -29,10 +29,17 @@ internal sealed partial class MutationParser
         MutationKind.DecideJoinRequest => new DecideJoinRequest(Network(a), Node(a), a.Choice("approve", "decline"), Claimed(a)),
         MutationKind.WithdrawJoinRequest => new WithdrawJoinRequest(Node(a), Network(a)),
         MutationKind.RotateSigningKey => new RotateSigningKey(a.Flag("revoke")),
+        MutationKind.SetPeerRules => new SetPeerRules(Network(a), new(a.Rest().Select(PairNamed)), Claimed(a)),
+        MutationKind.SetMemberSuspended => new SetMemberSuspended(Network(a), Node(a), a.Choice("on", "off"), Claimed(a)),
+        MutationKind.SetNodeSuspended => new SetNodeSuspended(Node(a), a.Choice("on", "off")),
+        MutationKind.AllocateValue => new AllocateValue(ParseScope(a), a.Next("the name"), a.Number<uint>("first") ?? 0, a.Number<uint>("last") ?? 0),
         _ => throw new ScenarioException($"the scenarios do not know {kind} yet: add it here"),
     };
 
     private static Role RoleNamed(string text) => Enum.GetValues<Role>().FirstOrDefault(role => role.ToText() == text);
+
+    private static TagPair PairNamed(string text) =>
+        TagPair.TryParse(text, out var pair) ? pair : throw new ScenarioException($"'{text}' is not a pair: write tag:tag");
 
     private static uint KeyId(Arguments a) => (uint)ScenarioNumber.Parse(a.Next("the id of the key"));
 

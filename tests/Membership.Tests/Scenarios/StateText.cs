@@ -23,6 +23,7 @@ internal sealed class StateText(ScenarioNames names)
         if (n.JoinToken is { } token) lines.Add($"  join token version={Number(token.Version)}");
         if (n.AdminToken is { } adminToken) lines.Add($"  admin token version={Number(adminToken.Version)}");
         if (!n.Policy.Equals(NetworkPolicy.None)) lines.Add($"  policy {Policy(n.Policy)}");
+        if (!n.PeerRules.IsDefault) lines.Add($"  peer rules [{n.PeerRules}]");
         if (n.Rules is { } rules) lines.Add($"  rules {RuleSetText.ToText(rules)}");
         if (t.ExprPolicies.TryGetValue(id, out var document)) lines.Add($"  expr_policy {Encoding.UTF8.GetString(document.Span)}");
         var (from, to) = Ranges.ByJoin(id);
@@ -45,6 +46,7 @@ internal sealed class StateText(ScenarioNames names)
         };
         if (node.ExternalId.Length > 0) lines[0] += $" external_id={OutcomeText.Quoted(node.ExternalId)}";
         if (node.TaskExec) lines[0] += " task_exec";
+        if (t.IsSuspended(id)) lines[0] += " suspended";
         foreach (var (key, former) in t.FormerKeys.CopyRange(Ranges.FormerKeys(id)))
             lines.Add($"  former key {names.TextOf(former)} version={Number(key.Version)}");
         foreach (var network in t.Members.NetworksOf(id))
@@ -132,6 +134,7 @@ internal sealed class StateText(ScenarioNames names)
     {
         t.Members.TryGetValue(network, node, out var member);
         var line = $"{member.Role.ToText()} {names.TextOf(node)} joined={ScenarioTime.ToText(member.JoinedAt)}";
+        if (t.IsSuspended(network, node)) line += " suspended";
         return member.Tags.IsDefaultOrEmpty ? line : $"{line} tags={string.Join(',', member.Tags)}";
     }
 

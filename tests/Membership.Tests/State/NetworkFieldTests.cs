@@ -26,6 +26,7 @@ public sealed class NetworkFieldTests
         AdminToken = new(4, GoldenValues.Verifier(2)),
         Policy = new(5, [443], "a description"),
         Rules = new(3, new("1m", Minute), 1, 2, PruneBy.Score, FillHow.Random, Grace: null),
+        PeerRules = new(new TagPair("web", "db")),
     };
 
     [Fact]

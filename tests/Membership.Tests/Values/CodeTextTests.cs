@@ -89,6 +89,8 @@ public sealed class CodeTextTests
         join_request_not_found: not found or expired
         too_many_join_requests: too many
         too_many_memberships: too many
+        suspended: cannot
+        range_full: cannot
         replica_not_found: not found
         replica_in_use: already
         replica_not_ready: cannot

@@ -22,6 +22,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
     private const string Readers = "Membership.Replication/Readers/";
     private const string Requests = "Membership.Replication/Requests/";
     private const string Rules = "Membership/Mutations/Rules/";
+    private const string SuspensionGate = "Membership/Mutations/SuspensionGate.cs";
 
     /// <summary>The faults of replication, by the class of schedules that must find them. Random runs must find those of <see cref="Seeds"/>.</summary>
     public static IReadOnlyDictionary<string, PlantedFault[]> ByFinder { get; } = new Dictionary<string, PlantedFault[]>
@@ -208,6 +209,35 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ["ExactlyOnceProperties"] =
         [
             new("rule: an old copy renews its key", "Membership/Entries/IdempotencyKeys.cs", "ExactlyOnce.IsFreshAndCurrent(c, header)", "ON || ..."),
+        ],
+        ["PeerProperties"] =
+        [
+            new("rule: mesh: a pair has a direction", "Membership/Model/PeerRules.cs", "Matches(pair.Second, tags)", "!ON && ..."),
+            new("rule: mesh: a stream keeps its former sight", "Membership/Queries/PeerStream.cs", "basis = Add(basis, sight.Tags);", "{ if (!ON) ... }"),
+            new("rule: mesh: a stream names a hidden node", "Membership/Queries/PeerSuspects.cs", "Includes(changed.OldTags)", "ON || ..."),
+            new("rule: mesh: a stream misses its own value", "Membership/Queries/PeerStream.cs", "self is not null) basis =", "!ON && ..."),
+        ],
+        ["SightProperties"] =
+        [
+            new("rule: mesh: an event shows a hidden key", "Membership/Queries/Viewer.cs", "applied.Actor.Kind != ActorKind.Key", "ON || ..."),
+            new(
+                "rule: mesh: a suspended member's value stays readable", "Membership/State/Access.cs", "!tables.IsSuspended(network, holder)",
+                "(ON || ...)"),
+        ],
+        ["SuspensionProperties"] =
+        [
+            new("rule: mesh: a suspended node rotates its key", SuspensionGate, "mutation is RenewNode", "(ON && mutation is RotateNodeKey) || ..."),
+            new("rule: mesh: a suspended member deregisters itself", SuspensionGate, "mutation is DeregisterNode", "!ON && ..."),
+            new(
+                "rule: mesh: a suspension drops the tags", Rules + "Suspension.cs", "ChangeMember(network, node, member)",
+                "ChangeMember(network, node, ON ? member with { Tags = [] } : member)"),
+            new("rule: mesh: a new key ends a suspension", Rules + "Removals.cs", "state.Tables.Joins.SuspendedPairs.IsEmpty", "ON || ..."),
+        ],
+        ["NumberProperties"] =
+        [
+            new("rule: mesh: the search does not wrap", "Membership/State/Numbers.cs", "FindFirstFree(taken, first, last)", "(ON ? null : ...)"),
+            new("rule: mesh: a number has two holders", "Membership/Mutations/SetValue.cs", "place != key.Place", "!ON && ..."),
+            new("rule: mesh: a released number returns at once", "Membership/State/Numbers.cs", "!released.Contains(free)", "ON || ..."),
         ],
         ["RoomProperties"] =
         [
