@@ -53,7 +53,7 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
         c.State.Tables.Values.Pools.TryGetValue(pool, out var history);
         var free = Numbers.FindFree(Numbers.CounterOf(c.State.Tables.Values, pool), First, Last, StartAfter(history), history?.Released ?? []);
         if (free is not { } number) return Code.RangeFull;
-        if (new SetValue(Scope, Name, number.ToString(CultureInfo.InvariantCulture)).ApplyFor(c, Kind) is var stored and not Code.Ok) return stored;
+        if (new SetValue(Scope, Name, number.ToString(NumberFormatInfo.InvariantInfo)).ApplyFor(c, Kind) is var stored and not Code.Ok) return stored;
 
         c.State.PutPool(pool, history?.AfterAllocating(number) ?? new(number, []));
         c.Results = new(Number: number);
