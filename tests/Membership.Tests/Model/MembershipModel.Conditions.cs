@@ -62,11 +62,13 @@ internal sealed partial class MembershipModel
 
     private IEnumerable<(Scope Scope, object Fields)> Subjects()
     {
-        foreach (var node in Nodes) yield return (new NodeId(node.Id), (node.Key, node.ExternalId, node.TaskExec, node.FixedEnd, node.LifetimeS, node.IsSuspended));
+        foreach (var node in Nodes)
+            yield return (new NodeId(node.Id), (node.Key, node.ExternalId, node.TaskExec, node.FixedEnd, node.LifetimeS, node.IsSuspended));
         foreach (var n in Networks)
         {
             var id = new NetworkId(n.Id);
-            var lists = $"{string.Join(',', n.AllowedPorts)} {Convert.ToHexString(n.ExprPolicy)} {string.Join(',', n.PreAssignments)} {string.Join(',', n.Pairs)}";
+            var lists = $"{string.Join(',', n.AllowedPorts)} {Convert.ToHexString(n.ExprPolicy)} {string.Join(',', n.PreAssignments)}"
+                + $" {string.Join(',', n.Pairs)}";
             yield return (id, (n.Name, n.JoinRule, n.Enterprise, n.JoinToken?.Version, n.AdminToken?.Version, n.MaxMembers, n.Description, lists));
             foreach (var member in n.Members)
                 yield return (Scope.Of(id, new(member.Node)), (member.Role, string.Join(',', member.Tags), member.End, member.IsSuspended));

@@ -14,7 +14,7 @@ internal static class MeshHistories
         new Subject(30, Generators.Mix(
         [
             (8, Generators.Any), (4, PeerGenerators.SetRules), (14, MemberGenerators.SetTags), (6, PeerGenerators.SuspendMember),
-            (3, PeerGenerators.SuspendNode), (8, Enrol), (5, MemberGenerators.Join), (3, MemberGenerators.Leave), (2, MemberGenerators.Kick),
+            (6, PeerGenerators.SuspendNode), (8, Enrol), (5, MemberGenerators.Join), (3, MemberGenerators.Leave), (2, MemberGenerators.Kick),
             (2, MemberGenerators.Promote), (2, NodeGenerators.RotateKey), (5, ValueGenerators.Set), (7, ValueGenerators.Allocate),
             (3, ExpiryGenerators.SetMemberExpiry), (4, ClockGenerators.Drift), (8, TransactionGenerator.Transaction),
         ]))

@@ -114,7 +114,8 @@ public sealed class PeerProperties(ITestOutputHelper output) : HistoryProperties
             // A removal may name only a node whose tags have been visible. A member can come and go within one entry.
             foreach (var (node, all) in consumers)
             {
-                var met = step.After.Nodes().Where(other => PeerDefinition.MayName(step, node, other)).Concat(step.Emitted<NetworkJoined>().Select(joined => joined.Node));
+                var met = step.After.Nodes().Where(other => PeerDefinition.MayName(step, node, other))
+                    .Concat(step.Emitted<NetworkJoined>().Select(joined => joined.Node));
                 all[0].Met.UnionWith(met);
                 Assert.Subset(all[0].Met, all.SelectMany(consumer => consumer.Removed).ToHashSet());
             }

@@ -15,9 +15,12 @@ public sealed class SuspensionProperties(ITestOutputHelper output) : HistoryProp
 {
     private static readonly NetworkId Red = new(1);
 
+    private static readonly Generator AnyRequest = Generators.Mix(
+        [(12, Generators.Any), (2, MemberGenerators.SetTags), (1, MemberGenerators.Leave), (2, ValueGenerators.Allocate), (1, TagInTransaction)]);
+
     // Plain members and admins send many requests themselves, because an owner can be suspended only with its node.
     private static readonly Arbitrary<History> OfRequests = Histories.Of(
-        new(24, pick => Generators.Any(pick).SelectMany(command => command is Request { Sender: Request.Admin } request
+        new(24, pick => AnyRequest(pick).SelectMany(command => command is Request { Sender: Request.Admin } request
             ? Gen.Elements(Request.Admin, "n1", "n3", "n3").Select(Command (sender) => request with { Sender = sender })
             : Gen.Constant(command))),
         Request.Promote("red", "n3"), Request.SetMember("blue", "n3", Role.Admin), Request.Tag("red", "n3", "web"));
@@ -96,6 +99,9 @@ public sealed class SuspensionProperties(ITestOutputHelper output) : HistoryProp
         ("the machine enrols as a new node", step => step.Emitted<NodeRegistered>().Any() && step.Emitted<MemberSuspensionSet>().Any()),
         ("the machine returns with a replaced key", step =>
             step.Emitted<NetworkJoined>().Any(joined => step.After.AsAdmin().GetNode(joined.Node).Answer!.KeyVersion > 1)));
+
+    private static Gen<Command> TagInTransaction(Picker pick) => MemberGenerators.Tags(pick)
+        .Select(Command (tags) => Request.Transaction("n3", [], [Request.SetTaskExec("n3", on: true), Request.Tag("red", "n4", tags)]));
 
     /// <summary>Returns the name of the node that has sent a successful request; otherwise null.</summary>
     private static string? SenderOf(Step step) =>

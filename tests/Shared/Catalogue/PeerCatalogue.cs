@@ -45,8 +45,8 @@ internal static class PeerCatalogue
                 - The rules decide [`list_peers`](list_peers.md), [`watch_peers`](watch_peers.md), [`are_peers`](are_peers.md), and the values whose readers
                   are `peers`. Owners and admins have no more peers than other members.
                 - With other rules than `*:*`, a plain member gets the keys of its peers only, also from [`get_node`](get_node.md) and in events.
-                - The ids, roles, tags and events of all members stay visible, and so do the rules and the values whose readers are `viewers`. The key of a node is
-                  public before the node joins, and after it has left.
+                - The ids, roles, tags and events of all members stay visible, and so do the rules and the values whose readers are `viewers`. The key of a node
+                  is public before the node joins, and after it has left.
                 """,
             Events = [new("network.peer_rules_changed", "The rules change.")],
             MayYieldNoEvent = true,
