@@ -8,7 +8,7 @@ namespace Membership.Client;
 /// <summary>Keeps the current peers of one node, until it is disposed or the node's access ends.</summary>
 /// <remarks>
 /// A failure empties the list only when the node or its membership is gone, or its key was replaced. After any other failure, the object keeps the last list,
-/// and tries again with pauses that grow to ten seconds. A suspension is no failure: the list is empty until the node is resumed. Thread-safe.
+/// and tries again with pauses that grow to ten seconds. A suspension is not a failure: the list is empty until the node is resumed. Thread-safe.
 /// </remarks>
 public sealed class PeerList : IAsyncDisposable
 {

@@ -96,7 +96,7 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 /// <param name="ExpiresAt">The expiry, to the second; null for none.</param>
 public sealed record MemberExpiry(NetworkId Network, NodeId Target, DateTimeOffset? ExpiresAt);
 
-/// <summary>The suspension of a membership. That of its node is independent of it.</summary>
+/// <summary>The suspension of a membership. The suspension of its node is independent.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Target">The member.</param>
 /// <param name="Suspended">True when the membership is suspended.</param>

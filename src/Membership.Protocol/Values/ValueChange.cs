@@ -6,6 +6,6 @@ namespace Membership.Client;
 public sealed record ValueChange(string Name, bool Existing);
 
 /// <summary>The number that a node or a member holds as a unique value.</summary>
-/// <param name="Number">The number. One that existed before can be outside the range.</param>
+/// <param name="Number">The number. A number that existed before can be outside the range.</param>
 /// <param name="Existing">True when the holder had the number before the request.</param>
 public sealed record AllocatedValue(uint Number, bool Existing);

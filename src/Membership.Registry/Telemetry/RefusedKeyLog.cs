@@ -60,7 +60,7 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
         !state.Tables.Joins.Keys.TryGetValue(new(shown.Network, shown.Id), out var key) ? null
         : secret.MakeKeyProof(shown, key.Verifier) != key.Verifier.Mac ? "its secret is wrong, or the cluster's secret was replaced"
         : !state.Tables.IsLive(shown.Network, key, Math.Max(state.ClusterTime, replica.ClockMs)) ? "the key or the member that created it has expired"
-        : state.Tables.IsSuspended(shown.Network, key.Sponsor) ? "the member that created it is suspended"
+        : state.Tables.AreSecretsPaused(shown.Network, key.Sponsor) ? "the member that created it is suspended"
         : mutation is EnrolNode && !key.Enrols ? "the key was created without 'enrols', so it admits only registered nodes, by join_with_key"
         : isMember && IsOfSuspendedMember(state, shown, mutation) ? "the member is suspended"
         : isMember ? "the member has used the key before, or keeps tags, an expiry or a lifetime that a key must not replace"

@@ -69,7 +69,7 @@ internal static class SharedRejections
         HiddenNetworkOrBackbone,
         new(NotAuthorized, "The host's own code calls as the admin token of another network, or as a key without a node."),
         new(NotAMember, "The caller is a node that is not a member of the network."),
-        new(Suspended, "The caller is a suspended member of a network that everybody may see."),
+        new(Suspended, "The caller is a suspended member of a network that every caller may see."),
         new(RoleRequired, "The caller is a plain member."),
     ];
 
