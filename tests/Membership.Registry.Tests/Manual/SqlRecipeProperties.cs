@@ -34,7 +34,7 @@ public sealed class SqlRecipeProperties : IAsyncLifetime, IDisposable
         var cases = Seed.Cases ?? 10;
         for (var done = 0; done < cases || (unseen.Count > 0 && done < CasesMax); done++)
         {
-            var history = Generate(done);
+            var history = done == 0 ? WithRareEvents() : Generate(done);
             var kinds = history.Steps.SelectMany(step => step.Events).Select(applied => applied.Event.GetType()).ToList();
             if (done >= cases && !unseen.Overlaps(kinds)) continue;
             await FollowAsync(history);
@@ -81,6 +81,13 @@ public sealed class SqlRecipeProperties : IAsyncLifetime, IDisposable
 
     private static History Generate(int number) =>
         Histories.OfEverything.Generator.Sample(numberOfSamples: 1, new FsCheck.Rnd((ulong)Seed.Value * 1_000_003 + (ulong)number), size: 60)[0];
+
+    // Thousands of generated histories can pass without the removal of an expression policy.
+    private static History WithRareEvents()
+    {
+        Command[] network = [new Upgrade(MembershipState.NewestVersion), Request.Register("n1"), Request.Create("red", "n1", JoinRule.Open, true)];
+        return History.Of(Limits.Production, [.. network, Request.SetExprPolicy("red", "one"), Request.SetExprPolicy("red", null)]);
+    }
 
     // The first copy finds the rows of the history before it.
     private async Task FollowAsync(History history)
