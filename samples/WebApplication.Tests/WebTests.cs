@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using Membership;
 using Membership.Client;
 using Membership.Testing;
 using Microsoft.AspNetCore.Mvc.Testing;
@@ -52,12 +53,26 @@ public sealed class WebTests
         Assert.Equal(HttpStatusCode.BadRequest, await PublishAsync(machines[0], "192.0.2.1:51820\nAllowedIPs = ::/0"));
         Assert.Equal(HttpStatusCode.NoContent, await PublishAsync(machines[0], "192.0.2.1:51820"));
         Assert.Equal(HttpStatusCode.Conflict, await PublishAsync(machines[1], "192.0.2.2:51820"));
-        Assert.Equal(
-            $"[Peer]\nPublicKey = {tunnel}\nEndpoint = 192.0.2.1:51820\nAllowedIPs = fd6d:656d:6272:1::0:2/128\n", await machines[1].GetStringAsync("/networks/1/wireguard"));
+        await ExpectPeerAsync(", 100.64.0.1/32");
+
+        // An admin moves the first machine, which then enrols again. A text that is not a number of the range gives it no IPv4 address.
+        var first = Scope.Of(office, new(2));
+        (await cluster.Client.SetValueAsync(first, "wireguard.number", "4194302")).Require();
+        (await machines[0].PostAsJsonAsync("/enrol", Enrolment.Create(keys[0], joinKey, "test"))).EnsureSuccessStatusCode();
+        await ExpectPeerAsync(", 100.127.255.254/32");
+        foreach (var text in new[] { "0", "4194303", "02", "100.64.0.9" })
+        {
+            (await cluster.Client.SetValueAsync(first, "wireguard.number", text)).Require();
+            await ExpectPeerAsync("");
+        }
 
         (await cluster.Client.KickMemberAsync(office, new(2))).Require();
         Assert.Equal("", await machines[1].GetStringAsync("/networks/1/wireguard"));
         Assert.Equal(HttpStatusCode.Forbidden, (await machines[0].GetAsync("/networks/1/wireguard")).StatusCode);
+
+        async Task ExpectPeerAsync(string ipv4) => Assert.Equal(
+            $"[Peer]\nPublicKey = {tunnel}\nEndpoint = 192.0.2.1:51820\nAllowedIPs = fd6d:656d:6272:1::0:2/128{ipv4}\n",
+            await machines[1].GetStringAsync("/networks/1/wireguard"));
 
         async Task<HttpStatusCode> PublishAsync(HttpClient machine, string endpoint) => (await machine.PutAsJsonAsync("/me/tunnel", new { key = tunnel, endpoint })).StatusCode;
     }

@@ -40,14 +40,14 @@ internal static class Hosts
         return Results.NoContent();
     }
 
-    /// <summary>Returns the address of a host that shares a network with the caller. Other hosts look as if they did not exist.</summary>
+    /// <summary>Returns the address of the caller or of one of its peers. Other hosts look as if they did not exist.</summary>
     public static async Task<IResult> ResolveAsync(string name, [FromHeader(Name = "Node-Secret")] string secret, IMembership membership)
     {
         if (await AuthenticateAsync(secret, membership) is not { } caller) return Results.Unauthorized();
         if (await FindAsync(HostName, name, membership) is not { } peer) return Results.NotFound();
 
-        var (own, others) = ((await membership.GetNodeAsync(caller)).Require().Networks, (await membership.GetNodeAsync(peer)).Require().Networks);
-        return own.Intersect(others).Any()
+        // A shared network is not enough, because peer rules and suspensions apply, too.
+        return peer == caller || (await membership.ArePeersAsync(caller, peer)).Require()
             ? Results.Ok(new { node = peer, address = (await membership.GetValueAsync(peer, Address)).Require().Content.ToString() })
             : Results.NotFound();
     }

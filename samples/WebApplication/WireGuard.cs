@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Security.Claims;
 using System.Text.Json.Nodes;
@@ -12,23 +13,30 @@ namespace SmallRegistry;
 internal sealed record Tunnel(PublicKey Key, string Endpoint);
 
 /// <summary>Coordinates a WireGuard mesh. A machine enrols with a join key, publishes its tunnel, and follows the changes of its peers.</summary>
+/// <remarks>The registry applies the peer rules and suspensions of the network to each list of peers, so they need no code here.</remarks>
 internal static class WireGuard
 {
     private const string Key = "wireguard.key";
     private const string Endpoint = "wireguard.endpoint";
 
+    // A member's number is its place in 100.64.0.0/10, without the first and the last address. An admin moves a machine by setting another number.
+    private const string Number = "wireguard.number";
+    private const uint NumberMax = (1 << 22) - 2;
+
+    private static readonly string[] Values = [Key, Endpoint, Number];
+
     public static void MapWireGuard(this IEndpointRouteBuilder routes)
     {
         // The registry checks the join key, and that the machine has its private key.
         routes.MapMembershipEnrolment("/enrol", EnrolAsync);
-        routes.MapMembershipPeers("/networks/{network}/wireguard/peers", [Key, Endpoint],
-            peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = Render(peer) });
+        routes.MapMembershipPeers("/networks/{network}/wireguard/peers", Values,
+            peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = Render(peer) },
+            self => new JsonObject { ["addresses"] = new JsonArray([.. AddressesOf(self, "/96", "/10")]) });
 
-        // Each signed request renews the lease of its node, so the route for renewals only tells the machine its present address.
+        // Each signed request renews the lease of its node, so the route for renewals has nothing left to do.
         var me = routes.MapGroup("/me").RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
         me.MapPut("/tunnel", PublishAsync);
-        me.MapPost("/renewal", (NetworkId? network, ClaimsPrincipal user) =>
-            network is { } id ? Results.Ok(new { address = OwnAddressOf(id, user.GetNode()) }) : Results.NoContent());
+        me.MapPost("/renewal", () => Results.NoContent());
 
         // These routes send whole configurations. They suit a script, but cost much more in a large network.
         var members = routes.MapGroup("/networks/{network}/wireguard").RequireMember();
@@ -38,9 +46,22 @@ internal static class WireGuard
 
     private static async Task<IResult> EnrolAsync(EnrolmentContext machine)
     {
-        var enrolled = await machine.EnrolAsync();
-        var (node, network) = (enrolled.Node, enrolled.Network);
-        return Results.Ok(new { node, network, address = OwnAddressOf(network, node), keyNotApplied = enrolled.KeyNotApplied });
+        EnrolledNode enrolled;
+        try
+        {
+            // A machine that enrols again keeps its number.
+            enrolled = await machine.EnrolAsync((change, node, network) => change
+                .DeclareValue(new(Number) { Readers = ValueAccess.Peers, Unique = true, Scopes = ScopeKinds.Member })
+                .AllocateValue(new Scope(network, node), Number, 1, NumberMax));
+        }
+        catch (MembershipRequestException e) when (e.Code is Code.UnknownCommand)
+        {
+            // The cluster has not finished its upgrade from release 0.7.0. The machine has only IPv6 until it enrols again.
+            enrolled = await machine.EnrolAsync();
+        }
+
+        var address = $"{IPv6Of(enrolled.Network, enrolled.Node)}/96";
+        return Results.Ok(new { node = enrolled.Node, network = enrolled.Network, address, keyNotApplied = enrolled.KeyNotApplied });
     }
 
     // Only this route can write the values. It parses both, because their text becomes part of the configuration of other machines.
@@ -83,14 +104,23 @@ internal static class WireGuard
         Task SendAsync(string peers) => http.Response.WriteAsync($"data: {peers.Replace("\n", "\ndata: ", StringComparison.Ordinal)}\n\n", ends.Token);
     }
 
-    private static PeerSelection Select(NetworkId network, ClaimsPrincipal user) => new(user.GetNode()) { Network = network, Values = [Key, Endpoint] };
+    private static PeerSelection Select(NetworkId network, ClaimsPrincipal user) => new(user.GetNode()) { Network = network, Values = [.. Values] };
 
     private static string Render(Peer peer) => peer.ValueOf(Key) is null
         ? ""
-        : $"[Peer]\nPublicKey = {peer.ValueOf(Key)}\nEndpoint = {peer.ValueOf(Endpoint)}\nAllowedIPs = {AddressOf(peer.Networks[0].Network, peer.Node)}/128\n";
+        : $"[Peer]\nPublicKey = {peer.ValueOf(Key)}\nEndpoint = {peer.ValueOf(Endpoint)}\nAllowedIPs = {string.Join(", ", AddressesOf(peer, "/128", "/32"))}\n";
 
-    private static string OwnAddressOf(NetworkId network, NodeId node) => $"{AddressOf(network, node)}/96";
+    private static IEnumerable<string> AddressesOf(Peer peer, string ipv6Length, string ipv4Length)
+    {
+        var network = peer.Networks[0].Network;
+        yield return IPv6Of(network, peer.Node) + ipv6Length;
 
-    // The registry never gives out a node id twice, so the addresses need no counter.
-    private static string AddressOf(NetworkId network, NodeId node) => $"fd6d:656d:6272:{network.Value:x}::{node.Value >> 16:x}:{node.Value & 0xffff:x}";
+        // An admin can set any text. "07" would pass as unique, and yet be the address of the machine with "7".
+        var text = $"{peer.ValueOf(Number, network)}";
+        if (uint.TryParse(text, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= NumberMax && text == $"{number}")
+            yield return $"100.{64 + (number >> 16)}.{(number >> 8) & 0xff}.{number & 0xff}{ipv4Length}";
+    }
+
+    // The registry never gives out a node id twice, so these addresses need no allocation.
+    private static string IPv6Of(NetworkId network, NodeId node) => $"fd6d:656d:6272:{network.Value:x}::{node.Value >> 16:x}:{node.Value & 0xffff:x}";
 }

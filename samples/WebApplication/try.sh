@@ -47,6 +47,14 @@ for replica in 2 0; do
   expect '"network":1' $replica 0/teams -H "$json" -H "Idempotency-Key: 0f8fad5b-d9cb-469f-a165-70867728950e" -d '{"name":"red","owner":1,"members":[2]}'
 done
 expect '"address":"192.0.2.1:1"' 1 0/peers/gate -H "Node-Secret: secret of desk"
+admin() { expect "$1_ok" 0 "0/v1/$1" -H "$bearer" -H "$json" -d "$2"; }
+admin set_peer_rules '{"network_id":1,"pairs":["laptop:server"]}'
+refused 404 1 0/peers/gate -H "Node-Secret: secret of desk"
+admin set_peer_rules '{"network_id":1,"pairs":["*:*"]}'
+admin set_node_suspended '{"node_id":1,"suspended":true}'
+refused 404 2 0/peers/gate -H "Node-Secret: secret of desk"
+admin set_node_suspended '{"node_id":1,"suspended":false}'
+expect '"address":"192.0.2.1:1"' 2 0/peers/gate -H "Node-Secret: secret of desk"
 refused 401 1 0/peers/gate -H "Node-Secret: a guess"
 refused 401 1 0/networks/1/wireguard
 refused 204 1 0/me/address -X PUT -H "$json" -H "Node-Secret: secret of desk" -d '{"address":"192.0.2.2:2"}'

@@ -11,7 +11,7 @@ internal interface IMachine
     /// <summary>Returns the mesh that was applied before the agent started; null for none.</summary>
     Mesh? Load();
 
-    /// <summary>Configures the address and the tunnels, and stores the mesh.</summary>
+    /// <summary>Configures the addresses and the tunnels, and stores the mesh.</summary>
     void Apply(Mesh mesh);
 
     void Report(string problem);
@@ -21,7 +21,8 @@ internal interface IMachine
 /// <param name="Me">The machine's node.</param>
 /// <param name="Cursor">The position from which the stream continues these peers; null without a list.</param>
 /// <param name="Peers">The configuration of each peer, by node id.</param>
-internal sealed record Mesh(Enrolled Me, string? Cursor, Dictionary<uint, string> Peers);
+/// <param name="Addresses">The machine's own addresses, from the stream. Until it names them, the address from the enrolment applies.</param>
+internal sealed record Mesh(Enrolled Me, string? Cursor, Dictionary<uint, string> Peers, string[]? Addresses = null);
 
 /// <summary>Keeps the tunnels of a machine current until its access ends. After any other failure, the agent keeps them and tries again.</summary>
 internal sealed class Agent(Service service, IMachine machine, string cluster, string joinKey)
@@ -69,17 +70,19 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
 
             // A new list replaces the peers only when it is complete.
             var peers = _mesh!.Peers;
+            var addresses = _mesh.Addresses;
             await foreach (var page in service.FollowAsync(_mesh.Me.Network, _mesh.Cursor, stop))
             {
                 backOff.Reset();
                 _isOwnRegistry = true;
                 if (_me != _mesh.Me) return;
+                if (page.Self is { } self && !self.Addresses.SequenceEqual(addresses ?? [])) addresses = self.Addresses;
                 if (page.Reset) peers = [];
                 foreach (var node in page.Removed) peers.Remove(node);
                 foreach (var (node, config) in page.Peers) peers[node] = config;
                 if (page.Partial) continue;
-                var hasChanged = peers != _mesh.Peers || page.Removed.Length + page.Peers.Length > 0;
-                _mesh = _mesh with { Cursor = page.Cursor, Peers = peers };
+                var hasChanged = peers != _mesh.Peers || addresses != _mesh.Addresses || page.Removed.Length + page.Peers.Length > 0;
+                _mesh = _mesh with { Cursor = page.Cursor, Peers = peers, Addresses = addresses };
                 if (hasChanged) machine.Apply(_mesh);
             }
         }
@@ -119,7 +122,7 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
     {
         while (true)
         {
-            if (_me is { } me) await RenewOnceAsync(me, stop);
+            if (_me is not null) await (machine.Tunnel == service.Published ? service.RenewAsync(stop) : service.PublishAsync(machine.Tunnel, stop));
             try
             {
                 // A member shows its join key once after each start, so that a new key takes effect.
@@ -134,19 +137,6 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
             backOff.Reset();
             await Task.Delay(BackOff.Spread(RenewalPause), TimeProvider.System, stop);
         }
-    }
-
-    private async Task RenewOnceAsync(Enrolled me, CancellationToken stop)
-    {
-        if (machine.Tunnel != service.Published)
-        {
-            await service.PublishAsync(machine.Tunnel, stop);
-            return;
-        }
-
-        // The access may end during the request, and the renewal must not undo that.
-        var renewed = await service.RenewAsync(me, stop);
-        Interlocked.CompareExchange(ref _me, renewed, me);
     }
 
     // The pauses grow and are random, so that a fleet does not return all at once.

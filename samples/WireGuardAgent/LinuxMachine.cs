@@ -17,7 +17,7 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
 {
     private readonly string _tunnelKey = Encoding.UTF8.GetString(Keep($"{device}.tunnel-key", () => Encoding.UTF8.GetBytes(Run("wg", ["genkey"]))));
     private readonly PublishedEndpoints _endpoints = new();
-    private string? _address;
+    private string[] _addresses = [];
 
     public byte[] NodeSeed { get; } = Keep($"{device}.key", () => RandomNumberGenerator.GetBytes(NodeKey.SeedBytes));
 
@@ -42,14 +42,18 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
 
     public void Apply(Mesh mesh)
     {
-        if (mesh.Me.Address != _address)
+        var addresses = mesh.Addresses ?? [mesh.Me.Address];
+
+        // The deletions come first, because Linux deletes the later IPv4 addresses of a subnet together with the first one.
+        foreach (var address in _addresses.Except(addresses)) Run("ip", ["address", "delete", address, "dev", device]);
+        foreach (var address in addresses.Except(_addresses))
         {
-            if (_address is not null) Run("ip", ["address", "delete", _address, "dev", device]);
-            Run("ip", ["address", "replace", _address = mesh.Me.Address, "dev", device]);
+            Run("ip", ["address", "replace", address, "dev", device]);
             Run("ip", ["link", "set", device, "up"]);
-            Console.WriteLine($"Node {mesh.Me.Node} has the address {mesh.Me.Address}");
+            Console.WriteLine($"Node {mesh.Me.Node} has the address {address}");
         }
 
+        _addresses = addresses;
         var own = $"[Interface]\nPrivateKey = {_tunnelKey}\nListenPort = {IPEndPoint.Parse(endpoint).Port}\n";
         Run("wg", ["syncconf", device, "/dev/stdin"], own + _endpoints.Configure(mesh.Peers.Values, Run("wg", ["show", device, "endpoints"])));
         _endpoints.Remember(mesh.Peers.Values);

@@ -15,8 +15,10 @@ internal sealed record Tunnel(string Key, string Endpoint);
 
 internal sealed record PeerConfig(uint Node, string Config);
 
+internal sealed record OwnConfig(string[] Addresses);
+
 /// <summary>An event of the stream. An event with a code ends the stream, and has no other field.</summary>
-internal sealed record Page(bool Reset, bool Partial, PeerConfig[] Peers, uint[] Removed, string Cursor, string? Code);
+internal sealed record Page(bool Reset, bool Partial, PeerConfig[] Peers, uint[] Removed, string Cursor, OwnConfig? Self, string? Code);
 
 /// <summary>Calls the routes of the sample WebApplication with signed requests.</summary>
 internal sealed class Service : IDisposable
@@ -61,13 +63,7 @@ internal sealed class Service : IDisposable
         Published = tunnel;
     }
 
-    /// <summary>Renews the lease. Returns the machine with its present address, which a new version of the service may have changed.</summary>
-    public async Task<Enrolled> RenewAsync(Enrolled me, CancellationToken stop)
-    {
-        using var answer = await RequireAsync(_http.PostAsync($"me/renewal?network={me.Network}", content: null, stop));
-        if (answer.StatusCode == HttpStatusCode.NoContent) return me;
-        return me with { Address = (await answer.Content.ReadFromJsonAsync<Renewal>(stop))?.Address ?? me.Address };
-    }
+    public async Task RenewAsync(CancellationToken stop) => (await RequireAsync(_http.PostAsync("me/renewal", content: null, stop))).Dispose();
 
     public async IAsyncEnumerable<Page> FollowAsync(NetworkId network, string? cursor, [EnumeratorCancellation] CancellationToken stop)
     {
@@ -111,8 +107,6 @@ internal sealed class Service : IDisposable
     }
 
     private sealed record Admission(NodeId Node, NetworkId Network, string Address, bool KeyNotApplied);
-
-    private sealed record Renewal(string? Address);
 
     private sealed record Refusal(string? Code, string? Detail);
 

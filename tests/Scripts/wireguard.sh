@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Three machines in network namespaces enrol with one key at the sample WebApplication, and reach each other through WireGuard. Then one is kicked.
+# Three machines in network namespaces enrol with one key at the sample WebApplication, and reach each other through WireGuard.
+# Then peer rules make them two laptops and a server. One laptop is suspended, resumed, moved to another address, and kicked.
 # Machine 0 first publishes an address at which it is not reachable, as behind NAT. Its peers must keep the endpoint that they have learned.
 # Usage: tests/Scripts/wireguard.sh FOLDER-OF-THE-PUBLISHED-APPLICATION AGENT. Where the test cannot run, it prints the reason and exits with 77.
 set -eu -o pipefail
@@ -52,7 +53,7 @@ for m in "${machines[@]}"; do await "replica $m is healthy" curl -fs --noproxy '
 
 admin() {
   curl -fsS --noproxy '*' --retry 30 --retry-delay 1 --retry-all-errors "http://127.0.0.1:23100/v1/$1" -H "Authorization: Bearer $(cat tokens)" \
-    -H "Content-Type: application/json" -d "{\"idempotency_key\":\"$1\",$2}"
+    -H "Content-Type: application/json" -d "{\"idempotency_key\":\"$1-$(date +%s%N)\",$2}"
 }
 admin register_node '"public_key":"jatIj3WJBo+9fQ33+rVj6kUTmH+xiq+FXpsGjQcxyh4="' >/dev/null
 admin create_network '"node_id":1,"name":"office","enterprise":true,"join_rule":"invite"' >/dev/null
@@ -71,16 +72,51 @@ for m in "${machines[@]}"; do
 done
 
 address_of() { sed -n 's/^Node .* has the address \(.*\)\/96$/\1/p' "agent$1.log" | tail -n 1; }
+node_of() { sed -n 's/^Node \([0-9]*\) .*/\1/p' "agent$1.log" | tail -n 1; }
+ipv4_of() { on "$1" ip -4 -o address show dev "wg$1" | sed 's/.* inet \([0-9.]*\)\/10 .*/\1/'; }
+has_ipv4() { [ "$(ipv4_of "$1")" = "$2" ]; }
 has_peers() { [ "$(on "$1" wg show "wg$1" peers | wc -l)" = "$2" ]; }
 has_endpoint() { [[ $(on "$1" wg show "wg$1" endpoints) == *$2* ]]; }
 reaches() { on "$1" ping -c 1 -W 1 "$(address_of "$2")"; }
+reaches_ipv4() { on "$1" ping -c 1 -W 1 "$(ipv4_of "$2")"; }
 for m in "${machines[@]}"; do await "machine $m has two peers" has_peers $m 2; done
 for m in "${machines[@]}"; do
   for other in "${machines[@]}"; do [ $m = "$other" ] || await "machine $m reaches machine $other" reaches $m "$other"; done
 done
 echo "Three machines reach each other: $(for m in "${machines[@]}"; do address_of $m; done | xargs)"
 
-admin kick_member "\"network_id\":1,\"target_node_id\":$(sed -n 's/^Node \([0-9]*\) .*/\1/p' agent2.log | tail -n 1)" >/dev/null
+member() { echo "\"network_id\":1,\"target_node_id\":$(node_of "$1")"; }
+cut_off() { if reaches_ipv4 "$1" "$2" >/dev/null 2>&1; then echo "Machine $1 still reaches machine $2."; exit 1; fi; }
+await "one laptop reaches the other one without rules" reaches_ipv4 0 2
+tags=(laptop server laptop)
+for m in "${machines[@]}"; do admin set_member_tags "$(member $m),\"tags\":[\"${tags[m]}\"]" >/dev/null; done
+admin set_peer_rules '"network_id":1,"pairs":["laptop:server"]' >/dev/null
+for m in 0 2; do
+  await "laptop $m has one peer" has_peers $m 1
+  await "laptop $m reaches the server" reaches_ipv4 $m 1
+done
+cut_off 0 2
+echo "The laptops $(ipv4_of 0) and $(ipv4_of 2) reach the server $(ipv4_of 1), but not each other."
+
+before=$(ipv4_of 2)
+admin set_member_suspended "$(member 2),\"suspended\":true" >/dev/null
+await "the suspended laptop has no peers" has_peers 2 0
+await "the server has one peer" has_peers 1 1
+cut_off 2 1
+admin set_member_suspended "$(member 2),\"suspended\":false" >/dev/null
+await "the server has two peers again" has_peers 1 2
+await "the resumed laptop reaches the server" reaches_ipv4 2 1
+has_ipv4 2 "$before" || { echo "The resumed laptop has the address $(ipv4_of 2) instead of $before."; exit 1; }
+echo "The suspended laptop has lost its tunnel, and has the same address after it was resumed."
+
+admin set_value "\"network_id\":1,\"node_id\":$(node_of 2),\"name\":\"wireguard.number\",\"text\":\"300\"" >/dev/null
+await "the laptop has only its new address" has_ipv4 2 100.64.1.44
+await "the server reaches the new address" reaches_ipv4 1 2
+echo "The laptop and the server have followed the move to 100.64.1.44."
+
+admin set_peer_rules '"network_id":1,"pairs":["*:*"]' >/dev/null
+for m in 0 2; do await "machine $m has two peers again" has_peers $m 2; done
+admin kick_member "$(member 2)" >/dev/null
 await "machine 1 has one peer" has_peers 1 1
 has_endpoint 1 192.0.2.10:51820 || { echo "Machine 1 has lost the endpoint that it had learned for machine 0."; exit 1; }
 await "the kicked machine has no peers" has_peers 2 0

@@ -14,6 +14,7 @@ namespace Membership.Registry.Tests.Web;
 public sealed class AgentTests
 {
     private const string Approved = "approved";
+    private const string Address = "address";
 
     private int _enrolments;
 
@@ -76,14 +77,33 @@ public sealed class AgentTests
     }
 
     [Fact]
-    public async Task A_renewal_brings_the_present_address()
+    public async Task The_stream_brings_the_present_address_also_during_a_suspension_and_after_a_restart()
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
-        await using var host = await StartAsync(cluster);
-        var node = await cluster.AddNodeAsync();
-        using var service = new Service(host.Address, node.Key, new SocketsHttpHandler(), cluster.Time);
+        await using var service = await StartAsync(cluster, tag: null);
+        var key = Handlers.TestNode.NewKey();
+        var (_, joinKey) = await FoundAsync(cluster);
+        var machine = new Machine { Service = service };
+        (await cluster.Client.DeclareValueAsync(new(Address) { Readers = ValueAccess.Peers })).Require();
+        await using var first = machine.Run(key, cluster, joinKey);
+        await SeeAsync("at ", peers: 1);
+        var node = machine.Mesh!.Me.Node;
 
-        Assert.Equal(new(node, new(7), "in 7"), await service.RenewAsync(new(node, new(7), "former"), default));
+        (await cluster.Client.SetValueAsync(node, Address, "1")).Require();
+        await SeeAsync("at 1", peers: 1);
+        (await cluster.Client.SetNodeSuspendedAsync(node, suspended: true)).Require();
+        await SeeAsync("at 1", peers: 0);
+
+        await first.DisposeAsync();
+        (await cluster.Client.SetValueAsync(node, Address, "2")).Require();
+        await using var second = machine.Run(key, cluster, joinKey);
+        await SeeAsync("at 2", peers: 0);
+        (await cluster.Client.SetNodeSuspendedAsync(node, suspended: false)).Require();
+        await SeeAsync("at 2", peers: 1);
+        Assert.Equal(node, machine.Mesh.Me.Node);
+
+        Task SeeAsync(string address, int peers) =>
+            Wait.UntilAsync(() => machine.Mesh is { Addresses: [var own] } mesh && own == address && mesh.Peers.Count == peers, $"{peers} peers {address}");
     }
 
     [Theory]
@@ -109,7 +129,7 @@ public sealed class AgentTests
         return (network, (await cluster.Client.CreateJoinKeyAsync(network, new() { Enrols = true, Tags = [Approved] })).Require().Key);
     }
 
-    private Task<SignedService> StartAsync(MembershipTestCluster cluster) => SignedService.StartAsync(
+    private Task<SignedService> StartAsync(MembershipTestCluster cluster, string? tag = Approved) => SignedService.StartAsync(
         services => services.UseMembershipTestReplica(cluster.Leader).AddAuthentication().AddNodeSignatures(),
         web =>
         {
@@ -119,10 +139,12 @@ public sealed class AgentTests
                 var enrolled = await machine.EnrolAsync();
                 return HttpResults.Ok(new { enrolled.Node, enrolled.Network, Address = $"in {enrolled.Network}" });
             });
-            web.MapMembershipPeers("/networks/{network}/wireguard/peers", [], peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = "" })
-                .RequireMember(tag: Approved);
+            var peers = web.MapMembershipPeers("/networks/{network}/wireguard/peers", [Address],
+                peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = "" },
+                self => new JsonObject { ["addresses"] = new JsonArray($"at {self.ValueOf(Address)}") });
+            if (tag is not null) peers.RequireMember(tag: tag);
             web.MapPut("/me/tunnel", () => HttpResults.NoContent()).RequireAuthorization();
-            web.MapPost("/me/renewal", (NetworkId network) => HttpResults.Ok(new { Address = $"in {network}" })).RequireAuthorization();
+            web.MapPost("/me/renewal", () => HttpResults.NoContent()).RequireAuthorization();
         });
 
     private sealed class Machine : IMachine
