@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
 using Membership.Benchmarks.Replicas;
@@ -17,6 +18,13 @@ internal sealed class BarePeerStream : IDisposable
 
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly TaskCompletionSource _listed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isInList;
+
+    /// <summary>True to search each list for the ids of its peers.</summary>
+    public bool AddsIds { get; init; }
+
+    /// <summary>With <see cref="AddsIds"/>, the sum of the ids in the last list.</summary>
+    public long IdSum { get; private set; }
 
     public Arrivals Arrivals { get; } = new();
 
@@ -57,9 +65,27 @@ internal sealed class BarePeerStream : IDisposable
         ReadOnlySpan<byte> start = content[..Math.Min(content.Length, EdgeBytes)], name = "\"revision\":"u8;
         if (!content.EndsWith("\"more\":true}"u8) || !Utf8Parser.TryParse(start[(start.IndexOf(name) + name.Length)..], out ulong revision, out _))
             throw new InvalidOperationException(Encoding.UTF8.GetString(start));
-        if (start.IndexOf("\"reset\":true"u8) > 0) Lists++;
+        if (start.IndexOf("\"reset\":true"u8) > 0)
+        {
+            Lists++;
+            IdSum = 0;
+            _isInList = true;
+        }
+
+        if (_isInList && AddsIds) AddIds(content);
         if (start.IndexOf("\"partial\":true"u8) > 0) return;
+        _isInList = false;
         Arrivals.Add(revision);
         _listed.TrySetResult();
+    }
+
+    // The id of a peer stands just before its key.
+    private void AddIds(ReadOnlySpan<byte> content)
+    {
+        while (content.IndexOf(",\"public_key\""u8) is var end and > 0)
+        {
+            IdSum += long.Parse(content[(content[..end].LastIndexOf((byte)':') + 1)..end], CultureInfo.InvariantCulture);
+            content = content[(end + 1)..];
+        }
     }
 }

@@ -15,6 +15,8 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
     private readonly MembershipClient _admin = WatchProcess.Connect(leaderPort);
     private readonly List<List<NodeId>> _networks = [];
     private readonly Dictionary<NodeId, BarePeerStream> _streams = [];
+    private NetworkId _lastNetwork;
+    private TeamRules? _rules;
     private int _changes;
 
     /// <summary>The number of lists that streams have received after their first one.</summary>
@@ -26,7 +28,9 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
         for (var left = count; left > 0; left--)
         {
             List<NodeId> members = [(await _admin.RegisterNodeAsync(NewKey())).Require().Node];
-            var network = (await _admin.CreateNetworkAsync(new() { Creator = members[0], Name = $"mesh-{_networks.Count}" })).Require().Network;
+            var network = (await _admin.CreateNetworkAsync(new() { Creator = members[0], Name = $"mesh-{_networks.Count}", Enterprise = true }))
+                .Require().Network;
+            _lastNetwork = network;
             foreach (var part in Enumerable.Range(1, size - 1).Chunk(NodesInTransaction))
             {
                 var transaction = new Transaction();
@@ -38,9 +42,23 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
         }
     }
 
+    /// <summary>Divides the only network into teams, before its streams are open.</summary>
+    public async Task FormTeamsAsync()
+    {
+        foreach (var part in _networks.Single().Chunk(NodesInTransaction))
+        {
+            var transaction = new Transaction();
+            foreach (var node in part) transaction.SetMemberTags(_lastNetwork, node, [TeamRules.TagOf(node)]);
+            (await _admin.RunTransactionAsync(transaction)).Require();
+        }
+
+        await SetRulesAsync(TeamRules.Apart);
+    }
+
     /// <summary>Opens the missing streams, and returns when each has its list.</summary>
     public Task OpenAsync() => Parallel.ForEachAsync(
-        _networks.SelectMany(members => members).Where(node => !_streams.ContainsKey(node) && _streams.TryAdd(node, new())).ToList(),
+        _networks.SelectMany(members => members)
+            .Where(node => !_streams.ContainsKey(node) && _streams.TryAdd(node, new() { AddsIds = _rules is not null })).ToList(),
         new ParallelOptions { MaxDegreeOfParallelism = OpenedAtOnce },
         async (node, _) => await _streams[node].OpenAsync(ports[node.Value % ports.Length], node));
 
@@ -58,6 +76,40 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
 
     /// <summary>Sets values of random members at a fixed rate.</summary>
     public Task<FanOut> ChangeAsync(int perSecond, TimeSpan length, Func<double> cpuSeconds) => FanOut.MeasureAsync(perSecond, length, SendAsync, cpuSeconds);
+
+    /// <summary>Changes the rules of the teams, and waits for the new lists. Throws when a list is wrong.</summary>
+    public async Task<FanOut> ChangeRulesAsync(TeamRules rules, Func<double> cpuSeconds)
+    {
+        // A hub keeps its peers, so it gets no page.
+        var members = _networks.Single();
+        var affected = members.Where(node => !TeamRules.IsHub(node)).Select(node => _streams[node].Arrivals);
+        var change = await FanOut.MeasureAsync(1, TimeSpan.FromSeconds(1), async () => (await SetRulesAsync(rules), affected), cpuSeconds);
+        var wrong = members.Count(node => _streams[node].IdSum != PeersOf(node, members).Sum(peer => (long)peer.Value));
+        return wrong == 0 ? change : throw new InvalidOperationException($"{wrong} lists are wrong after a change of the rules.");
+    }
+
+    /// <summary>Kicks members of the only network at a fixed rate. Their own streams are closed first.</summary>
+    public Task<FanOut> KickAsync(int perSecond, TimeSpan length, Func<double> cpuSeconds)
+    {
+        var members = _networks.Single();
+        var targets = new Queue<NodeId>(members.Skip(TeamRules.Hubs).Shuffle().Take((int)Math.Ceiling(perSecond * length.TotalSeconds)));
+        foreach (var node in targets)
+        {
+            members.Remove(node);
+            _streams[node].Dispose();
+            _streams.Remove(node);
+        }
+
+        return FanOut.MeasureAsync(perSecond, length, SendKickAsync, cpuSeconds);
+
+        async Task<(ulong Revision, IEnumerable<Arrivals> Streams)> SendKickAsync()
+        {
+            var node = targets.Dequeue();
+            var outcome = await _admin.KickMemberAsync(_lastNetwork, node);
+            outcome.Require();
+            return (outcome.Revision, PeersOf(node, members).Select(peer => _streams[peer].Arrivals));
+        }
+    }
 
     /// <summary>Returns the Raft term.</summary>
     public async Task<long> ReadTermAsync() => (await _admin.GetStatusAsync()).Require().Term;
@@ -80,6 +132,16 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
         var node = members[Random.Shared.Next(members.Count)];
         var outcome = await _admin.SetValueAsync(node, BarePeerStream.Value, string.Create(CultureInfo.InvariantCulture, $"192.0.2.2:{++_changes}"));
         outcome.Require();
-        return (outcome.Revision, members.Where(member => member != node).Select(member => _streams[member].Arrivals));
+        return (outcome.Revision, PeersOf(node, members).Select(peer => _streams[peer].Arrivals));
     }
+
+    private async Task<ulong> SetRulesAsync(TeamRules rules)
+    {
+        _rules = rules;
+        var outcome = await _admin.SetPeerRulesAsync(_lastNetwork, rules.ToPeerRules());
+        outcome.Require();
+        return outcome.Revision;
+    }
+
+    private IEnumerable<NodeId> PeersOf(NodeId node, List<NodeId> members) => members.Where(member => _rules?.Connects(node, member) ?? member != node);
 }

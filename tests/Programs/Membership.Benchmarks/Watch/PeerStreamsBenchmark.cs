@@ -24,7 +24,12 @@ internal static class PeerStreamsBenchmark
     {
         if (options.Wants("unrelated")) await MeasureUnrelatedAsync(options);
         if (options.Wants("related")) await MeasureRelatedAsync(options);
-        if (options.Wants("large")) await MeasureLargeAsync(options);
+        var mesh = options.Wants("large") ? await MeasureLargeAsync(options) : null;
+        var teams = options.Wants("teams") ? await MeasureTeamsAsync(options) : null;
+        if (mesh is null || teams is null) return 0;
+        new Figure("peer_teams_rare_cpu_vs_mesh", "x", "<=1").Print(teams.Rare / mesh.Rare);
+        new Figure("peer_teams_cpu_vs_mesh", "x", "<=1").Print(teams.Frequent / mesh.Frequent);
+        new Figure("peer_teams_kick_cpu_vs_mesh", "x", "<=1").Print(teams.Kick / mesh.Kick);
         return 0;
     }
 
@@ -88,27 +93,28 @@ internal static class PeerStreamsBenchmark
         }
     }
 
-    private static async Task MeasureLargeAsync(Options options)
+    private static async Task<Costs> MeasureLargeAsync(Options options)
     {
+        var size = options.Clients(Streams)[0];
         await using var replicas = await ReplicaGroup.StartAsync(options);
         await using var crowd = await CrowdAtAsync(replicas);
-        await crowd.AddNetworksAsync(1, Streams);
+        await crowd.AddNetworksAsync(1, size);
         var (term, heap, start) = (await crowd.ReadTermAsync(), await HeapBytesAsync(replicas), Stopwatch.GetTimestamp());
         await crowd.OpenAsync();
         new Figure("peer_large_lists", "s").Print(Stopwatch.GetElapsedTime(start).TotalSeconds);
-        new Figure("peer_large_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / Streams);
+        new Figure("peer_large_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / size);
 
         // The new processes have compiled their code during the first lists.
         crowd.Close();
         start = Stopwatch.GetTimestamp();
         await crowd.OpenAsync();
         new Figure("peer_large_lists_warm", "s").Print(Stopwatch.GetElapsedTime(start).TotalSeconds);
-        new Figure("peer_large_rare_median", "ms").Print((await crowd.ChangeAsync(1, Round, CpuOf(replicas))).FromAnswer.Median);
+        var rare = PrintCost("peer_large_rare", await crowd.ChangeAsync(1, Round, CpuOf(replicas)));
 
         // The two systems take turns. Both keep their streams open meanwhile.
-        await using var etcd = EtcdGroup.Version is null ? null : await EtcdGroup.StartAsync(options, keys: Streams);
+        await using var etcd = EtcdGroup.Version is null ? null : await EtcdGroup.StartAsync(options, keys: size);
         using var watchers = etcd is null ? null : new EtcdCrowd(etcd, await etcd.ConnectAsync());
-        await (watchers?.OpenAsync(Streams) ?? Task.CompletedTask);
+        await (watchers?.OpenAsync(size) ?? Task.CompletedTask);
         await crowd.ChangeAsync(Rate, Round, CpuOf(replicas));
         List<FanOut> own = [], others = [];
         for (var round = 0; round < options.Rounds(full: 5, quick: 2); round++)
@@ -118,21 +124,71 @@ internal static class PeerStreamsBenchmark
             Console.WriteLine($"round {round + 1}: ms of CPU for a change: {own[^1].CpuMs:0.0}; etcd: {others.LastOrDefault()?.CpuMs:0.0}");
         }
 
-        Print("peer_large", own);
+        var frequent = Print("peer_large", own);
+        var kick = PrintCost("peer_large_kick", await KickAsync(crowd, size, replicas));
         new Figure("peer_large_elections", "terms").Print(await crowd.ReadTermAsync() - term);
         new Figure("peer_large_new_lists", "lists").Print(crowd.NewLists);
         crowd.Close();
-        if (watchers is null) return;
-        Print("etcd_large", others);
-        new Figure("peer_large_cpu_vs_etcd", "x").Print(new Spread(own.Zip(others, (one, other) => one.CpuMs / other.CpuMs)));
-
-        static void Print(string name, List<FanOut> rounds)
+        if (watchers is not null)
         {
-            new Figure($"{name}_p99", "ms").Print(new Spread(rounds.Select(one => one.FromRequest.Percentile(99))));
-            new Figure($"{name}_acknowledgement", "ms").Print(new Spread(rounds.Select(one => one.Answer.Median)));
-            new Figure($"{name}_refused", "changes").Print(rounds.Sum(one => one.Refused));
-            new Figure($"{name}_cpu", "ms").Print(new Spread(rounds.Select(one => one.CpuMs)));
+            Print("etcd_large", others);
+            new Figure("peer_large_cpu_vs_etcd", "x").Print(new Spread(own.Zip(others, (one, other) => one.CpuMs / other.CpuMs)));
         }
+
+        return new(rare, frequent, kick);
+    }
+
+    private static async Task<Costs> MeasureTeamsAsync(Options options)
+    {
+        var size = options.Clients(Streams)[0];
+        await using var replicas = await ReplicaGroup.StartAsync(options);
+        await using var crowd = await CrowdAtAsync(replicas);
+        await crowd.AddNetworksAsync(1, size);
+        await crowd.FormTeamsAsync();
+        var term = await crowd.ReadTermAsync();
+        await crowd.OpenAsync();
+        await crowd.ChangeAsync(Rate, Round, CpuOf(replicas));
+
+        // The changes of the rules come first, because their lists let the processes compile their code, as the first lists of the mesh do.
+        await ChangeRulesAsync("to_mesh", TeamRules.Mesh);
+        await ChangeRulesAsync("from_mesh", TeamRules.Apart);
+        await ChangeRulesAsync("to_pairs", TeamRules.InPairs);
+        await ChangeRulesAsync("from_pairs", TeamRules.Apart);
+        var lists = crowd.NewLists;
+
+        var rare = PrintCost("peer_teams_rare", await crowd.ChangeAsync(1, Round, CpuOf(replicas)));
+        var rounds = new List<FanOut>();
+        for (var round = 0; round < options.Rounds(full: 5, quick: 2); round++) rounds.Add(await crowd.ChangeAsync(Rate, Round, CpuOf(replicas)));
+        var frequent = Print("peer_teams", rounds);
+        new Figure("peer_teams_new_lists", "lists").Print(crowd.NewLists - lists);
+        var kick = PrintCost("peer_teams_kick", await KickAsync(crowd, size, replicas));
+        new Figure("peer_teams_elections", "terms", "<=0").Print(await crowd.ReadTermAsync() - term);
+        crowd.Close();
+        return new(rare, frequent, kick);
+
+        async Task ChangeRulesAsync(string name, TeamRules rules) =>
+            new Figure($"peer_teams_rules_{name}", "s").Print((await crowd.ChangeRulesAsync(rules, CpuOf(replicas))).FromRequest.Median / 1000);
+    }
+
+    // The kicks take 2 % of the members, so the network keeps nearly its size.
+    private static Task<FanOut> KickAsync(PeerCrowd crowd, int size, ReplicaGroup replicas) => crowd.KickAsync(Math.Max(1, size / 500), Round, CpuOf(replicas));
+
+    // Returns the processor time for a change.
+    private static double Print(string name, List<FanOut> rounds)
+    {
+        var cpu = new Spread(rounds.Select(one => one.CpuMs));
+        new Figure($"{name}_p99", "ms").Print(new Spread(rounds.Select(one => one.FromRequest.Percentile(99))));
+        new Figure($"{name}_acknowledgement", "ms").Print(new Spread(rounds.Select(one => one.Answer.Median)));
+        new Figure($"{name}_refused", "changes").Print(rounds.Sum(one => one.Refused));
+        new Figure($"{name}_cpu", "ms").Print(cpu);
+        return cpu.Median;
+    }
+
+    private static double PrintCost(string name, FanOut run)
+    {
+        new Figure($"{name}_median", "ms").Print(run.FromAnswer.Median);
+        new Figure($"{name}_cpu", "ms").Print(run.CpuMs);
+        return run.CpuMs;
     }
 
     private static Func<double> CpuOf(ReplicaGroup replicas) => () => replicas.Processes.Sum(process => process.Usage().CpuSeconds);
@@ -141,4 +197,7 @@ internal static class PeerStreamsBenchmark
         new([.. Enumerable.Range(0, replicas.Count).Select(replicas.WirePortOf)], replicas.WirePortOf(await replicas.LeaderAsync()));
 
     private static async Task<long> HeapBytesAsync(ReplicaGroup replicas) => (await Task.WhenAll(replicas.Processes.Select(process => process.AskAsync<long>("heap")))).Sum();
+
+    /// <summary>The milliseconds of the replicas' processor time for a rare new endpoint, a frequent one, and a kick.</summary>
+    private sealed record Costs(double Rare, double Frequent, double Kick);
 }
