@@ -16,7 +16,10 @@ public sealed class SuspensionProperties(ITestOutputHelper output) : HistoryProp
     private static readonly NetworkId Red = new(1);
 
     private static readonly Generator AnyRequest = Generators.Mix(
-        [(12, Generators.Any), (2, MemberGenerators.SetTags), (1, MemberGenerators.Leave), (2, ValueGenerators.Allocate), (1, TagInTransaction)]);
+    [
+        (24, Generators.Any), (4, MemberGenerators.SetTags), (2, MemberGenerators.Leave), (4, ValueGenerators.Allocate), (2, TagInTransaction),
+        (1, pick => pick.Member("red").Select(Command (node) => Request.Deregister(node))),
+    ]);
 
     // Plain members and admins send many requests themselves, because an owner can be suspended only with its node.
     private static readonly Arbitrary<History> OfRequests = Histories.Of(
@@ -52,6 +55,7 @@ public sealed class SuspensionProperties(ITestOutputHelper output) : HistoryProp
             }
         },
         ("an admin manages its network", step => IsInOwnNetwork(step) && step.Events[0].ActorRole == "admin"),
+        ("a member deregisters itself", step => step.Had<DeregisterNode>(Code.Ok) && WithSuspendedSender(step).Any()),
         ("a member acts for itself", step => IsInOwnNetwork(step) && step.Events[0].ActorRole == "node"));
 
     [SeededProperty(15)]
