@@ -72,6 +72,9 @@ internal sealed class PeerWatchHandler(
         ? [.. consumer.Conditions.Select(static condition => condition.Network).Where(network => network != own).Distinct()]
         : [];
 
+    private static bool Selects(PeerSelection selection, Event e) =>
+        PeerStream.Follows(e) && (e is not ValueEvent value || selection.Values.Contains(value.Name));
+
     private static long? Earlier(long? one, long? other) => one is null || other < one ? other : one;
 
     private static Identity End(AnswerWriter writer, ErrorAnswer error, Identity identity)
@@ -85,7 +88,8 @@ internal sealed class PeerWatchHandler(
         var (watch, identity, rendering, send) = consumer;
         var wait = TimeSpan.FromMilliseconds(send is null ? watch.WaitMs : Math.Max(watch.WaitMs, WatchHandler.FollowedWaitMinMs));
         var (isDue, since) = (watch.IsFollowed || watch.WaitMs == 0, time.GetTimestamp());
-        Func<Event, bool> follows = e => PeerStream.Follows(e) && (e is not ValueEvent value || watch.Selection.Values.Contains(value.Name));
+        NodeId[]? seen = null;
+        Func<Event, bool> follows = e => Selects(watch.Selection, e) && !PeerStream.IsOutOfSight(e, watch.Selection.Node, seen);
         var required = OtherRequiredNetworks(consumer);
         using var timeout = new PageTimeout(time, token);
         await replica.Delivery.WaitForTurnAsync(watch.Selection.Node).ConfigureAwait(false);
@@ -109,6 +113,7 @@ internal sealed class PeerWatchHandler(
                 page = page with { Cursor = page.Cursor with { Sample = sample.Hashes } };
             }
 
+            if (page.IsReset || page.Seen is not null) seen = page.Seen;
             var (next, isSent, networks, expiry) = (page.Cursor, isDue || !page.IsEmpty, read.Networks, read.NextExpiry);
             if (isSent && (!PeerCommands.WatchPeers.Write(writer, request, next.NextRevision - 1, new(new(Render(page, rendering), send is not null)))
                 || send is null))

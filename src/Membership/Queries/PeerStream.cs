@@ -20,6 +20,17 @@ internal static class PeerStream
         or NodeKeyRotated or NodeDeregistered or NodeExpirySet or NodeEphemeralSet or ValueEvent { Scope.Node: not null } or ValueDeclared
         or ClusterTimeCorrected or PeerRulesChanged or MemberSuspensionSet or NodeSuspensionSet;
 
+    /// <summary>Returns true for an event that changes or removes a node that a stream does not show. Such an event need not wake the stream.</summary>
+    /// <param name="e">The event.</param>
+    /// <param name="self">The node of the stream.</param>
+    /// <param name="seen">The <see cref="PeerPage.Seen"/> of the stream's list.</param>
+    public static bool IsOutOfSight(Event e, NodeId self, NodeId[]? seen)
+    {
+        if (seen is null || e is not (ValueEvent or NodeKeyRotated or NetworkLeft or MemberKicked or NodeDeregistered)) return false;
+        var node = e.Subjects.Node;
+        return node != self && Array.BinarySearch(seen, node) < 0;
+    }
+
     /// <summary>Returns true when a selected value changes without events, so that a stream would miss its changes.</summary>
     public static bool SelectsQuietValue(this PeerView view) => view.Selection.Values.Any(name => view.State.Tables.Values.DeclarationOf(name) is { Quiet: true });
 
@@ -60,14 +71,16 @@ internal static class PeerStream
             else peers.Add(peer);
         }
 
+        var seen = view.Sights.IsEmpty || view.Sights.Any(static sight => sight.IsAll) ? null : shared.CopyMembers(view);
         if (changed is null || left < 0)
         {
             peers.Clear();
-            return new(peers, [], next with { ListedUntil = List(after: default, bytes) }) { IsReset = true, Self = self is null ? null : new(self) };
+            next = next with { ListedUntil = List(after: default, bytes) };
+            return new(peers, [], next) { IsReset = true, Self = self is null ? null : new(self), Seen = seen };
         }
 
         if (!last.ListedUntil.IsNobody) next = next with { ListedUntil = List(last.ListedUntil, left) };
-        return new(peers, removed.DrainToImmutable(), next) { IsEmpty = last.ListedUntil.IsNobody && left == bytes };
+        return new(peers, removed.DrainToImmutable(), next) { IsEmpty = last.ListedUntil.IsNobody && left == bytes, Seen = seen };
 
         // Adds at least one peer, if there is one. Returns the last one when more follow.
         NodeId List(NodeId after, int room)
@@ -166,6 +179,9 @@ internal sealed record PeerPage(IReadOnlyList<SharedPeer> Items, ImmutableArray<
 
     /// <summary>The node itself, if the selection includes it and the page begins a new list; otherwise null.</summary>
     public SharedPeer? Self { get; init; }
+
+    /// <summary>The nodes of the whole list in ascending order, if peer rules restrict it. Otherwise null, and also if no peer may have changed.</summary>
+    public NodeId[]? Seen { get; init; }
 
     /// <summary>True when the page begins a new list.</summary>
     public bool IsReset { get; init; }

@@ -32,13 +32,14 @@ internal sealed class SharedPeers
     private readonly Dictionary<ulong, Suspect[]?> _changes = [];
     private Dictionary<NodeId, SharedPeer> _peers = [];
     private List<NodeId>? _members;
+    private NodeId[]? _copyOfMembers;
     private PeerCursor _at;
     private ulong _changesUntil;
     private long _peerBytes;
     private long _changeBytes;
 
     /// <summary>An estimate of the memory in use.</summary>
-    public long Bytes => (MemoryTimes * _peerBytes) + _changeBytes + (sizeof(uint) * (_members?.Capacity ?? 0));
+    public long Bytes => (MemoryTimes * _peerBytes) + _changeBytes + (sizeof(uint) * ((_members?.Capacity ?? 0) + (_copyOfMembers?.Length ?? 0)));
 
     /// <summary>Returns the nodes that may have changed since a cursor; null when the consumer needs a new list.</summary>
     public Suspect[]? FindChanged(PeerView view, in PeerCursor last, PeerEvents readEvents)
@@ -71,6 +72,7 @@ internal sealed class SharedPeers
         {
             ForgetPeers();
             _members = null;
+            _copyOfMembers = null;
         }
 
         _at = now;
@@ -93,6 +95,9 @@ internal sealed class SharedPeers
         var place = (_members ??= ListMembers(view)).BinarySearch(after);
         return CollectionsMarshal.AsSpan(_members)[(place < 0 ? ~place : place + 1)..];
     }
+
+    /// <summary>Returns the members of the sight in ascending order, in an array that never changes.</summary>
+    public NodeId[] CopyMembers(PeerView view) => _copyOfMembers ??= [.. MembersAfter(view, after: default)];
 
     /// <summary>Frees most of the memory. The ids stay, because each page of a long list would otherwise sort them again.</summary>
     public void ForgetPeers()
@@ -123,6 +128,7 @@ internal sealed class SharedPeers
         if (_members is null) return;
         var isMember = view.Sees(node);
         var place = _members.BinarySearch(node);
+        if (isMember != (place >= 0)) _copyOfMembers = null;
         if (isMember && place < 0) _members.Insert(~place, node);
         else if (!isMember && place >= 0) _members.RemoveAt(place);
     }
