@@ -29,7 +29,12 @@ internal sealed record PlanBasis(ulong Revision, DateTimeOffset Now, bool Prune,
         foreach (var some in doubtful.Chunk(HeldNetwork.ParallelReads))
         {
             var outcomes = await Task.WhenAll(some.Select(node => membership.GetNodeAsync(node, cancel: cancel))).ConfigureAwait(false);
-            foreach (var (node, outcome) in some.Zip(outcomes)) nodes[node] = outcome.Code == Code.NodeNotFound ? null : outcome.Require();
+            foreach (var (node, outcome) in some.Zip(outcomes))
+            {
+                // A node that peer rules hide exists, like those that need no query.
+                if (outcome.Code == Code.NotAuthorized) continue;
+                nodes[node] = outcome.Code == Code.NodeNotFound ? null : outcome.Require();
+            }
         }
 
         return nodes;
