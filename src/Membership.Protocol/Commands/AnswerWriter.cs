@@ -17,7 +17,7 @@ namespace Membership.Protocol.Answers;
 /// answer.
 /// </summary>
 /// <remarks>
-/// Source: command specification, sections 3 and 6 (success) and 7 (format). An answer that is too large for a frame becomes the error
+/// Source: reference/commands.md and reference/protocol.md. An answer that is too large for a frame becomes the error
 /// <see cref="Code.AnswerTooLarge"/>. Not thread-safe. A writer can be reused. Dispose it after use, because it rents its memory.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]

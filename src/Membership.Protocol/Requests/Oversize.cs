@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Membership.Protocol.Requests;
 
 /// <summary>Cuts the texts and lists of a mutation just beyond their limits. The state machine still rejects them, and the log does not get the rest.</summary>
-/// <remarks>Source: command specification, 2.1.</remarks>
+/// <remarks>Source: reference/mutations.md.</remarks>
 internal static class Oversize
 {
     private static Limits Limits => Limits.Production;

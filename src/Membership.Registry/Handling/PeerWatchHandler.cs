@@ -15,7 +15,7 @@ namespace Membership.Registry.Handling;
 
 /// <summary>Answers <c>watch_peers</c> with a page as soon as the peers differ from the cursor. If the client asked for them, further pages follow.</summary>
 /// <remarks>
-/// Source: command specification, section 6. The replica confirms its state before the first page, and before each empty one. Each page waits for its turn
+/// Source: reference/queries.md. The replica confirms its state before the first page, and before each empty one. Each page waits for its turn
 /// among all streams. Thread-safe.
 /// </remarks>
 internal sealed class PeerWatchHandler(

@@ -13,7 +13,7 @@ namespace Membership.Registry.Handling;
 
 /// <summary>Answers <c>watch</c> with a page of events as soon as there are events. If the client asked for them, further pages follow.</summary>
 /// <remarks>
-/// Source: command specification, section 6. Any replica can answer, because each replica has the events of its own state. Before a replica returns an empty
+/// Source: reference/queries.md. Any replica can answer, because each replica has the events of its own state. Before a replica returns an empty
 /// page, it checks that its state is as fresh as the request demands. Thread-safe.
 /// </remarks>
 internal sealed class WatchHandler(

@@ -9,7 +9,7 @@ using Membership.State;
 namespace Membership.Entries;
 
 /// <summary>Applies entries to a draft, in the order of the log.</summary>
-/// <remarks>Source: command specification, section 2. Only one thread at a time can use an instance.</remarks>
+/// <remarks>Source: reference/mutations.md. Only one thread at a time can use an instance.</remarks>
 internal sealed class EntryRun(Draft state)
 {
     // Each entry removes up to this number of expired sessions, and two more for each of its mutations. A mutation creates at most one session, so expired
@@ -73,7 +73,7 @@ internal sealed class EntryRun(Draft state)
         };
     }
 
-    // Moves cluster time (section 2.3) before anything else. Expired records that are not held must not become live again when time goes back.
+    // Moves cluster time before anything else. Expired records that are not held must not become live again when time goes back.
     private void MoveTime(long leaderTime)
     {
         state.LeaderTime = leaderTime;
@@ -117,7 +117,7 @@ internal sealed class EntryRun(Draft state)
         return null;
     }
 
-    // Removes expired invites (section 2.5), the oldest first. All these removals have the same revision.
+    // Removes expired invites, the oldest first. All these removals have the same revision.
     private void RemoveExpiredInvites(int max)
     {
         var removed = 0;
@@ -138,7 +138,7 @@ internal sealed class EntryRun(Draft state)
         _context.Begin(Actor.System);
     }
 
-    // Applies one mutation: assigns its revision, performs the session checks of section 5, and then calls the mutation.
+    // Applies one mutation: assigns its revision, performs the session checks of reference/retries.md, and then calls the mutation.
     private Outcome Run(in DecodedProposal proposal, int bytes, Outcome? rejection)
     {
         state.Header.Revision++;

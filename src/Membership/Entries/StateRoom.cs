@@ -4,7 +4,7 @@ using Membership.State;
 namespace Membership.Entries;
 
 /// <summary>Refuses requests for which the state has no room. As the state fills, it first refuses the growth of nodes and networks, and last the removals.</summary>
-/// <remarks>Source: command specification, section 5, room. A refusal is not stored, because its outcome would need room, too.</remarks>
+/// <remarks>Source: reference/limits.md. A refusal is not stored, because its outcome would need room, too.</remarks>
 internal static class StateRoom
 {
     /// <summary>The prefix of the values in which subscriptions keep their cursors.</summary>

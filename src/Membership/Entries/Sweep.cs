@@ -8,7 +8,7 @@ namespace Membership.Entries;
 
 /// <summary>Removes expired memberships, nodes, join keys and join requests, in the name of the system.</summary>
 /// <remarks>
-/// Source: command specification, 2.5. An entry removes only a limited number of records. While further ones wait, the records that a mutation names are
+/// Source: reference/time.md. An entry removes only a limited number of records. While further ones wait, the records that a mutation names are
 /// removed directly before it. So no mutation needs code for expired nodes and members. Each method returns true when it has taken a revision. The context
 /// then has the events.
 /// </remarks>

@@ -37,6 +37,6 @@ public readonly record struct Outcome(Code Code, ulong Revision, Results Results
 /// an expiry in Unix seconds (<c>expires_at</c>), the id of a join key or a signing key (<c>key_id</c>), or an allocated number (<c>number</c>).
 /// </param>
 /// <param name="Flag">True when the object existed before (<c>existing</c>, <c>already_invited</c>).</param>
-/// <remarks>Source: command specification, section 5.</remarks>
+/// <remarks>Source: reference/retries.md.</remarks>
 public readonly record struct Results(
     NodeId Node = default, NetworkId Network = default, Role Role = default, uint Number = 0, bool Flag = false);

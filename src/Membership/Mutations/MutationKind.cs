@@ -3,7 +3,7 @@ using Membership.Serialization;
 namespace Membership;
 
 /// <summary>The kinds of mutations. Log entries store the numbers, so a number is never reused.</summary>
-/// <remarks>Source: command specification, section 3. <see cref="MutationKindText"/> returns the name of a command.</remarks>
+/// <remarks>Source: reference/commands.md. <see cref="MutationKindText"/> returns the name of a command.</remarks>
 public enum MutationKind : byte
 {
 #pragma warning disable CS1591 // the type of the same name documents each member

@@ -15,7 +15,7 @@ public enum DirectoryAccess
 }
 
 /// <summary>
-/// Answers the queries of the command specification, section 6, for one requester and one state. For an object that the requester cannot see, the answer is
+/// Answers the queries of reference/queries.md for one requester and one state. For an object that the requester cannot see, the answer is
 /// the same as for an object that does not exist.
 /// </summary>
 /// <remarks>The state is immutable, so any thread can use a viewer, and all its answers have the same revision.</remarks>

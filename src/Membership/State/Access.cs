@@ -1,7 +1,7 @@
 namespace Membership.State;
 
 /// <summary>Determines what an actor may see and which values it may write. Queries, conditions and mutations share these rules.</summary>
-/// <remarks>Source: command specification, section 3 (values) and section 6. A null actor is an anonymous caller.</remarks>
+/// <remarks>Source: reference/data.md and reference/queries.md. A null actor is an anonymous caller.</remarks>
 internal static class Access
 {
     /// <summary>Returns true when the actor may see the network while the directory is closed.</summary>

@@ -4,7 +4,7 @@ using Membership.Former;
 namespace Membership.State;
 
 /// <summary>Finds the member that takes over a network without an owner.</summary>
-/// <remarks>Source: command specification, section 3, succession.</remarks>
+/// <remarks>Source: reference/admission.md, succession.</remarks>
 internal static class Succession
 {
     /// <summary>Returns node 0 for a network without members.</summary>

@@ -5,7 +5,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>Removes members that leave, are kicked, are deregistered or expire. Removes their invites and determines the successor of an owner.</summary>
-/// <remarks>Source: command specification, section 3, succession.</remarks>
+/// <remarks>Source: reference/admission.md, succession.</remarks>
 internal static class Departure
 {
     /// <summary>Removes the member and the invites that it sent in this network. When an owner leaves, its successor becomes the owner.</summary>

@@ -4,7 +4,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>Makes and lifts the records by which join keys refuse a machine. A machine shows its key at each start, which must undo no removal.</summary>
-/// <remarks>Source: command specification, section 3, removals.</remarks>
+/// <remarks>Source: reference/admission.md, removals.</remarks>
 internal static class Removals
 {
     /// <summary>Returns the record of a pair, if the key has admitted this pair.</summary>
