@@ -38,10 +38,11 @@ internal sealed class RegistryClient(ReplicaHost host, RegistryHandlers handlers
 
     public async Task<Answer> SendAsync(string request, RequestSource? source = null)
     {
-        Last = await handlers.HandleAsync(Encoding.UTF8.GetBytes(request), source ?? RequestSource.InProcess);
-        Assert.True(Answer.TryParse(Last.Content, out var answer));
+        var received = await handlers.HandleAsync(Encoding.UTF8.GetBytes(request), source ?? RequestSource.InProcess);
+        Last = received;
+        Assert.True(Answer.TryParse(received.Content, out var answer));
         Assert.Equal(answer.IsError ? "error" : TypeOf(request) + "_ok", answer.Type);
-        DocumentedSchemas.CheckAnswer(answer.Type, Last.Content.Span);
+        DocumentedSchemas.CheckAnswer(answer.Type, received.Content.Span);
         if (!answer.IsError) Succeeded.Add(answer.Type[..^3]);
         return answer;
     }
