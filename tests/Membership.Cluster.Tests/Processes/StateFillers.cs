@@ -7,6 +7,7 @@ namespace Membership.Cluster.Tests.Processes;
 internal static class StateFillers
 {
     private const int Nodes = 3_000;
+    private const int PoolNames = 1_000;
 
     private static readonly NodeId First = new(1);
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
@@ -45,6 +46,9 @@ internal static class StateFillers
         [RecordKind.Outcome] = Count(int.MaxValue).Select(i => OfNode(new(1_000 + (i / 1_000), 1 + (i % 1_000)))),
         [RecordKind.KeyedOutcome] = Count(int.MaxValue).Select(i => OfNode(RequestId.ForKey($"{i}"))),
         [RecordKind.Renewal] = Count(Nodes).Select(i => RenewalOf(new(i))),
+        [RecordKind.Suspension] = InSteps(Networks(1_000, id => Others(id).SelectMany(node => AddAndSuspend(id, node)))),
+        [RecordKind.Pool] = InSteps(Count(PoolNames).Select(i => (Mutation)new DeclareValue(new(LongName(i)) { Unique = true }))
+            .Concat(Networks(1_000, id => Count(PoolNames).SelectMany(i => AllocateAndRelease(Scope.Of(id, new(id.Value)), LongName(i)))))),
     };
 
     public static IEnumerable<Proposal> Preparation => InSteps(Count(Nodes).Select(i => new RegisterNode(KeyOf(i, 0))), client: 1);
@@ -73,6 +77,11 @@ internal static class StateFillers
 
     private static Mutation[] EnrolAndRemove(NetworkId network, uint node) =>
         [new EnrolNode(KeyOf(node, 0), network, 1, Verifier.Mac), new DeregisterNode(new(node))];
+
+    private static Mutation[] AddAndSuspend(NetworkId network, NodeId node) =>
+        [new SetMember(network, node, Role.Member), new SetMemberSuspended(network, node, Suspended: true)];
+
+    private static Mutation[] AllocateAndRelease(Scope member, string name) => [new AllocateValue(member, name, 1, 254), new RemoveValue(member, name)];
 
     private static Proposal RenewalOf(NodeId node) =>
         new(new(1, 1), default, Actor.ForNode(node, keyVersion: 1), new RenewNode(node)) { IssuedAt = DateTimeOffset.UtcNow.ToUnixTimeSeconds() };

@@ -37,7 +37,14 @@ public sealed class HeldEventTests
         Further.Select(happened => new AppliedEvent(11, 12, Actor.System, "system", null, happened)),
         applied => Assert.Equal(applied, new BufferedEvent(applied).ToApplied()));
 
-    private static Event[] Further => [new NetworkJoined(new(1), new(2), Role.Member) { KeyId = 7 }, new NetworkLeft(new(1), new(2)) { Cause = "expired" }];
+    private static Event[] Further =>
+    [
+        new NetworkJoined(new(1), new(2), Role.Member) { KeyId = 7 },
+        new NetworkLeft(new(1), new(2)) { Cause = "expired" },
+        new NetworkLeft(new(1), new(2)) { OldTags = ["a"] },
+        new MemberKicked(new(1), new(2), Role.Member) { OldTags = ["a"] },
+        new MemberTagsChanged(new(2), new(1), ["b"]) { OldTags = ["a"] },
+    ];
 
     private static IEnumerable<Type> KindsOf() => typeof(Event).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Event)) && !type.IsAbstract);
 
@@ -57,6 +64,7 @@ public sealed class HeldEventTests
             var type when type == typeof(NetworkPolicy) => new NetworkPolicy(i, [], ""),
             var type when type == typeof(Scope) => Scope.Of(new NetworkId(500), new NodeId(600)),
             var type when type == typeof(ValueDeclaration) => new ValueDeclaration("name") { Unique = true },
+            var type when type == typeof(PeerRules) => new PeerRules(new TagPair("a", "b")),
             var type => (object)Activator.CreateInstance(type)!,
         });
 }
