@@ -14,7 +14,7 @@ internal static class TextFormat
     private const string Fillers = "\u115f\u1160\u3164\uffa0";
 
     /// <summary>Returns a value that no other field follows on its line.</summary>
-    public static string Of(object? value) => Write(value, needsQuotes: text => text == Nothing);
+    public static string Of(object? value) => Write(value, needsQuotes: _ => false);
 
     /// <summary>Returns a value that further columns follow.</summary>
     public static string AsCell(object? value) => Write(value, needsQuotes: text => !IsWord(text));

@@ -43,5 +43,10 @@ public sealed class QuotingTests
     public void Only_a_text_that_is_not_one_word_has_quotes(string text, string shown) =>
         Assert.Equal($"reason={shown}", TextFormat.Of(new Fields { { "reason", text } }));
 
+    [Theory]
+    [InlineData("-")]
+    [InlineData("two words")]
+    public void A_text_that_ends_its_line_has_no_quotes(string text) => Assert.Equal(text, TextFormat.Of(text));
+
     private static void AssertDistinct(IEnumerable<string> shown) => Assert.Empty(shown.CountBy(text => text).Where(same => same.Value > 1).ToList());
 }
