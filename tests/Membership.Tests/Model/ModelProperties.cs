@@ -60,6 +60,13 @@ public sealed class SpecPairTests(ITestOutputHelper output)
     private const int LogsMax = 8_000;
     private const int LogsOfRound = 250;
 
+    // Nearly all generated unique values are numbers.
+    private static readonly Command[] AllocationBesideText =
+    [
+        new Upgrade(StateVersions.PeerRules), Request.Register("n1"), Request.Declare("host", unique: true),
+        Request.SetValue(new(Node: "n1"), "host", "text"), Request.Allocate(new(Node: "n1"), "host", 1, 3),
+    ];
+
     [Fact]
     public void The_comparison_with_the_model_reaches_every_pair_of_the_specification()
     {
@@ -68,6 +75,8 @@ public sealed class SpecPairTests(ITestOutputHelper output)
         var config = Config.QuickThrowOnFailure.WithMaxTest(LogsOfRound).WithQuietOnSuccess(true);
         var comparison = Prop.ForAll(Logs.Of(200), log => EquivalenceRun.Compare(log, hits));
         output.WriteLine(Seed.Repeat(GetType()));
+        EquivalenceRun.Compare(new(History.Of(AllocationBesideText)), hits);
+        Assert.Contains(("allocate_value", "value_invalid"), hits.Pairs);
 
         var logs = 0;
         while (logs < LogsMax)
