@@ -104,7 +104,8 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
 
             // The state machine does not store the rejection of a stale credential.
             var isTooLate = copy.Command is Request { Issued: not null } && copy.Outcomes[0].Code == Code.RequestExpired;
-            if (first.Code != Code.StaleCredential && !isTooLate && !IsReplacedRenewal(copy)) Assert.Equal(first with { Repeated = true }, copy.Outcomes[0]);
+            if (first.Code == Code.StaleCredential || isTooLate || IsReplacedRenewal(copy) || IsRenewalOfEndedNode(copy)) continue;
+            Assert.Equal(first with { Repeated = true }, copy.Outcomes[0]);
         }
     }
 
@@ -112,6 +113,11 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
     private static bool IsReplacedRenewal(Step copy) =>
         copy.Proposals[0] is { Mutation: RenewNode renewal } sent && copy.Outcomes[0] is { Repeated: true, IsOk: true } or { Code: Code.StaleCredential }
         && copy.Before.Tables.Renewals.TryGetValue(renewal.Node, out var latest) && latest.Id.Sequence > sent.RequestId.Sequence;
+
+    // The latest renewal ends with its node. The refusal of its copy is not an outcome, so the client does not take it for the result.
+    private static bool IsRenewalOfEndedNode(Step copy) =>
+        copy.Proposals[0] is { Mutation: RenewNode renewal } sent && sent.Actor.Is(renewal.Node)
+        && copy.Outcomes[0].Code == Code.StaleCredential && !copy.After.Tables.Nodes.ContainsKey(renewal.Node);
 
     private static bool IsOldCopy(Step step) =>
         OriginalOf(step) is not null && step.After.ClusterTime - (step.Proposals[0].IssuedAt * 1000) > step.After.Limits.FreshnessBehindMs;
