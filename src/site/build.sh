@@ -28,7 +28,8 @@ cp src/site/api.md "$source/api/index.md"
 printf -- '---\nredirect_url: README.html\n---\n' >"$source/index.md"
 
 # The manual's index is also its table of contents, and the index of the commands is a part of it.
-sed -nE 's/^## (.*)/    - name: \1\n      items:/p; s/^\| \[`([a-z_]*)`\]\(([^)]*)\).*/      - name: \1\n        href: reference\/\2/p' src/docs/reference/commands.md |
+sed -nE 's/^## (.*)/    - name: \1\n      items:/p; s/^\| \[`([a-z_]*)`\]\(([^)]*)\).*/      - name: \1\n        href: reference\/\2/p' \
+  src/docs/reference/commands.md |
   sed '1i\    items:' >"$source/commands.toc"
 sed -nE 's/^## (.*)/- name: \1\n  expanded: true\n  items:/p; s/^- \[([^]]*)\]\(([^)]*)\).*/  - name: "\1"\n    href: \2/p' src/docs/README.md |
   sed "\%href: reference/commands.md\$%r $source/commands.toc" >"$source/src/docs/toc.yml"
