@@ -6,8 +6,7 @@ set -uo pipefail
 project="$(cd "$(dirname "$0")" && pwd)"
 quick=()
 folder=artifacts
-benchmarks="embedded real servers postgres cluster signed limits peers transactions neighbour watch streams"
-benchmarks+=" apply bytes pause restart failover start scale micro"
+benchmarks="fleet warmup restart servers distant failover neighbour streams watch apply bytes pause scale"
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick) quick=(--quick) ;;
@@ -56,10 +55,10 @@ find_postgres() {
 
 wants() { [[ " $benchmarks " =~ \ ($1)\  ]]; }
 
-# Publishes a program of src unless the variable names one already: VARIABLE PROJECT PROGRAM [OPTION...]
+# Publishes a program unless the variable names one already: VARIABLE PROJECT PROGRAM [OPTION...]
 publish() {
   [ -z "${!1-}" ] || return 0
-  dotnet publish "$project/../../../src/$2" -c Release --use-current-runtime -o "$folder/${3%/*}" -v quiet --nologo "${@:4}" >&2 &&
+  dotnet publish "$2" -c Release --use-current-runtime -o "$folder/${3%/*}" -v quiet --nologo -p:RunAnalyzers=false "${@:4}" >&2 &&
     export "$1=$folder/$3" || failed+=("the build of $3")
 }
 
@@ -79,34 +78,33 @@ chmod 755 "$sections"
 failed=()
 load="$(cut -d' ' -f1-3 /proc/loadavg)"
 find_etcd
-! wants postgres || find_postgres
-dotnet build -c Release -v quiet --nologo "$project" || exit 1
+! wants fleet || find_postgres
+dotnet build -c Release -v quiet --nologo -p:RunAnalyzers=false "$project" || exit 1
 
 # The native builds need a C compiler.
-! wants start || publish MEMBERSHIP_TOOL Membership.Cli tool/membership -p:Native=true
-if wants 'servers|postgres|restart'; then
-  publish MEMBERSHIP_SERVER Membership.Server native-server/membership-server -p:Native=true
-  publish MEMBERSHIP_PUBLISHED_SERVER Membership.Server published-server/membership-server --no-self-contained
-fi
+server="$project/../../../src/Membership.Server"
+! wants 'fleet|servers|restart' || publish MEMBERSHIP_SERVER "$server" native-server/membership-server -p:Native=true
+! wants 'servers|restart' || publish MEMBERSHIP_PUBLISHED_SERVER "$server" published-server/membership-server --no-self-contained
+! wants warmup || publish MEMBERSHIP_NATIVE_HOST "$project" native-host/Membership.Benchmarks -p:NativeHost=true
+! wants 'warmup|failover' ||
+  publish MEMBERSHIP_PRECOMPILED_HOST "$project" precompiled/Membership.Benchmarks.dll --no-self-contained -p:PublishReadyToRun=true
+
+# The files of the builds must not disturb the turns.
+sync
 
 # An election runs code for the first time. So this benchmark uses a precompiled build, as the manual does.
 run() {
   if [ "$1" = failover ]; then
-    dotnet publish "$project" -c Release --use-current-runtime --no-self-contained -p:PublishReadyToRun=true -o "$folder/precompiled" -v quiet --nologo \
-      --disable-build-servers >&2 && sync && "$folder/precompiled/Membership.Benchmarks" "$@"
-  elif [ "$1" = cluster ]; then
-    dotnet run --no-build -c Release --project "$project" -- "$@" --json "$folder/cluster.json" && run picture "$folder/cluster.json" "$folder/throughput.svg" >&2
+    "$(dirname "${MEMBERSHIP_PRECOMPILED_HOST-}")/Membership.Benchmarks" "$@"
   else
-    dotnet run --no-build -c Release --project "$project" -- "$@"
+    "$project/bin/Release/net10.0/Membership.Benchmarks" "$@"
   fi
 }
 
 for name in $benchmarks; do
-  echo "== $name" >&2
+  echo "== $name, after $SECONDS s" >&2
   run "$name" ${quick[@]+"${quick[@]}"} >"$sections/$name" 2>"$sections/$name.errors" ||
     { failed+=("$name"); echo "FAILED: $name" >&2; tail -20 "$sections/$name.errors" >&2; }
-  # Keeps only the tables of BenchmarkDotNet.
-  if [ "$name" = micro ]; then grep -E '^(\||$)' "$sections/micro" | cat -s >"$sections/kept" && mv "$sections/kept" "$sections/micro"; fi
   grep -h '^figure ' "$sections/$name"
 done
 

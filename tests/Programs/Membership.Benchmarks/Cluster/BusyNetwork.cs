@@ -29,6 +29,9 @@ internal sealed class BusyNetwork(string kind, NetworkId network, NodeId owner, 
 
     public static string[] Kinds { get; } = ["deletions", "dry_runs", "steps", "keys", "values"];
 
+    /// <summary>The kinds of a quick run.</summary>
+    public static string[] Costliest { get; } = ["deletions", "values"];
+
     public static async Task<BusyNetwork> CreateAsync(MembershipClient admin, string kind, int port)
     {
         var key = NodeKey.Create(stackalloc byte[NodeKey.SeedBytes]);

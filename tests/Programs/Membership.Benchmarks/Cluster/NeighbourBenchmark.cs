@@ -18,14 +18,14 @@ internal static class NeighbourBenchmark
     {
         await using var replicas = await ReplicaGroup.StartAsync(options, new(LimitsCallers: true));
         var leader = await replicas.LeaderAsync();
-        await replicas.Processes[leader].AskAsync<bool>("seed", new SeedOrder([], BusyNetwork.Invites, Networks: 1));
+        await replicas.Processes[leader].AskAsync<bool>("seed", new SeedOrder(BusyNetwork.Invites, Networks: 1));
         await using var admin = LoadProcess.Connect(replicas.WirePortOf(leader));
         var quiet = new ClientTarget(admin);
         await MeasureAsync(quiet, WarmUp);
 
         // A run is long enough for several requests of the busy network. Only the deletions are rarer.
-        var length = 5 * options.Run;
-        foreach (var kind in BusyNetwork.Kinds.Where(options.Wants))
+        var length = options.Run;
+        foreach (var kind in options.IsQuick && !options.HasSelection ? BusyNetwork.Costliest : BusyNetwork.Kinds.Where(options.Wants))
         {
             using var busy = await BusyNetwork.CreateAsync(admin, kind, replicas.WirePortOf(leader));
             await busy.SendWhileAsync(() => MeasureAsync(quiet, WarmUp));
@@ -48,9 +48,9 @@ internal static class NeighbourBenchmark
 
         async Task<(double P99, double Cores, string Answers)> RunAsync(BusyNetwork? busy)
         {
-            var (cpu, began) = (replicas.Processes[leader].Usage().CpuSeconds, Stopwatch.GetTimestamp());
+            var (cpu, began) = (replicas.Processes[leader].CpuSeconds(), Stopwatch.GetTimestamp());
             var (p99, answers) = busy is null ? (await MeasureAsync(quiet, length), "") : await busy.SendWhileAsync(() => MeasureAsync(quiet, length));
-            return (p99, (replicas.Processes[leader].Usage().CpuSeconds - cpu) / Stopwatch.GetElapsedTime(began).TotalSeconds, answers);
+            return (p99, (replicas.Processes[leader].CpuSeconds() - cpu) / Stopwatch.GetElapsedTime(began).TotalSeconds, answers);
         }
     }
 

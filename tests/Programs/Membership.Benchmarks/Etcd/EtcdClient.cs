@@ -9,9 +9,6 @@ namespace Membership.Benchmarks.Etcd;
 /// <remarks>The field numbers come from etcd's <c>rpc.proto</c>.</remarks>
 internal sealed class EtcdClient : IDisposable
 {
-    /// <summary>The number of keys that are written before they are read.</summary>
-    public const int StandingKeys = 10_000;
-
     /// <summary>The user that etcd needs for its administration.</summary>
     public const string Root = "root";
 
@@ -20,7 +17,6 @@ internal sealed class EtcdClient : IDisposable
 
     private const int ReadWrite = 2;
     private const int ValueBytes = 100;
-    private const int CompareCreateRevision = 1;
 
     private static readonly byte[] Value = new byte[ValueBytes];
 
@@ -103,19 +99,6 @@ internal sealed class EtcdClient : IDisposable
     /// <summary>Writes 100 bytes to one of the prepared keys.</summary>
     public async Task<string?> PutAsync(int key) =>
         await _connection.CallAsync(_put, PutOf(KeyOf('k', (ulong)key), Value).Written) is null ? "put failed" : null;
-
-    /// <summary>Writes a member and its role to new keys if the member does not exist, as joining a network does.</summary>
-    public async Task<string?> JoinAsync(ulong member)
-    {
-        var (memberKey, roleKey) = (KeyOf('m', member), KeyOf('r', member));
-        var compare = new ProtobufWriter().Number(2, CompareCreateRevision).Bytes(3, memberKey).Number(5, 0);
-        var transaction = new ProtobufWriter()
-            .Message(1, compare)
-            .Message(2, new ProtobufWriter().Message(2, PutOf(memberKey, Value)))
-            .Message(2, new ProtobufWriter().Message(2, PutOf(roleKey, "member"u8)));
-        var answer = await _connection.CallAsync(_transact, transaction.Written);
-        return answer is not null && ProtobufFields.Number(answer, 2) == 1 ? null : "transaction failed";
-    }
 
     /// <summary>Reads one of the prepared keys with linearizable consistency.</summary>
     public async Task<string?> GetAsync(int key)

@@ -28,7 +28,7 @@ internal sealed class EtcdCrowd(EtcdGroup group, EtcdClient writer) : IDisposabl
         length,
         async () => (await writer.PutAsync(Random.Shared.Next(_watchers.Count), string.Create(CultureInfo.InvariantCulture, $"192.0.2.2:{++_changes}")),
             _watchers),
-        () => group.ProcessIds.Sum(id => ProcessUsage.Of(id).CpuSeconds));
+        () => group.ProcessIds.Sum(id => ProcessUsage.CpuSecondsOf(id)));
 
     public void Dispose() => _clients.ForEach(client => client.Dispose());
 }

@@ -1,11 +1,10 @@
 using System.Diagnostics;
 using Membership.Benchmarks.Infrastructure;
-using Membership.Benchmarks.Load;
 using Membership.Benchmarks.Replicas;
 
 namespace Membership.Benchmarks.Etcd;
 
-/// <summary>Members of etcd on loopback in the default configuration, and a process with clients.</summary>
+/// <summary>Members of etcd on loopback in the default configuration.</summary>
 internal sealed class EtcdGroup : ProcessCluster
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -14,7 +13,6 @@ internal sealed class EtcdGroup : ProcessCluster
     private readonly GroupSetup _setup;
     private readonly int[] _httpPorts;
     private readonly List<DelayRelay> _relays = [];
-    private ChildProcess? _clients;
 
     // The members know one another at the ports for Raft. If relays have these ports, the members listen at the ports for peers.
     private EtcdGroup(int members, DirectoryInfo folder, GroupSetup setup)
@@ -25,8 +23,8 @@ internal sealed class EtcdGroup : ProcessCluster
         if (IsDistant) _relays.AddRange(Ids.Select(PortsOf).Select(ports => new DelayRelay(ports.Raft.Port, ports.Peer.Port, setup.RoundTrip)));
     }
 
-    /// <summary>The installed version, such as <c>etcd 3.5.30</c>; null when etcd is not installed.</summary>
-    public static string? Version { get; } = FindVersion();
+    /// <summary>The version on the path, such as <c>etcd 3.5.30</c>.</summary>
+    public static string Version => field ??= FindVersion();
 
     public int[] ClientPorts => [.. Ids.Select(id => PortsOf(id).Wire.Port)];
 
@@ -35,20 +33,13 @@ internal sealed class EtcdGroup : ProcessCluster
     private bool IsDistant => _setup.RoundTrip > TimeSpan.Zero;
 
     /// <summary>Starts new members, and writes the given number of keys.</summary>
-    public static async Task<EtcdGroup> StartAsync(Options options, GroupSetup? setup = null, int? members = null, int keys = EtcdClient.StandingKeys)
+    public static async Task<EtcdGroup> StartAsync(Options options, int keys, GroupSetup? setup = null, int? members = null)
     {
         var group = new EtcdGroup(members ?? options.Voters, options.MakeFolder(), setup ?? new());
         await group.StartMembersAsync();
         using var client = await group.ConnectAsync();
         await client.FillAsync(keys);
         return group;
-    }
-
-    /// <summary>Performs one run against the current leader.</summary>
-    public async Task<LoadResult> RunAsync(EtcdOperation operation, int clients, TimeSpan length)
-    {
-        if (_clients is null) await (_clients = HiddenMode.Start(EtcdLoad.Mode, new())).ReadyAsync<bool>();
-        return await _clients.AskAsync<LoadResult>("load", new EtcdOrder(operation, clients, length.TotalSeconds, await LeaderPortAsync()));
     }
 
     /// <summary>Opens a connection to the leader.</summary>
@@ -69,36 +60,27 @@ internal sealed class EtcdGroup : ProcessCluster
     }
 
     /// <summary>Starts all members without waiting until they serve.</summary>
-    public async Task StartMembersAsync()
+    public async Task StartMembersAsync(params string[] more)
     {
         foreach (var (index, id) in Ids.Index())
         {
-            Launch(id, [.. ArgumentsOf(index)]);
+            Launch(id, [.. ArgumentsOf(index), .. more]);
             ProcessIds[index] = await BoundProgram.ReadIdAsync(ProcessOf(id));
         }
     }
 
     public override async ValueTask DisposeAsync()
     {
-        if (_clients is not null) await _clients.DisposeAsync();
-
         // A killed shell would leave its member running.
         await StopAllAsync();
         _relays.ForEach(relay => relay.Dispose());
         await base.DisposeAsync();
     }
 
-    private static string? FindVersion()
+    private static string FindVersion()
     {
-        try
-        {
-            var lines = ChildProcess.RunAsync("etcd", "--version").GetAwaiter().GetResult().Split('\n');
-            return lines.First(line => line.StartsWith("etcd ", StringComparison.Ordinal)).Replace(" Version:", "", StringComparison.Ordinal);
-        }
-        catch (System.ComponentModel.Win32Exception)
-        {
-            return null;
-        }
+        var lines = ChildProcess.RunAsync("etcd", "--version").GetAwaiter().GetResult().Split('\n');
+        return lines.First(line => line.StartsWith("etcd ", StringComparison.Ordinal)).Replace(" Version:", "", StringComparison.Ordinal);
     }
 
     private List<string> ArgumentsOf(int index)
@@ -120,7 +102,7 @@ internal sealed class EtcdGroup : ProcessCluster
         }
 
         // With HTTP on another port, etcd serves gRPC with its own server, which is faster than that for HTTP. Version 3.4 may lack this flag.
-        if (!Version!.StartsWith("etcd 3.4.", StringComparison.Ordinal)) arguments.AddRange("--listen-client-http-urls", Url(_httpPorts[index]));
+        if (!Version.StartsWith("etcd 3.4.", StringComparison.Ordinal)) arguments.AddRange("--listen-client-http-urls", Url(_httpPorts[index]));
         return arguments;
 
         string Url(int port) => $"{(_setup.Tls is null ? "http" : "https")}://127.0.0.1:{port}";

@@ -19,24 +19,24 @@ internal sealed class CommandLoop
     /// <summary>Adds a command.</summary>
     public CommandLoop On<TArgument>(string word, Func<TArgument, Task<object>> act)
     {
-        _commands[word] = argument => act(JsonSerializer.Deserialize<TArgument>(argument)!);
+        _commands[word] = argument => act(JsonSerializer.Deserialize<TArgument>(argument, CommandJson.ForBuild)!);
         return this;
     }
 
     /// <summary>Reports that the process is ready, and runs commands until the input ends.</summary>
     public async Task RunAsync(object ready)
     {
-        Say(Answer, JsonSerializer.Serialize(ready));
+        Say(Answer, ready);
         while (await ReadLineAsync() is { } line)
         {
             var blank = line.IndexOf(' ', StringComparison.Ordinal);
             try
             {
-                Say(Answer, JsonSerializer.Serialize(await _commands[line[..blank]](line[(blank + 1)..])));
+                Say(Answer, await _commands[line[..blank]](line[(blank + 1)..]));
             }
             catch (Exception e)
             {
-                Say(Failure, JsonSerializer.Serialize(e.ToString()));
+                Say(Failure, e.ToString());
             }
         }
     }
@@ -45,9 +45,9 @@ internal sealed class CommandLoop
     private static Task<string?> ReadLineAsync() =>
         Task.Factory.StartNew(Console.In.ReadLine, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    private static void Say(string mark, string text)
+    private static void Say(string mark, object answer)
     {
-        Console.Out.WriteLine(mark + text);
+        Console.Out.WriteLine(mark + JsonSerializer.Serialize(answer, CommandJson.ForBuild));
         Console.Out.Flush();
     }
 }

@@ -9,9 +9,7 @@ namespace Membership.Benchmarks.Infrastructure;
 /// <param name="RoundTrip">The delay of the connections between the members; zero for none.</param>
 /// <param name="CanBeCut">Whether the links of the replicas can be cut, which adds a layer to them.</param>
 /// <param name="LimitsCallers">Whether nodes and the tokens of networks have the default limits.</param>
-/// <param name="HasRuntimeDefaults">Whether the replicas run with the default settings of .NET, as in a host that sets none.</param>
-internal sealed record GroupSetup(
-    CertificateFolder? Tls = null, TimeSpan RoundTrip = default, bool CanBeCut = false, bool LimitsCallers = false, bool HasRuntimeDefaults = false);
+internal sealed record GroupSetup(CertificateFolder? Tls = null, TimeSpan RoundTrip = default, bool CanBeCut = false, bool LimitsCallers = false);
 
 /// <summary>The files that <see cref="DevelopmentCertificates"/> has written.</summary>
 internal sealed record CertificateFolder(string Folder)

@@ -6,14 +6,14 @@ namespace Membership.Benchmarks.Infrastructure;
 internal sealed class Options
 {
     public const string Usage = """
-          --quick            shorter runs and fewer rounds
+          --quick            shorter turns and fewer rounds
           --rounds N         the number of rounds; the minimum, median and maximum are reported
-          --seconds S        the length of one run
-          --clients A,B      the numbers of clients
+          --seconds S        the length of one turn (default: 20, or 10 with --quick)
+          --clients N        the number of streams in one network
           --voters N         the number of replicas, and of members of etcd: 3 (default) or 5
           --only A,B         the selected parts of the benchmark
           --folder DIR       the folder for data, which must not be in memory (default: the temporary folder)
-          --json FILE        also writes the results of `cluster` to this file, for `picture`
+          --against FILE     Membership.Benchmarks.dll of another build, for `builds`
         """;
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
@@ -41,13 +41,11 @@ internal sealed class Options
     /// <summary>The number of rounds: the given one, or a default for quick or full runs.</summary>
     public int Rounds(int full, int quick) => (int)Number("--rounds", IsQuick ? quick : full);
 
-    /// <summary>The length of one run.</summary>
-    public TimeSpan Run => TimeSpan.FromSeconds(Number("--seconds", IsQuick ? 1 : 3));
+    /// <summary>The length of one turn.</summary>
+    public TimeSpan Run => TimeSpan.FromSeconds(Number("--seconds", IsQuick ? 10 : 20));
 
-    /// <summary>The numbers of clients.</summary>
-    public IReadOnlyList<int> Clients(params int[] otherwise) => _values.TryGetValue("--clients", out var list)
-        ? [.. list.Split(',').Select(number => int.Parse(number, CultureInfo.InvariantCulture))]
-        : otherwise;
+    /// <summary>The number of clients.</summary>
+    public int Clients(int otherwise) => (int)Number("--clients", otherwise);
 
     /// <summary>The number of replicas, and of members of etcd.</summary>
     public int Voters => _values.GetValueOrDefault("--voters", "3") switch
@@ -57,8 +55,11 @@ internal sealed class Options
         var other => throw new FormatException($"--voters is '{other}'. Set it to 3 or 5."),
     };
 
-    /// <summary>The file for the results, or null.</summary>
-    public string? JsonFile => _values.GetValueOrDefault("--json");
+    /// <summary>The file of another build of this program, or null.</summary>
+    public string? OtherBuild => _values.GetValueOrDefault("--against");
+
+    /// <summary>True when <c>--only</c> selects the parts.</summary>
+    public bool HasSelection => _values.ContainsKey("--only");
 
     /// <summary>Returns whether a part of the benchmark is selected.</summary>
     public bool Wants(string part) => !_values.TryGetValue("--only", out var list) || list.Split(',').Contains(part);

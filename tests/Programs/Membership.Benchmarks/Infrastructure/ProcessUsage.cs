@@ -3,18 +3,33 @@ using System.Globalization;
 
 namespace Membership.Benchmarks.Infrastructure;
 
-/// <summary>The resources that a process has used since its start.</summary>
-/// <param name="CpuSeconds">The processor time of all threads in user and kernel mode.</param>
-/// <param name="BytesToDisk">The bytes written to storage, in whole pages; 0 where the system does not report them.</param>
-internal readonly record struct ProcessUsage(double CpuSeconds, long BytesToDisk)
+/// <summary>Reads the resources that a process has used since its start, as Linux reports them.</summary>
+internal static class ProcessUsage
 {
-    private const string WriteBytes = "write_bytes: ";
+    private const double TicksPerSecond = 100;
+    private const string CompilerThread = "(.NET Tiered";
 
-    public static ProcessUsage Of(int processId)
+    // The places in a line of `stat`, counted from the field after the name.
+    private const int ParentField = 1;
+    private static readonly Range OwnTimes = 11..13;
+    private static readonly Range TimesWithEndedChildren = 11..15;
+
+    /// <summary>Returns the processor time of a process in user and kernel mode.</summary>
+    public static double CpuSecondsOf(int processId) => SecondsIn(ReadStat($"/proc/{processId}"), OwnTimes);
+
+    /// <summary>Returns the processor time of a process and its children, including those that have ended.</summary>
+    public static double CpuSecondsOfTree(int processId)
     {
-        using var process = Process.GetProcessById(processId);
-        return new(process.TotalProcessorTime.TotalSeconds, ReadBytesToDisk($"/proc/{processId}/io"));
+        var id = processId.ToString(CultureInfo.InvariantCulture);
+        var children = Directory.EnumerateDirectories("/proc").Select(ReadStat).Where(line => line.Length > 0 && FieldsOf(line)[ParentField] == id);
+        return children.Append(ReadStat($"/proc/{id}")).Sum(line => SecondsIn(line, TimesWithEndedChildren));
     }
+
+    /// <summary>Returns the processor time of the thread in which .NET optimizes code. The thread ends when it has no work, and the result is then 0.</summary>
+    public static double CompilerSecondsOf(int processId) => Directory.EnumerateDirectories($"/proc/{processId}/task")
+        .Select(ReadStat)
+        .Where(line => line.Contains(CompilerThread, StringComparison.Ordinal))
+        .Sum(line => SecondsIn(line, OwnTimes));
 
     /// <summary>Returns the resident memory of a process in bytes, with the pages of its program files.</summary>
     public static long ResidentBytesOf(int processId)
@@ -23,27 +38,21 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long BytesToDisk
         return process.WorkingSet64;
     }
 
-    public static ProcessUsage operator -(ProcessUsage after, ProcessUsage before) =>
-        new(after.CpuSeconds - before.CpuSeconds, after.BytesToDisk - before.BytesToDisk);
+    private static double SecondsIn(string line, Range fields) =>
+        FieldsOf(line)[fields].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture)) / TicksPerSecond;
 
-    private static long ReadBytesToDisk(string file)
-    {
-        if (!File.Exists(file)) return 0;
-        var line = File.ReadLines(file).FirstOrDefault(l => l.StartsWith(WriteBytes, StringComparison.Ordinal));
-        return line is null ? 0 : long.Parse(line.AsSpan(WriteBytes.Length), CultureInfo.InvariantCulture);
-    }
-}
+    private static string[] FieldsOf(string line) => line[(line.LastIndexOf(')') + 2)..].Split(' ');
 
-/// <summary>The machine that runs a benchmark.</summary>
-internal static class HostMachine
-{
-    /// <summary>Returns the number of cores and their model, as Linux reports them.</summary>
-    public static string Describe()
+    // Returns an empty text for a folder of something else than a running process or thread.
+    private static string ReadStat(string folder)
     {
-        const string cpus = "/proc/cpuinfo";
-        var model = File.Exists(cpus)
-            ? File.ReadLines(cpus).FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(':', 2)[1].Trim()
-            : null;
-        return $"{Environment.ProcessorCount} cores{(model is null ? "" : $", {model}")}";
+        try
+        {
+            return char.IsAsciiDigit(folder[^1]) ? File.ReadAllText($"{folder}/stat") : "";
+        }
+        catch (IOException)
+        {
+            return "";
+        }
     }
 }

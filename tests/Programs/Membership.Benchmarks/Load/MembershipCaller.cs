@@ -3,27 +3,16 @@ namespace Membership.Benchmarks.Load;
 /// <summary>One client of a load. It owns a node, so it knows which operations change something.</summary>
 internal sealed class MembershipCaller(NodeId node, int networks)
 {
-    /// <summary>The number of reads per mutation in a mixed load.</summary>
-    public const int ReadsPerMutation = 9;
-
     private const int JoinedMax = 8;
 
     // Without a seed, because a seeded generator is ten times larger and there are a thousand callers.
     private readonly Random _random = new();
     private readonly List<NetworkId> _joined = [];
     private readonly HashSet<NetworkId> _inDoubt = [];
-    private int _turn;
     private int _tags;
 
-    /// <summary>Performs the next operation. Returns null for a success.</summary>
-    public ValueTask<string?> NextAsync(IMembershipTarget target, Operation operation) => operation switch
-    {
-        Operation.Mutations => MutateAsync(target),
-        Operation.Mix when ++_turn % (ReadsPerMutation + 1) == 0 => MutateAsync(target),
-        _ => target.ReadTagsAsync(node, AnyNetwork(), operation == Operation.StaleReads),
-    };
-
-    private ValueTask<string?> MutateAsync(IMembershipTarget target)
+    /// <summary>Joins, leaves or changes tags. Returns null for a success.</summary>
+    public ValueTask<string?> MutateAsync(IMembershipTarget target)
     {
         if (_joined.Count == 0 || (_joined.Count < JoinedMax && _random.Next(3) == 0)) return JoinAsync(target);
         var place = _random.Next(_joined.Count);
@@ -68,9 +57,6 @@ internal interface IMembershipTarget
     ValueTask<string?> LeaveAsync(NodeId node, NetworkId network);
 
     ValueTask<string?> SetTagsAsync(NodeId node, NetworkId network, string tag);
-
-    /// <summary>Reads the tags of a node in a network, either linearizable or stale.</summary>
-    ValueTask<string?> ReadTagsAsync(NodeId node, NetworkId network, bool isStale);
 }
 
 /// <summary>The clients of a process. They are kept between runs, because each client remembers the networks of its node.</summary>
@@ -88,7 +74,7 @@ internal sealed class CallerPool
         for (var i = 0; i < order.Clients; i++)
         {
             var (caller, target) = (_callers[i], targetOf(i));
-            clients.Add(() => caller.NextAsync(target, order.Operation));
+            clients.Add(() => caller.MutateAsync(target));
         }
 
         return ClosedLoop.RunAsync(clients, TimeSpan.FromSeconds(order.Seconds));

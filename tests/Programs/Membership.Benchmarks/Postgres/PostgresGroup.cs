@@ -1,4 +1,5 @@
 using Membership.Benchmarks.Infrastructure;
+using Membership.Benchmarks.Real;
 using Membership.Benchmarks.Replicas;
 using Npgsql;
 
@@ -24,16 +25,19 @@ internal sealed class PostgresGroup : IAsyncDisposable
 
     public int PrimaryPort => _ports[0];
 
+    /// <summary>The main process of each server.</summary>
+    public List<int> ProcessIds { get; } = [];
+
     /// <summary>The version of the server.</summary>
     public string Version { get; private set; } = "";
 
-    /// <summary>Starts the servers with open enterprise networks, which belong to node 1. The programs of PostgreSQL must be on the path.</summary>
-    public static async Task<PostgresGroup> StartAsync(Options options, CertificateFolder tls, int nodes, int networks)
+    /// <summary>Starts the servers with the data of a fleet. The programs of PostgreSQL must be on the path.</summary>
+    public static async Task<PostgresGroup> StartAsync(Options options, CertificateFolder tls, Fleet fleet)
     {
         var group = new PostgresGroup(options.MakeFolder().FullName);
         try
         {
-            await group.FoundAsync(tls, nodes, networks);
+            await group.FoundAsync(tls, fleet);
             return group;
         }
         catch
@@ -68,7 +72,7 @@ internal sealed class PostgresGroup : IAsyncDisposable
 
     private static Task<string> RunAsync(params string[] command) => ChildProcess.RunAsync([.. Account, .. command]);
 
-    private async Task FoundAsync(CertificateFolder tls, int nodes, int networks)
+    private async Task FoundAsync(CertificateFolder tls, Fleet fleet)
     {
         File.Copy(tls.CertificateOf(ReplicaPlan.IdOf(0)), $"{_folder}/server.pem");
         File.Copy(tls.KeyOf(ReplicaPlan.IdOf(0)), $"{_folder}/server.key");
@@ -78,7 +82,8 @@ internal sealed class PostgresGroup : IAsyncDisposable
             listen_addresses = '127.0.0.1'
             unix_socket_directories = ''
             max_connections = 300
-            shared_buffers = 256MB
+            shared_buffers = 1GB
+            max_wal_size = 8GB
             ssl = on
             ssl_cert_file = '{_folder}/server.pem'
             ssl_key_file = '{_folder}/server.key'
@@ -96,14 +101,7 @@ internal sealed class PostgresGroup : IAsyncDisposable
 
         await using var pool = Connect(PrimaryPort, tls, poolSize: 1);
         await using var connection = await pool.OpenConnectionAsync();
-        using var schema = new StreamReader(typeof(PostgresGroup).Assembly.GetManifestResourceStream("schema.sql")!);
-        await File.WriteAllTextAsync($"{_folder}/schema.sql", await schema.ReadToEndAsync() + $"""
-            insert into nodes select generate_series(1, {nodes});
-            insert into networks select generate_series(1, {networks}), 'open', true, 0;
-            insert into members (network, node, role) select id, 1, 'owner' from networks;
-            """);
-        await ChildProcess.RunAsync(
-            "psql", "-X", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", $"{PrimaryPort}", "-f", $"{_folder}/schema.sql", "postgres", User);
+        await FillAsync(fleet);
         await Wait.ForAsync(
             async () =>
             {
@@ -115,9 +113,29 @@ internal sealed class PostgresGroup : IAsyncDisposable
         Version = $"PostgreSQL {connection.PostgreSqlVersion}";
     }
 
+    // The rows are those of Fleet. The checkpoint keeps the writing of the first pages out of the turns.
+    private async Task FillAsync(Fleet fleet)
+    {
+        using var schema = new StreamReader(typeof(PostgresGroup).Assembly.GetManifestResourceStream("schema.sql")!);
+        await File.WriteAllTextAsync($"{_folder}/schema.sql", await schema.ReadToEndAsync() + $"""
+            set session_replication_role = replica;
+            insert into nodes values (1, null);
+            insert into nodes select n + 1, now() + interval '{Fleet.Lease.TotalHours} hours' from generate_series(1, {fleet.Nodes}) n;
+            insert into networks select generate_series(1, {fleet.Networks}), 'open', true, 0;
+            insert into members (network, node, role) select id, 1, 'owner' from networks;
+            insert into members (network, node, role) select 1 + (n + i * {fleet.Stride}) % {fleet.Networks}, n + 1, 'member'
+              from generate_series(1, {fleet.Nodes}) n, generate_series(0, {Fleet.NetworksOfNode - 1}) i order by n, i;
+            vacuum (freeze, analyze);
+            checkpoint;
+            """);
+        await ChildProcess.RunAsync(
+            "psql", "-X", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", $"{PrimaryPort}", "-f", $"{_folder}/schema.sql", "postgres", User);
+    }
+
     private async Task StartServerAsync(int index)
     {
         _servers.Add(BoundProgram.Start([.. Account, "postgres", "-D", $"{_folder}/{index}", "-p", $"{_ports[index]}"], signal: "QUIT"));
+        ProcessIds.Add(await BoundProgram.ReadIdAsync(_servers[^1]));
         await Wait.ForAsync(
             async () =>
             {

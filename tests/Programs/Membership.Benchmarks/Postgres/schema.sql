@@ -1,5 +1,5 @@
 -- The tables and rules of join_network and leave_network. The server of the application has authenticated the node.
-create table nodes (id bigint primary key);
+create table nodes (id bigint primary key, expires_at timestamptz);
 create table networks (id int primary key, join_rule text not null, enterprise bool not null, members_max int not null);
 create table members (
   network int references networks,
@@ -24,7 +24,7 @@ create function join_network(n int, who bigint) returns text language plpgsql as
 declare
   found_network networks;
 begin
-  if not exists (select from nodes where id = who) then return 'node_not_found'; end if;
+  if not exists (select from nodes where id = who and (expires_at is null or expires_at > now())) then return 'node_not_found'; end if;
   select * into found_network from networks where id = n;
   if not found then return 'network_not_found'; end if;
   if found_network.join_rule <> 'open' then return 'invite_only'; end if;
@@ -42,7 +42,7 @@ create function leave_network(n int, who bigint) returns text language plpgsql a
 declare
   is_enterprise bool;
 begin
-  if not exists (select from nodes where id = who) then return 'node_not_found'; end if;
+  if not exists (select from nodes where id = who and (expires_at is null or expires_at > now())) then return 'node_not_found'; end if;
   select enterprise into is_enterprise from networks where id = n;
   if not found then return 'network_not_found'; end if;
   delete from members where network = n and node = who and not (is_enterprise and role = 'owner');

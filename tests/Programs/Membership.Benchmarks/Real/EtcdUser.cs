@@ -2,20 +2,28 @@ using Membership.Benchmarks.Etcd;
 
 namespace Membership.Benchmarks.Real;
 
-/// <summary>A user of etcd that puts and gets a key of its own. Its certificate authenticates it.</summary>
-internal sealed class EtcdUser(EtcdClient connection, int index) : IRealClient
+/// <summary>A user of etcd, which has a key for each membership. A change is a plain put. The user's certificate authenticates it.</summary>
+internal sealed class EtcdUser(EtcdClient connection, FleetShare share) : IRealClient
 {
     public static string NameOf(int index) => $"node-{index}";
 
-    public ValueTask<string?> ChangeAsync() => new(connection.PutAsync(index));
+    public static int CountKeys(Fleet fleet) => KeyOf(fleet.Nodes + 1, 0);
 
-    public ValueTask<string?> ReadAsync() => new(connection.GetAsync(index));
+    public ValueTask<string?> ChangeAsync() => new(connection.PutAsync(KeyOf(share.DrawChange().Node, 0)));
 
-    public Task WatchAsync(int client, Action onChange) => connection.WatchAsync(client, onChange);
+    public ValueTask<string?> ReadAsync()
+    {
+        var (node, _, index) = share.DrawMembership();
+        return new(connection.GetAsync(KeyOf(node, index)));
+    }
+
+    public Task WatchAsync(int node, Action onChange) => connection.WatchAsync(KeyOf(node, 0), onChange);
 
     public ValueTask DisposeAsync()
     {
         connection.Dispose();
         return default;
     }
+
+    private static int KeyOf(int node, int index) => (node * Fleet.NetworksOfNode) + index;
 }

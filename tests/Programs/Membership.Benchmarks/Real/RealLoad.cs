@@ -4,7 +4,6 @@ using System.Threading.Channels;
 using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
-using Membership.Benchmarks.MachineLimits;
 using Membership.Benchmarks.Postgres;
 using Npgsql;
 
@@ -13,7 +12,7 @@ namespace Membership.Benchmarks.Real;
 /// <summary>The loads of real use.</summary>
 internal enum RealOperation
 {
-    /// <summary>All clients make nine reads for each change: as fast as they can, or at a fixed rate.</summary>
+    /// <summary>All clients make nine reads for each change, as fast as they can.</summary>
     Mix,
 
     /// <summary>All clients make changes, as fast as they can.</summary>
@@ -24,36 +23,29 @@ internal enum RealOperation
 
     /// <summary>One client at the leader makes changes. The time ends when a watcher at a follower has the event.</summary>
     Event,
-
-    /// <summary>One client at the leader makes changes.</summary>
-    Change,
 }
 
 /// <summary>The settings of one run.</summary>
 /// <param name="Operation">The load.</param>
 /// <param name="Seconds">The length of the run.</param>
-/// <param name="PerSecond">The rate of arrivals of the mix; 0 for a closed loop.</param>
 /// <param name="PauseMsMax">A single client pauses for a random time up to this one after each operation.</param>
 /// <param name="Leader">The index of the leader.</param>
-internal sealed record RealOrder(RealOperation Operation, double Seconds, double PerSecond = 0, int PauseMsMax = 0, int Leader = 0);
+/// <param name="PoolSize">The number of connections that the callers of PostgreSQL share.</param>
+internal sealed record RealOrder(RealOperation Operation, double Seconds = 0, int PauseMsMax = 0, int Leader = 0, int PoolSize = 0);
 
 /// <summary>The systems that are compared.</summary>
 internal enum SystemKind
 {
     Membership,
     Etcd,
-    Echo,
     Postgres,
 }
 
 /// <summary>The system that a process of clients calls.</summary>
-internal sealed record RealPlan(SystemKind Kind, int[] Ports, CertificateFolder Tls)
+internal sealed record RealPlan(SystemKind Kind, int[] Ports, CertificateFolder Tls, Fleet Fleet)
 {
-    /// <summary>True when the callers at a member of etcd share one connection and one user, as the callers within a host would.</summary>
-    public bool SharesConnections { get; init; }
-
-    /// <summary>The number of connections that the clients of PostgreSQL share.</summary>
-    public int PoolSize { get; init; }
+    /// <summary>True when the callers act for all nodes and share their connections, as those within a host do. Otherwise each caller is one node.</summary>
+    public bool IsApplication { get; init; }
 }
 
 /// <summary>The hidden mode <c>real-load</c>: the same loads for the clients of all systems.</summary>
@@ -64,9 +56,12 @@ internal sealed class RealLoad(RealPlan plan)
     /// <summary>The number of clients that make changes. Their numbers begin at 1.</summary>
     public const int Clients = 256;
 
+    private const int ReadsPerChange = 9;
+
     private readonly Dictionary<int, IRealClient> _clients = [];
     private readonly Dictionary<int, EtcdClient> _shared = [];
     private NpgsqlDataSource? _pool;
+    private int _poolSize;
 
     public static async Task<int> RunAsync(string planText)
     {
@@ -78,7 +73,7 @@ internal sealed class RealLoad(RealPlan plan)
     /// <summary>Returns the next operation of a client in the mix.</summary>
     public static Func<ValueTask<string?>> Mix(IRealClient client, RealOrder order, int turn) => order.Operation == RealOperation.Changes
         ? client.ChangeAsync
-        : () => ++turn % (MembershipCaller.ReadsPerMutation + 1) == 0 ? client.ChangeAsync() : client.ReadAsync();
+        : () => ++turn % (ReadsPerChange + 1) == 0 ? client.ChangeAsync() : client.ReadAsync();
 
     // The operation counts itself, so that it can leave out a part of its time.
     private static async Task<LoadResult> RepeatAsync(RealOrder order, Func<Tally, long, Task> operation)
@@ -95,20 +90,29 @@ internal sealed class RealLoad(RealPlan plan)
 
     private async Task<LoadResult> RunAsync(RealOrder order)
     {
+        if (order.PoolSize != _poolSize) await ReplacePoolAsync(order.PoolSize);
         var follower = (order.Leader + 1) % plan.Ports.Length;
         if (order.Operation is RealOperation.Mix or RealOperation.Changes) return await MixAsync(order);
         if (order.Operation == RealOperation.Event) return await WatchAsync(order, follower);
-        var client = await ClientAsync(IndexAt(order.Operation == RealOperation.Change ? order.Leader : follower));
-        return await RepeatAsync(order, async (tally, began) =>
-            tally.Add(began, await client.ChangeAsync() ?? (order.Operation == RealOperation.Change ? null : await client.ReadAsync())));
+        var client = await ClientAsync(IndexAt(follower));
+        return await RepeatAsync(order, async (tally, began) => tally.Add(began, await client.ChangeAsync() ?? await client.ReadAsync()));
+    }
+
+    // The connections are opened before the run.
+    private async Task ReplacePoolAsync(int size)
+    {
+        if (_pool is not null) await _pool.DisposeAsync();
+        _pool = PostgresGroup.Connect(plan.Ports[0], plan.Tls, size);
+        _poolSize = size;
+        var connections = await Task.WhenAll(Enumerable.Range(0, size).Select(_ => _pool.OpenConnectionAsync().AsTask()));
+        foreach (var connection in connections) await connection.DisposeAsync();
     }
 
     private async Task<LoadResult> MixAsync(RealOrder order)
     {
         var clients = new List<Func<ValueTask<string?>>>();
         for (var i = 1; i <= Clients; i++) clients.Add(Mix(await ClientAsync(i), order, turn: i));
-        var length = TimeSpan.FromSeconds(order.Seconds);
-        return await (order.PerSecond > 0 ? OpenLoop.RunAsync(clients, order.PerSecond, length) : ClosedLoop.RunAsync(clients, length));
+        return await ClosedLoop.RunAsync(clients, TimeSpan.FromSeconds(order.Seconds));
     }
 
     private async Task<LoadResult> WatchAsync(RealOrder order, int follower)
@@ -141,13 +145,13 @@ internal sealed class RealLoad(RealPlan plan)
         return await client.ReadAsync() is { } failure ? throw new InvalidOperationException(failure) : client;
     }
 
-    private async Task<IRealClient> ConnectAsync(int index, int port) => plan.Kind switch
+    private async Task<IRealClient> ConnectAsync(int index, int port)
     {
-        SystemKind.Etcd when plan.SharesConnections =>
-            new EtcdUser(_shared.GetValueOrDefault(port) ?? (_shared[port] = await EtcdClient.ConnectAsync(port, plan.Tls, EtcdClient.Root)), index),
-        SystemKind.Etcd => new EtcdUser(await EtcdClient.ConnectAsync(port, plan.Tls, EtcdUser.NameOf(index)), index),
-        SystemKind.Postgres => await PostgresUser.CreateAsync(_pool ??= PostgresGroup.Connect(port, plan.Tls, plan.PoolSize), index),
-        SystemKind.Echo => new EchoClient(await Echo.ConnectAsync(port, plan.Tls)),
-        _ => new NodeClient(index, port, plan.Tls),
-    };
+        var share = plan.IsApplication ? FleetShare.OfCaller(plan.Fleet, index) : FleetShare.OfNode(plan.Fleet, index);
+        if (plan.Kind == SystemKind.Membership) return new NodeClient(share, port, plan.Tls);
+        if (plan.Kind == SystemKind.Postgres) return await PostgresUser.CreateAsync(() => _pool!, share);
+        if (!plan.IsApplication) return new EtcdUser(await EtcdClient.ConnectAsync(port, plan.Tls, EtcdUser.NameOf(index)), share);
+        if (!_shared.TryGetValue(port, out var connection)) _shared[port] = connection = await EtcdClient.ConnectAsync(port, plan.Tls);
+        return new EtcdUser(connection, share);
+    }
 }

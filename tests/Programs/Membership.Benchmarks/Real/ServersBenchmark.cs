@@ -1,80 +1,46 @@
-using Membership.Benchmarks.Etcd;
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
 
 namespace Membership.Benchmarks.Real;
 
-/// <summary>Compares the builds of the server with each other and with etcd: at rest, under the sustained load of real use, and at rest again.</summary>
+/// <summary>Compares the builds of the server with etcd, with the small fleet: at rest, and under the load of remote nodes.</summary>
 internal static class ServersBenchmark
 {
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(5);
 
     public static async Task<int> RunAsync(Options options)
     {
-        if (EtcdGroup.Version is not { } version) throw new InvalidOperationException("etcd is not installed (Debian package etcd-server).");
-        Console.WriteLine($"compared with {version}. Each line has min / median / max of the rounds.");
-        var folder = options.MakeFolder();
-        List<(string Name, RealSystem System)> all = [];
-        try
-        {
-            var setup = RealSystem.Secure(options, folder);
-            foreach (var build in ServerBuild.All) all.Add((build.Name, await RealSystem.StartServersAsync(options, setup, build)));
-            all.Add(("etcd", await RealSystem.StartEtcdAsync(options, setup)));
-            if (options.Wants("idle")) await RestAsync(options, all, "idle");
-            if (options.Wants("mix")) await LoadAsync(options, all);
-            if (options.Wants("mix") && options.Wants("idle")) await RestAsync(options, all, "idle_after_load");
-            return 0;
-        }
-        finally
-        {
-            foreach (var (_, system) in all) await system.DisposeAsync();
-            folder.Delete(recursive: true);
-        }
+        await using var stage = new Stage(options);
+        List<Contender> builds = [];
+        foreach (var build in ServerBuild.All) builds.Add(await stage.StartServersAsync(Fleet.Small, build));
+        var (_, etcd) = await stage.StartEtcdAsync(Fleet.Small);
+        if (options.Wants("idle")) await RestAsync(options, builds, etcd);
+        if (!options.Wants("mix")) return 0;
+        var turns = await Turns.TakeAsync(options, "remote nodes, 90 % reads", new(RealOperation.Mix), [.. builds, etcd]);
+        foreach (var build in builds) new Figure($"sustained_mix_{build.Name}_vs_etcd", "x").Print(turns.Ratio(build, etcd));
+        return 0;
     }
 
-    private static async Task RestAsync(Options options, List<(string Name, RealSystem System)> all, string name)
+    private static async Task RestAsync(Options options, List<Contender> builds, Contender etcd)
     {
         await Task.Delay(Settling);
-        List<double[]> cpu = [], memory = [];
-        while (cpu.Count < options.Rounds(full: 5, quick: 3))
+        var cpu = builds.Append(etcd).ToDictionary(system => system, _ => new List<double>());
+        for (var round = 0; round < options.Rounds(full: 5, quick: 3); round++)
         {
-            var before = all.ConvertAll(one => one.System.CpuSeconds);
-            await Task.Delay(IdleTime);
-            cpu.Add([.. all.Select((one, i) => 100 * (one.System.CpuSeconds - before[i]) / IdleTime.TotalSeconds)]);
-            memory.Add([.. all.Select(one => one.System.ResidentBytes / 1e6)]);
+            var before = cpu.Keys.ToDictionary(system => system, system => system.ServerSeconds);
+            await Task.Delay(options.Run);
+            foreach (var (system, shares) in cpu) shares.Add(100 * (system.ServerSeconds - before[system]) / options.Run.TotalSeconds);
         }
 
-        Print(all, $"{name}_rss", "MB", "<=1", memory);
-        Print(all, $"{name}_cpu", "%", "<=0.7", cpu);
-    }
-
-    // The first round shows a server that has just started. The JIT compiler then gets the time that it needs.
-    private static async Task LoadAsync(Options options, List<(string Name, RealSystem System)> all)
-    {
-        Print(all, "first_mix", "1/s", aim: null, [await RoundAsync(options.Run.TotalSeconds)]);
-        foreach (var (name, system) in all) await system.RunAsync(new(RealOperation.Mix, name is "native" or "etcd" ? 5 : options.IsQuick ? 20 : 45));
-        List<double[]> rounds = [];
-        while (rounds.Count < options.Rounds(full: 5, quick: 3)) rounds.Add(await RoundAsync(2 * options.Run.TotalSeconds));
-        Print(all, "sustained_mix", "1/s", "2.5", rounds);
-
-        async Task<double[]> RoundAsync(double seconds)
+        foreach (var (system, shares) in cpu)
+            Console.WriteLine($"idle {system.Name}: {MegabytesOf(system):0} MB for a member, {new Spread(shares).ToText("0.0")} % of a core for all");
+        foreach (var build in builds)
         {
-            List<double> rates = [];
-            foreach (var (_, system) in all) rates.Add((await system.RunAsync(new(RealOperation.Mix, seconds))).Load.RateWithoutFailures());
-            return [.. rates];
+            new Figure($"idle_rss_{build.Name}_vs_etcd", "x").Print(MegabytesOf(build) / MegabytesOf(etcd));
+            new Figure($"idle_cpu_{build.Name}_vs_etcd", "x").Print(new Spread(cpu[build].Zip(cpu[etcd], (ours, theirs) => ours / theirs)));
         }
     }
 
-    // Each round has one result for each system, and etcd is the last.
-    private static void Print(List<(string Name, RealSystem System)> all, string figure, string unit, string? aim, List<double[]> rounds)
-    {
-        foreach (var (i, (name, _)) in all.Index())
-        {
-            new Figure($"{figure}_{name}", unit).Print(new Spread(rounds.Select(round => round[i])));
-            if (i == all.Count - 1) return;
-            new Figure($"{figure}_{name}_vs_etcd", "x", name == "native" ? aim : null).Print(new Spread(rounds.Select(round => round[i] / round[^1])));
-        }
-    }
+    private static double MegabytesOf(Contender system) => new Spread(system.Servers.Select(id => ProcessUsage.ResidentBytesOf(id) / 1e6)).Median;
 }

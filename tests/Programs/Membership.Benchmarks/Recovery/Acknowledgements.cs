@@ -64,7 +64,7 @@ internal sealed class Acknowledgements : IAsyncDisposable
         while (!_stop.IsCancellationRequested)
         {
             var begun = Stopwatch.GetTimestamp();
-            if (await caller.NextAsync(target, Operation.Mutations) is not null) continue;
+            if (await caller.MutateAsync(target) is not null) continue;
             lock (_gate)
             {
                 if (_awaited is not { } awaited || begun < awaited.BegunAfter) continue;

@@ -28,7 +28,7 @@ internal sealed class FailoverBenchmark : IAsyncDisposable
     {
         var replicas = await ReplicaGroup.StartAsync(options, new(CanBeCut: options.Wants("cut")));
         var leader = await replicas.LeaderAsync();
-        await replicas.Processes[leader].AskAsync<bool>("seed", new SeedOrder([], 1 + Acknowledgements.Callers, Acknowledgements.Networks));
+        await replicas.Processes[leader].AskAsync<bool>("seed", new SeedOrder(1 + Acknowledgements.Callers, Acknowledgements.Networks));
         var load = Acknowledgements.Start(Enumerable.Range(0, replicas.Count).Select(replicas.WirePortOf));
         await using var benchmark = new FailoverBenchmark(replicas, load);
         var times = options.Rounds(full: 20, quick: 5);

@@ -4,59 +4,58 @@ using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Replicas;
 using Membership.Benchmarks.Reporting;
 using Membership.Benchmarks.State;
-using Membership.Client;
 using Membership.Replication.Storage;
 
 namespace Membership.Benchmarks.Recovery;
 
 /// <summary>
 /// Measures the time from the start of a killed server with a million memberships to its first linearizable read. It is a sole voter, so the time includes
-/// no election with others. The builds of the server take turns with a sole member of etcd that has a million keys.
+/// no election with others. The builds of the server take turns with a sole member of etcd that has a million keys. Both have
+/// a snapshot, and 100 000 later changes in their logs.
 /// </summary>
 internal static class RestartBenchmark
 {
     private const int Mutations = 100_000;
     private const int Keys = 1_000_000;
-    private const int StepsMax = 1_000;
 
     private static readonly string[] NoSnapshots = ["--snapshot-bytes", $"{1L << 40}"];
 
+    // A larger count would let etcd take no snapshot, because its million keys are only 7 813 entries.
+    private static readonly string[] EtcdSnapshotAtOnce = ["--snapshot-count", "1"];
+    private static readonly string[] NoEtcdSnapshots = ["--snapshot-count", "100000000"];
+
     public static async Task<int> RunAsync(Options options)
     {
-        await using var etcd = EtcdGroup.Version is null ? null : await EtcdGroup.StartAsync(options, members: 1, keys: Keys);
-        if (options.Wants("snapshot")) await MeasureAsync(options, etcd, "restart", PrepareSnapshotAsync, NoSnapshots);
-        if (options.Wants("log")) await MeasureAsync(options, etcd, "restart_after_transactions", JoinInTransactionsAsync, []);
-        return 0;
-    }
-
-    private static async Task MeasureAsync(Options options, EtcdGroup? etcd, string name, Func<ServerGroup, Task> prepare, string[] settings)
-    {
+        await using var etcd = await EtcdGroup.StartAsync(options, Keys, members: 1);
+        await PrepareAsync(etcd);
         await using var group = new ServerGroup(options, count: 1);
-        await group.StartAsync(ServerBuild.All[0], ["--bootstrap", .. settings]);
+        await group.StartAsync(ServerBuild.All[0], ["--bootstrap", .. NoSnapshots]);
         await group.LeaderAsync();
-        await prepare(group);
+        await PrepareAsync(group);
         await group.StopAllAsync();
-        List<(ServerBuild Build, double Seconds, double CpuSeconds, double? Ratio)> runs = [];
+        List<(ServerBuild Build, double Seconds, double CpuSeconds, double Ratio)> runs = [];
         for (var round = 0; round < options.Rounds(full: 5, quick: 3); round++)
         {
-            var theirs = etcd is null ? default(double?) : await RestartAsync(etcd);
+            var theirs = await RestartAsync(etcd);
             foreach (var build in ServerBuild.All)
             {
-                var (seconds, cpu) = await RestartAsync(group, build, settings);
+                var (seconds, cpu) = await RestartAsync(group, build);
                 runs.Add((build, seconds, cpu, seconds / theirs));
             }
         }
 
         foreach (var ofBuild in runs.GroupBy(run => run.Build.Name))
         {
-            new Figure($"{name}_{ofBuild.Key}_s", "s").Print(new Spread(ofBuild.Select(run => run.Seconds)));
-            new Figure($"{name}_{ofBuild.Key}_cpu_s", "s").Print(new Spread(ofBuild.Select(run => run.CpuSeconds)));
-            if (etcd is not null) new Figure($"{name}_{ofBuild.Key}_vs_etcd", "x", "<=0.5").Print(new Spread(ofBuild.Select(run => run.Ratio!.Value)));
+            new Figure($"restart_{ofBuild.Key}_s", "s").Print(new Spread(ofBuild.Select(run => run.Seconds)));
+            new Figure($"restart_{ofBuild.Key}_cpu_s", "s").Print(new Spread(ofBuild.Select(run => run.CpuSeconds)));
+            new Figure($"restart_{ofBuild.Key}_vs_etcd", "x", "<=0.5").Print(new Spread(ofBuild.Select(run => run.Ratio)));
         }
+
+        return 0;
     }
 
     // The log begins at the snapshot before the newest, so the folder gets two.
-    private static async Task PrepareSnapshotAsync(ServerGroup group)
+    private static async Task PrepareAsync(ServerGroup group)
     {
         await group.StopAllAsync();
         var sample = Memberships.Make().Sample;
@@ -69,29 +68,37 @@ internal static class RestartBenchmark
 
         await group.StartAsync(ServerBuild.All[0], NoSnapshots);
         await using var client = group.Connect();
-        await new SeedOrder([], Mutations, 0).RunAsync(client);
+        await new SeedOrder(Mutations, 0).RunAsync(client);
     }
 
-    // The server takes its own snapshots, at random distances.
-    private static async Task JoinInTransactionsAsync(ServerGroup group)
+    private static async Task PrepareAsync(EtcdGroup etcd)
     {
-        await using var client = group.Connect();
-        await new SeedOrder([], Memberships.NodeCount, Memberships.NetworkCount).RunAsync(client);
-        var joins =
-            from network in Enumerable.Range(1, Memberships.NetworkCount)
-            from node in Enumerable.Range(2, Memberships.NodeCount - 1)
-            select (Node: new NodeId((uint)node), Network: new NetworkId((ushort)network));
-        foreach (var steps in joins.Chunk(StepsMax))
-            (await client.RunTransactionAsync(steps.Aggregate(new Transaction(), (all, step) => all.JoinNetwork(step.Node, step.Network)))).Require();
+        await etcd.StopAllAsync();
+        await etcd.StartMembersAsync(EtcdSnapshotAtOnce);
+        await PutAsync(etcd, count: 2);
+        await Wait.UntilAsync(() => Directory.GetFiles($"{etcd.DataOf(etcd.Ids[0])}/member/snap", "*.snap").Length > 0, "a snapshot of etcd");
+        await etcd.StopAllAsync();
+        await etcd.StartMembersAsync(NoEtcdSnapshots);
+        await PutAsync(etcd, Mutations);
+        await etcd.StopAllAsync();
     }
 
-    private static async Task<(double Seconds, double CpuSeconds)> RestartAsync(ServerGroup group, ServerBuild build, string[] settings)
+    private static async Task PutAsync(EtcdGroup etcd, int count)
+    {
+        using var client = await etcd.ConnectAsync();
+        await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 256 }, async (key, _) =>
+        {
+            if (await client.PutAsync(key) is { } failure) throw new InvalidOperationException(failure);
+        });
+    }
+
+    private static async Task<(double Seconds, double CpuSeconds)> RestartAsync(ServerGroup group, ServerBuild build)
     {
         var clock = Stopwatch.StartNew();
-        await group.StartAsync(build, settings);
+        await group.StartAsync(build, NoSnapshots);
         await using var client = group.Connect();
         (await client.GetMemberRoleAsync(new(Memberships.NetworkCount), new(Memberships.NodeCount))).Require();
-        var result = (clock.Elapsed.TotalSeconds, ProcessUsage.Of(group.ProcessIds[0]).CpuSeconds);
+        var result = (clock.Elapsed.TotalSeconds, ProcessUsage.CpuSecondsOf(group.ProcessIds[0]));
         await group.StopAllAsync();
         return result;
     }
@@ -100,7 +107,7 @@ internal static class RestartBenchmark
     {
         await etcd.StopAllAsync();
         var clock = Stopwatch.StartNew();
-        await etcd.StartMembersAsync();
+        await etcd.StartMembersAsync(NoEtcdSnapshots);
         using var client = await etcd.ConnectAsync();
         if (await client.GetAsync(Keys - 1) is { } failure) throw new InvalidOperationException(failure);
         var seconds = clock.Elapsed.TotalSeconds;

@@ -1,7 +1,6 @@
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Load;
 using Membership.Client;
-using Membership.Protocol.Requests;
 
 namespace Membership.Benchmarks.Replicas;
 
@@ -10,7 +9,7 @@ internal static class LoadProcess
 {
     public const string Mode = "load";
 
-    // The same number as for etcd, and the number of requests that a replica reads in advance.
+    // The number of requests that a replica reads in advance.
     private const int CallersPerConnection = 64;
 
     public static async Task<int> RunAsync()
@@ -36,20 +35,15 @@ internal static class LoadProcess
     }
 }
 
-/// <summary>Performs operations as an admin, over the client protocol or within a host.</summary>
+/// <summary>Performs operations as an admin.</summary>
 internal sealed class ClientTarget(IMembership client) : IMembershipTarget
 {
-    private static readonly QueryOptions Stale = new() { Consistency = Consistency.Stale };
-
     public async ValueTask<string?> JoinAsync(NodeId node, NetworkId network) => Judge(await client.JoinNetworkAsync(node, network));
 
     public async ValueTask<string?> LeaveAsync(NodeId node, NetworkId network) => Judge(await client.LeaveNetworkAsync(node, network));
 
     public async ValueTask<string?> SetTagsAsync(NodeId node, NetworkId network, string tag) =>
         Judge(await client.SetMemberTagsAsync(network, node, [tag]));
-
-    public async ValueTask<string?> ReadTagsAsync(NodeId node, NetworkId network, bool isStale) =>
-        Judge(await client.GetMemberTagsAsync(network, node, isStale ? Stale : null));
 
     private static string? Judge<T>(ClientOutcome<T> outcome) => outcome is Done<T> ? null : outcome.ToString();
 }

@@ -9,7 +9,7 @@ internal sealed class LoadedCluster : IAsyncDisposable
     /// <summary>The number of networks that the load uses, with ids from 1.</summary>
     public const int Networks = 256;
 
-    private const int ClientsMax = 1024;
+    private const int Nodes = 1024;
 
     private readonly ReplicaGroup _replicas;
     private readonly ChildProcess _clients;
@@ -26,7 +26,7 @@ internal sealed class LoadedCluster : IAsyncDisposable
         var clients = HiddenMode.Start(LoadProcess.Mode, new());
         await clients.ReadyAsync<bool>();
         var leader = replicas.Processes[await replicas.LeaderAsync()];
-        await leader.AskAsync<bool>("seed", new SeedOrder([], 1 + ClientsMax * (replicas.Count + 1), Networks));
+        await leader.AskAsync<bool>("seed", new SeedOrder(1 + Nodes, Networks));
         return new(replicas, clients);
     }
 
@@ -40,18 +40,14 @@ internal sealed class LoadedCluster : IAsyncDisposable
     public async Task<ulong> RevisionAsync() =>
         (await _replicas.Processes[await _replicas.LeaderAsync()].AskAsync<ReplicaReport>("status")).Revision;
 
-    /// <summary>Performs one run against the current leader.</summary>
-    public async Task<ClusterRun> RunAsync(Operation operation, int clients, TimeSpan length, bool isThroughWire)
+    /// <summary>Makes changes at the current leader.</summary>
+    public async Task<ClusterRun> RunAsync(int clients, TimeSpan length)
     {
-        var leader = await _replicas.LeaderAsync();
-        // Each process has its own nodes. The first node owns the networks, so their nodes begin after it.
-        var place = isThroughWire ? _replicas.Count : leader;
-        var order = new LoadOrder(
-            operation, clients, length.TotalSeconds, (uint)(2 + place * ClientsMax), Networks, _replicas.WirePortOf(leader));
-        var before = Measure(leader);
-        var load = await (isThroughWire ? _clients : _replicas.Processes[leader]).AskAsync<LoadResult>("load", order);
-        var after = Measure(leader);
-        return new(load, after.Leader - before.Leader, after.Followers - before.Followers, after.Clients - before.Clients, _replicas.Count - 1);
+        // The first node owns the networks.
+        var order = new LoadOrder(clients, length.TotalSeconds, FirstNode: 2, Networks, await LeaderPortAsync());
+        var before = _replicas.Processes.Sum(process => process.CpuSeconds());
+        var load = await _clients.AskAsync<LoadResult>("load", order);
+        return new(load, _replicas.Processes.Sum(process => process.CpuSeconds()) - before);
     }
 
     public async ValueTask DisposeAsync()
@@ -59,31 +55,7 @@ internal sealed class LoadedCluster : IAsyncDisposable
         await _clients.DisposeAsync();
         await _replicas.DisposeAsync();
     }
-
-    private (ProcessUsage Leader, ProcessUsage Followers, ProcessUsage Clients) Measure(int leader)
-    {
-        var followers = _replicas.Processes.Where((_, i) => i != leader).Select(process => process.Usage()).ToList();
-        return (
-            _replicas.Processes[leader].Usage(),
-            new(followers.Sum(f => f.CpuSeconds), followers.Sum(f => f.BytesToDisk)),
-            _clients.Usage());
-    }
 }
 
-/// <summary>One run of a load against a cluster, with the resources that the processes used.</summary>
-internal sealed record ClusterRun(LoadResult Load, ProcessUsage Leader, ProcessUsage Followers, ProcessUsage Clients, int FollowerCount)
-{
-    /// <summary>The CPU seconds of the leader per 1 000 operations.</summary>
-    public double CpuOfLeader => Per1000(Leader.CpuSeconds);
-
-    /// <summary>The CPU seconds of one follower per 1 000 operations.</summary>
-    public double CpuOfFollower => Per1000(Followers.CpuSeconds / FollowerCount);
-
-    /// <summary>The CPU seconds of the clients' process per 1 000 operations. Nearly zero when the clients run in the leader's process.</summary>
-    public double CpuOfClients => Per1000(Clients.CpuSeconds);
-
-    /// <summary>The number of bytes that the leader wrote to storage per operation.</summary>
-    public double DiskBytesPerOperation => (double)Leader.BytesToDisk / Math.Max(1, Load.Done);
-
-    private double Per1000(double seconds) => 1000 * seconds / Math.Max(1, Load.Done);
-}
+/// <summary>One run, with the processor time of all replicas.</summary>
+internal sealed record ClusterRun(LoadResult Load, double CpuSeconds);

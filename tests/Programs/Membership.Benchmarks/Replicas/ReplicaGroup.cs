@@ -17,16 +17,15 @@ internal sealed class ReplicaGroup : ProcessCluster
         : base(Enumerable.Range(0, count).Select(ReplicaPlan.IdOf), options.MakeFolder().FullName)
     {
         _setup = setup ?? new();
-        var runtimeConfig = _setup.HasRuntimeDefaults ? HiddenMode.WriteRuntimeDefaults(Folder) : null;
-        Launcher = launch => HiddenMode.Start(launch.Arguments, runtimeConfig);
+        Launcher = launch => Build.Start(launch.Arguments, Folder);
         if (_setup.RoundTrip == TimeSpan.Zero) return;
         _behindRelays = [.. LoopbackPorts.Take(2 * count).Select(address => address.Port).Chunk(2)];
         foreach (var (known, behind) in Ids.Select(PortsOf).Zip(_behindRelays))
             _relays.AddRange(new(known.Raft.Port, behind[0], _setup.RoundTrip), new(known.Peer.Port, behind[1], _setup.RoundTrip));
     }
 
-    /// <summary>The hidden mode of the processes. It must answer the command <c>status</c>.</summary>
-    public string Mode { get; init; } = ReplicaProcess.Mode;
+    /// <summary>The build for the next starts.</summary>
+    public HostBuild Build { get; set; } = HostBuild.Own;
 
     /// <summary>The size of the log after which a snapshot is taken. The default is that of the library.</summary>
     public long SnapshotBytes { get; init; } = 64L << 20;
@@ -34,6 +33,8 @@ internal sealed class ReplicaGroup : ProcessCluster
     public int Count => Ids.Count;
 
     public IReadOnlyList<ChildProcess> Processes => [.. Ids.Select(ProcessOf)];
+
+    public int[] ProcessIds => [.. Processes.Select(process => process.Id)];
 
     /// <summary>Starts new replicas, and returns when one of them leads.</summary>
     public static async Task<ReplicaGroup> StartAsync(Options options, GroupSetup? setup = null)
@@ -55,7 +56,7 @@ internal sealed class ReplicaGroup : ProcessCluster
     {
         int[] ports = [.. Ids.Select(PortsOf).SelectMany(one => new[] { one.Raft.Port, one.Peer.Port, one.Wire.Port })];
         var plan = new ReplicaPlan(index, ports, DataOf(Ids[index]), bootstrap, SnapshotBytes) { Setup = _setup, BehindRelays = _behindRelays?[index] };
-        Launch(Ids[index], HiddenMode.ArgumentsOf(Mode, plan));
+        Launch(Ids[index], HiddenMode.ArgumentsOf(ReplicaProcess.Mode, plan));
         return ProcessOf(Ids[index]).ReadyAsync<bool>();
     }
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
-using Membership.Benchmarks.Embedded;
 using Membership.Benchmarks.Infrastructure;
-using Membership.Benchmarks.Load;
+using Membership.Benchmarks.Real;
 using Membership.Protocol.Tokens;
 using Membership.Registry;
 using Membership.Registry.Wire;
@@ -17,7 +16,7 @@ internal static class ReplicaProcess
 
     public static async Task<int> RunAsync(string planText)
     {
-        var plan = JsonSerializer.Deserialize<ReplicaPlan>(planText)!;
+        var plan = JsonSerializer.Deserialize<ReplicaPlan>(planText, CommandJson.ForBuild)!;
         // With cut links the package logs an error for each request. Faults that stop a replica are in its status.
         using var loggers = LoggerFactory.Create(log => log
             .SetMinimumLevel(LogLevel.Error)
@@ -34,14 +33,14 @@ internal static class ReplicaProcess
         await using var server = Serve(handlers, plan, loggers);
         await server.StartAsync();
         var membership = handlers.CreateClient();
-        var (callers, embedded) = (new CallerPool(), new EmbeddedCallers(replica, membership));
+        var callers = new HostCallers(membership);
         await new CommandLoop()
             .On<object?>("status", _ => Task.FromResult<object>(Describe(replica)))
             .On<object?>("heap", _ => Task.FromResult<object>(GC.GetTotalMemory(forceFullCollection: true)))
+            .On<object?>("read", async _ => (await membership.Within(Wait.Limit).GetNetworkAsync(new(1))).Require() is not null)
             .On<SeedOrder>("seed", async order => await order.RunAsync(membership))
-            .On<LoadOrder>("load", async order => await callers.RunAsync(order, _ => new ClientTarget(membership)))
-            .On<EmbeddedOrder>("embedded", async order => await embedded.RunAsync(order))
-            .On<HostMix>("mix", async order => await embedded.MixAsync(order))
+            .On<Fleet>("fleet", async fleet => await fleet.SeedAsync(membership))
+            .On<HostOrder>("mix", async order => await callers.RunAsync(order))
             .On<string[]>("cut", others =>
             {
                 foreach (var other in others) links.Cut(other);

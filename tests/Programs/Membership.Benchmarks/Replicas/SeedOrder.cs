@@ -4,17 +4,15 @@ using Membership.Protocol.Signing;
 namespace Membership.Benchmarks.Replicas;
 
 /// <summary>The first content of a new cluster.</summary>
-/// <param name="Keys">The public keys of the first nodes in base64. They are registered one after another, so that their ids follow this order.</param>
-/// <param name="Nodes">The number of additional nodes with random keys.</param>
+/// <param name="Nodes">The number of nodes with random keys.</param>
 /// <param name="Networks">The number of open enterprise networks of the first node, with ids from 1.</param>
-internal sealed record SeedOrder(string[] Keys, int Nodes, int Networks)
+internal sealed record SeedOrder(int Nodes, int Networks)
 {
     private static readonly ParallelOptions AtOnce = new() { MaxDegreeOfParallelism = 1024 };
 
     /// <summary>Adds the content as an admin.</summary>
     public async Task<bool> RunAsync(IMembership membership)
     {
-        foreach (var key in Keys) (await membership.RegisterNodeAsync(new PublicKey(Convert.FromBase64String(key)))).Require();
         await Parallel.ForAsync(0, Nodes, AtOnce, async (_, cancel) => (await membership.RegisterNodeAsync(NewKey(), cancel: cancel)).Require());
         await Parallel.ForAsync(1, Networks + 1, AtOnce, async (number, cancel) =>
             (await membership.CreateNetworkAsync(new() { Creator = new(1), Name = $"net-{number}", Enterprise = true }, cancel)).Require());

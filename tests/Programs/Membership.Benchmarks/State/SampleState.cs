@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics;
-using Membership.Queries;
 using Membership.State;
 
 namespace Membership.Benchmarks.State;
@@ -29,9 +28,6 @@ internal sealed class SampleState
     public MembershipStore Store => _store;
 
     public MembershipState State => _store.Current;
-
-    /// <summary>Whether a member is read after each entry, as queries do.</summary>
-    public bool IsReadBetween { get; set; }
 
     /// <summary>Registers the given number of nodes with consecutive ids, and returns the first id.</summary>
     public NodeId Register(int count)
@@ -69,7 +65,6 @@ internal sealed class SampleState
         var start = ThreadTime.Now;
         var applied = _store.Apply(_store.AppliedIndex + 1, 1, entry);
         var took = ThreadTime.Now - start;
-        if (IsReadBetween) _ = _store.Read(0, static (state, _) => new Viewer(state, Actor.Admin()).GetMemberTags(new(1), new(1)));
         foreach (var outcome in applied.Outcomes)
         {
             if (!outcome.IsOk) throw new InvalidOperationException($"{outcome.Code} at revision {outcome.Revision}");
@@ -80,7 +75,11 @@ internal sealed class SampleState
 
     /// <summary>Returns entries with an admin's mutations, without applying them.</summary>
     public List<ReadOnlySequence<byte>> EncodeAll(IEnumerable<Mutation> mutations, int perEntry = MutationsPerEntry) =>
-        [.. mutations.Select(static mutation => (Actor.Admin(), mutation)).Chunk(perEntry).Select(chunk => Encode(chunk))];
+        EncodeAllAs(mutations.Select(static mutation => (Actor.Admin(), mutation)), perEntry);
+
+    /// <summary>Returns entries with an actor for each mutation, without applying them.</summary>
+    public List<ReadOnlySequence<byte>> EncodeAllAs(IEnumerable<(Actor Actor, Mutation Mutation)> mutations, int perEntry = MutationsPerEntry) =>
+        [.. mutations.Chunk(perEntry).Select(chunk => Encode(chunk))];
 
     private ReadOnlySequence<byte> Encode(IEnumerable<(Actor Actor, Mutation Mutation)> mutations)
     {

@@ -56,10 +56,11 @@ internal sealed class PeerCrowd(int[] ports, int leaderPort) : IAsyncDisposable
     }
 
     /// <summary>Opens the missing streams, and returns when each has its list.</summary>
-    public Task OpenAsync() => Parallel.ForEachAsync(
+    /// <param name="atOnce">The number of streams that wait for their lists at the same time.</param>
+    public Task OpenAsync(int atOnce = OpenedAtOnce) => Parallel.ForEachAsync(
         _networks.SelectMany(members => members)
             .Where(node => !_streams.ContainsKey(node) && _streams.TryAdd(node, new() { AddsIds = _rules is not null })).ToList(),
-        new ParallelOptions { MaxDegreeOfParallelism = OpenedAtOnce },
+        new ParallelOptions { MaxDegreeOfParallelism = atOnce },
         async (node, _) => await _streams[node].OpenAsync(ports[node.Value % ports.Length], node));
 
     /// <summary>Closes the streams. Throws when one of them has ended earlier.</summary>

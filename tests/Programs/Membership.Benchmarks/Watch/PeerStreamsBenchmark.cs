@@ -24,6 +24,7 @@ internal static class PeerStreamsBenchmark
     {
         if (options.Wants("unrelated")) await MeasureUnrelatedAsync(options);
         if (options.Wants("related")) await MeasureRelatedAsync(options);
+        if (options.Wants("crowd")) await MeasureCrowdAsync(options);
         var mesh = options.Wants("large") ? await MeasureLargeAsync(options) : null;
         var teams = options.Wants("teams") ? await MeasureTeamsAsync(options) : null;
         if (mesh is null || teams is null) return 0;
@@ -54,7 +55,7 @@ internal static class PeerStreamsBenchmark
 
         new Figure("peer_streams_share", "x", "0.9").Print(new Spread(shares));
 
-        async Task<double> RunAsync(TimeSpan length) => (await cluster.RunAsync(Operation.Mutations, Callers, length, isThroughWire: true)).Load.PerSecond;
+        async Task<double> RunAsync(TimeSpan length) => (await cluster.RunAsync(Callers, length)).Load.PerSecond;
     }
 
     private static async Task MeasureRelatedAsync(Options options)
@@ -93,35 +94,50 @@ internal static class PeerStreamsBenchmark
         }
     }
 
-    private static async Task<Costs> MeasureLargeAsync(Options options)
+    // All streams of one network connect at the same moment: first to new replicas, and then again after all have lost their connections.
+    private static async Task MeasureCrowdAsync(Options options)
     {
-        var size = options.Clients(Streams)[0];
+        var size = options.Clients(Streams);
         await using var replicas = await ReplicaGroup.StartAsync(options);
         await using var crowd = await CrowdAtAsync(replicas);
         await crowd.AddNetworksAsync(1, size);
-        var (term, heap, start) = (await crowd.ReadTermAsync(), await HeapBytesAsync(replicas), Stopwatch.GetTimestamp());
-        await crowd.OpenAsync();
-        new Figure("peer_large_lists", "s").Print(Stopwatch.GetElapsedTime(start).TotalSeconds);
-        new Figure("peer_large_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / size);
+        var term = await crowd.ReadTermAsync();
+        List<double> seconds = [];
+        while (seconds.Count <= options.Rounds(full: 5, quick: 1))
+        {
+            var clock = Stopwatch.StartNew();
+            await crowd.OpenAsync(atOnce: size);
+            seconds.Add(clock.Elapsed.TotalSeconds);
+            crowd.Close();
+        }
 
-        // The new processes have compiled their code during the first lists.
-        crowd.Close();
-        start = Stopwatch.GetTimestamp();
+        new Figure("peer_crowd_first_lists", "s").Print(seconds[0]);
+        new Figure("peer_crowd_lists", "s").Print(new Spread(seconds.Skip(1)));
+        new Figure("peer_crowd_elections", "terms", "<=0").Print(await crowd.ReadTermAsync() - term);
+    }
+
+    private static async Task<Costs> MeasureLargeAsync(Options options)
+    {
+        var size = options.Clients(Streams);
+        await using var replicas = await ReplicaGroup.StartAsync(options);
+        await using var crowd = await CrowdAtAsync(replicas);
+        await crowd.AddNetworksAsync(1, size);
+        var (term, heap) = (await crowd.ReadTermAsync(), await HeapBytesAsync(replicas));
         await crowd.OpenAsync();
-        new Figure("peer_large_lists_warm", "s").Print(Stopwatch.GetElapsedTime(start).TotalSeconds);
+        new Figure("peer_large_memory", "KiB").Print((await HeapBytesAsync(replicas) - heap) / 1024.0 / size);
         var rare = PrintCost("peer_large_rare", await crowd.ChangeAsync(1, Round, CpuOf(replicas)));
 
         // The two systems take turns. Both keep their streams open meanwhile.
-        await using var etcd = EtcdGroup.Version is null ? null : await EtcdGroup.StartAsync(options, keys: size);
-        using var watchers = etcd is null ? null : new EtcdCrowd(etcd, await etcd.ConnectAsync());
-        await (watchers?.OpenAsync(size) ?? Task.CompletedTask);
+        await using var etcd = await EtcdGroup.StartAsync(options, keys: size);
+        using var watchers = new EtcdCrowd(etcd, await etcd.ConnectAsync());
+        await watchers.OpenAsync(size);
         await crowd.ChangeAsync(Rate, Round, CpuOf(replicas));
         List<FanOut> own = [], others = [];
         for (var round = 0; round < options.Rounds(full: 5, quick: 2); round++)
         {
             own.Add(await crowd.ChangeAsync(Rate, Round, CpuOf(replicas)));
-            if (watchers is not null) others.Add(await watchers.ChangeAsync(Rate, Round));
-            Console.WriteLine($"round {round + 1}: ms of CPU for a change: {own[^1].CpuMs:0.0}; etcd: {others.LastOrDefault()?.CpuMs:0.0}");
+            others.Add(await watchers.ChangeAsync(Rate, Round));
+            Console.WriteLine($"round {round + 1}: ms of CPU for a change: {own[^1].CpuMs:0.0}; etcd: {others[^1].CpuMs:0.0}");
         }
 
         var frequent = Print("peer_large", own);
@@ -129,18 +145,14 @@ internal static class PeerStreamsBenchmark
         new Figure("peer_large_elections", "terms").Print(await crowd.ReadTermAsync() - term);
         new Figure("peer_large_new_lists", "lists").Print(crowd.NewLists);
         crowd.Close();
-        if (watchers is not null)
-        {
-            Print("etcd_large", others);
-            new Figure("peer_large_cpu_vs_etcd", "x").Print(new Spread(own.Zip(others, (one, other) => one.CpuMs / other.CpuMs)));
-        }
-
+        Print("etcd_large", others);
+        new Figure("peer_large_cpu_vs_etcd", "x").Print(new Spread(own.Zip(others, (one, other) => one.CpuMs / other.CpuMs)));
         return new(rare, frequent, kick);
     }
 
     private static async Task<Costs> MeasureTeamsAsync(Options options)
     {
-        var size = options.Clients(Streams)[0];
+        var size = options.Clients(Streams);
         await using var replicas = await ReplicaGroup.StartAsync(options);
         await using var crowd = await CrowdAtAsync(replicas);
         await crowd.AddNetworksAsync(1, size);
@@ -191,12 +203,19 @@ internal static class PeerStreamsBenchmark
         return run.CpuMs;
     }
 
-    private static Func<double> CpuOf(ReplicaGroup replicas) => () => replicas.Processes.Sum(process => process.Usage().CpuSeconds);
+    private static Func<double> CpuOf(ReplicaGroup replicas) => () => replicas.Processes.Sum(process => process.CpuSeconds());
 
     private static async Task<PeerCrowd> CrowdAtAsync(ReplicaGroup replicas) =>
         new([.. Enumerable.Range(0, replicas.Count).Select(replicas.WirePortOf)], replicas.WirePortOf(await replicas.LeaderAsync()));
 
-    private static async Task<long> HeapBytesAsync(ReplicaGroup replicas) => (await Task.WhenAll(replicas.Processes.Select(process => process.AskAsync<long>("heap")))).Sum();
+    // A forced collection stops its replica. On shared processors, three at once would take longer than an election timeout.
+    private static async Task<long> HeapBytesAsync(ReplicaGroup replicas)
+    {
+        var bytes = 0L;
+        foreach (var process in replicas.Processes) bytes += await process.AskAsync<long>("heap");
+        await replicas.LeaderAsync();
+        return bytes;
+    }
 
     /// <summary>The milliseconds of the replicas' processor time for a rare new endpoint, a frequent one, and a kick.</summary>
     private sealed record Costs(double Rare, double Frequent, double Kick);

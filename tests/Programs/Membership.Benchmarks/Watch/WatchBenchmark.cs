@@ -13,7 +13,7 @@ internal static class WatchBenchmark
 
     private static readonly Figure Share = new("watch_5000_share", "x", "0.9");
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(45);
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(5);
 
     public static async Task<int> RunAsync(Options options)
     {
@@ -28,7 +28,7 @@ internal static class WatchBenchmark
     {
         await using var cluster = await LoadedCluster.StartAsync(options);
         await RunAsync(WarmUp);
-        var (with, without) = (new List<ClusterRun[]>(), new List<ClusterRun[]> { await RunTurnAsync() });
+        var (with, without) = (new List<ClusterRun>(), new List<ClusterRun> { await RunTurnAsync() });
         for (var turn = 0; turn < options.Rounds(full: 5, quick: 2); turn++)
         {
             await using (var watchers = HiddenMode.Start(WatchProcess.Mode, new()))
@@ -48,25 +48,24 @@ internal static class WatchBenchmark
 
         Console.WriteLine($"with watchers: {Describe(with)}");
         Console.WriteLine($"without watchers: {Describe(without)}");
-        var shares = new Spread(with.Select((runs, turn) => 2 * PerSecond(runs) / (PerSecond(without[turn]) + PerSecond(without[turn + 1]))));
+        var shares = new Spread(with.Select((run, turn) => 2 * PerSecond(run) / (PerSecond(without[turn]) + PerSecond(without[turn + 1]))));
         Console.WriteLine($"ratio in each round: {shares.ToText("0.00")}");
         Share.Print(shares.Median);
 
-        async Task<ClusterRun[]> RunTurnAsync()
+        async Task<ClusterRun> RunTurnAsync()
         {
             await RunAsync(Settling);
-            return [await RunAsync(options.Run), await RunAsync(options.Run)];
+            return await RunAsync(options.Run);
         }
 
-        Task<ClusterRun> RunAsync(TimeSpan length) => cluster.RunAsync(Operation.Mutations, Callers, length, isThroughWire: true);
+        Task<ClusterRun> RunAsync(TimeSpan length) => cluster.RunAsync(Callers, length);
     }
 
-    private static double PerSecond(ClusterRun[] turn) => turn.Average(run => run.Load.PerSecond);
+    private static double PerSecond(ClusterRun turn) => turn.Load.PerSecond;
 
-    private static string Describe(IReadOnlyCollection<ClusterRun[]> turns)
+    private static string Describe(IReadOnlyCollection<ClusterRun> turns)
     {
-        var runs = turns.SelectMany(turn => turn).ToArray();
-        var cpu = runs.Sum(run => run.Leader.CpuSeconds + run.Followers.CpuSeconds) / runs.Sum(run => run.Load.Done);
+        var cpu = turns.Sum(run => run.CpuSeconds) / turns.Sum(run => run.Load.Done);
         return $"{new Spread(turns.Select(PerSecond)).ToText()} mutations per second; the replicas need {1e6 * cpu:0} µs of CPU for each";
     }
 }
