@@ -19,6 +19,12 @@ internal sealed class InnerNode<TKey, TValue> : Node<TKey, TValue>
     {
     }
 
+    /// <summary>Creates a node that takes over the entries. They must not belong to another node.</summary>
+    public InnerNode(EditMark? owner, in NodeEntries<TKey, Child> entries)
+        : this(owner, entries, SizeOf(entries.InUse))
+    {
+    }
+
     private InnerNode(EditMark? owner, in NodeEntries<TKey, Child> entries, int size)
         : base(owner)
     {

@@ -1,14 +1,14 @@
 namespace Membership.Collections;
 
 /// <summary>A node of an <see cref="OrderedMap{TKey,TValue}"/>: a leaf with values or an inner node with children.</summary>
-/// <remarks>Only the batch of edits that created a node can change it. An edit that removes the last entry of a node also removes the node.</remarks>
+/// <remarks>Only a batch of edits that owns a node can change it. An edit that removes the last entry of a node also removes the node.</remarks>
 internal abstract class Node<TKey, TValue>
     where TKey : IComparable<TKey>
 {
-    private readonly EditMark? _owner;
+    private readonly long _generation;
 
     /// <summary>Creates a node. The batch of <paramref name="owner"/> can change it in place. Without an owner, the node is immutable.</summary>
-    protected Node(EditMark? owner) => _owner = owner;
+    protected Node(EditMark? owner) => _generation = owner?.Generation ?? EditMark.Immutable;
 
     /// <summary>The number of map entries in the subtree of this node.</summary>
     public int Size { get; protected set; }
@@ -54,22 +54,13 @@ internal abstract class Node<TKey, TValue>
     public abstract int CheckStructure(bool last);
 
     /// <summary>Returns true when the batch of <paramref name="mark"/> can change this node in place.</summary>
-    protected bool IsOwnedBy(EditMark? mark) => mark is not null && ReferenceEquals(_owner, mark);
+    protected bool IsOwnedBy(EditMark? mark) => mark is not null && mark.Owns(_generation);
 
     /// <summary>Throws unless <paramref name="holds"/> is true.</summary>
     protected static void Check(bool holds, string rule)
     {
         if (!holds) throw new InvalidOperationException($"Broken map: {rule}.");
     }
-}
-
-/// <summary>
-/// Identifies one batch of edits. Until a batch publishes its maps, it changes its own map nodes in place. After the maps are published, the mark must not be
-/// used.
-/// </summary>
-/// <remarks>Marks have no state and are compared by reference, so each new object identifies a new batch.</remarks>
-internal sealed class EditMark
-{
 }
 
 /// <summary>Carries the arguments of an insertion down the tree, and the result of a split back up.</summary>

@@ -56,6 +56,14 @@ internal readonly struct NodeEntries<TKey, TSlot>
     public static NodeEntries<TKey, TSlot> Pair(TKey key1, TSlot slot1, TKey key2, TSlot slot2) =>
         new([new(key1, slot1), new(key2, slot2)], 2);
 
+    /// <summary>Copies entries with ascending keys into an array of the full capacity.</summary>
+    public static NodeEntries<TKey, TSlot> Of(ReadOnlySpan<Entry> entries)
+    {
+        var copy = Allocated(entries.Length, NodeFill.Max);
+        entries.CopyTo(copy._array);
+        return copy;
+    }
+
     /// <summary>
     /// Returns the index of the greatest key that is not greater than <paramref name="key"/>; 0 when there is none. The method never reads the key at
     /// index 0. The entries must not be empty.
@@ -222,12 +230,16 @@ internal readonly struct NodeEntries<TKey, TSlot>
     }
 
     /// <summary>A key and its slot.</summary>
-    internal struct Entry(TKey key, TSlot slot)
+    internal struct Entry(TKey key, TSlot slot) : IComparable<Entry>
     {
         public readonly TKey Key = key;
 
         /// <summary>The value or child.</summary>
         public TSlot Slot = slot;
+
+        /// <summary>Compares the keys.</summary>
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public readonly int CompareTo(Entry other) => Key.CompareTo(other.Key);
     }
 }
 

@@ -35,6 +35,21 @@ internal readonly partial struct OrderedMap<TKey, TValue>
     /// <summary>True when the map has no entries.</summary>
     public bool IsEmpty => _root is null;
 
+    /// <summary>Returns a map of many entries. Of entries with equal keys, the map has one.</summary>
+    /// <param name="entries">The entries in any order. The method uses them as its buffer.</param>
+    /// <param name="mark">The mark of the current batch; null for none.</param>
+    public static OrderedMap<TKey, TValue> Of(Span<NodeEntries<TKey, TValue>.Entry> entries, EditMark? mark)
+    {
+        entries.Sort();
+        var count = 0;
+        foreach (var entry in entries)
+        {
+            if (count == 0 || entry.CompareTo(entries[count - 1]) > 0) entries[count++] = entry;
+        }
+
+        return new(SortedLoad<TKey, TValue>.Build(entries[..count], mark));
+    }
+
     /// <summary>Finds the value of <paramref name="key"/>.</summary>
     public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value)
     {
@@ -171,14 +186,30 @@ internal readonly partial struct OrderedMap<TKey, TValue>
         Cursors cursors = default;
         Span<Node<TKey, TValue>?> nodes = cursors;
         nodes = nodes[..keys.Length];
-        nodes.Fill(_root);
-        while (nodes[0] is InnerNode<TKey, TValue>) MoveDown(keys, nodes);
+        FindLeaves(keys, nodes);
         for (var i = 0; i < nodes.Length; i++)
         {
             ref readonly NodeEntries<TKey, TValue> entries = ref ((LeafNode<TKey, TValue>)nodes[i]!).Entries;
             var at = entries.CountLess(keys[i], out var found);
             if (found) values[i] = entries.SlotAt(at);
         }
+    }
+
+    /// <summary>Loads the leaves of several keys into the processor's cache, as <see cref="GetMany"/> does.</summary>
+    public void PrefetchMany(ReadOnlySpan<TKey> keys)
+    {
+        if (_root is null || keys.IsEmpty) return;
+        Cursors cursors = default;
+        FindLeaves(keys, cursors[..keys.Length]);
+    }
+
+    /// <summary>Loads the entries of the root into the processor's cache.</summary>
+    public void PrefetchRoot() => _root?.PrefetchEntries();
+
+    private void FindLeaves(ReadOnlySpan<TKey> keys, Span<Node<TKey, TValue>?> nodes)
+    {
+        nodes.Fill(_root);
+        while (nodes[0] is InnerNode<TKey, TValue>) MoveDown(keys, nodes);
     }
 
     // All leaves have the same depth, so the nodes are either all inner nodes or all leaves.

@@ -65,10 +65,12 @@ internal sealed class EntryRun(Draft state)
 
         state.RemoveMembersOfDeleted();
         state.TrimTrails();
+        var work = _work.ToImmutable();
+        _work.Clear();
         return new(ImmutableCollectionsMarshal.AsImmutableArray(outcomes), _events.DrainToImmutable(), IsReadable: true)
         {
             Networks = state.TakeNetworkVersions(),
-            Work = _work.DrainToImmutable(),
+            Work = work,
             Effort = _effort,
         };
     }
@@ -167,6 +169,10 @@ internal sealed class EntryRun(Draft state)
         {
             if (saved is not null) state.RollBack(saved);
             outcome = new(room, _context.Revision);
+        }
+        else if (saved is not null)
+        {
+            state.Release(saved);
         }
 
         Leases.EndGraceIfRenewed(state);

@@ -12,18 +12,43 @@ internal sealed class Lookahead(Draft state)
     // With fewer keys there are too few waits to overlap.
     private const int KeysMin = 4;
 
-    // With fewer memberships or networks, their records are usually in the cache anyway.
+    // With fewer memberships, networks or sessions, their records are usually in the cache anyway.
     private const int MembersMin = 20_000;
     private const int NetworksMin = 2_000;
+    private const int SessionsMin = 2_000;
 
     private readonly Node?[] _nodes = new Node?[Prefetch.KeysMax];
     private readonly Network?[] _networks = new Network?[Prefetch.KeysMax];
+    private readonly Session?[] _sessions = new Session?[Prefetch.KeysMax];
 
-    /// <summary>Loads the nodes, networks and memberships of these mutations.</summary>
+    /// <summary>Loads the sessions, nodes, networks and memberships of these mutations.</summary>
     /// <param name="proposals">Up to <see cref="Prefetch.KeysMax"/> proposals.</param>
     public void FetchRecords(ReadOnlySpan<DecodedProposal> proposals)
     {
-        if (state.Tables.Members.Count < MembersMin) return;
+        if (proposals.Length < KeysMin) return;
+        if (state.Tables.Sessions.Count >= SessionsMin) FetchSessions(proposals);
+        if (state.Tables.Members.Count >= MembersMin) FetchMemberships(proposals);
+    }
+
+    private void FetchSessions(ReadOnlySpan<DecodedProposal> proposals)
+    {
+        Span<SessionKey> keys = stackalloc SessionKey[proposals.Length];
+        Span<ulong> callers = stackalloc ulong[proposals.Length];
+        for (var i = 0; i < keys.Length; i++)
+        {
+            keys[i] = SessionKey.Of(proposals[i].Header.Actor, proposals[i].Header.RequestId.Client);
+            callers[i] = keys[i].Caller;
+        }
+
+        var sessions = _sessions.AsSpan(0, keys.Length);
+        state.Tables.Sessions.GetMany(keys, sessions);
+        foreach (ref var session in sessions) Prefetch.Object(ref session);
+        state.Tables.Shares.InSessions.PrefetchMany(callers);
+        foreach (var session in sessions) session?.Outcomes.PrefetchRoot();
+    }
+
+    private void FetchMemberships(ReadOnlySpan<DecodedProposal> proposals)
+    {
         Span<NodeNetworkKey> keys = stackalloc NodeNetworkKey[Prefetch.KeysMax];
         var count = 0;
         foreach (ref readonly var proposal in proposals)
@@ -36,8 +61,24 @@ internal sealed class Lookahead(Draft state)
         if (state.Tables.Networks.Count >= NetworksMin) FetchNetworks(keys[..count]);
         Span<JoinKey> joins = stackalloc JoinKey[Prefetch.KeysMax];
         state.Tables.Members.GetMany(keys[..count], joins);
-        Span<NodeId> members = stackalloc NodeId[Prefetch.KeysMax];
-        state.Tables.MembersByJoin.GetMany(joins[..count], members);
+        state.Tables.MembersByJoin.PrefetchMany(joins[..count]);
+    }
+
+    // A membership is in two indexes by the end of its node.
+    private void FetchEnds(ReadOnlySpan<NodeNetworkKey> keys, ReadOnlySpan<NodeId> nodes)
+    {
+        Span<NodeEnd> ends = stackalloc NodeEnd[keys.Length];
+        state.Tables.Ends.Nodes.GetMany(nodes, ends);
+        Span<TimeKey> byEnd = stackalloc TimeKey[keys.Length];
+        Span<NetworkTimeKey> byNetwork = stackalloc NetworkTimeKey[keys.Length];
+        for (var i = 0; i < keys.Length; i++)
+        {
+            byEnd[i] = new(ends[i].Earlier, keys[i].Network, nodes[i].Value);
+            byNetwork[i] = new(keys[i].Network, ends[i].Earlier, nodes[i]);
+        }
+
+        state.Tables.Ends.MembersByEnd.PrefetchMany(byEnd);
+        state.Tables.Ends.MembersByNetwork.PrefetchMany(byNetwork);
     }
 
     private void FetchNodes(ReadOnlySpan<NodeNetworkKey> keys)
@@ -46,6 +87,7 @@ internal sealed class Lookahead(Draft state)
         for (var i = 0; i < keys.Length; i++) ids[i] = keys[i].Node;
         state.Tables.Nodes.GetMany(ids[..keys.Length], _nodes);
         foreach (ref var node in _nodes.AsSpan(0, keys.Length)) Prefetch.Object(ref node);
+        if (!state.Tables.Ends.Nodes.IsEmpty) FetchEnds(keys, ids[..keys.Length]);
     }
 
     private void FetchNetworks(ReadOnlySpan<NodeNetworkKey> keys)
@@ -54,7 +96,6 @@ internal sealed class Lookahead(Draft state)
         for (var i = 0; i < keys.Length; i++) ids[i] = keys[i].Network;
         state.Tables.Networks.GetMany(ids[..keys.Length], _networks);
         foreach (ref var network in _networks.AsSpan(0, keys.Length)) Prefetch.Object(ref network);
-        Span<NodeId> owners = stackalloc NodeId[Prefetch.KeysMax];
-        state.Tables.Owners.GetMany(ids[..keys.Length], owners);
+        state.Tables.Owners.PrefetchMany(ids[..keys.Length]);
     }
 }

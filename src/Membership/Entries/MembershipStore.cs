@@ -16,8 +16,8 @@ namespace Membership;
 /// </para>
 /// <para>
 /// The store changes a state in place unless a reader keeps it, because copying is several times slower. The next entry waits briefly for readers inside
-/// <see cref="Read"/>, and copies the state when a reader takes longer. A reader waits only while an entry is being applied, at most a few milliseconds. After
-/// a reader has kept a state, readers can keep the next states without waiting.
+/// <see cref="Read"/>, and copies what it changes while a reader takes longer. A reader waits only while an entry is being applied, at most a few
+/// milliseconds. After a reader has kept a state, readers can keep the next states without waiting.
 /// </para>
 /// </remarks>
 public sealed class MembershipStore
@@ -109,8 +109,7 @@ public sealed class MembershipStore
         if (frame.StateVersion is { } version) RequireKnown("state version", version, before.Limits);
 
         // A reader that still waits for the previous entry must not wait for this entry, too.
-        if (Volatile.Read(ref _waiting) > 0) before.TryMarkShared();
-        _draft.Continue(before);
+        _draft.Continue(before, staysReadable: Volatile.Read(ref _waiting) > 0);
         try
         {
             var applied = isReadable ? _run.Run(frame, term) : new AppliedEntry([], [], IsReadable: false);

@@ -85,6 +85,7 @@ public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mut
             return Reject(c, code, new() { FailedStep = i });
         }
 
+        if (saved is not null) c.State.Release(saved);
         c.Transaction = new() { Steps = done.TakeResults() };
         return Code.Ok;
     }

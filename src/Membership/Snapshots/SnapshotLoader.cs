@@ -5,12 +5,13 @@ using Membership.State;
 
 namespace Membership.Snapshots;
 
-/// <summary>Builds a state from its records. The loader uses the same methods as mutations. These methods also build the indexes and the digest.</summary>
+/// <summary>Builds a state from its records. The methods of the draft also build the indexes and the digest, the largest indexes in one step.</summary>
 internal sealed class SnapshotLoader
 {
     private readonly SnapshotHeader _header;
     private readonly Limits _limits;
     private readonly Draft _draft;
+    private readonly List<KeyValuePair<NodeId, NodeEnd>> _nodeEnds = [];
     private RecordKind _kind;
     private bool _hasHeader;
     private NodeNetworkKey _highestMember;
@@ -33,6 +34,7 @@ internal sealed class SnapshotLoader
         {
             var kind = (RecordKind)r.ReadByte();
             if (kind < _kind) throw new FormatViolationException("records out of order");
+            if (kind != _kind) EndKind();
             _kind = kind;
             Load(kind, ref r);
             RecordCount++;
@@ -45,6 +47,7 @@ internal sealed class SnapshotLoader
         if (!_hasHeader) throw new SnapshotFormatException("no state header", offset);
         if (RecordCount != _header.RecordCount)
             throw new SnapshotFormatException($"{RecordCount} records instead of {_header.RecordCount}", offset);
+        EndKind();
         _draft.FindMembersOfDeleted();
         var state = _draft.Publish(_header.Index, _header.Term);
         if (state.Digest != _header.Digest || SnapshotWriter.HeaderOf(state) != _header)
@@ -52,6 +55,12 @@ internal sealed class SnapshotLoader
         foreach (var violation in Invariants.CheckRecords(state))
             throw new SnapshotFormatException($"invariant {violation}", offset);
         return state;
+    }
+
+    private void EndKind()
+    {
+        if (_kind == RecordKind.Member) _draft.IndexJoinOrder();
+        if (_kind == RecordKind.NodeEnd) _draft.PutNodeEnds(_nodeEnds);
     }
 
     private void Load(RecordKind kind, ref FieldReader r)
@@ -122,7 +131,7 @@ internal sealed class SnapshotLoader
                 break;
             case RecordKind.NodeEnd:
                 var (ending, end) = RecordFormat.ReadNodeEnd(ref r);
-                _draft.PutNodeEnd(ending, end);
+                _nodeEnds.Add(new(ending, end));
                 break;
             case RecordKind.MemberEnd:
                 var ofMember = RecordFormat.ReadMemberEnd(ref r);
@@ -166,7 +175,7 @@ internal sealed class SnapshotLoader
         if (new NodeNetworkKey(node, network) is var key && key.CompareTo(_highestMember) > 0)
         {
             _highestMember = key;
-            _draft.AddMember(network, node, member);
+            _draft.RestoreMember(network, node, member);
         }
         else
         {

@@ -2,6 +2,9 @@ namespace Membership.State;
 
 internal sealed partial class Draft
 {
+    // Moving the index entries of a typical node takes about as long as building them anew for this number of memberships.
+    private const int MembershipsIndexedForOneNode = 100;
+
     /// <summary>Returns the expiry that is this number of ms ahead; <see cref="EndTables.Never"/> for 0.</summary>
     public long EndIn(long ms) => ms == 0 ? EndTables.Never : EndTables.Move(ClusterClock.NowOfEnds(Header), ms);
 
@@ -13,27 +16,26 @@ internal sealed partial class Draft
     /// <summary>Sets the ends of a node. This takes a step for each of its memberships.</summary>
     public void PutNodeEnd(NodeId node, NodeEnd end)
     {
-        ref var ends = ref Tables.Ends;
-        var old = EndOfNode(node);
+        var old = ExchangeEnd(node, end);
         if (old == end) return;
-        if (old != NodeEnd.None)
-        {
-            Subtract(_hasher.Hash(node, old));
-            ends.NodesByEnd = ends.NodesByEnd.Remove(new(old.Earlier, default, node.Value), _mark);
-        }
-
-        if (end != NodeEnd.None)
-        {
-            Add(_hasher.Hash(node, end));
-            ends.NodesByEnd = ends.NodesByEnd.Set(new(end.Earlier, default, node.Value), default, _mark);
-        }
-
-        ends.Nodes = end == NodeEnd.None ? ends.Nodes.Remove(node, _mark) : ends.Nodes.Set(node, end, _mark);
         foreach (var network in Tables.Members.NetworksOf(node))
         {
-            var own = ends.OwnEndOf(network, node);
+            var own = Tables.Ends.OwnEndOf(network, node);
             MoveEnd(network, node, Math.Min(own, old.Earlier), Math.Min(own, end.Earlier));
         }
+    }
+
+    /// <summary>Sets the ends of many nodes. Unless they are few among all that expire, the indexes of the memberships are built anew.</summary>
+    public void PutNodeEnds(List<KeyValuePair<NodeId, NodeEnd>> ends)
+    {
+        if (ends.Count <= Tables.Ends.MembersByEnd.Count / MembershipsIndexedForOneNode)
+        {
+            foreach (var (node, end) in ends) PutNodeEnd(node, end);
+            return;
+        }
+
+        foreach (var (node, end) in ends) ExchangeEnd(node, end);
+        Tables.Ends.IndexMembers(Tables.Members, _mark);
     }
 
     /// <summary>Sets the end that a membership has of its own.</summary>
@@ -48,6 +50,29 @@ internal sealed partial class Draft
         if (end.Time != EndTables.Never) Add(_hasher.Hash(key, end));
         ends.Members = end.Time == EndTables.Never ? ends.Members.Remove(key, _mark) : ends.Members.Set(key, end, _mark);
         MoveEnd(network, node, Math.Min(old.Time, ofNode), Math.Min(end.Time, ofNode));
+    }
+
+    // Returns the former ends. The caller updates the indexes of the node's memberships.
+    private NodeEnd ExchangeEnd(NodeId node, NodeEnd end)
+    {
+        ref var ends = ref Tables.Ends;
+        var old = EndOfNode(node);
+        if (old == end) return old;
+        if (old != NodeEnd.None)
+        {
+            Subtract(_hasher.Hash(node, old));
+            ends.NodesByEnd = ends.NodesByEnd.Remove(new(old.Earlier, default, node.Value), _mark);
+        }
+
+        if (end != NodeEnd.None)
+        {
+            Add(_hasher.Hash(node, end));
+            ends.NoneBefore = Math.Min(ends.NoneBefore, end.Earlier);
+            ends.NodesByEnd = ends.NodesByEnd.Set(new(end.Earlier, default, node.Value), default, _mark);
+        }
+
+        ends.Nodes = end == NodeEnd.None ? ends.Nodes.Remove(node, _mark) : ends.Nodes.Set(node, end, _mark);
+        return old;
     }
 
     private void RemoveEndOf(NetworkId network, NodeId node)
@@ -68,6 +93,7 @@ internal sealed partial class Draft
         }
 
         if (to == EndTables.Never) return;
+        ends.NoneBefore = Math.Min(ends.NoneBefore, to);
         ends.MembersByEnd = ends.MembersByEnd.Set(new(to, network, node.Value), default, _mark);
         ends.MembersByNetwork = ends.MembersByNetwork.Set(new(network, to, node), default, _mark);
     }

@@ -31,6 +31,12 @@ internal sealed partial class Draft
         MoveEnd(network, node, EndTables.Never, Tables.Ends.EndOf(node));
     }
 
+    /// <summary>Adds a member from a snapshot, before any expiry. Call <see cref="IndexJoinOrder"/> after the last member.</summary>
+    public void RestoreMember(NetworkId network, NodeId node, in Member member) => Put(network, node, member, hadDetails: false);
+
+    /// <summary>Builds the index of all members by the order of their joins.</summary>
+    public void IndexJoinOrder() => Tables.MembersByJoin = Tables.Members.OrderByJoin(_mark);
+
     /// <summary>Stores a member whose role or tags the current mutation has changed.</summary>
     public void ChangeMember(NetworkId network, NodeId node, in Member member) => PutMember(network, node, member with { ChangedAt = ChangedAt });
 

@@ -17,6 +17,9 @@ internal sealed partial class Draft
         return saved;
     }
 
+    /// <summary>Keeps all edits since the savepoint, which must not be used afterwards. Later edits change its map nodes in place again.</summary>
+    public void Release(Savepoint saved) => _mark = new(saved.Mark.Oldest);
+
     /// <summary>Undoes all edits since the savepoint.</summary>
     public void RollBack(Savepoint saved)
     {

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using Membership.Collections;
 
 namespace Membership.State;
 
@@ -125,8 +127,11 @@ internal sealed partial class Draft
     /// <summary>Updates the indexes and the digest for all used sessions. Must be called before anything reads the session indexes.</summary>
     public void IndexUsedSessions()
     {
-        foreach (var (key, session) in _usedSessions)
+        var used = CollectionsMarshal.AsSpan(_usedSessions);
+        for (var i = 0; i < used.Length; i++)
         {
+            if (i % Prefetch.KeysMax == 0 && used.Length - i > 1) FetchIndexEntries(used[i..Math.Min(used.Length, i + Prefetch.KeysMax)]);
+            var (key, session) = used[i];
             RemoveFromIndexes(session);
             CountOutcomes(key, session);
             var entry = new SessionIndexEntry(
@@ -139,6 +144,20 @@ internal sealed partial class Draft
         }
 
         _usedSessions.Clear();
+    }
+
+    private void FetchIndexEntries(ReadOnlySpan<(SessionKey Key, Session Session)> used)
+    {
+        Span<ulong> byUse = stackalloc ulong[used.Length];
+        Span<ExpiryKey> byExpiry = stackalloc ExpiryKey[used.Length];
+        for (var i = 0; i < used.Length; i++)
+        {
+            byExpiry[i] = used[i].Session.IndexEntry?.Key ?? default;
+            byUse[i] = byExpiry[i].LastUseRevision;
+        }
+
+        Tables.SessionsByUse.PrefetchMany(byUse);
+        Tables.SessionsByExpiry.PrefetchMany(byExpiry);
     }
 
     private void RemoveOutcome(Session session, ulong sequence, in StoredOutcome outcome)

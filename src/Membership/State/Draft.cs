@@ -11,9 +11,10 @@ namespace Membership.State;
 /// </summary>
 internal sealed partial class Draft
 {
-    // Identifies the current batch of edits. Map nodes that this batch created are changed in place. Other map nodes are copied first, because a reader can
-    // keep a state that contains them.
+    // Identifies the current batch of edits. Map nodes that this batch owns are changed in place. Other map nodes are copied first, because a reader can
+    // see a state that contains them.
     private EditMark _mark = new();
+    private readonly VisibleStates _visible;
     private readonly RecordHasher _hasher = new();
     private readonly AuditTrailBuilder _audit;
     private readonly Limits _limits;
@@ -25,6 +26,7 @@ internal sealed partial class Draft
     public Draft(MembershipState state)
     {
         Tables = state.Tables;
+        _visible = new(_mark.Generation);
         _audit = new(state.Tables.Audit);
         _valueEvents = new(state.Tables.Values.Events);
         Header = state.Header;
@@ -62,13 +64,22 @@ internal sealed partial class Draft
         return new(Tables, Header, _recordSum, _limits, index, term);
     }
 
-    /// <summary>Continues from the last published state. Later edits change the map nodes of that state in place, unless a reader keeps the state.</summary>
-    public void Continue(MembershipState published)
+    /// <summary>Continues from the last published state. Later edits change map nodes in place, unless a reader can see them.</summary>
+    /// <param name="published">The state.</param>
+    /// <param name="staysReadable">True when readers may still begin to read the state during the next entry.</param>
+    public void Continue(MembershipState published, bool staysReadable)
     {
-        if (published.TryReclaim()) return;
-        _mark = new();
-        _audit.MarkShared();
-        _valueEvents.MarkShared();
+        var isReclaimed = !staysReadable && published.TryReclaim();
+        if (isReclaimed && !_visible.HasBorrowed) return;
+        _visible.Reclaim();
+        if (!isReclaimed)
+        {
+            _visible.Add(published, _mark.Generation);
+            _audit.MarkShared();
+            _valueEvents.MarkShared();
+        }
+
+        _mark = new(_visible.FindOldestUnseen());
     }
 
     /// <summary>Stores the latest audit record.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Membership.Collections;
 using Membership.Serialization;
 
@@ -28,6 +29,9 @@ internal struct EndTables
     /// <summary>The time by which fixed expiries have passed. It is later than <see cref="Now"/> only for a query on a state that is behind the clock.</summary>
     public long FixedNow;
 
+    /// <summary>No node or membership ends before this time. It spares most queries the search for the ends of their records.</summary>
+    public long NoneBefore;
+
     /// <summary>True since state version 9.</summary>
     public bool AreDates;
 
@@ -40,6 +44,9 @@ internal struct EndTables
     /// <summary>The earliest end of a node or a membership.</summary>
     public readonly long First => Math.Min(FirstOf(NodesByEnd), FirstOf(MembersByEnd));
 
+    /// <summary>False when certainly no record has expired.</summary>
+    public readonly bool MayHaveExpired => NoneBefore <= FixedNow;
+
     public readonly int ExpiredNodes => NodesByEnd.CountLess(new(Now + 1, default, 0));
 
     public readonly int ExpiredMembers => MembersByEnd.CountLess(new(Now + 1, default, 0));
@@ -51,8 +58,36 @@ internal struct EndTables
     public void Follow(in StateHeader header)
     {
         Now = FixedNow = ClusterClock.NowOfEnds(header);
+        NoneBefore = First;
         AreDates = header.StateVersion >= StateVersions.Dates;
         HasGuests = header.StateVersion >= StateVersions.Guests;
+    }
+
+    /// <summary>Builds the two indexes of memberships from the ends of nodes and members.</summary>
+    public void IndexMembers(in MemberMap members, EditMark mark)
+    {
+        var byEnd = new List<NodeEntries<TimeKey, Present>.Entry>(MembersByEnd.Count);
+        foreach (var (node, end) in Nodes)
+        {
+            if (end.Earlier == Never) continue;
+            foreach (var network in members.NetworksOf(node))
+                byEnd.Add(new(new(Math.Min(end.Earlier, OwnEndOf(network, node)), network, node.Value), default));
+        }
+
+        foreach (var ((node, network), own) in Members)
+        {
+            if (EndOf(node) == Never) byEnd.Add(new(new(own.Time, network, node.Value), default));
+        }
+
+        var byNetwork = new NodeEntries<NetworkTimeKey, Present>.Entry[byEnd.Count];
+        for (var i = 0; i < byNetwork.Length; i++)
+        {
+            var (time, network, node) = byEnd[i].Key;
+            byNetwork[i] = new(new(network, time, new(node)), default);
+        }
+
+        MembersByEnd = OrderedMap<TimeKey, Present>.Of(CollectionsMarshal.AsSpan(byEnd), mark);
+        MembersByNetwork = OrderedMap<NetworkTimeKey, Present>.Of(byNetwork, mark);
     }
 
     /// <summary>Returns the earliest expiry after a time.</summary>
@@ -72,10 +107,10 @@ internal struct EndTables
     /// <summary>Returns the expiry that another caller has set for a membership.</summary>
     public readonly long ImposedEndOf(NetworkId network, NodeId node) => Members.TryGetValue(new(node, network), out var end) && !end.IsByMember ? end.Time : Never;
 
-    public readonly bool IsExpired(NodeId node) => Nodes.TryGetValue(node, out var end) && (end.Fixed <= FixedNow || end.Renewed <= Now);
+    public readonly bool IsExpired(NodeId node) => MayHaveExpired && Nodes.TryGetValue(node, out var end) && (end.Fixed <= FixedNow || end.Renewed <= Now);
 
     /// <summary>Returns true when the node has expired, or its membership of this network.</summary>
-    public readonly bool IsExpired(NetworkId network, NodeId node) => OwnEndOf(network, node) <= FixedNow || IsExpired(node);
+    public readonly bool IsExpired(NetworkId network, NodeId node) => MayHaveExpired && (OwnEndOf(network, node) <= FixedNow || IsExpired(node));
 
     public readonly int CountExpired(NetworkId network)
     {

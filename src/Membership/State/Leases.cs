@@ -38,9 +38,14 @@ internal static class Leases
     public static void Postpone(Draft state, long ms, long after)
     {
         if (ms == 0) return;
+        List<KeyValuePair<NodeId, NodeEnd>> moved = [];
         foreach (var (node, end) in state.Tables.Ends.CopyNodes())
         {
-            if (end.Renewed > after) state.PutNodeEnd(node, end with { Renewed = EndTables.Move(end.Renewed, ms) });
+            if (end.Renewed <= after) continue;
+            var later = end with { Renewed = EndTables.Move(end.Renewed, ms) };
+            if (later != end) moved.Add(new(node, later));
         }
+
+        state.PutNodeEnds(moved);
     }
 }

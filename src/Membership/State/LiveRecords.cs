@@ -34,7 +34,7 @@ internal static class LiveRecords
 
     /// <summary>Returns the successor of an owner that has expired but was not removed yet; otherwise node 0.</summary>
     public static NodeId HeirOf(this in Tables t, NetworkId network) =>
-        !t.Ends.MembersByEnd.IsEmpty && t.Owners.TryGetValue(network, out var owner) && t.Ends.IsExpired(network, owner)
+        t.Ends.MayHaveExpired && t.Owners.TryGetValue(network, out var owner) && t.Ends.IsExpired(network, owner)
             ? Succession.Find(t, network)
             : default;
 

@@ -55,6 +55,18 @@ internal readonly struct MemberMap
         foreach (var (key, _) in _rows.Between(from, to)) yield return key.Network;
     }
 
+    /// <summary>Returns true when a node is a member of at least this number of networks.</summary>
+    public bool HasAtLeast(NodeId node, int count)
+    {
+        var (from, to) = Ranges.OfNode(node);
+        foreach (var _ in _rows.Between(from, to))
+        {
+            if (--count <= 0) return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Returns the networks that two nodes have in common, in ascending order. The work follows the node with fewer networks.</summary>
     public IEnumerable<NetworkId> NetworksOfBoth(NodeId one, NodeId other)
     {
@@ -70,6 +82,15 @@ internal readonly struct MemberMap
     public IEnumerator<KeyValuePair<NodeNetworkKey, Member>> GetEnumerator()
     {
         foreach (var (key, row) in _rows) yield return new(key, ToMember(key, row));
+    }
+
+    /// <summary>Returns the nodes of all members by network, then by the revision of their join.</summary>
+    public OrderedMap<JoinKey, NodeId> OrderByJoin(EditMark mark)
+    {
+        var entries = new NodeEntries<JoinKey, NodeId>.Entry[Count];
+        var count = 0;
+        foreach (var (key, row) in _rows) entries[count++] = new(new(key.Network, row.JoinRevision), key.Node);
+        return OrderedMap<JoinKey, NodeId>.Of(entries, mark);
     }
 
     /// <summary>Adds or replaces a member. The caller must know whether the member had details before.</summary>

@@ -245,19 +245,24 @@ public sealed class MembershipState
         }
     }
 
-    /// <summary>Returns true when the next entry can change the maps in place, and false when a reader keeps the state.</summary>
+    /// <summary>True when a reader may keep the state.</summary>
+    internal bool IsShared => Volatile.Read(ref _use) == Shared;
+
+    /// <summary>Waits briefly for the readers. Returns true when the next entry can change the maps in place.</summary>
     internal bool TryReclaim()
     {
         var spin = default(SpinWait);
-        for (var attempt = 0; attempt <= SpinsMax; attempt++)
+        while (!TryReclaimAtOnce())
         {
-            if (attempt > 0) spin.SpinOnce(sleep1Threshold: -1);
-            var use = Interlocked.CompareExchange(ref _use, Reclaimed, Open);
-            if (use <= Open) return use == Open;
+            if (IsShared || spin.Count == SpinsMax) return false;
+            spin.SpinOnce(sleep1Threshold: -1);
         }
 
-        return !TryMarkShared();
+        return true;
     }
+
+    /// <summary>Returns true when no reader uses the maps. No further reader can then begin.</summary>
+    internal bool TryReclaimAtOnce() => Interlocked.CompareExchange(ref _use, Reclaimed, Open) == Open;
 
     /// <summary>Returns true for 1 to 64 characters of <c>a-z 0-9 -</c>.</summary>
     public static bool IsClusterId(string? text)

@@ -7,14 +7,14 @@ namespace Membership.State;
 /// The session of one client of an actor. It contains the unsettled outcomes: those of requests whose answers the client has not yet confirmed.
 /// </summary>
 /// <remarks>
-/// Only the batch that created a session object can change it. An entry with many mutations of a client therefore copies the session only once.
+/// Only a batch that owns a session object can change it. An entry with many mutations of a client therefore copies the session at most once.
 /// </remarks>
 internal sealed class Session
 {
-    private readonly EditMark? _owner;
+    private readonly long _generation;
 
     /// <param name="owner">The batch that can change the session.</param>
-    public Session(EditMark? owner) => _owner = owner;
+    public Session(EditMark? owner) => _generation = owner?.Generation ?? EditMark.Immutable;
 
     /// <summary>Copies a session for another batch. The copy is not in any index yet.</summary>
     public Session(EditMark? owner, Session other)
@@ -75,7 +75,7 @@ internal sealed class Session
     public long ExpiresAfter(Limits limits) => Math.Max(LastUse, GreatestIssuedAt) + limits.SessionTtlMs;
 
     /// <summary>Returns true when the batch of <paramref name="mark"/> can change the session.</summary>
-    public bool IsOwnedBy(EditMark mark) => ReferenceEquals(_owner, mark);
+    public bool IsOwnedBy(EditMark mark) => mark.Owns(_generation);
 }
 
 /// <summary>The signature of an HTTP request.</summary>
@@ -161,7 +161,7 @@ internal readonly record struct SessionKey(ActorKind Kind, uint Id, PublicKey Pu
 
     public int CompareTo(SessionKey other)
     {
-        if (Kind != other.Kind) return Kind.CompareTo(other.Kind);
+        if (Kind != other.Kind) return (int)Kind - (int)other.Kind;
         if (Id != other.Id) return Id.CompareTo(other.Id);
         var byKey = Kind == ActorKind.Key ? PublicKey.CompareTo(other.PublicKey) : 0;
         return byKey != 0 ? byKey : Client.CompareTo(other.Client);

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 
 namespace Membership.Tests.Collections;
 
-/// <summary>Tests lookups of several keys, and the order of packed keys.</summary>
+/// <summary>Tests maps that are built from many keys, lookups of several keys, and the order of packed keys.</summary>
 public sealed class OrderedMapManyKeysTests(ITestOutputHelper output) : SeededProperties(output)
 {
     [SeededProperty(200)]
@@ -22,6 +22,49 @@ public sealed class OrderedMapManyKeysTests(ITestOutputHelper output) : SeededPr
         for (var i = 0; i < keys.Length; i++)
             Assert.Equal(map.TryGetValue(keys[i], out int value) ? value : 0, values[i]);
         Assert.All(values[keys.Length..], value => Assert.Equal(-1, value));
+    }
+
+    [SeededProperty(100)]
+    public Property A_map_of_many_keys_equals_one_of_single_insertions() => Prop.ForAll(
+        Gen.Choose(0, 15).SelectMany(bits => Gen.Choose(0, 1 << bits)).ToArbitrary(), Gen.Choose(0, int.MaxValue).ToArbitrary(), (size, seed) =>
+        {
+            var random = new Random(seed);
+            var keys = Enumerable.Range(0, size).Select(_ => random.Next(4 * size)).ToArray();
+            var mark = new EditMark();
+            var map = OrderedMap<int, long>.Of([.. keys.Select(key => new NodeEntries<int, long>.Entry(key, -key))], mark);
+            var expected = new SortedSet<int>(keys);
+            AssertEqual();
+
+            for (var edit = 0; edit < size; edit++)
+            {
+                var key = random.Next(-1, 4 * size);
+                map = expected.Contains(key) ? map.Remove(key, mark) : map.Set(key, -key, mark);
+                expected.SymmetricExceptWith([key]);
+            }
+
+            AssertEqual();
+
+            void AssertEqual()
+            {
+                map.CheckStructure();
+                Assert.Equal(expected.Select(key => KeyValuePair.Create(key, (long)-key)), map.CopyRange((int.MinValue, int.MaxValue)));
+            }
+        });
+
+    [SeededProperty(500)]
+    public void Keys_of_expiries_are_ordered_by_their_parts(ushort networkA, ushort networkB, uint a, uint b, long early, long late)
+    {
+        long[] times = [early, late, EndTables.Never];
+        foreach (var (timeA, timeB) in times.SelectMany(one => times.Select(other => (one, other))))
+        {
+            foreach (var (other, id) in new[] { (networkA, b), (networkB, ~b), (networkB, a) })
+            {
+                var byTime = new TimeKey(timeA, new(networkA), a).CompareTo(new(timeB, new(other), id));
+                var byNetwork = new NetworkTimeKey(new(networkA), timeA, new(a)).CompareTo(new(new(other), timeB, new(id)));
+                Assert.Equal(Math.Sign((timeA, networkA, a).CompareTo((timeB, other, id))), Math.Sign(byTime));
+                Assert.Equal(Math.Sign((networkA, timeA, a).CompareTo((other, timeB, id))), Math.Sign(byNetwork));
+            }
+        }
     }
 
     [SeededProperty(500)]

@@ -46,6 +46,37 @@ public sealed class StoreProperties(ITestOutputHelper output) : SeededProperties
         }
     });
 
+    // After each entry, readers begin, end in any order, or decide to keep their states.
+    [SeededProperty(30)]
+    public Property A_state_never_changes_during_a_slow_read() => Prop.ForAll(Logs.Of(120), Gen.Choose(0, int.MaxValue).ToArbitrary(), (log, seed) =>
+    {
+        var store = new MembershipStore(MembershipState.Founded("laws", log.Limits));
+        var random = new Random(seed);
+        List<(MembershipState State, byte[] Snapshot)> reading = [], kept = [];
+        foreach (var entry in log.Entries)
+        {
+            store.Apply(store.AppliedIndex + 1, term: 1, entry.Encode());
+            if (random.Next(3) == 0) reading.Add(store.Read(0, static (state, _) => state.TryBorrow() ? (state, Replayer.SnapshotOf(state)) : default));
+            while (reading.Count > 0 && random.Next(4) == 0)
+            {
+                var read = reading[random.Next(reading.Count)];
+                reading.Remove(read);
+                AssertUnchanged(read);
+                if (random.Next(8) == 0 && read.State.TryMarkShared()) kept.Add(read);
+                read.State.Return();
+            }
+        }
+
+        Assert.All(reading.Concat(kept), AssertUnchanged);
+        Assert.Empty(Invariants.Check(store.Current));
+
+        static void AssertUnchanged((MembershipState State, byte[] Snapshot) read)
+        {
+            Assert.True(read.Snapshot.SequenceEqual(Replayer.SnapshotOf(read.State)), $"The state of entry {read.State.AppliedIndex} has changed.");
+            Assert.Empty(Invariants.Check(read.State));
+        }
+    });
+
     [SeededProperty(30)]
     public Property A_restored_state_has_the_same_snapshot() => Prop.ForAll(Logs.Of(120), log =>
     {

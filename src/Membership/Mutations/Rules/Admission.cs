@@ -19,7 +19,7 @@ internal static class Admission
         c.State.Tables.Ends.Nodes.TryGetValue(node, out var end) && end.LifetimeS > 0 && HasMemberships(c, node, c.Limits.EphemeralMembershipsMax);
 
     /// <summary>Returns true when a node has at least this number of memberships.</summary>
-    public static bool HasMemberships(MutationContext c, NodeId node, int count) => c.State.Tables.Members.NetworksOf(node).Skip(count - 1).Any();
+    public static bool HasMemberships(MutationContext c, NodeId node, int count) => c.State.Tables.Members.HasAtLeast(node, count);
 
     /// <summary>
     /// Adds the node as a member and emits the events. The first member of an empty network becomes its owner, regardless of pre-assigned roles.
