@@ -58,7 +58,7 @@ public abstract class ClientIdentity
     /// <exception cref="ArgumentException">The actor is the default value.</exception>
     public static ClientIdentity FromActor(Actor actor) => actor == default
         ? throw new ArgumentException("The default value is no caller.", nameof(actor))
-        : new TokenIdentity(null, actor.ToString()) { Caller = actor };
+        : new TokenIdentity(null, name: null) { Caller = actor };
 
     /// <inheritdoc cref="FromActor"/>
     public static implicit operator ClientIdentity(Actor actor) => FromActor(actor);
@@ -110,11 +110,11 @@ public abstract class ClientIdentity
         }
     }
 
-    private sealed class TokenIdentity(string? token, string name) : ClientIdentity
+    private sealed class TokenIdentity(string? token, string? name) : ClientIdentity
     {
         internal override string? Token => token;
 
-        public override string ToString() => name;
+        public override string ToString() => name ?? $"{Caller}";
 
         internal override SealedRequest Seal(Outgoing request, RequestStamp? stamp, string cluster, TimeProvider time)
         {

@@ -55,11 +55,12 @@ internal sealed class Budgets : IDisposable
     /// <summary>Charges the work of an entry or of a dry run.</summary>
     public void Charge(ImmutableArray<CallerWork> done, bool isDryRun = false)
     {
+        var now = _replica?.ClockMs;
         foreach (var work in done)
         {
             var payer = Payer.Of(work.Actor);
-            var age = TimeSpan.FromMilliseconds(_replica?.ClockMs - work.Time ?? 0);
-            Work.ChargeLate(payer, work.Units, age);
+            var age = TimeSpan.FromMilliseconds(now - work.Time ?? 0);
+            if (work.Units > 0) Work.ChargeLate(payer, work.Units, age);
             if (!isDryRun) Trail.ChargeLate(payer, work.TrailRecords, age);
         }
     }

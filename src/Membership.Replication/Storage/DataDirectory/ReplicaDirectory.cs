@@ -171,8 +171,20 @@ internal sealed class ReplicaDirectory
     /// <summary>
     /// Returns the replica with a Raft address; null when there is none. If several replicas had this address, prefers the voter, then the newest.
     /// </summary>
-    public KnownReplica? FindByRaftEndPoint(EndPoint raftEndPoint) =>
-        _known.Values.Where(known => known.Address.RaftEndPoint.Equals(raftEndPoint)).MaxBy(known => (_voters.Contains(known.Address.Id), known.Since));
+    public KnownReplica? FindByRaftEndPoint(EndPoint raftEndPoint)
+    {
+        // A follower asks for the leader with each proposal, so this loop allocates nothing.
+        KnownReplica? best = null;
+        foreach (var (_, known) in _known)
+        {
+            if (!known.Address.RaftEndPoint.Equals(raftEndPoint)) continue;
+            if (best is null || RankOf(known).CompareTo(RankOf(best)) > 0) best = known;
+        }
+
+        return best;
+
+        (bool, long) RankOf(KnownReplica replica) => (_voters.Contains(replica.Address.Id), replica.Since);
+    }
 
     /// <inheritdoc cref="FindByRaftEndPoint"/>
     public string? FindIdByRaftEndPoint(EndPoint raftEndPoint) => FindByRaftEndPoint(raftEndPoint)?.Address.Id;
