@@ -12,6 +12,7 @@ public static class MembershipListenOptions
     /// <summary>
     /// Counts every connection to this port towards the registry's limits, even while it has no request. Without this call, only running requests count, and
     /// idle connections are limited by the web server alone. A connection above the limits is closed, except a few that are kept for health checks.
+    /// New connections begin one at a time, so that a crowd of them does not delay the replica's heartbeats.
     /// </summary>
     /// <param name="listen">A port that serves the commands or the page. Call this method before <c>UseHttps</c>.</param>
     /// <returns>The same options.</returns>
@@ -34,7 +35,11 @@ public static class MembershipListenOptions
             }
 
             connection.Features.Set(lease);
-            using (lease) await next(connection);
+            using (lease)
+            {
+                if (lease is { IsInReserve: false }) await limits.Value.Arrivals;
+                await next(connection);
+            }
         });
         return listen;
     }

@@ -5,7 +5,8 @@ namespace Membership.Replication.Raft;
 
 /// <summary>
 /// Calculates the factor by which the timeouts between replicas are multiplied. On an overloaded machine or network, answers arrive late. With the
-/// configured timeouts, elections could then fail again and again. The same holds for slow disks, because a replica writes before it answers.
+/// configured timeouts, elections could then fail again and again. The same holds for slow disks, because a replica writes before it answers, and
+/// for long pauses of the garbage collector.
 /// </summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class StretchRule(MembershipReplicaOptions options)
@@ -15,6 +16,9 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
 
     /// <summary>The greatest factor that slow disks can cause.</summary>
     public const int ForDisksMax = 64;
+
+    /// <summary>The greatest factor that pauses of the garbage collector can cause.</summary>
+    public const int ForPausesMax = 4;
 
     /// <summary>The time for which one leader must lead before the timeouts shrink.</summary>
     public static readonly TimeSpan CalmMin = TimeSpan.FromSeconds(5);
@@ -32,17 +36,24 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
     // The factor for slow disks has this reserve, so that it does not change with each measurement.
     private const double DiskReserve = 1.2;
 
+    // The pauses of a growing heap get longer from one to the next.
+    private const int PausesPerTimeout = 3;
+
     private int _forElections = 1;
     private TimeSpan _withFasterDisks;
+    private TimeSpan _withShorterPauses;
     private TimeSpan _without;
     private TimeSpan _with;
     private TimeSpan _longestSilence;
 
     /// <summary>The present factor.</summary>
-    public int Stretch => int.Max(_forElections, ForDisks);
+    public int Stretch => int.Max(_forElections, int.Max(ForDisks, ForPauses));
 
     /// <summary>The factor that the disks need.</summary>
     public int ForDisks { get; private set; } = 1;
+
+    /// <summary>The factor that the pauses of this process need.</summary>
+    public int ForPauses { get; private set; } = 1;
 
     private TimeSpan LongestTimeout => TimeSpan.FromMilliseconds((double)Stretch * options.ElectionTimeoutMaxMs);
 
@@ -54,7 +65,7 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
         (_without, _with, _longestSilence) = (_without + passed, TimeSpan.Zero, TimeSpan.Zero);
         if (!couldElect && _without > LongestTimeout) _without = LongestTimeout;
         if (_without <= TimeoutsWithoutLeaderMax * LongestTimeout || Stretch >= Max) return;
-        (_forElections, _without) = (int.Min(2 * Stretch, Max), TimeSpan.Zero);
+        (_forElections, _without) = (int.Min(2 * int.Max(_forElections, ForDisks), Max), TimeSpan.Zero);
     }
 
     /// <summary>Lowers the factor after <see cref="CalmMin"/>, as far as the leader's messages arrive in time.</summary>
@@ -84,6 +95,18 @@ internal sealed class StretchRule(MembershipReplicaOptions options)
         if (needed <= ForDisks && _withFasterDisks < CalmMin) return;
         ForDisks = (int)Math.Clamp(Math.Ceiling(DiskReserve * needed), 1, ForDisksMax);
         _withFasterDisks = TimeSpan.Zero;
+    }
+
+    /// <summary>Raises the factor at once after a long pause. Lowers it after <see cref="CalmMin"/> without such a pause.</summary>
+    /// <param name="passed">The time since the last look.</param>
+    /// <param name="paused">The time for which the garbage collector has stopped this process since the last look.</param>
+    public void LookAtPauses(TimeSpan passed, TimeSpan paused)
+    {
+        var needed = (int)Math.Clamp(Math.Ceiling(PausesPerTimeout * (paused / options.RequestTimeout)), 1, ForPausesMax);
+        _withShorterPauses += passed;
+        if (needed < ForPauses && _withShorterPauses < CalmMin) return;
+        ForPauses = needed;
+        _withShorterPauses = TimeSpan.Zero;
     }
 
     /// <summary>Returns the factor that writes of this length need.</summary>

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Raft;
 
-/// <summary>Lets the timeouts of Raft grow while elections fail or the disks are slow, and shrink when answers come in time again.</summary>
+/// <summary>Lets the timeouts of Raft grow while elections fail, the disks are slow or the process pauses, and shrink when answers come in time again.</summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progress progress, MembershipReplicaOptions options, ILogger logger)
 {
@@ -13,6 +13,7 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
     private const int SlowerDiskFactor = 4;
 
     private readonly StretchRule _rule = new(options);
+    private TimeSpan? _paused;
 
     /// <summary>The usual time of a write if it is too long for the timeouts, and much longer than on a majority; otherwise null.</summary>
     public long? SlowWriteMs { get; private set; }
@@ -37,12 +38,24 @@ internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progr
         if (hasLeader) _rule.LookWithLeader(Progress.Period, cluster.Silence);
         else _rule.LookWithoutLeader(Progress.Period, cluster.SinceWonPreVote <= progress.Patience || CouldElect(answers));
         _rule.LookAtDisks(Progress.Period, flush, hasLeader);
+        var pause = TakePause();
+        _rule.LookAtPauses(Progress.Period, pause);
 
         if (_rule.Stretch == cluster.Stretch) return;
         if (_rule.Stretch < cluster.Stretch) logger.TimeoutsShrink(_rule.Stretch);
+        else if (_rule.Stretch == _rule.ForPauses) logger.TimeoutsFollowPauses((long)pause.TotalMilliseconds, _rule.Stretch);
         else if (_rule.Stretch > _rule.ForDisks) logger.TimeoutsGrow(_rule.Stretch, (long)ThreadPoolWatch.Shared.Delay.TotalMilliseconds);
         else if (HasDoubled(_rule.Stretch)) logger.TimeoutsFollowDisks((long)flush.TotalMilliseconds, _rule.Stretch);
         cluster.Stretch = _rule.Stretch;
+    }
+
+    // Returns the pauses since the last look. They take no time on another clock than the system's.
+    private TimeSpan TakePause()
+    {
+        var total = GC.GetTotalPauseDuration();
+        var before = _paused ?? total;
+        _paused = total;
+        return cluster.Clock == TimeProvider.System ? total - before : TimeSpan.Zero;
     }
 
     private long? FindSlowWriteMs(TimeSpan own, TimeSpan ofMajority) =>

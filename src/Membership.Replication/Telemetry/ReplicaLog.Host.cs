@@ -33,6 +33,12 @@ internal static partial class ReplicaLog
     [LoggerMessage(217, LogLevel.Warning, "The thread pool is starved: work has waited {Milliseconds} ms, and all {Threads} threads are busy.")]
     public static partial void ThreadPoolIsStarved(this ILogger logger, long milliseconds, int threads);
 
+    /// <summary>Until the pauses are short again, a lost leader is replaced more slowly.</summary>
+    [LoggerMessage(
+        225, LogLevel.Information,
+        "The garbage collector has stopped the process for {Milliseconds} ms. Raised the timeouts to {Times} times their configured values.")]
+    public static partial void TimeoutsFollowPauses(this ILogger logger, long milliseconds, int times);
+
     /// <summary>The library depends on details of DotNext, so another version may break its guarantees.</summary>
     [OperatorAction("Remove the host's own reference to another version of DotNext.")]
     [LoggerMessage(218, LogLevel.Error, "This process has loaded DotNext {Loaded}. The guarantees of the library hold only with version {Tested}.")]

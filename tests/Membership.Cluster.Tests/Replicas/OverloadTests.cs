@@ -31,6 +31,22 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void Timeouts_follow_the_pauses_of_the_garbage_collector()
+    {
+        _rule.LookAtPauses(Look, TimeSpan.FromMilliseconds(90));
+        Assert.Equal(1, _rule.Stretch);
+        _rule.LookAtPauses(Look, TimeSpan.FromMilliseconds(150));
+        Assert.Equal(2, _rule.Stretch);
+        _rule.LookAtPauses(Look, TimeSpan.FromMinutes(1));
+        Assert.Equal(StretchRule.ForPausesMax, _rule.Stretch);
+
+        _rule.LookAtPauses(StretchRule.CalmMin - Look, TimeSpan.Zero);
+        Assert.Equal(StretchRule.ForPausesMax, _rule.Stretch);
+        _rule.LookAtPauses(Look, TimeSpan.Zero);
+        Assert.Equal(1, _rule.Stretch);
+    }
+
+    [Fact]
     public void Timeouts_shrink_under_a_stable_leader_as_far_as_its_messages_arrive_in_time()
     {
         var calm = StretchRule.CalmMin.TotalSeconds;
