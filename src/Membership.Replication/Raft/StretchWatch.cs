@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Raft;
 
-/// <summary>Lets the timeouts of Raft grow while elections fail, the disks are slow or the process pauses, and shrink when answers come in time again.</summary>
+/// <summary>Lets the timeouts of Raft grow for failed elections, slow disks and pauses, and shrink when answers come in time again.</summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class StretchWatch(ReplicaCluster cluster, DurableLog log, Progress progress, MembershipReplicaOptions options, ILogger logger)
 {
