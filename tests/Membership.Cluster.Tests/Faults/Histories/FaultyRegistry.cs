@@ -5,6 +5,7 @@ namespace Membership.Cluster.Tests.Faults.Histories;
 internal sealed class FaultyRegistry(Workload workload, Bug bug, int seed) : IRegistry
 {
     private const int TailLength = 4;
+    private const int GuessesMax = 200;
 
     private readonly Lock _gate = new();
     private readonly Random _random = new(seed);
@@ -57,21 +58,18 @@ internal sealed class FaultyRegistry(Workload workload, Bug bug, int seed) : IRe
     private string Read(Request request, List<ISequentialObject> states, string answer)
     {
         if (Strikes(Bug.StaleRead)) return states[^Math.Min(states.Count, TailLength)].Apply(request).Answer;
-        if (Strikes(Bug.DirtyRead)) return Guess(request, states[^1]);
+        if (Strikes(Bug.DirtyRead)) return Guess(request, states[^1], answer);
         if (!Strikes(Bug.TornRead)) return answer;
         var older = states[^Math.Min(states.Count, TailLength)].Apply(request).Answer;
         return older[..(older.Length / 2)] + answer[(answer.Length / 2)..];
     }
 
-    // Returns the answer that would follow another client's change, which is never made.
-    private string Guess(Request request, ISequentialObject state)
-    {
-        while (true)
-        {
-            var change = workload.Draw(_random);
-            if (!change.IsRead && change.Subject == request.Subject) return state.Apply(change).Next.Apply(request).Answer;
-        }
-    }
+    // Returns the answer that would follow another client's change, which is never made. Most changes would not alter the answer.
+    private string Guess(Request request, ISequentialObject state, string answer) => Enumerable.Range(0, GuessesMax)
+        .Select(_ => workload.Draw(_random))
+        .Where(change => !change.IsRead && change.Subject == request.Subject)
+        .Select(change => state.Apply(change).Next.Apply(request).Answer)
+        .FirstOrDefault(guess => guess != answer, answer);
 
     private void Change(Request request, List<ISequentialObject> states, ISequentialObject next, string id)
     {
