@@ -28,8 +28,8 @@ internal sealed class SourceLimits(WireOptions options, TimeProvider? time = nul
     /// <summary>The largest number of requests of one source at a time.</summary>
     public int RequestsMax => options.InFlightPerSourceMax;
 
-    /// <summary>A counted connection waits here before its TLS handshake and first request. A turn occupies a thread, so its limit is real time.</summary>
-    public Turnstile Arrivals { get; } = new(TimeProvider.System);
+    /// <summary>A counted connection waits here before its TLS handshake and first request.</summary>
+    public Turnstile Arrivals { get; } = new();
 
     /// <summary>The number of connections, without those in the reserve.</summary>
     public int Connections => Volatile.Read(ref _connections);

@@ -3,19 +3,17 @@ using System.Runtime.CompilerServices;
 namespace Membership.Registry.Throttling;
 
 /// <summary>
-/// Callers that await this object continue one at a time, each behind the work that waits in the thread pool. Thousands of new connections would otherwise all
-/// be in the queue of the pool. A leader's heartbeats would wait behind them, and the followers would elect another leader.
+/// Callers that await this object enter the queue of the thread pool one at a time. Thousands of new connections would otherwise all be in that queue. A
+/// leader's heartbeats would wait behind them, and the followers would elect another leader.
 /// </summary>
-/// <param name="time">The clock for <see cref="TurnMax"/>.</param>
-/// <remarks>Callers get their turns in order. A turn lasts until the caller's next wait. Thread-safe.</remarks>
-internal sealed class Turnstile(TimeProvider time) : INotifyCompletion
+/// <remarks>Callers leave in order. They then run side by side, because a host's first request may take long. Thread-safe.</remarks>
+internal sealed class Turnstile : INotifyCompletion, IThreadPoolWorkItem
 {
-    /// <summary>After this time, the next turn begins although the caller still runs. A host's code for the first request may block.</summary>
-    public static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(50);
-
     private readonly Lock _sync = new();
     private readonly Queue<Action> _waiting = [];
-    private bool _isTurning;
+
+    /// <summary>Puts a turn at the end of the pool's queue. Tests replace it.</summary>
+    public Action<IThreadPoolWorkItem> Schedule { get; set; } = static turn => ThreadPool.UnsafeQueueUserWorkItem(turn, preferLocal: false);
 
     public bool IsCompleted => false;
 
@@ -30,28 +28,23 @@ internal sealed class Turnstile(TimeProvider time) : INotifyCompletion
         lock (_sync)
         {
             _waiting.Enqueue(continuation);
-            if (_isTurning) return;
-            _isTurning = true;
+            if (_waiting.Count > 1) return;
         }
 
-        ThreadPool.UnsafeQueueUserWorkItem(static self => _ = self.TurnAsync(), this, preferLocal: false);
+        Schedule(this);
     }
 
-    private async Task TurnAsync()
+    void IThreadPoolWorkItem.Execute()
     {
-        while (TakeNext() is { } next)
-        {
-            var turn = Task.Factory.StartNew(next, CancellationToken.None, TaskCreationOptions.PreferFairness, TaskScheduler.Default);
-            await turn.WaitAsync(TurnMax, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    private Action? TakeNext()
-    {
+        Action caller;
+        bool othersWait;
         lock (_sync)
         {
-            _isTurning = _waiting.TryDequeue(out var next);
-            return next;
+            caller = _waiting.Dequeue();
+            othersWait = _waiting.Count > 0;
         }
+
+        if (othersWait) Schedule(this);
+        caller();
     }
 }

@@ -1,67 +1,77 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Throttling;
-using Microsoft.Extensions.Time.Testing;
-using Xunit;
 
 namespace Membership.Registry.Tests.Limiting;
 
 /// <summary>New connections begin one at a time, so that a crowd of them never fills the queue of the thread pool.</summary>
-public sealed class TurnstileTests
+[Collection(SharedReplicaCollection.Name)]
+public sealed class TurnstileTests(SharedReplica shared)
 {
-    private readonly FakeTimeProvider _time = new();
+    private readonly ConcurrentQueue<IThreadPoolWorkItem> _pool = [];
+
+    public static TheoryData<string> Entrances => LimitTableTests.Entrances;
 
     [Fact]
-    public async Task A_crowd_passes_one_at_a_time_and_in_order()
+    public void A_crowd_has_one_place_in_the_queue_of_the_pool_and_passes_in_order()
     {
-        var turnstile = new Turnstile(_time);
-        using var mayEnd = new ManualResetEventSlim();
-        await BlockAsync(turnstile, mayEnd);
+        const int Crowd = 5_000;
+        var turnstile = new Turnstile { Schedule = _pool.Enqueue };
         var passed = new List<int>();
-        var inside = 0;
-        var crowd = Enumerable.Range(0, 5_000).Select(PassAsync).ToArray();
-        Assert.Empty(passed);
+        foreach (var number in Enumerable.Range(0, Crowd)) turnstile.OnCompleted(() => passed.Add(number));
 
-        mayEnd.Set();
-
-        Assert.All(await Task.WhenAll(crowd), others => Assert.Equal(0, others));
-        Assert.Equal(Enumerable.Range(0, crowd.Length), passed);
-
-        async Task<int> PassAsync(int number)
+        for (var turn = 0; turn < Crowd; turn++)
         {
-            await turnstile;
-            Interlocked.Increment(ref inside);
-            passed.Add(number);
-            return Interlocked.Decrement(ref inside);
+            Assert.Equal((turn, 1), (passed.Count, _pool.Count));
+            RunTurn();
         }
+
+        Assert.Equal(Enumerable.Range(0, Crowd), passed);
+        Assert.Empty(_pool);
     }
 
-    [Fact]
-    public async Task A_caller_that_blocks_delays_the_next_one_only_for_a_turn()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_caller_passes_while_the_one_before_it_still_runs(bool arrivesEarly)
     {
-        var turnstile = new Turnstile(_time);
-        using var mayEnd = new ManualResetEventSlim();
-        await BlockAsync(turnstile, mayEnd);
-        var next = Task.Run(async () => await turnstile);
-        Assert.False(next.IsCompleted);
-
-        await Wait.UntilAsync(
-            () =>
-            {
-                _time.Advance(Turnstile.TurnMax);
-                return next.IsCompleted;
-            },
-            "the next turn");
-        mayEnd.Set();
-    }
-
-    // Returns when a caller blocks within its turn.
-    private static Task BlockAsync(Turnstile turnstile, ManualResetEventSlim mayEnd)
-    {
-        var blocks = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var turnstile = new Turnstile { Schedule = _pool.Enqueue };
+        var steps = new List<string>();
         turnstile.OnCompleted(() =>
         {
-            blocks.SetResult();
-            mayEnd.Wait();
+            if (!arrivesEarly) Arrive();
+            RunTurn();
+            steps.Add("the first has ended");
         });
-        return blocks.Task;
+        if (arrivesEarly) Arrive();
+
+        RunTurn();
+
+        Assert.Equal(["the second has passed", "the first has ended"], steps);
+
+        void Arrive() => turnstile.OnCompleted(() => steps.Add("the second has passed"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Entrances))]
+    public async Task A_new_connection_waits_for_its_turn_at_every_entrance(string name)
+    {
+        await using var entrance = await Entrance.StartAsync(name, shared.Host, new() { EndPoint = new(IPAddress.Loopback, 0) });
+        entrance.Server.Services.Limits.Sources.Arrivals.Schedule = _pool.Enqueue;
+        using var client = await entrance.ConnectAsync();
+        var answer = client.AskAsync(entrance.Small());
+        await Wait.UntilAsync(() => answer.IsCompleted || !_pool.IsEmpty, "a turn or an answer");
+        Assert.False(answer.IsCompleted);
+
+        await Task.Run(RunTurn);
+
+        Assert.Equal(Code.Ok, await answer);
+    }
+
+    private void RunTurn()
+    {
+        Assert.True(_pool.TryDequeue(out var turn));
+        turn.Execute();
     }
 }
