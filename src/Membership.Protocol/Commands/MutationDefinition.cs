@@ -73,6 +73,10 @@ internal sealed class Change<TIn, T, TOut>(
         var (reason, person) = (notes.Filled(Field.AuditReason, static n => n.Reason), notes.Filled(Field.OnBehalfOf, static n => n.Person));
         var mutation = new AuditNotes(reason, person).AddTo(parsed.Mutation);
 
+        // Valid fields may still contradict each other. A transaction checks its steps itself.
+        var isWhole = f.Message is { Json: not null, Links: null, Fault: null } && parsed.Complete is null;
+        if (isWhole && mutation.CheckShape() is { } shape) f.Message.Refuse(new RequestFault(shape.Code, shape.Field));
+
         // A step has no legacy signature, and its challenge would keep the whole parsed JSON in memory.
         return new(this, mutation, parsed.Complete, f.Message.Links is null ? parsed.Challenge : null)
         {

@@ -46,6 +46,14 @@ public sealed class MutationRequestTests : IDisposable
     }
 
     [Fact]
+    public void A_range_that_ends_before_it_begins_is_refused()
+    {
+        var fault = Wire.Refuse("""{"type":"allocate_value","network_id":3,"node_id":1002,"name":"address","first":8,"last":7}""");
+
+        Assert.Equal((Code.InvalidArgument, "last"), (fault.Code, fault.Field));
+    }
+
+    [Fact]
     public void Lists_are_read_in_order()
     {
         var tags = Wire.Mutation<SetMemberTags>("""{"type":"set_member_tags","network_id":3,"target_node_id":1002,"tags":["b","a","b","é"]}""");
