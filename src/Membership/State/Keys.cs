@@ -80,19 +80,22 @@ internal readonly record struct InviteAgeKey(long CreatedAt, NetworkId Network, 
 [StructLayout(LayoutKind.Sequential, Pack = sizeof(ushort))]
 internal readonly record struct TimeKey(long Time, NetworkId Network, uint Id) : IComparable<TimeKey>
 {
-    private long Rest => (long)Network.Value << 32 | Id;
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int CompareTo(TimeKey other) => (2 * KeyOrder.Of(Time, other.Time)) + KeyOrder.Of(Rest, other.Rest);
+    public int CompareTo(TimeKey other)
+    {
+        if (Time != other.Time) return Time.CompareTo(other.Time);
+        return Network != other.Network ? Network.CompareTo(other.Network) : Id.CompareTo(other.Id);
+    }
 }
 
 /// <summary>Orders memberships by network, then by their end. The expired members of a network are consecutive, so the map can count them.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = sizeof(ushort))]
 internal readonly record struct NetworkTimeKey(NetworkId Network, long Time, NodeId Node) : IComparable<NetworkTimeKey>
 {
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int CompareTo(NetworkTimeKey other) =>
-        (4 * (Network.Value - other.Network.Value)) + (2 * KeyOrder.Of(Time, other.Time)) + KeyOrder.Of(Node.Value, other.Node.Value);
+    public int CompareTo(NetworkTimeKey other)
+    {
+        if (Network != other.Network) return Network.CompareTo(other.Network);
+        return Time != other.Time ? Time.CompareTo(other.Time) : Node.CompareTo(other.Node);
+    }
 }
 
 /// <summary>Orders invites by inviter, then by network and target.</summary>
@@ -154,14 +157,6 @@ internal readonly record struct KeyHolder(NodeId Node, uint Version);
 
 /// <summary>The value type of maps that are used as sets.</summary>
 internal readonly struct Present;
-
-/// <summary>Compares the fields of keys without branches, which the processor would mispredict about half of the time.</summary>
-internal static class KeyOrder
-{
-    /// <summary>Returns -1, 0 or 1.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static int Of(long one, long other) => (one > other ? 1 : 0) - (one < other ? 1 : 0);
-}
 
 /// <summary>Ranges of keys. The first key is included, the second is excluded.</summary>
 internal static class Ranges
