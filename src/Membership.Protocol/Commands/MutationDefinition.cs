@@ -74,7 +74,7 @@ internal sealed class Change<TIn, T, TOut>(
         var mutation = new AuditNotes(reason, person).AddTo(parsed.Mutation);
 
         // Valid fields may still contradict each other. A transaction checks its steps itself.
-        var isWhole = f.Message is { Json: not null, Links: null, Fault: null } && parsed.Complete is null;
+        var isWhole = f.Message is { IsWriting: false, Schema: null, Links: null, Fault: null } && parsed.Complete is null;
         if (isWhole && mutation.CheckShape() is { } shape) f.Message.Refuse(new RequestFault(shape.Code, shape.Field));
 
         // A step has no legacy signature, and its challenge would keep the whole parsed JSON in memory.
