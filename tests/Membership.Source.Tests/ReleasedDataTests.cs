@@ -23,6 +23,10 @@ public sealed class ReleasedDataTests
         ["0.7.0/folders.tar.br"] = "a2a772acdeaf6fd80506853ffa498ab9b380f17b8f4bff3305aa1f7ac1f248b8",
         ["0.7.0/peer-calls.txt"] = "779f148cd9f3e405587a90bb66d8c2dc972f900ede36121987db38c1aa7a306a",
         ["0.7.0/proposal-hashes.txt"] = "a8ea6a34ce8525579cb9ee07f478ff13aa0f714225f9fe00fdb39a5bd8ccf863",
+        ["0.8.0/commands.txt"] = "aa92b7142ef91e0a75ec226e042ad9bcdedd24bca33a52671725bf28e640ae81",
+        ["0.8.0/folders.tar.br"] = "1b1c75da5593f66d9defe4afbc4c07e41d57c087ea4705228a2520f2a3ccd5f3",
+        ["0.8.0/peer-calls.txt"] = "8cc4bb3b33e15b48297325fd16eb9dce881922cde946db66e0866fc43f62d881",
+        ["0.8.0/proposal-hashes.txt"] = "96cd6ef94e632a0bcf8f6cb05ddad3c9944228e5b998a33e1699a69b1a9574f3",
     };
 
     [Fact]
