@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")"
 export LC_ALL=C
 
-build="$(dotnet build .. --nologo -v q '-p:WarningsNotAsErrors="RS0016;RS0017"' || true)"
+build="$(dotnet build .. --nologo -v q -p:RunAnalyzers=true -p:StrictBuild=false || true)"
 
 # Prints the symbols of one project's warnings with the given number.
 symbols() { sed -n "s/.*$1: Symbol '\(.*\)' is \(not \)\?part of the declared.*[/\\]$2\.csproj\]$/\1/p" <<<"$build" | sort -u; }

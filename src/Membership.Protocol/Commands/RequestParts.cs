@@ -82,7 +82,8 @@ internal static class RequestParts
     public static (ReadOnlyMemory<byte> Document, Code Verdict) ExprPolicy<T>(this Fields<T> f, JsonValue? sent, bool needsRules)
     {
         if (DocumentOf(sent, Field.ExprPolicy, f.Message) is not { } document || document.Span.SequenceEqual("null"u8)) return (default, Code.Ok);
-        return ExprPolicyJson.IsValid(document, needsRules) ? (document.ToArray(), Code.Ok) : (default, Code.ExprPolicyInvalid);
+        if (!ExprPolicyJson.IsValid(document, needsRules)) return (default, Code.ExprPolicyInvalid);
+        return (document.ToArray(), Code.Ok);
     }
 
     /// <summary>Returns a document as a client sends it. Invalid JSON goes within a text, so that the registry rejects it with the right code.</summary>
