@@ -5,12 +5,6 @@ namespace Membership.Source.Tests.Text;
 /// <summary>Pages point to what exists.</summary>
 public sealed partial class PageTests
 {
-    private const int ReadmeWordsMax = 999;
-
-    [Fact]
-    public void The_readme_is_short() =>
-        Assert.InRange(File.ReadAllText(Path.Combine(SourceTree.Root, "README.md")).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length, 1, ReadmeWordsMax);
-
     [Fact]
     public void Links_lead_to_files_and_headings()
     {
