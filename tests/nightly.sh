@@ -27,7 +27,7 @@ if [ -n "${seed:-}${only_faults:-}" ]; then
 fi
 
 . tests/Scripts/suites.sh
-dotnet build -c Release --nologo -v q -clp:ErrorsOnly
+for target in Membership.sln tests/Membership.Browser.Tests; do dotnet build "$target" -c Release --nologo -v q -clp:ErrorsOnly; done
 status=0
 SECONDS=0
 

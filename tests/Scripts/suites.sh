@@ -27,6 +27,7 @@ kills_suites=(
 )
 programs_suites=(
   "EndToEnd Category=Nightly"
+  "Browser.Tests Membership.Browser.Tests"
 )
 suites=(
   "${properties_suites[@]}" "${state_suites[@]}" "${registry_suites[@]}" "${day_suites[@]}" "${cluster_suites[@]}" "${kills_suites[@]}" "${programs_suites[@]}"

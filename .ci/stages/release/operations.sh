@@ -5,7 +5,7 @@ require gcc curl openssl chromium fc-list=fontconfig ip=iproute2 dnsmasq=dnsmasq
 [ -f /usr/include/stdio.h ] || require libc6-dev
 command -v gcc >/dev/null || command -v clang >/dev/null || { echo "The native programs need a C compiler." >&2; exit 1; }
 
-for project in EndToEnd Cluster.Tests; do compile build "tests/Membership.$project"; done
+for project in EndToEnd Browser.Tests Cluster.Tests; do compile build "tests/Membership.$project"; done
 . tests/Scripts/releases.sh
 check "program of ${releases[0]}" build_release "${releases[0]}"
 
@@ -26,7 +26,8 @@ export MEMBERSHIP_SERVER=$PWD/artifacts/native/membership-server
 beside step "pods" tests/Scripts/pods.sh --logger trx --results-directory "$results"
 
 # A native program has no unused code, so these tests run every kind of command at the native server.
-classes=(Commands.NetworkTests Files.OfflineTests Page.LeaderDeathTests Page.PageTests Replica.HttpTests Replica.ListenerTests Replica.LogTests)
+classes=(Commands.NetworkTests Files.OfflineTests Replica.HttpTests Replica.ListenerTests Replica.LogTests)
 step "native programs" tests tests/Membership.EndToEnd --no-build --filter "Category=Native$(printf '|FullyQualifiedName~%s' "${classes[@]}")"
+step "dashboard of the native server" tests tests/Membership.Browser.Tests --no-build --filter "Tests.LeaderDeathTests|Tests.PageTests"
 step "telemetry of the native server" tests tests/Membership.Cluster.Tests --no-build --filter "FullyQualifiedName~SampleTelemetryTests"
 wait

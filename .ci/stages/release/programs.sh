@@ -3,5 +3,6 @@
 
 require chromium fc-list=fontconfig fish
 
+compile build tests/Membership.Browser.Tests -c Release
 . tests/Scripts/suites.sh
 try_suites "${programs_suites[@]}"

@@ -1,7 +1,7 @@
 using Microsoft.Playwright;
 using Xunit;
 
-namespace Membership.EndToEnd.Page;
+namespace Membership.Browser.Tests;
 
 /// <summary>A headless browser that all tests of the page share. It is not started when no browser is installed.</summary>
 public sealed class PageBrowser : IAsyncLifetime

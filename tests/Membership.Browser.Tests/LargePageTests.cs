@@ -2,11 +2,10 @@ using Membership.EndToEnd.Infrastructure;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 
-namespace Membership.EndToEnd.Page;
+namespace Membership.Browser.Tests;
 
 /// <summary>The page of a cluster with 10 000 networks.</summary>
 [Collection(PageBrowser.Name)]
-[Trait("Category", "Nightly")]
 public sealed class LargePageTests(RunningCluster cluster, PageBrowser browser) : IClassFixture<RunningCluster>
 {
     [BrowserFact]

@@ -3,11 +3,10 @@ using Microsoft.Playwright;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 
-namespace Membership.EndToEnd.Page;
+namespace Membership.Browser.Tests;
 
 /// <summary>The page during the failure of a replica.</summary>
 [Collection(PageBrowser.Name)]
-[Trait("Category", "Nightly")]
 public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser browser) : IClassFixture<RunningProcesses>
 {
     private const string Name = "gateways-west";

@@ -6,11 +6,10 @@ using Microsoft.Playwright;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 
-namespace Membership.EndToEnd.Page;
+namespace Membership.Browser.Tests;
 
 /// <summary>The operator's page in a browser.</summary>
 [Collection(PageBrowser.Name)]
-[Trait("Category", "Nightly")]
 public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : IClassFixture<RunningCluster>
 {
     private const string Markup = "<script>document.title = 'run'</script><img src=x onerror=\"document.title = 'run'\">";

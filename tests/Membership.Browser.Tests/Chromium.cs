@@ -1,6 +1,6 @@
 using Xunit;
 
-namespace Membership.EndToEnd.Page;
+namespace Membership.Browser.Tests;
 
 /// <summary>The browser on this machine.</summary>
 internal static class Chromium

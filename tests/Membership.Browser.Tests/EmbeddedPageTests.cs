@@ -7,11 +7,10 @@ using Microsoft.Extensions.Logging;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 
-namespace Membership.EndToEnd.Page;
+namespace Membership.Browser.Tests;
 
 /// <summary>The page within a web application.</summary>
 [Collection(PageBrowser.Name)]
-[Trait("Category", "Nightly")]
 public sealed class EmbeddedPageTests(PageBrowser browser)
 {
     private const string Token = "open-sesame-42";
