@@ -27,15 +27,15 @@ jobs:
     steps:
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates curl git iproute2 libicu72 procps
       # The upgrades build earlier releases from the history.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: ${{ inputs.command }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: ${{ inputs.name }}
