@@ -1,22 +1,18 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Security.Cryptography;
+using Membership;
 using Membership.Client;
 using Membership.Protocol.Answers;
 
 namespace ThreeNodeCluster;
 
-/// <summary>Starts three replica processes, uses the registry, kills the leader, adds a new replica, and prints a table.</summary>
+/// <summary>Starts three hosts with embedded replicas, uses the registry, kills the leader, adds a new replica, and prints a table.</summary>
 /// <remarks>The demo waits without a time limit, because the machine may be busy. It fails as soon as a replica ends by itself.</remarks>
 internal sealed class ClusterDemo : IAsyncDisposable
 {
-    private const string ClusterId = "three-node-cluster";
-    private const long SnapshotBytes = 256 * 1024;
     private const int BulkSize = 4_000;
     private const int BulkConnections = 32;
-
-    // With the default, replicas on a busy machine can start one election after the other.
-    private const string ElectionMs = "1000-2000";
 
     private static readonly TimeSpan NoticePause = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(50);
@@ -25,6 +21,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
 
     private readonly StepReport _report = new();
     private readonly DemoClients _clients;
+    private readonly HostSettings _settings;
     private readonly SortedDictionary<string, ReplicaProcess> _replicas = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, ReplicaPorts> _ports = new(StringComparer.Ordinal);
     private readonly TaskCompletionSource _death = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -38,12 +35,9 @@ internal sealed class ClusterDemo : IAsyncDisposable
     {
         (_folder, _pilot) = (folder, pilot);
         foreach (var id in FirstIds) _ports[id] = ReplicaPorts.Take();
-        _clients = new(ClusterId, _ports);
+        _clients = new(HostSettings.ClusterId, _ports);
+        _settings = new(folder, _ports, pilot);
     }
-
-    private string SecretFile => Path.Combine(_folder, "cluster-secret");
-
-    private string AdminTokensFile => Path.Combine(_folder, "admin-tokens");
 
     private IEnumerable<ReplicaProcess> Running => _replicas.Values.Where(replica => !replica.HasExited);
 
@@ -60,7 +54,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
         {
             demo._report.Check("the demo completes", passed: false, "it was stopped by Ctrl+C or a signal");
         }
-        catch (Exception e) when (e is MembershipRequestException or IOException or InvalidOperationException)
+        catch (Exception e) when (e is MembershipRequestException or HttpRequestException or IOException or InvalidOperationException)
         {
             demo._report.Check("the demo completes", passed: false, e.Message);
         }
@@ -86,6 +80,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
         _report.Section("Nodes and a network");
         await scenario.RegisterAsync();
         await scenario.CreateOpsAsync();
+        await UseHostsAsync(scenario.Id("alice"));
         _report.Section("Invites");
         await scenario.InviteAsync();
         await KillLeaderAsync(scenario);
@@ -104,11 +99,20 @@ internal sealed class ClusterDemo : IAsyncDisposable
     {
         _report.Section($"Three replicas with their data in {_folder}");
         Directory.CreateDirectory(_folder);
-        await File.WriteAllBytesAsync(SecretFile, RandomNumberGenerator.GetBytes(32));
-        await File.WriteAllTextAsync(AdminTokensFile, adminToken + "\n");
+        await File.WriteAllBytesAsync(_settings.SecretFile, RandomNumberGenerator.GetBytes(32));
+        await File.WriteAllTextAsync(_settings.AdminTokensFile, adminToken + "\n");
         foreach (var id in _ports.Keys) Start(id, Path.Combine(_folder, id), bootstrap: true);
         var leader = await WaitAsync("a leader", FindLeaderAsync);
         _report.Check("a leader is elected", passed: true, leader);
+    }
+
+    private async Task UseHostsAsync(NodeId owner)
+    {
+        _report.Section("The hosts call their own IMembership");
+        var created = await WaitAsync("host a", () => _clients.CallHostAsync("a", HttpMethod.Post, $"/networks/lab?owner={owner}"));
+        _report.Check("host a creates the network lab", created.IsOk, $"network {created.Body}");
+        var found = await WaitAsync("host b", () => _clients.CallHostAsync("b", HttpMethod.Get, "/networks/lab"));
+        _report.Check("host b reads it from its own replica", found.IsOk && found == created, $"network {found.Body}");
     }
 
     private async Task KillLeaderAsync(RegistryScenario scenario)
@@ -179,6 +183,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
             var ports = _ports[replica.Id];
             Console.WriteLine($"  {replica.Id}: process {replica.ProcessId}, Raft on {ports.Raft}, peers on {ports.Peer}, clients on {ports.Wire}");
             Console.WriteLine($"     data {replica.DataFolder}, log {replica.LogFile}");
+            Console.WriteLine($"     try http://{ports.Http}/networks/lab");
         }
 
         Console.WriteLine("  Kill a process and see in the logs how the others elect a new leader.");
@@ -189,15 +194,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
     {
         // After Ctrl+C or a failure, the steps continue while the demo stops its replicas.
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        List<string> arguments =
-        [
-            "--id", id, "--cluster", ClusterId, "--replicas", ReplicaPorts.List(_ports), "--data", folder,
-            "--listen-wire", $"{_ports[id].Wire}", "--secret-file", SecretFile, "--admin-tokens-file", AdminTokensFile,
-            "--snapshot-bytes", $"{SnapshotBytes}", "--election-ms", ElectionMs,
-        ];
-        if (_pilot) arguments.AddRange(["--compat", "pilot"]);
-        if (bootstrap) arguments.Add("--bootstrap");
-        var replica = ReplicaProcess.Start(id, folder, arguments);
+        var replica = ReplicaProcess.Start(id, folder, _settings.For(id, folder, bootstrap));
         _replicas[id] = replica;
         _report.Print($"      {id} is process {replica.ProcessId}, clients on {_ports[id].Wire}");
         _ = WatchAsync(replica);

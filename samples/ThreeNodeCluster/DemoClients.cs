@@ -1,3 +1,4 @@
+using System.Net;
 using Membership.Client;
 using Membership.Protocol.Answers;
 
@@ -15,6 +16,8 @@ internal sealed class DemoClients(string clusterId, IReadOnlyDictionary<string, 
     private readonly Dictionary<string, MembershipClient> _single = ports.ToDictionary(
         replica => replica.Key, replica => new MembershipClient(Options(clusterId, [replica.Value]), ClientIdentity.Anonymous));
 
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
+
     /// <summary>Creates a client of all replicas with its own session.</summary>
     public MembershipClient Make(ClientIdentity identity, int connectionsPerReplica = 1) =>
         new(Options(clusterId, ports.Values) with { ConnectionsPerReplica = connectionsPerReplica }, identity);
@@ -30,8 +33,25 @@ internal sealed class DemoClients(string clusterId, IReadOnlyDictionary<string, 
         return statuses.FirstOrDefault(status => status is not null && status.Leader == status.Replica)?.Replica;
     }
 
+    /// <summary>Calls one of a host's own routes. Returns null if the host is not ready yet.</summary>
+    public async Task<HostResponse?> CallHostAsync(string id, HttpMethod method, string path)
+    {
+        try
+        {
+            using var request = new HttpRequestMessage(method, $"http://{ports[id].Http}{path}");
+            using var response = await _http.SendAsync(request);
+            if (response.StatusCode == HttpStatusCode.ServiceUnavailable) return null;
+            return new(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+        }
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConnectionError)
+        {
+            return null;
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
+        _http.Dispose();
         foreach (var client in _single.Values) await client.DisposeAsync();
     }
 
@@ -45,3 +65,6 @@ internal sealed class DemoClients(string clusterId, IReadOnlyDictionary<string, 
         ConnectLimit = Limit,
     };
 }
+
+/// <summary>The response of a host's route.</summary>
+internal sealed record HostResponse(bool IsOk, string Body);

@@ -135,7 +135,7 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
         return joined;
     }
 
-    private NodeId Id(string name) => _nodes[name].Id;
+    public NodeId Id(string name) => _nodes[name].Id;
 
     private MembershipClient As(string name) => admin.As(ClientIdentity.Node(_nodes[name].Id, _nodes[name].Key));
 

@@ -7,7 +7,8 @@ namespace ThreeNodeCluster;
 /// <param name="Raft">The port for Raft.</param>
 /// <param name="Peer">The port for the peer channel.</param>
 /// <param name="Wire">The port for clients.</param>
-internal sealed record ReplicaPorts(IPEndPoint Raft, IPEndPoint Peer, IPEndPoint Wire)
+/// <param name="Http">The port for the host's own routes.</param>
+internal sealed record ReplicaPorts(IPEndPoint Raft, IPEndPoint Peer, IPEndPoint Wire, IPEndPoint Http)
 {
     // The tests of this repository use higher ports, and so do outgoing connections. So a restarted replica finds its ports free.
     private const int Lowest = 11_000;
@@ -20,19 +21,15 @@ internal sealed record ReplicaPorts(IPEndPoint Raft, IPEndPoint Peer, IPEndPoint
     /// <exception cref="IOException">All ports are in use.</exception>
     public static ReplicaPorts Take()
     {
-        for (var first = Lowest; first < End; first += 4)
+        for (var first = Lowest; first < End; first += 5)
         {
             if (TryOpen(first, listens: true) is not { } claim) continue;
             Claims.Add(claim);
-            if (Enumerable.Range(first + 1, 3).All(IsFree)) return new(At(first + 1), At(first + 2), At(first + 3));
+            if (Enumerable.Range(first + 1, 4).All(IsFree)) return new(At(first + 1), At(first + 2), At(first + 3), At(first + 4));
         }
 
         throw new IOException($"The loopback ports from {Lowest} to {End} are in use. Stop other runs of the demo.");
     }
-
-    /// <summary>Returns the value of <c>--replicas</c>: <c>ID=RAFT/PEER,…</c>.</summary>
-    public static string List(IEnumerable<KeyValuePair<string, ReplicaPorts>> replicas) =>
-        string.Join(',', replicas.Select(replica => $"{replica.Key}={replica.Value.Raft}/{replica.Value.Peer}"));
 
     private static IPEndPoint At(int port) => new(IPAddress.Loopback, port);
 

@@ -9,6 +9,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
     private const int Sigterm = 15;
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(1);
+    private static readonly string[] SettingPrefixes = ["Membership_", "Registry__", "Kestrel__", "ASPNETCORE_"];
 
     private readonly Process _process;
     private readonly StreamWriter _log;
@@ -37,15 +38,19 @@ internal sealed class ReplicaProcess : IAsyncDisposable
     /// <summary>The file with the output of the process.</summary>
     public string LogFile => DataFolder + ".log";
 
-    /// <summary>Starts the replica program that was built with this one.</summary>
+    /// <summary>Starts the host program that was built with this one.</summary>
     public static ReplicaProcess Start(string id, string dataFolder, IEnumerable<string> arguments)
     {
-        var program = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "RegistryReplica.exe" : "RegistryReplica");
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var program = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "ReplicaHost.exe" : "ReplicaHost");
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            WorkingDirectory = AppContext.BaseDirectory,
+        };
 
-        // The arguments contain all settings, so the settings in this process's environment are removed.
-        foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("MEMBERSHIP_", StringComparison.Ordinal)).ToList())
-            start.Environment.Remove(name);
+        // The arguments contain all settings, so the host must not inherit others.
+        foreach (var name in start.Environment.Keys.Where(IsSetting).ToList()) start.Environment.Remove(name);
         var log = new StreamWriter(dataFolder + ".log", append: true) { AutoFlush = true };
         var process = new Process { StartInfo = start };
         process.OutputDataReceived += (_, line) => Write(log, line.Data);
@@ -85,6 +90,8 @@ internal sealed class ReplicaProcess : IAsyncDisposable
         _process.Dispose();
         lock (_log) _log.Dispose();
     }
+
+    private static bool IsSetting(string variable) => SettingPrefixes.Any(prefix => variable.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
 
     private async Task<int> WaitForExitAsync()
     {

@@ -1,0 +1,30 @@
+// A web service with an embedded replica. ThreeNodeCluster runs three of them.
+// To start your own, copy this file into a "dotnet new web" project that references Membership.Registry. src/docs/embed/host.md shows the settings.
+using Membership;
+using Membership.Client;
+
+var builder = WebApplication.CreateBuilder(args);
+builder.Services.AddMembership(builder.Configuration);
+await using var app = builder.Build();
+
+// Any host can write. The call returns once a majority of the replicas has the change on disk.
+// IMembership acts as an admin, so add your own authorization before you serve these routes beyond loopback.
+app.MapPost("/networks/{name}", async Task<IResult> (string name, NodeId owner, IMembership membership) =>
+{
+    var outcome = await membership.CreateNetworkAsync(new() { Creator = owner, Name = name });
+    return outcome switch
+    {
+        Done<CreatedNetwork> done => TypedResults.Ok(done.Answer.Network),
+        Rejected<CreatedNetwork> { MayRetry: false } => TypedResults.BadRequest($"{outcome}"),
+        _ => TypedResults.Problem($"{outcome}", statusCode: StatusCodes.Status503ServiceUnavailable),
+    };
+});
+
+// Any host can read, and sees every write that was acknowledged before the call.
+app.MapGet("/networks/{name}", async Task<IResult> (string name, IMembership membership) =>
+{
+    var found = await membership.FindNetworkAsync(name);
+    return found is null ? TypedResults.NotFound() : TypedResults.Ok(found.Network);
+});
+
+return await app.RunReplicaAsync();
