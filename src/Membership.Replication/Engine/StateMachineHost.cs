@@ -15,8 +15,9 @@ using LogEntry = Membership.Replication.Storage.LogEntry;
 namespace Membership.Replication.Engine;
 
 /// <summary>
-/// Applies committed entries, answers their proposals and publishes their events. Replaces the state when a snapshot is installed. The log passes one entry
-/// at a time.
+/// Connects Raft to the state machine. It passes committed entries to <see cref="MembershipStore.Apply"/> one at a time, completes their proposals and
+/// publishes their events. A replica that is too far behind receives a snapshot instead: <see cref="InstallAsync"/> stores it and calls <c>replaceState</c>,
+/// which runs <see cref="MembershipStore.ReplaceState(MembershipState)"/> and resets the views that follow the state.
 /// </summary>
 /// <remarks>
 /// The callbacks <c>replaceState</c> and <c>onApplied</c> run on the thread that applies entries. <c>onApplied</c> must be quick and must not throw.

@@ -7,12 +7,19 @@ using Membership.State;
 namespace Membership;
 
 /// <summary>
-/// The form of a log entry: <c>[format, leader's time in Unix ms, [mutation, …]]</c>. Each mutation is a byte string. An unreadable mutation therefore does not
-/// affect the others, and the leader can add a mutation from a follower to an entry without decoding it. The leader also writes checkpoints
-/// <c>[2, index, digest]</c>, which change nothing, state versions <c>[3, version]</c>, changes of readers <c>[4, id, address]</c>, and the cluster's
-/// settings <c>[5, version, founding id, limit of the state, limit of a caller]</c>.
+/// Encodes and decodes Raft log entries. An entry is a MessagePack array with a batch of mutations: <c>[1, leader's time in Unix ms, [mutation, …]]</c>.
+/// The time is part of the entry so that every replica applies the batch with the same clock.
 /// </summary>
-/// <remarks>Thread-safe, because it has no state.</remarks>
+/// <remarks>
+/// <para>
+/// Each mutation is a byte string from <see cref="Proposal.Encode"/>. An unreadable one therefore cannot affect the others, and the leader can batch a
+/// follower's mutation without decoding it.
+/// </para>
+/// <para>
+/// The leader also writes checkpoints <c>[2, index, digest]</c>, which change nothing, state versions <c>[3, version]</c>, changes of readers
+/// <c>[4, id, address]</c>, and cluster settings <c>[5, version, founding id, state size limit, limit per caller]</c>. Thread-safe.
+/// </para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryFormat
 {

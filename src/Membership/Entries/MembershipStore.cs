@@ -7,8 +7,9 @@ using Membership.State;
 namespace Membership;
 
 /// <summary>
-/// Holds the current state of a replica. Readers can call <see cref="Read"/> for a short access, or keep the immutable state that <see cref="Current"/>
-/// returns. A single writer applies log entries or replaces the whole state.
+/// The state machine of a replica. The replica calls <see cref="Apply"/> for each committed log entry, and <see cref="ReplaceState(MembershipState)"/> when it
+/// installs a snapshot. Applying uses no clock, randomness or I/O, so the same log produces the same state everywhere. Readers call <see cref="Read"/> for a
+/// short access, or keep the immutable state that <see cref="Current"/> returns.
 /// </summary>
 /// <remarks>
 /// <para>

@@ -9,6 +9,10 @@ using Xunit.Abstractions;
 
 namespace Membership.Tests.Properties;
 
+/// <summary>
+/// A node's inbox holds at most 100 live invites, and at most one per network. FsCheck generates histories that fill inboxes, applies them to the real state
+/// machine, and checks the limits after every step. Each property also lists its hard cases, and fails if the generated histories never reach one of them.
+/// </summary>
 public sealed class InboxProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     [SeededProperty(60)]

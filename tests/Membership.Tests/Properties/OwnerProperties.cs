@@ -10,6 +10,10 @@ using Xunit.Abstractions;
 
 namespace Membership.Tests.Properties;
 
+/// <summary>
+/// A network with members has exactly one owner. FsCheck generates histories of joins, departures, kicks and transfers, applies them to the real state
+/// machine, and checks the rule after every step. Each property also lists its hard cases, and fails if the generated histories never reach one of them.
+/// </summary>
 public sealed class OwnerProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     [SeededProperty(100)]
