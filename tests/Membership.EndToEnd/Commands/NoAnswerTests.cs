@@ -13,7 +13,7 @@ public sealed class NoAnswerTests
     [InlineData("cluster remove c --yes --token x")]
     [InlineData("watch --token x")]
     [InlineData("audit --token x -o json")]
-    [InlineData("snapshot save /tmp/never-written --token x")]
+    [InlineData("snapshot save never-written --token x")]
     public async Task Error_names_the_unreachable_replicas(string words)
     {
         using var first = new ClosedPort();

@@ -24,17 +24,17 @@ public sealed class TlsFailureTests
         {
             Assert.Contains(
                 "an authority that this client does not trust, set --tls-authority",
-                await FailAsync($"{words} --endpoints {a} --tls-authority {other}/ca.pem", ExitCode.Unavailable, "unavailable"),
+                await FailAsync($"{words} --endpoints {a} --tls-authority", ExitCode.Unavailable, "unavailable", $"{other}/ca.pem"),
                 StringComparison.Ordinal);
             Assert.Contains(
                 $"{b} does not use TLS, remove --tls",
-                await FailAsync($"{words} --endpoints {b} --tls-authority {tls}/ca.pem", ExitCode.Unavailable, "unavailable"),
+                await FailAsync($"{words} --endpoints {b} --tls-authority", ExitCode.Unavailable, "unavailable", $"{tls}/ca.pem"),
                 StringComparison.Ordinal);
             Assert.Contains(
                 "set --tls or --tls-authority", await FailAsync($"{words} --endpoints {a}", ExitCode.Refused, "tls_required"), StringComparison.Ordinal);
         }
     }
 
-    private static async Task<string> FailAsync(string words, ExitCode exitCode, string code) =>
-        (await Tool.RunAsync(words.Split(' '))).Failed(exitCode, code).Error;
+    private static async Task<string> FailAsync(string words, ExitCode exitCode, string code, params string[] more) =>
+        (await Tool.RunAsync([.. words.Split(' '), .. more])).Failed(exitCode, code).Error;
 }

@@ -67,11 +67,11 @@ public class RunningCluster : IAsyncLifetime
 
     /// <summary>Runs the tool as a registry admin.</summary>
     internal Task<ToolRun> RunAsync(string words, params string[] more) =>
-        Tool.RunAsync([.. words.Split(' '), .. more, "--endpoints", EndPoints, "--token-file", TokenFile]);
+        Tool.RunAsync([.. Split(words), .. more, "--endpoints", EndPoints, "--token-file", TokenFile]);
 
     /// <summary>Runs the tool as a node.</summary>
     internal Task<ToolRun> RunAsync(RegisteredNode node, string words, params string[] more) => Tool.RunAsync(
-        [.. words.Split(' '), .. more, "--endpoints", EndPoints, "--cluster", ClusterId, "--key", node.KeyFile, "--node", $"{node.Id}"]);
+        [.. Split(words), .. more, "--endpoints", EndPoints, "--cluster", ClusterId, "--key", node.KeyFile, "--node", $"{node.Id}"]);
 
     /// <summary>Returns a path that does not exist.</summary>
     internal string NewPath() => Path.Combine(Folder, $"file-{Interlocked.Increment(ref _files)}");
@@ -117,6 +117,10 @@ public class RunningCluster : IAsyncLifetime
 
     /// <summary>Returns the address of a replica's commands over HTTP.</summary>
     internal Uri HttpOf(string id) => new($"http://127.0.0.1:{_web[id].Http}/v1/");
+
+    // Splits at spaces, except those in the folder's path. On Windows, that path includes the user's name.
+    private IEnumerable<string> Split(string words) =>
+        words.Replace(Folder, Folder.Replace(' ', '\0'), StringComparison.Ordinal).Split(' ').Select(word => word.Replace('\0', ' '));
 }
 
 /// <summary>Three replicas as processes, which a test can kill.</summary>

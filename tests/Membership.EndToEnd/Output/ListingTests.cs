@@ -41,7 +41,7 @@ public sealed class ListingTests
         using var text = new StringWriter();
         var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), Ansi = AnsiSupport.No, Interactive = InteractionSupport.No });
         console.Write(TableFormat.Of(new Fields { { "next", Steps }, { "columns", Columns } }));
-        var lines = text.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        var lines = text.ToString().ReplaceLineEndings("\n").Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
         Assert.Equal([$"next {Steps[0]}", Steps[1], $"columns {string.Join(',', Columns)}"], lines);
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Membership.Registry;
 using Membership.Registry.Wire;
 using Membership.Replication;
@@ -146,7 +147,7 @@ public sealed class SettingsFileTests : IDisposable
               "Logging": { "LogLevel": { "Default": "Information" } },
               "AllowedHosts": "*",
               "Membership": {
-                "ClusterId": "alpha", "ReplicaId": "a", "DataFolder": "{{In("data")}}", "Bootstrap": true, "QueueLengthMax": 1000,
+                "ClusterId": "alpha", "ReplicaId": "a", "DataFolder": "{{EscapedPath("data")}}", "Bootstrap": true, "QueueLengthMax": 1000,
                 "ElectionTimeoutMinMs": 1000, "ElectionTimeoutMaxMs": 2000,
                 "Replicas": [
                   { "Id": "a", "Raft": "127.0.0.1:4711", "Peer": "127.0.0.1:4712" },
@@ -155,7 +156,8 @@ public sealed class SettingsFileTests : IDisposable
                 ]
               },
               "Registry": {
-                "EndPoint": "127.0.0.1:4710", "SecretFile": "{{In("secret")}}", "AdminTokensFile": "{{In("tokens")}}", "Registration": "Proof",
+                "EndPoint": "127.0.0.1:4710", "SecretFile": "{{EscapedPath("secret")}}", "AdminTokensFile": "{{EscapedPath("tokens")}}",
+                "Registration": "Proof",
                 "FailedCredentialsPerMinute": 5000, "InFlightMax": "0x20", "IdleTimeout": "00:01:00", "NetworkAdminCountsAsOwner": true
               }
             }
@@ -198,4 +200,6 @@ public sealed class SettingsFileTests : IDisposable
     }
 
     private string In(string name) => Path.Combine(_folder.FullName, name);
+
+    private string EscapedPath(string name) => JsonEncodedText.Encode(In(name)).Value;
 }

@@ -12,7 +12,7 @@ internal sealed class TestFolder : IDisposable
 
     public string Path { get; } = Directory.CreateTempSubdirectory("membership-").FullName;
 
-    public string this[string name] => System.IO.Path.Combine(Path, name);
+    public string this[string name] => System.IO.Path.Combine(Path, name.Replace('/', System.IO.Path.DirectorySeparatorChar));
 
     /// <summary>Copies a folder as it is now. On Unix, this includes locked files.</summary>
     public string Image(string source)
