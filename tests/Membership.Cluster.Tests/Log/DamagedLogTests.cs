@@ -115,8 +115,11 @@ public sealed class DamagedLogTests(ITestOutputHelper output) : IAsyncLifetime, 
         var longAgo = new DateTime(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc);
         foreach (var file in unproven) File.SetLastWriteTimeUtc(file, longAgo);
         var before = content.Segments.ToDictionary(segment => segment.File, segment => File.ReadAllBytes(segment.File));
-        using var opened = LogFolder.Open(folder["log"], SegmentBytes);
-        opened.Prepare(_ => default);
+        using (var opened = LogFolder.Open(folder["log"], SegmentBytes))
+        {
+            foreach (var segment in opened.Prepare(_ => default).Segments) segment.Dispose();
+        }
+
         Assert.All(unproven, file => Assert.NotEqual(longAgo, File.GetLastWriteTimeUtc(file)));
         Assert.All(before, file => Assert.Equal(file.Value, File.ReadAllBytes(file.Key)));
     }

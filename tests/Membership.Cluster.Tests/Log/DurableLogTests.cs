@@ -232,7 +232,7 @@ public sealed class DurableLogTests : IDisposable
     }
 
     /// <summary>A replica that restarts without a leader shows the commit index that it had stored.</summary>
-    [Fact]
+    [FactNeeding(Needs.Unix)]
     public async Task The_commit_index_of_an_idle_log_survives_a_kill()
     {
         await using var log = Logs.Durable(folder["log"], machine);

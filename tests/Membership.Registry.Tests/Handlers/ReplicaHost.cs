@@ -46,6 +46,9 @@ internal sealed class ReplicaHost : IAsyncDisposable
         using var images = new TestFolder();
         var image = images.Image(Folder);
         await _group.StopAsync(Id);
+
+        // On Windows, the image lacks the file that locks the log. Its content does not change while the replica runs.
+        if (OperatingSystem.IsWindows()) File.Copy(Path.Combine(Folder, "log", "format"), Path.Combine(image, "log", "format"));
         _group.Wipe(Id);
         Directory.Move(image, Folder);
         await (await _group.StartAsync(Id, bootstrap: false)).ReadAsync();

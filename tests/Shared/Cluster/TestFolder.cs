@@ -8,13 +8,14 @@ namespace Membership.TestSupport;
 internal sealed class TestFolder : IDisposable
 {
     private const int AttemptsMax = 10;
+    private const int SharingViolation = unchecked((int)0x80070020);
     private int _images;
 
     public string Path { get; } = Directory.CreateTempSubdirectory("membership-").FullName;
 
     public string this[string name] => System.IO.Path.Combine(Path, name.Replace('/', System.IO.Path.DirectorySeparatorChar));
 
-    /// <summary>Copies a folder as it is now. On Unix, this includes locked files.</summary>
+    /// <summary>Copies a folder as it is now. On Windows, the copy omits locked files, which cannot be read.</summary>
     public string Image(string source)
     {
         for (var attempt = 1; ; attempt++)
@@ -48,7 +49,8 @@ internal sealed class TestFolder : IDisposable
     // Log files are mostly zeros, which the copy leaves as holes.
     private static void CopyFile(string source, string target)
     {
-        using var from = OpenDespiteLocks(source);
+        using var from = OperatingSystem.IsWindows() ? OpenUnlessLocked(source) : OpenDespiteLocks(source);
+        if (from is null) return;
         using var to = File.OpenHandle(target, FileMode.CreateNew, FileAccess.Write);
         var (block, offset) = (new byte[64 << 10], 0L);
         for (int count; (count = RandomAccess.Read(from, block, offset)) > 0; offset += count)
@@ -59,10 +61,21 @@ internal sealed class TestFolder : IDisposable
         RandomAccess.SetLength(to, offset);
     }
 
+    private static SafeFileHandle? OpenUnlessLocked(string file)
+    {
+        try
+        {
+            return File.OpenHandle(file, share: FileShare.ReadWrite | FileShare.Delete);
+        }
+        catch (IOException e) when (e.HResult == SharingViolation)
+        {
+            return null;
+        }
+    }
+
     // Locks on Unix are advisory, but .NET respects them.
     private static SafeFileHandle OpenDespiteLocks(string file) =>
-        OperatingSystem.IsWindows() ? File.OpenHandle(file, share: FileShare.ReadWrite | FileShare.Delete)
-        : Open(Encoding.UTF8.GetBytes($"{file}\0"), flags: 0) is >= 0 and var descriptor ? new(descriptor, ownsHandle: true)
+        Open(Encoding.UTF8.GetBytes($"{file}\0"), flags: 0) is >= 0 and var descriptor ? new(descriptor, ownsHandle: true)
         : throw new IOException($"{file}: {Marshal.GetLastPInvokeErrorMessage()}");
 
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
