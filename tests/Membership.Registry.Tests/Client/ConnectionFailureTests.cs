@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Membership.Client;
 using Membership.Registry.Tests.Endpoint;
 using Membership.Registry.Wire;
+using Membership.Replication.Certificates;
 using Membership.Replication.Peers;
 
 namespace Membership.Registry.Tests.Client;
@@ -157,8 +158,8 @@ public sealed class ConnectionFailureTests : IDisposable
     private static Task<TestServer> ServeAsync(string folder) => TestServer.StartAsync(new WireOptions
     {
         EndPoint = TestServer.Loopback,
-        Certificate = X509Certificate2.CreateFromPemFile(
-            Path.Combine(folder, DevelopmentCertificates.CertificateFile("r1")), Path.Combine(folder, DevelopmentCertificates.KeyFile("r1"))),
+        Certificate = PemFile.ReadPair(
+            Path.Combine(folder, DevelopmentCertificates.CertificateFile("r1")), Path.Combine(folder, DevelopmentCertificates.KeyFile("r1"))).Certificate,
     });
 
     private string Make(string name, DateTimeOffset? notBefore = null)

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Membership.Replication.Certificates;
 using Membership.Replication.Peers;
 using Membership.Registry.Tests.Handlers;
 using Membership.Registry.Wire;
@@ -10,6 +11,10 @@ namespace Membership.Registry.Tests.Endpoint;
 
 public sealed class TlsTests : IDisposable
 {
+    // SslStream cannot serve TLS 1.3 on macOS or Windows 10.
+    private static readonly SslProtocols NewestVersion =
+        OperatingSystem.IsLinux() || OperatingSystem.IsWindowsVersionAtLeast(10, 0, 20348) ? SslProtocols.Tls13 : SslProtocols.Tls12;
+
     private readonly string _folder = Directory.CreateTempSubdirectory("membership-wire-tls-").FullName;
     private readonly X509Certificate2 _certificate;
     private readonly X509Certificate2 _authority;
@@ -18,7 +23,7 @@ public sealed class TlsTests : IDisposable
     public TlsTests()
     {
         DevelopmentCertificates.Write(_folder, ["r1"], DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
-        _certificate = X509Certificate2.CreateFromPemFile(Path.Combine(_folder, "r1.pem"), Path.Combine(_folder, "r1.key"));
+        _certificate = PemFile.ReadPair(Path.Combine(_folder, "r1.pem"), Path.Combine(_folder, "r1.key")).Certificate;
         _authority = X509CertificateLoader.LoadCertificateFromFile(Path.Combine(_folder, "ca.pem"));
     }
 
@@ -29,9 +34,10 @@ public sealed class TlsTests : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
+    public static TheoryData<SslProtocols> Versions => [.. new[] { SslProtocols.Tls12, NewestVersion }.Distinct()];
+
     [Theory]
-    [InlineData(SslProtocols.Tls12)]
-    [InlineData(SslProtocols.Tls13)]
+    [MemberData(nameof(Versions))]
     public async Task Requests_over_TLS_are_marked_as_encrypted(SslProtocols version)
     {
         await using var server = await StartAsync();
@@ -111,7 +117,7 @@ public sealed class TlsTests : IDisposable
         await server.StartAsync();
         using var tcp = new TcpClient();
         await tcp.ConnectAsync(server.EndPoint);
-        await Assert.ThrowsAnyAsync<Exception>(() => HandshakeAsync(tcp, SslProtocols.Tls13));
+        await Assert.ThrowsAnyAsync<Exception>(() => HandshakeAsync(tcp, NewestVersion));
         await Wait.UntilAsync(() => FailuresIn(log).Length > 0, "a line in the log");
         Assert.Equal(["Information: No TLS with the client at 127.0.0.1: it speaks TLS, and this endpoint has no certificate."], FailuresIn(log));
     }
@@ -133,7 +139,7 @@ public sealed class TlsTests : IDisposable
         var tcp = new TcpClient();
         await tcp.ConnectAsync(server.Server.EndPoint);
         using var root = X509Certificate2.CreateFromPem(chain.Root);
-        return await HandshakeAsync(tcp, SslProtocols.Tls13, root);
+        return await HandshakeAsync(tcp, NewestVersion, root);
     }
 
     private Task<SslStream> HandshakeAsync(TcpClient tcp, SslProtocols protocols) => HandshakeAsync(tcp, protocols, _authority);
