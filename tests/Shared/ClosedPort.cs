@@ -7,12 +7,27 @@ namespace Membership.TestSupport;
 internal sealed class ClosedPort : IDisposable
 {
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly Socket? _peer;
 
-    public ClosedPort() => _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+    public ClosedPort()
+    {
+        _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        if (!OperatingSystem.IsMacOS()) return;
+
+        // macOS silently drops connection attempts to a socket that is only bound. It refuses them once the socket is connected elsewhere.
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        _socket.Connect(listener.LocalEndpoint);
+        _peer = listener.AcceptSocket();
+    }
 
     public IPEndPoint EndPoint => (IPEndPoint)_socket.LocalEndPoint!;
 
     public override string ToString() => $"{EndPoint}";
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose()
+    {
+        _peer?.Dispose();
+        _socket.Dispose();
+    }
 }

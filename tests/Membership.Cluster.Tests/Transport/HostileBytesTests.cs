@@ -277,7 +277,7 @@ public sealed class HostileBytesTests
         {
             await socket.SendAsync(bytes);
         }
-        catch (SocketException e) when (e.SocketErrorCode is SocketError.Shutdown or SocketError.ConnectionReset)
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.Shutdown or SocketError.ConnectionReset or SocketError.ConnectionAborted)
         {
         }
     }

@@ -101,7 +101,7 @@ public sealed class SocketTests
     private static void AssertEndsWhenSilent(INetworkConnection connection)
     {
         var socket = ((TcpConnection)connection).Socket;
-        Assert.Equal(1, socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive));
+        Assert.NotEqual(0, (int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive)!);
         Assert.InRange((int)socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime)!, 1, 30);
 
         // Only Linux needs a second limit.
