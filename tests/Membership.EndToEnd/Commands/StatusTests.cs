@@ -22,10 +22,14 @@ public sealed class StatusTests(RunningCluster cluster) : IClassFixture<RunningC
             async () => (await Tool.RunAsync("status", "--endpoints", $"{cluster.EndPoints},{closed}", "-o", "json")).Document()
                 .GetProperty("replicas").EnumerateArray().ToList(),
             all => all[0].TryGetProperty("cluster", out var id) && id.GetString() == RunningCluster.ClusterId
-                && all[^1].GetProperty("cause").GetString() == $"nothing listens at {closed}",
+                && IsClosed(all[^1].GetProperty("cause").GetString()),
             "the cluster of the first replica, and the cause at the closed port");
         Assert.Equal(4, replicas.Count);
         Assert.Equal("unavailable", replicas[3].GetProperty("problem").GetString());
+
+        // Windows retries a refused connection for about two seconds, which is also the client's connect timeout.
+        bool IsClosed(string? cause) =>
+            cause == $"nothing listens at {closed}" || (OperatingSystem.IsWindows() && cause == $"connecting to {closed} timed out");
     }
 
     [Fact]
