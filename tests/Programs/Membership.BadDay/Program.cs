@@ -1,4 +1,7 @@
 using Membership.BadDay;
+using Membership.BadDay.Embedded;
+
+if (args is ["embedded", .. var settings]) return await Soak.RunAsync(SoakSettings.Parse(settings));
 
 if (args is not [var application, var fleet, var time, var proxy, var page]
     || !int.TryParse(fleet, out var machines) || !int.TryParse(time, out var seconds))

@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using Membership.Client;
+using Membership.FleetHost;
+
+namespace Membership.BadDay.Embedded;
+
+/// <summary>Takes a large fleet with leases through a bad day on three embedded hosts. DESIGN.md lists the phases and the checks.</summary>
+internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer balancer, SoakReport report)
+{
+    private const double MemoryGrowthMax = 1.15;
+    private const double AllocationGrowthMax = 2;
+    private const int Writers = 128;
+
+    // In a shorter run, the audit trail and the deduplication memory are still filling up.
+    private static readonly TimeSpan LevelsOffFromLease = TimeSpan.FromMinutes(5);
+
+    /// <summary>Returns the exit code.</summary>
+    public static async Task<int> RunAsync(SoakSettings settings)
+    {
+        var folder = Directory.CreateTempSubdirectory("membership-soak-");
+        await using (var hosts = new Hosts(settings, folder.FullName))
+        {
+            using var balancer = new LoadBalancer(hosts);
+            using var report = new SoakReport(settings, hosts);
+            try
+            {
+                await new Soak(settings, hosts, balancer, report).PlayAsync();
+            }
+            catch (Exception e)
+            {
+                report.Fail($"{e}");
+            }
+
+            report.PrintFailures();
+            Console.WriteLine(report.HasFailed ? $"The soak test failed. The logs are in {folder}." : $"{settings.Nodes} nodes passed the soak test.");
+            if (report.HasFailed) return 1;
+        }
+
+        folder.Delete(recursive: true);
+        return 0;
+    }
+
+    private async Task PlayAsync()
+    {
+        await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host, bootstrap: true)));
+        var owner = await OtherCallers.RegisterAsync(hosts.Admin, 1);
+        var network = (await hosts.Admin.CreateNetworkAsync(new() { Creator = owner, Name = "fleet", Enterprise = true })).Require().Network;
+        (await hosts.Admin.DeclareValueAsync(new(FleetHostProgram.Endpoint) { Readers = ValueAccess.Peers, Writers = ValueAccess.Holder })).Require();
+        var key = (await hosts.Admin.CreateJoinKeyAsync(network, new() { Enrols = true, NodeLifetime = settings.Lease })).Require().Key;
+        var agents = new Agents(settings, hosts, balancer, report, key);
+        var others = new OtherCallers(balancer, report);
+        await others.PrepareAsync(hosts.Admin);
+
+        using var stop = new CancellationTokenSource();
+        var working = others.RunAsync(stop.Token);
+        await DisturbAsync(agents);
+        await stop.CancelAsync();
+        await Task.WhenAll(working, agents.DrainAsync());
+
+        var members = await hosts.Admin.EnumerateNodesAsync(network).Select(member => member.Address.Node).ToHashSetAsync();
+        if (!members.SetEquals(agents.Live.Append(owner))) report.Fail($"the network's {members.Count} members are not the live machines and the owner");
+        await report.RunPhaseAsync("write rate", () => agents.RunAsync(periods: 0, SaturateAsync([.. agents.Live])));
+        await agents.DrainAsync();
+        await hosts.WaitForEqualStatesAsync();
+    }
+
+    private async Task DisturbAsync(Agents agents)
+    {
+        var rollout = await report.RunPhaseAsync("rollout", () => agents.RunAsync(periods: 1));
+        await report.RunPhaseAsync("rolling restart", () => agents.RunAsync(periods: 1, RestartOneByOneAsync()));
+        var outage = await report.RunPhaseAsync("outage", () => CutPowerAsync(agents));
+
+        var follower = await hosts.FindFollowerAsync();
+        await report.RunPhaseAsync("restart", () => agents.RunAsync(periods: 0, RestartAsync(follower, clockError: TimeSpan.FromSeconds(15))));
+        agents.RebootAll();
+        var fastClock = await report.RunPhaseAsync("fast clock", () => agents.RunAsync(periods: 1));
+        if (outage.AllocatedPerRequest > AllocationGrowthMax * rollout.AllocatedPerRequest) report.Fail("enrolments allocate more after an outage");
+        if (fastClock.AllocatedPerRequest > AllocationGrowthMax * rollout.AllocatedPerRequest) report.Fail("enrolments allocate more with a fast clock");
+
+        var replacement = await report.RunPhaseAsync("voter replacement", () => agents.RunAsync(periods: 1, hosts.ReplaceAsync(follower)));
+        var steady = await report.RunPhaseAsync("steady", () => agents.RunAsync(periods: 1));
+        agents.SwitchOffHalf();
+        await agents.DrainAsync();
+        var expiry = await report.RunPhaseAsync("half expires", () => agents.RunAsync(periods: 3.2));
+        var hasGrown = expiry.ResidentMiB > MemoryGrowthMax * Math.Max(replacement.ResidentMiB, steady.ResidentMiB);
+        if (hasGrown && settings.Lease >= LevelsOffFromLease) report.Fail("memory does not level off");
+    }
+
+    private async Task RestartOneByOneAsync()
+    {
+        foreach (var host in hosts.All) await RestartAsync(host, clockError: default);
+    }
+
+    private async Task RestartAsync(HostProcess host, TimeSpan clockError)
+    {
+        await host.StopAsync();
+        await hosts.StartAsync(host, clockError: clockError);
+    }
+
+    // The hosts and all machines come back five minutes later by their clocks.
+    private async Task CutPowerAsync(Agents agents)
+    {
+        await Task.WhenAll(hosts.All.Select(host => host.KillAsync()));
+        hosts.Clock.Offset += TimeSpan.FromMinutes(5);
+        agents.RebootAll();
+        await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host)));
+        await agents.RunAsync(periods: 1);
+    }
+
+    private async Task SaturateAsync(NodeId[] nodes)
+    {
+        var clock = Stopwatch.StartNew();
+        var writes = 0;
+        await Task.WhenAll(Enumerable.Range(0, Writers).Select(async _ =>
+        {
+            while (clock.Elapsed < settings.Period / 5)
+            {
+                await report.CheckAsync("write", balancer.PostAsync($"admin/{nodes[Random.Shared.Next(nodes.Length)]}"));
+                Interlocked.Increment(ref writes);
+            }
+        }));
+        Console.WriteLine($"{Writers} callers made {writes / clock.Elapsed.TotalSeconds:0} writes per second beside the fleet's load.");
+    }
+}

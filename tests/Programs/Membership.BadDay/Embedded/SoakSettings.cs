@@ -1,0 +1,27 @@
+using Microsoft.Extensions.Configuration;
+
+namespace Membership.BadDay.Embedded;
+
+/// <summary>The size of a soak test. Each property is also a flag, such as <c>--Nodes=1000</c>.</summary>
+internal sealed class SoakSettings
+{
+    public int Nodes { get; set; } = 100_000;
+
+    public long ContainerMiB { get; set; } = 512;
+
+    public int LeaseSeconds { get; set; } = 300;
+
+    /// <summary>Whether agents renew with signed HTTP requests, instead of the host calling <c>RenewNodeAsync</c> for them.</summary>
+    public bool Signed { get; set; }
+
+    /// <summary>A lower state size limit, which puts a small fleet under the same pressure as a large one; null for the container's default.</summary>
+    public long? StateBytes { get; set; }
+
+    public TimeSpan Lease => TimeSpan.FromSeconds(LeaseSeconds);
+
+    /// <summary>The time between two renewals of a node.</summary>
+    public TimeSpan Period => Lease / 3;
+
+    public static SoakSettings Parse(string[] flags) =>
+        new ConfigurationBuilder().AddCommandLine(flags).Build().Get<SoakSettings>(binder => binder.ErrorOnUnknownConfiguration = true) ?? new();
+}

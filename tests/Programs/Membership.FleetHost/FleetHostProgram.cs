@@ -1,0 +1,63 @@
+using Membership.Client;
+using Membership.Replication;
+using Membership.Web;
+using Microsoft.AspNetCore.HttpOverrides;
+
+namespace Membership.FleetHost;
+
+/// <summary>The control plane of the embedded soak test. It trusts the node id in a route, where a real host would authenticate its agents.</summary>
+internal static class FleetHostProgram
+{
+    public const string Endpoint = "endpoint";
+
+    private static async Task<int> Main(string[] args)
+    {
+        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
+        builder.Logging.AddFilter("Microsoft", LogLevel.Warning).AddSimpleConsole(console => console.SingleLine = true);
+        builder.Services.AddSingleton<TimeProvider>(new OffsetClock { Offset = builder.Configuration.GetValue<TimeSpan>("ClockOffset") });
+        builder.Services.AddMembership(builder.Configuration);
+        builder.Services.AddAuthorization().AddAuthentication().AddNodeSignatures(_ => { });
+        await using var app = builder.Build();
+        app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto });
+        app.UseAuthentication();
+        app.UseAuthorization();
+        MapRoutes(app.MapGroup("").WithMembershipProblems(), app.Services.GetRequiredService<IMembership>());
+        return await app.RunReplicaAsync();
+    }
+
+    private static void MapRoutes(RouteGroupBuilder routes, IMembership membership)
+    {
+        routes.MapMembershipEnrolment("/enrol", async machine =>
+            TypedResults.Ok((await machine.EnrolAsync((change, node, _) => change.SetValue(node, Endpoint, NewEndpoint()))).Node));
+
+        // The signature check itself renews the lease.
+        routes.MapPost("/signed", () => "")
+            .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
+        routes.MapPost("/renew/{node}", (NodeId node) => RequireAsync(As(node).RenewNodeAsync(node)));
+        routes.MapPost("/publish/{node}", (NodeId node) => RequireAsync(As(node).SetValueAsync(node, Endpoint, NewEndpoint())));
+        routes.MapPost("/join/{node}", (NodeId node, string key, IHostApplicationLifetime host) =>
+            RequireAsync(As(node).JoinWithKeyAsync(node, key, cancel: host.ApplicationStopping)));
+        routes.MapPost("/admin/{node}", (NodeId node) => RequireAsync(membership.SetValueAsync(node, Endpoint, NewEndpoint())));
+        routes.MapPost("/tenant/{node}", (NodeId node, NetworkId network, NodeId owner) =>
+            RequireAsync(As(owner).SetMemberTagsAsync(network, node, [$"build-{Random.Shared.Next(100)}"])));
+        routes.MapGet("/usage", (MembershipReplica replica) => HostUsage.Of(replica));
+
+        IMembership As(NodeId node) => membership.As(Actor.ForNode(node));
+    }
+
+    private static string NewEndpoint() => $"192.0.2.1:{Random.Shared.Next(10_000, 60_000)}";
+
+    private static async Task<IResult> RequireAsync<T>(Task<ClientOutcome<T>> call)
+    {
+        (await call).Require();
+        return TypedResults.NoContent();
+    }
+}
+
+/// <summary>A wall clock that is ahead of the system's.</summary>
+internal sealed class OffsetClock : TimeProvider
+{
+    public TimeSpan Offset { get; set; }
+
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Offset;
+}
