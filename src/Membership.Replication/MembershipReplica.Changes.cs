@@ -88,7 +88,7 @@ public sealed partial class MembershipReplica
         if (!checks.HasVersion(mutation.SinceVersion())) await checks.WaitForVersionAsync(mutation.SinceVersion(), canGoElsewhere, token).ConfigureAwait(false);
         return Read(checks.Prepare(proposal), (state, prepared) =>
         {
-            var run = DryRun.Of(state, prepared, _time.GetUtcNow().ToUnixTimeMilliseconds(), Engine.Term);
+            var run = DryRun.Preview(state, prepared, _time.GetUtcNow().ToUnixTimeMilliseconds(), Engine.Term);
             return (run.Outcome, select(run));
         });
     }

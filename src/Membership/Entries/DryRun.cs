@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Membership.Entries;
 using Membership.Events;
 using Membership.State;
@@ -19,11 +20,22 @@ public sealed record DryRun(Outcome Outcome, ImmutableArray<AppliedEvent> Events
     /// <param name="proposal">The proposal. With the id of an earlier request, the result is the stored outcome of that request.</param>
     /// <param name="timeMs">The time of the log entry, in Unix ms.</param>
     /// <param name="term">The term of the log entry.</param>
-    public static DryRun Of(MembershipState state, Proposal proposal, long timeMs, long term)
+    public static DryRun Of(MembershipState state, Proposal proposal, long timeMs, long term) => Run(state, proposal, timeMs, term, isPreview: false);
+
+    /// <summary>Like <see cref="Of"/>, but skips the maintenance whose cost grows with the state. Replicas use it to serve requests.</summary>
+    /// <remarks>
+    /// After a gap in time, a log entry postpones every lease. A preview instead judges leases by the time of the given state, as a query does. It also
+    /// removes only a few of the expired records that the proposal does not name. <see cref="After"/> is therefore suitable only for queries.
+    /// </remarks>
+    /// <inheritdoc cref="Of" path="/param"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static DryRun Preview(MembershipState state, Proposal proposal, long timeMs, long term) => Run(state, proposal, timeMs, term, isPreview: true);
+
+    private static DryRun Run(MembershipState state, Proposal proposal, long timeMs, long term, bool isPreview)
     {
         ArgumentNullException.ThrowIfNull(state);
         ArgumentNullException.ThrowIfNull(proposal);
-        var draft = new Draft(state);
+        var draft = new Draft(state) { IsPreview = isPreview };
         var applied = new EntryRun(draft).Run(new() { Batch = new(timeMs, new([proposal.Encode()])) }, term);
         return new(applied.Outcomes[0], applied.Events.RemoveAll(static happened => happened.RequestId is null), draft.Publish(state.AppliedIndex, term))
         {

@@ -16,6 +16,9 @@ internal sealed class EntryRun(Draft state)
     // sessions cannot accumulate.
     private const int ExpiredSessionsBase = 256;
 
+    // A preview discards its work, so concurrent previews would all sweep the same records. A few are enough to free the capacity for one mutation.
+    private const int PreviewSweepMax = 4;
+
     private readonly MutationContext _context = new(state);
     private readonly AuditChain _audit = new();
     private readonly Lookahead _lookahead = new(state);
@@ -42,12 +45,12 @@ internal sealed class EntryRun(Draft state)
 
         _effort = 0;
         MoveTime(batch.Time);
-        RemoveExpiredOffers(state.Limits.SweepMax);
-        if (Sweep.RemoveOldest()) PublishEvents();
+        RemoveExpiredOffers(SweepLimit(state.Limits.SweepMax));
+        if (Sweep.RemoveOldest(SweepLimit(state.Limits.ExpiredMax))) PublishEvents();
         var isBehind = Sweep.IsBehind;
         ReadOnlySpan<ReadOnlyMemory<byte>> mutations = batch.Mutations;
-        ExactlyOnce.RemoveExpired(state, ExpiredSessionsBase + 2 * mutations.Length);
-        IdempotencyKeys.RemoveOld(state, ExpiredSessionsBase);
+        ExactlyOnce.RemoveExpired(state, SweepLimit(ExpiredSessionsBase) + 2 * mutations.Length);
+        IdempotencyKeys.RemoveOld(state, SweepLimit(ExpiredSessionsBase));
         var outcomes = new Outcome[mutations.Length];
         _events.Capacity = Math.Max(_events.Count, outcomes.Length);
         for (var start = 0; start < outcomes.Length; start += _decoded.Length)
@@ -63,7 +66,7 @@ internal sealed class EntryRun(Draft state)
             }
         }
 
-        state.RemoveMembersOfDeleted();
+        if (!state.IsPreview) state.RemoveMembersOfDeleted();
         state.TrimTrails();
         var work = _work.ToImmutable();
         _work.Clear();
@@ -74,6 +77,8 @@ internal sealed class EntryRun(Draft state)
             Effort = _effort,
         };
     }
+
+    private int SweepLimit(int limit) => state.IsPreview ? Math.Min(limit, PreviewSweepMax) : limit;
 
     // Moves cluster time before anything else. Expired records that are not held must not become live again when time goes back.
     private void MoveTime(long leaderTime)

@@ -21,7 +21,7 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     private bool _onlyLooks;
 
     /// <summary>True while expired nodes or memberships wait for their removal.</summary>
-    public bool IsBehind => Ends.First <= Ends.Now;
+    public bool IsBehind => Ends.First <= Ends.FixedNow;
 
     private ref readonly EndTables Ends => ref c.State.Tables.Ends;
 
@@ -36,12 +36,12 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     }
 
     /// <summary>
-    /// Removes expired memberships, and then expired nodes, up to the limit of one entry. So a node with many memberships takes several entries.
+    /// Removes expired memberships, and then expired nodes, up to <paramref name="max"/>. So a node with many memberships takes several entries.
     /// </summary>
-    public bool RemoveOldest()
+    public bool RemoveOldest(int max)
     {
-        if (c.State.Header.Hold.IsActive) return RemoveThoseNotHeld();
-        for (var left = c.Limits.ExpiredMax; left > 0 && IsBehind; left--)
+        if (c.State.Header.Hold.IsActive) return RemoveThoseNotHeld(max);
+        for (var left = max; left > 0 && Ends.First <= Ends.Now; left--)
         {
             if (Ends.MembersByEnd.TryGetFirst(out var first) && first.Key.Time <= Ends.Now) RemoveMember(first.Key.Network, OwnerOr(first.Key));
             else if (Ends.NodesByEnd.TryGetFirst(out first)) RemoveNode(new(first.Key.Id));
@@ -89,9 +89,9 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     }
 
     // Held records stay at the start of the indexes. So the sweep looks only at the expiries since its last complete run.
-    private bool RemoveThoseNotHeld()
+    private bool RemoveThoseNotHeld(int max)
     {
-        var (hold, max) = (c.State.Header.Hold, c.Limits.ExpiredMax);
+        var hold = c.State.Header.Hold;
         var (from, to) = (new TimeKey(hold.SweptUntil + 1, default, 0), new TimeKey(Ends.Now + 1, default, 0));
         List<TimeKey> due = [];
         foreach (var (key, _) in Ends.MembersByEnd.Between(from, to))

@@ -40,6 +40,9 @@ internal sealed partial class Draft
 
     public Limits Limits => _limits;
 
+    /// <summary>True for the private copy of <see cref="DryRun.Preview"/>.</summary>
+    public bool IsPreview { get; init; }
+
     public long Now => Header.Time;
 
     /// <summary>Session time, in Unix ms. See <see cref="ClusterClock"/>.</summary>

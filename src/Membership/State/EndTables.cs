@@ -23,10 +23,13 @@ internal struct EndTables
 
     public OrderedMap<NetworkTimeKey, Present> MembersByNetwork;
 
-    /// <summary>A copy of <see cref="ClusterClock.NowOfEnds"/>.</summary>
+    /// <summary>A copy of <see cref="ClusterClock.NowOfEnds"/>, less <see cref="LeaseLag"/>.</summary>
     public long Now;
 
-    /// <summary>The time by which fixed expiries have passed. It is later than <see cref="Now"/> only for a query on a state that is behind the clock.</summary>
+    /// <summary>The ms by which a preview keeps the clock of leases behind, instead of postponing each lease. It is 0 in a replica's state.</summary>
+    public long LeaseLag;
+
+    /// <summary>The time by which fixed expiries have passed. It is later than <see cref="Now"/> only in a query or preview of a state behind the clock.</summary>
     public long FixedNow;
 
     /// <summary>No node or membership ends before this time. It spares most queries the search for the ends of their records.</summary>
@@ -57,7 +60,8 @@ internal struct EndTables
     /// <summary>Takes the time and the version from the header.</summary>
     public void Follow(in StateHeader header)
     {
-        Now = FixedNow = ClusterClock.NowOfEnds(header);
+        FixedNow = ClusterClock.NowOfEnds(header);
+        Now = FixedNow - LeaseLag;
         NoneBefore = First;
         AreDates = header.StateVersion >= StateVersions.Dates;
         HasGuests = header.StateVersion >= StateVersions.Guests;

@@ -13,6 +13,12 @@ internal static class Leases
     public static void PassTime(Draft state, long gap)
     {
         var passed = Math.Min(gap, state.Limits.RunningStepMaxMs);
+        if (state.IsPreview && passed < gap)
+        {
+            state.Tables.Ends.LeaseLag = gap;
+            return;
+        }
+
         var grace = GraceAfter(state, gap);
         Postpone(state, gap - passed + grace - state.Header.RenewalWait, after: state.Now);
         state.Header.RenewalWait = Math.Max(0, grace - passed);
@@ -37,7 +43,7 @@ internal static class Leases
     /// <summary>Moves the leases that end after the given time. A negative number of ms makes them end earlier.</summary>
     public static void Postpone(Draft state, long ms, long after)
     {
-        if (ms == 0) return;
+        if (ms == 0 || state.IsPreview) return;
         List<KeyValuePair<NodeId, NodeEnd>> moved = [];
         foreach (var (node, end) in state.Tables.Ends.CopyNodes())
         {
