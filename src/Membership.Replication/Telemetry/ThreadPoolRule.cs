@@ -10,7 +10,9 @@ namespace Membership.Replication.Telemetry;
 internal readonly record struct PoolLook(TimeSpan Passed, TimeSpan Delay, int Minimum, int Busy, long Pending, long Completed);
 
 /// <summary>Chooses the minimum of the thread pool, so that blocked threads of the host do not delay heartbeats and votes. Not thread-safe.</summary>
-internal sealed class ThreadPoolRule
+/// <param name="countRunning">Returns the number of pool threads that use a CPU or wait for one.</param>
+/// <param name="processors">The number of CPUs.</param>
+internal sealed class ThreadPoolRule(Func<int> countRunning, int processors)
 {
     /// <summary>The time without waiting work after which the host's own minimum returns.</summary>
     public static readonly TimeSpan CalmMin = TimeSpan.FromSeconds(30);
@@ -44,7 +46,7 @@ internal sealed class ThreadPoolRule
     {
         // A minimum that the host has set meanwhile is its new own one.
         if (look.Minimum != _chosen) _own = _chosen = look.Minimum;
-        var lacksThreads = look.Delay >= DelayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
+        var lacksThreads = LacksThreads(look);
         _calm = lacksThreads ? TimeSpan.Zero : _calm + look.Passed;
         if (lacksThreads) _chosen = look.Busy + (int)Math.Clamp(look.Pending, 1, Math.Max(look.Busy, StepMin));
         else if (_calm >= CalmMin) _chosen = _own;
@@ -55,4 +57,13 @@ internal sealed class ThreadPoolRule
 
     /// <summary>Records the minimum that the pool has accepted. A fixed minimum or a maximum of the host can keep it below the chosen one.</summary>
     public void OnSet(int minimum) => _chosen = minimum;
+
+    private bool LacksThreads(PoolLook look)
+    {
+        if (look.Delay < DelayMax || look.Busy < look.Minimum) return false;
+        if (look.Completed * BlockingItemMin >= look.Busy * look.Passed) return false;
+
+        // Long work items can be CPU-bound, too. More threads would only multiply their memory.
+        return countRunning() < Math.Min(look.Busy, processors);
+    }
 }

@@ -8,7 +8,21 @@ public sealed class ThreadPoolRuleTests
 {
     private static readonly PoolLook Blocked = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1), Minimum: 2, Busy: 2, Pending: 1000, Completed: 0);
 
-    private readonly ThreadPoolRule _rule = new();
+    private readonly ThreadPoolRule _rule = new(countRunning: () => 0, processors: 2);
+
+    [Theory]
+    [InlineData(2, 2, false)]
+    [InlineData(40, 2, false)]
+    [InlineData(1, 1, false)]
+    [InlineData(2, 1, true)]
+    public void Long_work_items_get_more_threads_only_while_a_processor_is_idle(int busy, int running, bool addsThreads)
+    {
+        var rule = new ThreadPoolRule(() => running, processors: 2);
+        Assert.Equal(addsThreads, rule.Choose(Blocked with { Minimum = busy, Busy = busy }, 256) > busy);
+    }
+
+    [FactNeeding(Needs.Linux)]
+    public async Task The_kernel_reports_a_pool_thread_that_is_running() => Assert.InRange(await Task.Run(PoolThreads.CountRunning), 1, int.MaxValue);
 
     [Fact]
     public void Blocked_threads_raise_the_minimum_up_to_the_bound()
