@@ -167,18 +167,20 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(outcome);
         if (outcome.Sent is not { Request.Id: { } id } sent) throw new ArgumentException("A query cannot be repeated: send it again.", nameof(outcome));
-        if (id.Client != _session.Client && !id.IsOfKey) throw new ArgumentException("The request was sent by another client.", nameof(outcome));
+        if (sent.Request.Stamp.Session != _session && !id.IsOfKey) throw new ArgumentException("The request was sent by another client.", nameof(outcome));
         if (!sent.Request.IsSigned && RepeatTimeLeft(sent.Request) <= TimeSpan.Zero) return new Unknown<T>(sent);
-        if (!id.IsOfKey) _session.Reopen(id);
+        if (!id.IsOfKey) _session.Reopen(sent.Request.Stamp);
+        var isUnknown = outcome is Unknown<T>;
         try
         {
             var attempts = outcome is Rejected<T> ? Attempts.OfMutation : Attempts.OfMutation.After(Code.OutcomeUnknown);
-            var result = await _channel.SendAsync(sent.Request, attempts, LimitOf(sent.Request), cancel).ConfigureAwait(false);
+            var result = await _channel.SendAsync(sent.Request, attempts, LimitOf(sent.Request.TransferTime), cancel).ConfigureAwait(false);
+            isUnknown = result.IsUnknown;
             return result.ToOutcome(sent.Call, sent);
         }
         finally
         {
-            if (!id.IsOfKey) _session.End(id);
+            if (!id.IsOfKey) _session.End(sent.Request.Stamp, isUnknown);
         }
     }
 
@@ -221,37 +223,61 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
 
     private async Task<ClientOutcome<T>> SendAsync<T>(Call<T> change, CancellationToken cancel)
     {
-        var omitsTime = _clockDoubt.IsActive;
-        while (true)
+        var time = _options.TimeProvider;
+        var began = time.GetTimestamp();
+        var beginning = _session.BeginAsync(CallerOf(change), LimitOf(TimeSpan.Zero), time, cancel);
+        var hasWaited = !beginning.IsCompleted;
+        var stamp = (await beginning.ConfigureAwait(false)) with { OmitsTime = _clockDoubt.IsActive };
+        var isUnknown = false;
+        try
         {
-            var stamp = await _session.BeginAsync(cancel).ConfigureAwait(false);
-            try
+            for (; ; hasWaited = true)
             {
-                var request = Prepare(change, stamp with { OmitsTime = omitsTime });
-                var result = await _channel.SendAsync(request, Attempts.OfMutation, LimitOf(request), cancel).ConfigureAwait(false);
-
-                // A refusal with a field is about the clock of a machine that enrols.
-                var isAboutOwnClock = result.Rejection is { Field: null } rejection && rejection.Code.Row().IsAboutClock;
-                var canOmitTime = !omitsTime && !request.IsSigned;
-                if (!isAboutOwnClock || !canOmitTime) return result.ToOutcome(change, new(request, change));
-
-                // Every copy of the request was answered without an effect, so a new request is safe.
-                _clockDoubt.Begin();
-                omitsTime = true;
-            }
-            finally
-            {
-                _session.End(stamp.Id);
-                stamp.Turn?.Pass();
+                // A request that has its whole timeout needs no timer of its own.
+                var request = Prepare(change, stamp);
+                var left = LimitOf(request.TransferTime) - (hasWaited ? time.GetElapsedTime(began) : TimeSpan.Zero);
+                var result = await _channel.SendAsync(request, Attempts.OfMutation, stamp.HasTimedOut ? TimeSpan.Zero : left, cancel).ConfigureAwait(false);
+                request.IsReplaceable = false;
+                isUnknown = result.IsUnknown;
+                if (FindReplacement(request, result) is not { } replacement) return result.ToOutcome(change, new(request, change));
+                stamp = replacement;
             }
         }
+        finally
+        {
+            _session.End(stamp, isUnknown);
+            stamp.Turn?.Pass();
+        }
+    }
+
+    // Returns the stamp for another try after a rejection that the client can remedy. It has the same id, so at most one version takes effect.
+    private RequestStamp? FindReplacement(PreparedRequest request, in SendResult result)
+    {
+        if (result.NeedsSettling) return _session.ReleaseOutcomes(request.Stamp);
+
+        // A rejection with a field is about the clock of a machine that enrols.
+        var isAboutOwnClock = result.Rejection is { Field: null } rejection && rejection.Code.Row().IsAboutClock;
+        var canOmitTime = !request.Stamp.OmitsTime && !request.IsSigned;
+        if (!isAboutOwnClock || !canOmitTime) return null;
+        _clockDoubt.Begin();
+        return request.Stamp with { OmitsTime = true };
+    }
+
+    private CallerKey CallerOf(Call change)
+    {
+        if (KeyedId is not null || change.CreatesKey) return Identity.CallerKey with { IsKeyed = true };
+        var isPlainRenewal = change.Definition == NodeCommands.RenewNode && Notes is { Reason: null or "", Person: null };
+        return isPlainRenewal && Identity.Caller is { Kind: ActorKind.Node } ? CallerKey.HostRenewals : Identity.CallerKey;
     }
 
     private PreparedRequest Prepare(Call change, RequestStamp stamp)
     {
         var key = KeyedId ?? (change.CreatesKey ? RequestId.ForKey(RandomNumberGenerator.GetHexString(32)) : null);
         var outgoing = new Outgoing(change, Identity) { Notes = Notes, Cluster = NamedCluster };
-        return _channel.Prepare(outgoing, key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
+        var request = _channel.Prepare(outgoing, key is { } keyed ? stamp with { Id = keyed, Settled = null } : stamp);
+        request.Stamp = stamp;
+        request.IsReplaceable = true;
+        return request;
     }
 
     // Replicas of version 0.1.0 would drop the token and leave the network open, so the client does not send such a request.
@@ -302,10 +328,10 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         while (after is not null);
     }
 
-    private TimeSpan LimitOf(PreparedRequest mutation)
+    private TimeSpan LimitOf(TimeSpan transferTime)
     {
         var limit = MembershipClientOptions.RepeatLimit;
-        return Limit < limit - mutation.TransferTime ? Limit + mutation.TransferTime : limit;
+        return Limit < limit - transferTime ? Limit + transferTime : limit;
     }
 
     private TimeSpan RepeatTimeLeft(PreparedRequest request) =>

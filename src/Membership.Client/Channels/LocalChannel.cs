@@ -26,21 +26,21 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
     };
 
     public Task<SendResult> SendAsync(PreparedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel) =>
-        RepeatAsync(((Prepared)mutation).Request, renew: null, begun: null, attempts, limit, cancel).AsTask();
+        RepeatAsync(((Prepared)mutation).Request, mutation, renew: null, begun: null, attempts, limit, cancel).AsTask();
 
     public ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel)
     {
         var request = Make(query, stamp: null, out _);
         var renew = query.Identity.Signs(stamp: null) ? RenewalOf(query) : null;
         if (cancel.IsCancellationRequested || query.Options is not { Consistency: Consistency.Stale })
-            return RepeatAsync(request, renew, begun: null, Attempts.OfQuery, limit, cancel);
+            return RepeatAsync(request, mutation: null, renew, begun: null, Attempts.OfQuery, limit, cancel);
 
         // A stale read seldom waits, and a deadline would cost as much as the read. If it does wait, the replica limits the wait.
         var answer = AnswerWriter.Typed();
         var attempt = call(request, answer, cancel);
         return attempt.IsCompletedSuccessfully && FinalResultOf(answer, Attempts.OfQuery) is { } result
             ? new(result)
-            : RepeatAsync(request, renew, new(attempt.AsTask().MayBeAbandoned(), answer), Attempts.OfQuery, limit, cancel);
+            : RepeatAsync(request, mutation: null, renew, new(attempt.AsTask().MayBeAbandoned(), answer), Attempts.OfQuery, limit, cancel);
     }
 
     public ICommandChannel OpenAnother(TimeSpan answerLimit) => this;
@@ -95,7 +95,8 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SendResult> RepeatAsync(
-        LocalRequest request, Func<LocalRequest>? renew, BegunAttempt? begun, Attempts attempts, TimeSpan limit, CancellationToken cancel)
+        LocalRequest request, PreparedRequest? mutation, Func<LocalRequest>? renew, BegunAttempt? begun, Attempts attempts, TimeSpan limit,
+        CancellationToken cancel)
     {
         using var deadline = RequestDeadline.Start(limit, _deadlines, cancel);
         Rejection? reason = null;
@@ -109,6 +110,8 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
             {
                 if (begun is null) await call(request, answer, deadline.Token).ConfigureAwait(false);
                 else await begun.Task.WaitAsync(deadline.Token).ConfigureAwait(false);
+                var canSettleMore = answer.AsksToSettle && mutation?.ReleaseOutcomes() is true;
+                if (canSettleMore && SendResult.ForSettling(Rejection.From(answer.Error!), attempts) is { } unsettled) return unsettled;
                 if (FinalResultOf(answer, attempts) is { } result) return result;
                 reason = Rejection.From(answer.Error!);
             }

@@ -21,7 +21,7 @@ internal sealed class RequestDeadline : CancellationTokenSource, IExpiring
     {
         var deadline = new RequestDeadline();
         if (limit == queue.Limit) queue.Add(deadline);
-        else if (limit == TimeSpan.Zero) deadline.Expire();
+        else if (limit <= TimeSpan.Zero) deadline.Expire();
         else deadline._timer = queue.Time.CreateTimer(ExpireOne, deadline, limit, Timeout.InfiniteTimeSpan);
         if (cancel.CanBeCanceled) deadline._ofCaller = cancel.UnsafeRegister(ExpireOne, deadline);
         return deadline;

@@ -91,11 +91,13 @@ internal sealed class RequestSender(ReplicaSelector replicas, MembershipClientOp
                 continue;
             }
 
+            var canSettleMore = attempt.Answer?.Flag(AnswerNames.Settle) is true && request.ReleaseOutcomes();
             if (attempt.Answer is { IsError: false } success) return SendResult.Read(request.Command, success) with { Following = attempt.Following };
             failures.Add(replica.Replica, attempt, deadline.IsOver);
             if (attempt.Answer is { } error)
             {
                 reason = Rejection.From(error);
+                if (canSettleMore && SendResult.ForSettling(reason, attempts) is { } unsettled) return unsettled;
                 if (!reason.IsTransient) return SendResult.Of(reason, attempts);
             }
             else

@@ -16,6 +16,19 @@ internal readonly record struct SendResult(object? Answer, ulong Revision, Rejec
     /// <summary>The answers that follow the success; null for none.</summary>
     public FollowingAnswers? Following { get; init; }
 
+    /// <summary>True if no attempt had an effect, and the request may pass once it settles more outcomes.</summary>
+    public bool NeedsSettling { get; private init; }
+
+    public bool IsUnknown => Answer is null && Rejection is null;
+
+    /// <summary>Returns a result that <see cref="NeedsSettling"/>; null if the request has not certainly failed for lack of deduplication memory.</summary>
+    public static SendResult? ForSettling(Rejection reason, Attempts attempts)
+    {
+        if (attempts.MayHaveHappened) return null;
+        if (reason.Code is not (Code.Overloaded or Code.TooManySessions or Code.TooManyUnsettled)) return null;
+        return new(null, 0, reason) { NeedsSettling = true };
+    }
+
     /// <summary>Reads a successful answer.</summary>
     /// <exception cref="InvalidDataException">A field is missing, or has the wrong type.</exception>
     public static SendResult Read(CommandDefinition command, Answer success)

@@ -72,6 +72,9 @@ public abstract class ClientIdentity
     /// <summary>The admin token of the registry or of a network; null for other identities.</summary>
     internal virtual string? Token => null;
 
+    /// <summary>The key under which a client tracks the open requests of this identity.</summary>
+    internal abstract CallerKey CallerKey { get; }
+
     /// <summary>Returns true when <see cref="Seal"/> signs a request with this stamp.</summary>
     internal virtual bool Signs(RequestStamp? stamp) => false;
 
@@ -84,6 +87,8 @@ public abstract class ClientIdentity
 
     private sealed class KeyIdentity(NodeId node, NodeKey key) : ClientIdentity
     {
+        internal override CallerKey CallerKey => new(node.IsNobody ? Actor.ForKey(key.PublicKey) : Actor.ForNode(node));
+
         public override string ToString() => node.IsNobody ? "new key" : $"node {node}";
 
         // A key that is not registered can sign only its own registration.
@@ -112,7 +117,11 @@ public abstract class ClientIdentity
 
     private sealed class TokenIdentity(string? token, string? name) : ClientIdentity
     {
+        private readonly ulong _clientOffset = token is null ? 0 : CallerKey.OffsetOf(token);
+
         internal override string? Token => token;
+
+        internal override CallerKey CallerKey => Caller is { } actor ? CallerKey.Of(actor) : new(default, _clientOffset);
 
         public override string ToString() => name ?? $"{Caller}";
 

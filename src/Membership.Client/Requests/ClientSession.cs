@@ -1,92 +1,109 @@
+using System.Runtime.InteropServices;
+
 namespace Membership.Client;
 
 /// <summary>Creates request ids, and determines which requests are settled. The replicas can delete the outcomes of settled requests.</summary>
 /// <remarks>
-/// A request is settled when all open requests are newer, and at least <paramref name="outcomesKept"/> newer requests exist. A request with an unknown
-/// outcome is settled in the same way. A copy of it that is still in transit can then no longer take effect. All identities of a client share one session.
-/// This is correct, because a request that is settled for all identities together is also settled for its own identity. See reference/retries.md.
-/// Thread-safe.
+/// A request is settled when all open requests of its caller are newer, and at least <paramref name="outcomesKept"/> newer requests exist. A copy of it that is
+/// still in transit can then no longer take effect. All callers draw from one sequence, but each has its own session at the replicas. A throttled caller
+/// therefore holds up no other. See reference/retries.md. Thread-safe.
 /// </remarks>
 internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOrder = false)
 {
-    /// <summary>
-    /// The maximum distance from the oldest open request to the newest. The replicas keep at most 1024 outcomes of requests that are not settled.
-    /// </summary>
+    /// <summary>The maximum number of a caller's requests since its oldest open one. The replicas keep at most 1024 unsettled outcomes in a session.</summary>
     public const int WindowMax = 1000;
 
     private readonly Lock _gate = new();
-    private readonly HashSet<ulong> _open = [];
-    private readonly Queue<TaskCompletionSource<RequestStamp>> _waiting = [];
-    private ulong _last;
+    private readonly Dictionary<CallerKey, CallerWindow> _windows = [];
 
-    // The oldest open request, or the next request when none is open.
-    private ulong _oldest = 1;
+    // Recent requests with an unknown outcome. Their callers need the stored outcome, so memory pressure does not release it.
+    private readonly SortedSet<ulong> _unknown = [];
+    private ulong _last;
+    private ulong _releasedUpTo;
     private SendTurn? _lastTurn;
 
-    /// <summary>The part that all request ids of this client have in common.</summary>
-    public ulong Client => client;
+    private ulong OldestKept => _last - Math.Min(_last - 1, (ulong)outcomesKept);
 
-    private bool HasRoom => _last + 1 - _oldest < WindowMax;
-
-    /// <summary>
-    /// Begins a mutation. Waits while the distance from the oldest open request is <see cref="WindowMax"/>. Callers get their ids in the order of their calls.
-    /// </summary>
-    public ValueTask<RequestStamp> BeginAsync(CancellationToken cancel)
+    /// <summary>Begins a mutation, and waits while its caller's window is full, but not beyond the timeout.</summary>
+    public ValueTask<RequestStamp> BeginAsync(CallerKey caller, TimeSpan timeout, TimeProvider time, CancellationToken cancel)
     {
         TaskCompletionSource<RequestStamp> waiter;
+        SendTurn? turn = null;
         lock (_gate)
         {
-            if (_waiting.Count == 0 && HasRoom) return new(Begin());
-            _waiting.Enqueue(waiter = new(TaskCreationOptions.RunContinuationsAsynchronously));
+            if (keepsOrder) turn = _lastTurn = new(_lastTurn?.Passed ?? Task.CompletedTask);
+            var window = WindowOf(caller);
+            if (window.Admits(_last + 1)) return new(Begin(caller, window) with { Turn = turn });
+            (window.Waiting ??= []).Enqueue(waiter = new(TaskCreationOptions.RunContinuationsAsynchronously));
         }
 
-        return WaitAsync(waiter, cancel);
+        return WaitAsync(caller, waiter, turn, timeout, time, cancel);
     }
 
     /// <summary>Marks an old request as open again before it is repeated.</summary>
-    public void Reopen(RequestId id)
+    public void Reopen(in RequestStamp request)
     {
-        lock (_gate)
-        {
-            _open.Add(id.Sequence);
-            _oldest = Math.Min(_oldest, id.Sequence);
-        }
+        lock (_gate) WindowOf(request.Caller).Reopen(request.Id.Sequence);
     }
 
     /// <summary>Ends a request that was answered or abandoned.</summary>
-    public void End(RequestId id)
+    public void End(in RequestStamp request, bool isUnknown = false)
     {
         lock (_gate)
         {
-            _open.Remove(id.Sequence);
+            if (isUnknown && !request.Caller.IsKeyed) _unknown.Add(request.Id.Sequence);
+            else _unknown.Remove(request.Id.Sequence);
 
-            // A repeated request can be far older than all others.
-            if (_last + 1 - _oldest > WindowMax) _oldest = _open.Append(_last + 1).Min();
-            while (_oldest <= _last && !_open.Contains(_oldest)) _oldest++;
-            while (HasRoom && _waiting.TryDequeue(out var waiter))
+            var window = _windows[request.Caller];
+            window.End(request.Id.Sequence);
+            while (window.Admits(_last + 1) && window.Waiting?.TryDequeue(out var waiter) is true)
             {
-                if (!waiter.Task.IsCompleted) waiter.SetResult(Begin());
+                if (!waiter.Task.IsCompleted) waiter.SetResult(Begin(request.Caller, window));
             }
+
+            if (window.IsEmpty) _windows.Remove(request.Caller);
         }
     }
 
-    private async ValueTask<RequestStamp> WaitAsync(TaskCompletionSource<RequestStamp> waiter, CancellationToken cancel)
+    /// <summary>Gives up the outcomes that callers have received. Returns an open request with all that it can settle now.</summary>
+    public RequestStamp ReleaseOutcomes(in RequestStamp request)
     {
-        await using var giveUp = cancel.Register(() =>
+        lock (_gate)
         {
-            lock (_gate) waiter.TrySetCanceled(cancel);
-        }).ConfigureAwait(false);
-        return await waiter.Task.ConfigureAwait(false);
+            _releasedUpTo = _last;
+            return request.Caller.IsKeyed ? request : request with { Settled = SettledOf(_windows[request.Caller]) };
+        }
     }
 
-    private RequestStamp Begin()
+    private async ValueTask<RequestStamp> WaitAsync(
+        CallerKey caller, TaskCompletionSource<RequestStamp> waiter, SendTurn? turn, TimeSpan timeout, TimeProvider time, CancellationToken cancel)
     {
-        var sequence = ++_last;
-        _open.Add(sequence);
-        var oldestKept = sequence - Math.Min(sequence - 1, (ulong)outcomesKept);
-        var settled = Math.Min(_oldest, oldestKept) - 1;
-        if (keepsOrder) _lastTurn = new(_lastTurn?.Passed ?? Task.CompletedTask);
-        return new(new(client, sequence), settled > 0 ? settled : null) { Turn = _lastTurn };
+        await ((Task)waiter.Task).WaitAsync(timeout, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_gate) waiter.TrySetCanceled(cancel);
+        if (waiter.Task.IsCompletedSuccessfully) return waiter.Task.Result with { Turn = turn };
+        if (cancel.IsCancellationRequested)
+        {
+            turn?.Pass();
+            throw new TaskCanceledException(waiter.Task);
+        }
+
+        lock (_gate) return Begin(caller, WindowOf(caller)) with { Turn = turn, HasTimedOut = true };
+    }
+
+    private CallerWindow WindowOf(CallerKey caller) => CollectionsMarshal.GetValueRefOrAddDefault(_windows, caller, out _) ??= new();
+
+    private RequestStamp Begin(CallerKey caller, CallerWindow window)
+    {
+        window.Begin(++_last);
+        while (_unknown.Count > 0 && _unknown.Min < OldestKept) _unknown.Remove(_unknown.Min);
+        return new(new(unchecked(client + caller.ClientOffset), _last), SettledOf(window)) { Caller = caller, Session = this };
+    }
+
+    private ulong? SettledOf(CallerWindow window)
+    {
+        var oldestUnreleased = Math.Min(_releasedUpTo + 1, _unknown.Count > 0 ? _unknown.Min : ulong.MaxValue);
+        var oldestNeeded = Math.Min(window.Oldest, Math.Max(OldestKept, oldestUnreleased));
+        return oldestNeeded > 1 ? oldestNeeded - 1 : null;
     }
 }
 
@@ -95,6 +112,14 @@ internal sealed class ClientSession(ulong client, int outcomesKept, bool keepsOr
 /// <param name="Settled">The sequence number of the last settled request; null when no request is settled.</param>
 internal readonly record struct RequestStamp(RequestId Id, ulong? Settled)
 {
+    /// <summary>The session that has issued the id.</summary>
+    public required ClientSession Session { get; init; }
+
+    public CallerKey Caller { get; init; }
+
+    /// <summary>True if the window stayed full. The request must not be sent now, but has an id so that its caller can retry it like any other.</summary>
+    public bool HasTimedOut { get; init; }
+
     /// <summary>The place of the mutation among those of its client; null when they may take effect in any order.</summary>
     public SendTurn? Turn { get; init; }
 

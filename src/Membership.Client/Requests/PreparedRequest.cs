@@ -6,6 +6,12 @@ internal abstract class PreparedRequest
     /// <summary>The request id; null for a query.</summary>
     public RequestId? Id { get; init; }
 
+    /// <summary>The stamp under which the session tracks a mutation. With an idempotency key, it has another id than the request.</summary>
+    public RequestStamp Stamp { get; set; }
+
+    /// <summary>True until the call that has created a mutation ends. Only that call may replace the request.</summary>
+    public bool IsReplaceable { get; set; }
+
     /// <summary>True for a signed request. Replicas of every release reject it when it is too old.</summary>
     public bool IsSigned { get; init; }
 
@@ -14,6 +20,9 @@ internal abstract class PreparedRequest
 
     /// <summary>The additional time for the transfer of a large request; zero for a small one.</summary>
     public abstract TimeSpan TransferTime { get; }
+
+    /// <summary>Handles a replica's request to settle. Returns true if a replacement of this mutation would settle more than it does.</summary>
+    public bool ReleaseOutcomes() => IsReplaceable && Stamp.Session.ReleaseOutcomes(Stamp).Settled > (Stamp.Settled ?? 0);
 
     /// <summary>Returns the time for the transfer of a request with this size.</summary>
     /// <remarks>

@@ -16,6 +16,7 @@ internal static class AnswerNames
     public const string ExpiresAt = "expires_at";
     public const string Leader = "leader";
     public const string RetryAfterMs = "retry_after_ms";
+    public const string Settle = "settle";
     public const string Oldest = "oldest";
     public const string Truncated = "truncated";
     public const string IgnoredFields = "ignored_fields";

@@ -81,6 +81,9 @@ public sealed partial class AnswerWriter : IDisposable
     /// <summary>True when the client must not try again. A cluster for tests sets it, so that a test does not wait for the client's time limit.</summary>
     internal bool IsLast { get; set; }
 
+    /// <summary>True when the client should settle the outcomes that it has received, because deduplication memory is short.</summary>
+    internal bool AsksToSettle { get; set; }
+
     /// <summary>The cluster that pages of events name; null for none.</summary>
     internal string? Cluster { get; set; }
 
@@ -246,6 +249,7 @@ public sealed partial class AnswerWriter : IDisposable
         if (EndPoints is { } endPoints) Form.Send(Field.EndPoints, [.. endPoints]);
         if (ConnectionId is { } connection) Text.WriteString(FieldNames.ConnectionId, connection);
         if (RememberedSigner is { } signer) Text.WriteNumber(FieldNames.RememberedSigner, signer.Value);
+        if (AsksToSettle) Text.WriteBoolean(AnswerNames.Settle, true);
         if (Call is { } call) Text.WriteNumber(FieldNames.Call, call);
         Text.WriteEndObject();
         Text.Flush();

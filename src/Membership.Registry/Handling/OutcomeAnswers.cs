@@ -18,6 +18,8 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
 {
     public Task WriteAsync(in RequestedChange change, in Outcome outcome, AnswerWriter writer, CancellationToken token)
     {
+        writer.AsksToSettle = ShouldSettle(change.Request, outcome, isEmbedded: writer.IsTyped);
+
         // The usual success needs no wait, and so no asynchronous method.
         var command = change.Command;
         if (outcome is not { IsOk: true, Repeated: false } || change.JoinKeys is not null || command.Mutation is RunTransaction)
@@ -27,6 +29,15 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
             return WriteAnyAsync(change, outcome, change.Actor, writer, token);
         writer.WriteOutcome(change.Request, outcome, network);
         return Task.CompletedTask;
+    }
+
+    // A client that replaces one outcome with each write is never rejected, so it must be asked in a successful response. Hosts are too few to matter.
+    private bool ShouldSettle(Request request, in Outcome outcome, bool isEmbedded)
+    {
+        var lacksMemory = outcome is { Revision: > 0, Code: Code.Overloaded or Code.TooManySessions or Code.TooManyUnsettled };
+        if (isEmbedded) return lacksMemory;
+        if (request.Call is null || request.RequestId is null) return false;
+        return lacksMemory || replica.Engine.Store.AreOutcomesUnderPressure;
     }
 
     private async Task WriteAnyAsync(RequestedChange change, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)

@@ -61,6 +61,9 @@ public sealed class MembershipStore
     /// <summary>The index of the last applied log entry; 0 when there is none.</summary>
     public long AppliedIndex => Volatile.Read(ref _current).AppliedIndex;
 
+    /// <inheritdoc cref="OutcomeRoom.IsUnderPressure"/>
+    internal bool AreOutcomesUnderPressure => OutcomeRoom.IsUnderPressure(Volatile.Read(ref _current));
+
     /// <summary>The latest revision.</summary>
     public ulong Revision => Volatile.Read(ref _current).Revision;
 

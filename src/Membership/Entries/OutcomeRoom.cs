@@ -32,6 +32,9 @@ internal static class OutcomeRoom
     /// <summary>Returns the code for a caller without room. It tells a caller that holds its share from one that finds the room used up by others.</summary>
     public static Code RefusalOf(Draft state, in SessionKey key) => key.HasShare && HeldBy(state, key) > 0 ? Code.TooManySessions : Code.Overloaded;
 
+    /// <summary>True when the deduplication memory has reached three quarters of one group's budget. This affects no decision of the state machine.</summary>
+    public static bool IsUnderPressure(MembershipState state) => state.Header.Limit.BytesMax is > 0 and var max && state.Tables.Shares.Bytes >= max / 8 * 3;
+
     private static bool Has(Draft state, in SessionKey key, long reserve)
     {
         var max = state.Header.Limit.BytesMax;

@@ -10,8 +10,8 @@ public sealed class SessionTests
     public async Task Request_ids_share_the_client_id_and_increase()
     {
         var session = new ClientSession(42, outcomesKept: 0);
-        var first = await session.BeginAsync(default);
-        var second = await session.BeginAsync(default);
+        var first = await BeginAsync(session);
+        var second = await BeginAsync(session);
         Assert.Equal((new RequestId(42, 1), new RequestId(42, 2)), (first.Id, second.Id));
     }
 
@@ -19,13 +19,13 @@ public sealed class SessionTests
     public async Task Settled_sequence_is_below_every_open_request()
     {
         var session = new ClientSession(42, outcomesKept: 0);
-        var first = await session.BeginAsync(default);
-        var second = await session.BeginAsync(default);
+        var first = await BeginAsync(session);
+        var second = await BeginAsync(session);
         Assert.Equal((null, null), (first.Settled, second.Settled));
-        session.End(second.Id);
-        Assert.Null((await session.BeginAsync(default)).Settled);
-        session.End(first.Id);
-        Assert.Equal(2ul, (await session.BeginAsync(default)).Settled);
+        session.End(second);
+        Assert.Null((await BeginAsync(session)).Settled);
+        session.End(first);
+        Assert.Equal(2ul, (await BeginAsync(session)).Settled);
     }
 
     [Fact]
@@ -35,8 +35,8 @@ public sealed class SessionTests
         var settled = new List<ulong?>();
         for (var i = 0; i < 5; i++)
         {
-            var stamp = await session.BeginAsync(default);
-            session.End(stamp.Id);
+            var stamp = await BeginAsync(session);
+            session.End(stamp);
             settled.Add(stamp.Settled);
         }
 
@@ -47,23 +47,23 @@ public sealed class SessionTests
     public async Task Repeated_request_keeps_later_ones_unsettled()
     {
         var session = new ClientSession(42, outcomesKept: 2);
-        var first = await session.BeginAsync(default);
-        session.End(first.Id);
-        session.Reopen(first.Id);
-        for (var i = 0; i < 10; i++) session.End((await session.BeginAsync(default)).Id);
-        Assert.Null((await session.BeginAsync(default)).Settled);
+        var first = await BeginAsync(session);
+        session.End(first);
+        session.Reopen(first);
+        for (var i = 0; i < 10; i++) session.End(await BeginAsync(session));
+        Assert.Null((await BeginAsync(session)).Settled);
     }
 
     [Fact]
     public async Task Repetition_of_a_very_old_request_closes_the_window_until_it_ends()
     {
         var session = new ClientSession(42, outcomesKept: 0);
-        for (var i = 0; i < 2 * ClientSession.WindowMax; i++) session.End((await session.BeginAsync(default)).Id);
-        var open = await session.BeginAsync(default);
-        session.Reopen(new(42, 1));
-        var next = session.BeginAsync(default).AsTask();
+        for (var i = 0; i < 2 * ClientSession.WindowMax; i++) session.End(await BeginAsync(session));
+        var open = await BeginAsync(session);
+        session.Reopen(open with { Id = new(42, 1) });
+        var next = BeginAsync(session).AsTask();
         Assert.False(next.IsCompleted);
-        session.End(new(42, 1));
+        session.End(open with { Id = new(42, 1) });
         Assert.Equal(open.Id.Sequence - 1, (await next.WaitAsync(Wait.Limit)).Settled);
     }
 
@@ -71,11 +71,11 @@ public sealed class SessionTests
     public async Task New_request_waits_while_the_window_is_full()
     {
         var session = new ClientSession(42, outcomesKept: 0);
-        var oldest = await session.BeginAsync(default);
-        for (var i = 1; i < ClientSession.WindowMax; i++) session.End((await session.BeginAsync(default)).Id);
-        var next = session.BeginAsync(default).AsTask();
+        var oldest = await BeginAsync(session);
+        for (var i = 1; i < ClientSession.WindowMax; i++) session.End(await BeginAsync(session));
+        var next = BeginAsync(session).AsTask();
         Assert.False(next.IsCompleted);
-        session.End(oldest.Id);
+        session.End(oldest);
         var stamp = await next.WaitAsync(Wait.Limit);
         Assert.Equal((ClientSession.WindowMax + 1ul, (ulong)ClientSession.WindowMax), (stamp.Id.Sequence, stamp.Settled));
     }
@@ -133,4 +133,35 @@ public sealed class SessionTests
         var mutation = await client.DeleteNetworkAsync(Clients.Ops);
         await Assert.ThrowsAsync<ArgumentException>(() => other.RepeatAsync(mutation));
     }
+
+    // The model keeps every request, and checks each new stamp against all of them.
+    [Fact]
+    public async Task No_request_settles_an_open_one_of_its_caller_or_a_recent_unknown_one()
+    {
+        const int Kept = 8;
+        var random = new Random(1);
+        var session = new ClientSession(42, Kept);
+        List<RequestStamp> open = [], unknown = [];
+        for (var step = 0; step < 5_000; step++)
+        {
+            var stamp = await BeginAsync(session, CallerKey.Of(Actor.ForNode(new((uint)random.Next(1, 4)))));
+            var releases = random.Next(4) == 0;
+            if (releases) stamp = session.ReleaseOutcomes(stamp);
+            open.Add(stamp);
+            unknown.RemoveAll(request => request.Id.Sequence + Kept < stamp.Id.Sequence);
+            var oldestNeeded = open.Where(request => request.Caller == stamp.Caller).Concat(unknown).Min(request => request.Id.Sequence);
+            Assert.InRange(stamp.Settled ?? 0, releases ? oldestNeeded - 1 : 0, oldestNeeded - 1);
+
+            foreach (var ended in open.Where(_ => random.Next(5) == 0).ToList())
+            {
+                var isUnknown = random.Next(10) == 0;
+                session.End(ended, isUnknown);
+                open.Remove(ended);
+                if (isUnknown) unknown.Add(ended);
+            }
+        }
+    }
+
+    private static ValueTask<RequestStamp> BeginAsync(ClientSession session, CallerKey caller = default) =>
+        session.BeginAsync(caller, Wait.Limit, TimeProvider.System, default);
 }
