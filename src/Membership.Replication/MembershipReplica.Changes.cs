@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Queries;
 using Membership.Replication.Requests;
 using Membership.Replication.Telemetry;
 
@@ -18,9 +19,7 @@ public sealed partial class MembershipReplica
     public Task<Outcome> ProposeAsync(Mutation mutation, Actor actor, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(mutation);
-        return Intercept is not null || MembershipTelemetry.IsTraced || !Engine.Proposals.Checks.HasVersion(mutation.SinceVersion())
-            ? _sessions.ProposeAsync(mutation, actor, proposal => ProposeAsync(proposal, canGoElsewhere: false, token))
-            : CallerProposal.RunAsync(Engine.Proposals, _sessions, mutation, actor, token);
+        return HostRenewals.Cover(mutation, actor) ? RenewInOwnSessionAsync(mutation, actor, token) : ProposeInOwnSessionAsync(mutation, actor, token);
     }
 
     /// <summary>
@@ -105,6 +104,24 @@ public sealed partial class MembershipReplica
             ? ProposeSlowlyAsync(proposal, canGoElsewhere, token)
             : SendAsync(proposal, canGoElsewhere, token);
     }
+
+    /// <summary>Proposes a renewal that <see cref="HostRenewals"/> covers, under the request id of an embedded client.</summary>
+    internal Task<Outcome> RenewForAsync(Actor node, Proposal renewal, CancellationToken token) => HostRenewals.ProposeAsync(
+        node, () => ReadCredentialsAsync(canGoElsewhere: true, token), actor => ProposeAsync(renewal with { Actor = actor }, canGoElsewhere: true, token));
+
+    private Task<Outcome> RenewInOwnSessionAsync(Mutation renewal, Actor node, CancellationToken token) =>
+        HostRenewals.ProposeAsync(node, () => ReadCredentialsAsync(canGoElsewhere: false, token), actor => ProposeInOwnSessionAsync(renewal, actor, token));
+
+    private async Task<CredentialRecords> ReadCredentialsAsync(bool canGoElsewhere, CancellationToken token)
+    {
+        await Engine.Reads.ConfirmAsync(canGoElsewhere, token).ConfigureAwait(false);
+        return Credentials;
+    }
+
+    private Task<Outcome> ProposeInOwnSessionAsync(Mutation mutation, Actor actor, CancellationToken token) =>
+        Intercept is not null || MembershipTelemetry.IsTraced || !Engine.Proposals.Checks.HasVersion(mutation.SinceVersion())
+            ? _sessions.ProposeAsync(mutation, actor, proposal => ProposeAsync(proposal, canGoElsewhere: false, token))
+            : CallerProposal.RunAsync(Engine.Proposals, _sessions, mutation, actor, token);
 
     private Task<Outcome> ProposeWithFingerprintAsync(Proposal proposal, CancellationToken token) =>
         KeyedProposals.SendAsync(proposal, sent => ProposeAsync(sent, canGoElsewhere: false, token), token);

@@ -4,6 +4,7 @@ using Membership.Queries;
 using Membership.Registry.Authentication;
 using Membership.Registry.Requests;
 using Membership.Replication;
+using Membership.Replication.Requests;
 
 namespace Membership.Registry.Handling;
 
@@ -88,8 +89,12 @@ internal sealed class MutationProposer(MembershipReplica replica, ClusterSecret 
             return lane?.ProposeAsync(mutation, change.Actor, token) ?? replica.ProposeAsync(mutation, change.Actor, token);
         var proposal = new Proposal(id, change.Fingerprint, change.Actor, mutation) { Settled = request.Settled, IssuedAt = request.IssuedAt };
         if (change.Keyed is { } keyed) return SendKeyedAsync(proposal, keyed, lane, token);
+        if (EmbeddedCallerOf(request) is { } node && HostRenewals.Cover(mutation, node)) return replica.RenewForAsync(node, proposal, token);
         return SendAsync(proposal, lane, token);
     }
+
+    // Only the embedded client numbers the renewals of all nodes together. A request at a host's own endpoint brings the id of its sender.
+    private static Actor? EmbeddedCallerOf(Request request) => request.Content == RequestContent.OfOneProcess ? request.Caller : null;
 
     private Task<Outcome> SendKeyedAsync(Proposal proposal, KeyedContent keyed, ProposalLane? lane, CancellationToken token) =>
         replica.KeyedProposals.SendAsync(proposal, keyed, sent => SendAsync(sent, lane, token), canGoElsewhere: true, token);
