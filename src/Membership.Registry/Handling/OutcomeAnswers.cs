@@ -18,7 +18,7 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
 {
     public Task WriteAsync(in RequestedChange change, in Outcome outcome, AnswerWriter writer, CancellationToken token)
     {
-        writer.AsksToSettle = ShouldSettle(change.Request, outcome, isEmbedded: writer.IsTyped);
+        writer.AsksToSettle = ShouldSettle(change, outcome, isEmbedded: writer.IsTyped);
 
         // The usual success needs no wait, and so no asynchronous method.
         var command = change.Command;
@@ -32,12 +32,12 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
     }
 
     // A client that replaces one outcome with each write is never rejected, so it must be asked in a successful response. Hosts are too few to matter.
-    private bool ShouldSettle(Request request, in Outcome outcome, bool isEmbedded)
+    private bool ShouldSettle(in RequestedChange change, in Outcome outcome, bool isEmbedded)
     {
         var lacksMemory = outcome is { Revision: > 0, Code: Code.Overloaded or Code.TooManySessions or Code.TooManyUnsettled };
         if (isEmbedded) return lacksMemory;
-        if (request.Call is null || request.RequestId is null) return false;
-        return lacksMemory || replica.Engine.Store.AreOutcomesUnderPressure;
+        if (change.Request is { Call: null } or { RequestId: null }) return false;
+        return lacksMemory || replica.Engine.Store.AreOutcomesUnderPressure(change.Actor);
     }
 
     private async Task WriteAnyAsync(RequestedChange change, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)

@@ -61,9 +61,6 @@ public sealed class MembershipStore
     /// <summary>The index of the last applied log entry; 0 when there is none.</summary>
     public long AppliedIndex => Volatile.Read(ref _current).AppliedIndex;
 
-    /// <inheritdoc cref="OutcomeRoom.IsUnderPressure"/>
-    internal bool AreOutcomesUnderPressure => OutcomeRoom.IsUnderPressure(Volatile.Read(ref _current));
-
     /// <summary>The latest revision.</summary>
     public ulong Revision => Volatile.Read(ref _current).Revision;
 
@@ -154,6 +151,10 @@ public sealed class MembershipStore
             throw new ArgumentException($"The state belongs to cluster '{state.ClusterId}', not '{_current.ClusterId}'.", nameof(state));
         StartFrom(state);
     }
+
+    /// <inheritdoc cref="OutcomeRoom.IsUnderPressure"/>
+    internal bool AreOutcomesUnderPressure(Actor caller) =>
+        OutcomeRoom.MayBeUnderPressure(Volatile.Read(ref _current)) && Read(caller, OutcomeRoom.IsUnderPressure);
 
     private static void RequireKnown(string what, uint version, Limits limits)
     {

@@ -32,8 +32,18 @@ internal static class OutcomeRoom
     /// <summary>Returns the code for a caller without room. It tells a caller that holds its share from one that finds the room used up by others.</summary>
     public static Code RefusalOf(Draft state, in SessionKey key) => key.HasShare && HeldBy(state, key) > 0 ? Code.TooManySessions : Code.Overloaded;
 
-    /// <summary>True when the deduplication memory has reached three quarters of one group's budget. This affects no decision of the state machine.</summary>
-    public static bool IsUnderPressure(MembershipState state) => state.Header.Limit.BytesMax is > 0 and var max && state.Tables.Shares.Bytes >= max / 8 * 3;
+    /// <summary>Returns true once a quarter of one group's budget is in use. It reads no records, so it needs no read scope.</summary>
+    public static bool MayBeUnderPressure(MembershipState state) => state.Header.Limit.BytesMax is > 0 and var max && state.Tables.Shares.Bytes >= max / 8;
+
+    /// <summary>Returns true when the caller has half of its share, or its group three quarters of its budget. The state machine does not use this.</summary>
+    public static bool IsUnderPressure(MembershipState state, Actor caller)
+    {
+        var key = SessionKey.Of(caller, client: 0);
+        var max = state.Header.Limit.BytesMax;
+        var free = state.Tables.Shares.FreeFor(key.Kind, max);
+        if (free <= max / 8) return true;
+        return key.HasShare && !Share.Allows(2 * OutcomeShares.AmountOf(state.Tables.Shares.BytesByCaller, key.Caller), free);
+    }
 
     private static bool Has(Draft state, in SessionKey key, long reserve)
     {
