@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.State;
 
 namespace Membership;
@@ -10,6 +11,7 @@ namespace Membership;
 /// </param>
 /// <param name="Time">The leader's time in the entry, in Unix ms.</param>
 /// <remarks>Source: reference/limits.md.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CallerWork(Actor Actor, int Units, long Time)
 {
     private const int BytesOfUnit = 1 << 10;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Security.Cryptography;
 using Membership.Serialization;
 using Membership.State;
@@ -13,6 +14,7 @@ namespace Membership;
 /// <param name="Actor">The authenticated sender.</param>
 /// <param name="Mutation">The requested change.</param>
 /// <remarks>Immutable, so any thread can use it.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Proposal(RequestId RequestId, Fingerprint Fingerprint, Actor Actor, Mutation Mutation)
 {
     // A thread does not keep a buffer above this size in bytes, because proposals with large documents are rare.

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Membership;
@@ -38,5 +39,6 @@ public readonly record struct Outcome(Code Code, ulong Revision, Results Results
 /// </param>
 /// <param name="Flag">True when the object existed before (<c>existing</c>, <c>already_invited</c>).</param>
 /// <remarks>Source: reference/retries.md.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Results(
     NodeId Node = default, NetworkId Network = default, Role Role = default, uint Number = 0, bool Flag = false);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Security.Cryptography;
@@ -96,6 +97,7 @@ public readonly record struct RequestId(ulong Client, ulong Sequence) : ISpanPar
 /// </summary>
 /// <param name="High">The first 8 bytes, big-endian.</param>
 /// <param name="Low">The last 8 bytes, big-endian.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Fingerprint(ulong High, ulong Low)
 {
     /// <summary>The length in bytes.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Security.Cryptography;
 
 namespace Membership;
@@ -10,11 +11,13 @@ namespace Membership;
 /// <param name="Salt">The salt.</param>
 /// <param name="Mac">The BLAKE2b-256 of the salt and the token's UTF-8 bytes, keyed with the cluster's secret.</param>
 /// <remarks>Source: reference/credentials.md, tokens.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TokenVerifier(Salt Salt, TokenMac Mac);
 
 /// <summary>A verifier and its version. The version is the revision that set the verifier, so it never repeats.</summary>
 /// <param name="Version">The revision that set the verifier.</param>
 /// <param name="Verifier">Salt and hash.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct VersionedVerifier(ulong Version, TokenVerifier Verifier)
 {
     /// <summary>The node that has set the token; node 0 for an admin, and before state version 11.</summary>
@@ -24,6 +27,7 @@ public readonly record struct VersionedVerifier(ulong Version, TokenVerifier Ver
 /// <summary>The proof that a joining node knows the join token. The replica that receives the request computes the proof.</summary>
 /// <param name="Version">The version of the verifier whose salt was used.</param>
 /// <param name="Mac">The keyed hash over that salt and the given token.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TokenProof(ulong Version, TokenMac Mac)
 {
     /// <summary>The version of a verifier that an earlier step of the same transaction sets.</summary>
@@ -33,6 +37,7 @@ public sealed record TokenProof(ulong Version, TokenMac Mac)
 /// <summary>16 bytes that make equal tokens have different verifiers. They also name the cluster secret.</summary>
 /// <param name="High">The first 8 bytes, big-endian.</param>
 /// <param name="Low">The last 8 bytes, big-endian.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Salt(ulong High, ulong Low)
 {
     /// <summary>The length in bytes.</summary>
@@ -59,6 +64,7 @@ public readonly record struct Salt(ulong High, ulong Low)
 }
 
 /// <summary>A keyed hash of 32 bytes over a salt and a token. Comparing two hashes takes constant time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TokenMac
 {
     /// <summary>The length in bytes.</summary>

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Membership;
 
 /// <summary>The part of an <see cref="Outcome"/> that only a transaction has.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TransactionOutcome
 {
     /// <summary>The results of the steps in order; empty when the transaction was rejected.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -14,6 +15,7 @@ namespace Membership;
 /// <param name="Name">A name that is declared as unique.</param>
 /// <param name="First">The lowest number of the range.</param>
 /// <param name="Last">The highest number of the range.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AllocateValue(Scope Scope, string Name, uint First, uint Last) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -9,6 +10,7 @@ namespace Membership;
 /// was ahead. Otherwise cluster time goes back by itself. After the command, the signatures of these requests can become valid again when the clock reaches the
 /// time of their admission.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CorrectClusterTime : Mutation
 {
     /// <summary>True to confirm that cluster time is right after a long gap. The sweep then removes the expired records that it holds.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -11,6 +12,7 @@ namespace Membership;
 /// <param name="Network">The network.</param>
 /// <param name="KeyId">A random number other than 0 and the highest one.</param>
 /// <param name="Verifier">The verifier of the secret.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier Verifier) : Mutation
 {
     /// <summary>A text for people: up to 256 UTF-8 bytes without control characters.</summary>

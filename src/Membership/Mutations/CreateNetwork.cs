@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -6,6 +7,7 @@ using Membership.State;
 namespace Membership;
 
 /// <summary><c>create_network</c>: creates a network. Its creator becomes the owner.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CreateNetwork : Mutation
 {
     /// <summary>The creator and owner.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -9,6 +10,7 @@ namespace Membership;
 /// <param name="Target">The node that has asked.</param>
 /// <param name="Approve">True to approve. When the network is full, this fails and the request remains.</param>
 /// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DecideJoinRequest(NetworkId Network, NodeId Target, bool Approve, NodeId? Node = null) : Mutation
 {
     /// <inheritdoc/>

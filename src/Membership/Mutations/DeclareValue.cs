@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -6,6 +7,7 @@ namespace Membership;
 
 /// <summary><c>declare_value</c>: sets the rules for all values with one name. Existing values stay.</summary>
 /// <param name="Declaration">The name and its rules. The default rules remove the declaration.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeclareValue(ValueDeclaration Declaration) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -7,6 +8,7 @@ namespace Membership;
 /// <summary><c>delete_network</c>: deletes a network with its members, tags, invites and pre-assigned roles.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeleteNetwork(NetworkId Network, NodeId? Node = null) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -5,6 +6,7 @@ namespace Membership;
 
 /// <summary><c>deregister_node</c>: removes a node from all networks and removes all invites from and to it.</summary>
 /// <param name="Node">The node.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeregisterNode(NodeId Node) : Mutation
 {
     /// <inheritdoc/>

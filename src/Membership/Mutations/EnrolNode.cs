@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Former;
 using Membership.Mutations;
@@ -16,6 +17,7 @@ namespace Membership;
 /// The result of the checks before the proposal: <see cref="Code.Ok"/>, <see cref="Code.KeyInvalid"/>, or <see cref="Code.SignatureInvalid"/> without a valid
 /// proof of possession. An actor that holds the key needs no such proof.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyId, TokenMac Proof, Code Verdict = Code.Ok) : Mutation
 {
     /// <inheritdoc/>

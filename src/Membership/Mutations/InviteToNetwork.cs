@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Former;
 using Membership.Mutations;
@@ -10,6 +11,7 @@ namespace Membership;
 /// <param name="Network">The network.</param>
 /// <param name="Inviter">The node in whose name the invite is sent.</param>
 /// <param name="Target">The invited node.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId Target) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -8,6 +9,7 @@ namespace Membership;
 /// <param name="Node">The node.</param>
 /// <param name="Network">The network.</param>
 /// <param name="Proof">The proof that was computed from the token in the request; null when the request has no token.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record JoinNetwork(NodeId Node, NetworkId Network, TokenProof? Proof = null) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -9,6 +10,7 @@ namespace Membership;
 /// <param name="Network">The network that the key names.</param>
 /// <param name="KeyId">The id of the key.</param>
 /// <param name="Proof">The keyed hash of the secret in the request.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, TokenMac Proof) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -10,6 +11,7 @@ namespace Membership;
 /// </summary>
 /// <param name="Node">The node.</param>
 /// <param name="Network">The network.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeaveNetwork(NodeId Node, NetworkId Network) : Mutation
 {
     /// <inheritdoc/>

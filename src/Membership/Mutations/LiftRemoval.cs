@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -7,6 +8,7 @@ namespace Membership;
 /// <summary><c>lift_removal</c>: lets the join keys that have admitted a key pair admit it again. Only admins may send it.</summary>
 /// <param name="Network">The network from which the pair was removed.</param>
 /// <param name="PublicKey">The public key of the pair.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LiftRemoval(NetworkId Network, PublicKey PublicKey) : Mutation
 {
     /// <inheritdoc/>

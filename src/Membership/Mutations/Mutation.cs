@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -8,6 +9,7 @@ namespace Membership;
 /// Each mutation has a file of its own with its fields, its checks in the order of the command's page, and its change. A new mutation also needs a
 /// number in <see cref="MutationKind"/>, a row in <c>MutationTable</c>, a test scenario and a golden file.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Mutation
 {
     /// <summary>The kind of this mutation.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Membership.Serialization;
 
 namespace Membership;
 
 /// <summary>The kinds of mutations. Log entries store the numbers, so a number is never reused.</summary>
 /// <remarks>Source: reference/commands.md. <see cref="MutationKindText"/> returns the name of a command.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum MutationKind : byte
 {
 #pragma warning disable CS1591 // the type of the same name documents each member
@@ -60,6 +62,7 @@ public enum MutationKind : byte
 }
 
 /// <summary>The command names of <see cref="MutationKind"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MutationKindText
 {
     /// <summary>Returns the name of the command, such as <c>join_network</c>; "unknown" for an undefined kind.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -8,6 +9,7 @@ namespace Membership;
 /// <param name="PublicKey">The key; the default value when <paramref name="Verdict"/> is not <see cref="Code.Ok"/>.</param>
 /// <param name="ExternalId">The external id, 0 to 256 UTF-8 bytes; null when the request has none. Only the holder of an admin token can set it.</param>
 /// <param name="Verdict">The result of the check of the key before the proposal: <see cref="Code.Ok"/> or <see cref="Code.KeyInvalid"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null, Code Verdict = Code.Ok) : Mutation
 {
     /// <inheritdoc/>

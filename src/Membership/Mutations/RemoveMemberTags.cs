@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -9,6 +10,7 @@ namespace Membership;
 /// <param name="Target">The member.</param>
 /// <param name="Tags">At most 10 tags to remove.</param>
 /// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RemoveMemberTags(NetworkId Network, NodeId Target, ImmutableArray<string> Tags, NodeId? Node = null) : Mutation
 {
     /// <inheritdoc/>

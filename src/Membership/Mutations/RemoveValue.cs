@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -8,6 +9,7 @@ namespace Membership;
 /// <summary><c>remove_value</c>: removes a value of the application. The command also succeeds when the scope has no such value.</summary>
 /// <param name="Scope">The node, network, member or cluster to which the value belongs.</param>
 /// <param name="Name">The name.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RemoveValue(Scope Scope, string Name) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -6,6 +7,7 @@ namespace Membership;
 
 /// <summary><c>renew_node</c>: extends the lease of an ephemeral node to one lifetime from now. It yields no event.</summary>
 /// <param name="Node">The node.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RenewNode(NodeId Node) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -8,6 +9,7 @@ namespace Membership;
 /// <summary><c>request_join</c>: asks to join a network with the join rule <c>approval</c>.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Network">The network.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RequestJoin(NodeId Node, NetworkId Network) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -9,6 +10,7 @@ namespace Membership;
 /// <param name="Node">The invited node.</param>
 /// <param name="Network">The network.</param>
 /// <param name="Accept">True to accept. Both answers remove the invite. When the network is full, accepting fails and the invite remains.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RespondInvite(NodeId Node, NetworkId Network, bool Accept) : Mutation
 {
     /// <inheritdoc/>

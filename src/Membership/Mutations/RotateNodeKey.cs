@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -14,6 +15,7 @@ namespace Membership;
 /// The result of the checks before the proposal: <see cref="Code.Ok"/>, <see cref="Code.KeyInvalid"/>, or <see cref="Code.SignatureInvalid"/> for an invalid
 /// signature by the new key.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RotateNodeKey(NodeId Node, PublicKey PublicKey, Code Verdict = Code.Ok) : Mutation
 {
     // Earlier state versions keep every former key.

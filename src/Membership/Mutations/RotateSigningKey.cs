@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -9,6 +10,7 @@ namespace Membership;
 /// published for a day.
 /// </summary>
 /// <param name="Revoke">True to withdraw all former keys at once, which makes their certificates invalid.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RotateSigningKey(bool Revoke) : Mutation
 {
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -7,6 +8,7 @@ namespace Membership;
 
 /// <summary><c>run_transaction</c>: checks conditions, and then applies steps in order. Either all steps take effect, or none does.</summary>
 /// <param name="Steps">Up to 1000 steps. A step cannot be a transaction or <see cref="CorrectClusterTime"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mutation
 {
     /// <summary>Up to 1000 conditions about the state before the first step.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -9,6 +10,7 @@ namespace Membership;
 /// <param name="Document">The document. An empty one removes the policy.</param>
 /// <param name="Verdict">The result of the check before the proposal: <see cref="Code.Ok"/> or <see cref="Code.ExprPolicyInvalid"/>.</param>
 /// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetExprPolicy(
     NetworkId Network, ReadOnlyMemory<byte> Document, Code Verdict = Code.Ok, NodeId? Node = null) : Mutation
 {

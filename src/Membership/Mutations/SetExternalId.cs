@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -7,6 +8,7 @@ namespace Membership;
 /// <summary><c>set_external_id</c>: sets the id that another system uses for the node. Matching pre-assigned roles take effect at once.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="ExternalId">The external id, 0 to 256 UTF-8 bytes. An empty external id matches no pre-assigned role.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetExternalId(NodeId Node, string ExternalId) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -15,6 +16,7 @@ namespace Membership;
 /// </param>
 /// <param name="Token">The verifier of the token; used with the rule <see cref="JoinRule.Token"/>. A replica refuses it for an open network.</param>
 /// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetJoinRule(NetworkId Network, JoinRule JoinRule, TokenVerifier? Token = null, NodeId? Node = null)
     : Mutation
 {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -7,6 +8,7 @@ namespace Membership;
 /// <param name="Network">The network.</param>
 /// <param name="Target">The node.</param>
 /// <param name="Role">The role. The first member of an empty network always becomes its owner. A former owner becomes an admin.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetMember(NetworkId Network, NodeId Target, Role Role) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Former;
 using Membership.Mutations;
@@ -12,6 +13,7 @@ namespace Membership;
 /// <param name="Target">The member.</param>
 /// <param name="Expiry">The expiry, within the next ten years.</param>
 /// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Expiry, NodeId? Node = null) : Mutation
 {
     /// <inheritdoc/>

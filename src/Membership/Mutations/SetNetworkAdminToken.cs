@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -12,6 +13,7 @@ namespace Membership;
 /// <param name="Network">The network.</param>
 /// <param name="Token">The verifier of the token; null removes it.</param>
 /// <param name="Node">The node id of the sender; null when the request has none. If the actor is a node, the id must be that of the actor.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetNetworkAdminToken(NetworkId Network, TokenVerifier? Token, NodeId? Node = null) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -7,6 +8,7 @@ namespace Membership;
 /// <summary><c>set_network_enterprise</c>: sets the enterprise flag. Members keep their roles.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Enterprise">The new value of the flag.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetNetworkEnterprise(NetworkId Network, bool Enterprise) : Mutation
 {
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -6,6 +7,7 @@ using Membership.Serialization;
 namespace Membership;
 
 /// <summary><c>set_network_policy</c>: changes the given fields of the policy. When one field is invalid, none is changed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetNetworkPolicy : Mutation
 {
     // A longer list is not decoded. Valid lists are much shorter.

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Former;
 using Membership.Mutations;
@@ -9,6 +10,7 @@ namespace Membership;
 /// <remarks>A node cannot exceed or remove a lifetime that an admin has set.</remarks>
 /// <param name="Node">The node.</param>
 /// <param name="LifetimeS">The TTL of the lease in seconds: 30 s to ten years, or 0 for a permanent node.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
 {
     /// <inheritdoc/>

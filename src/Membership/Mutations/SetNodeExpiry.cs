@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Former;
 using Membership.Mutations;
@@ -8,6 +9,7 @@ namespace Membership;
 /// <summary><c>set_node_expiry</c>: sets, moves or removes the fixed expiry of a node. Only admins may send it. A renewal does not move this expiry.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Expiry">The expiry, within the next ten years.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetNodeExpiry(NodeId Node, Expiry Expiry) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -9,6 +10,7 @@ namespace Membership;
 /// </summary>
 /// <param name="Node">The node.</param>
 /// <param name="Suspended">True to suspend the node, and false to resume it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetNodeSuspended(NodeId Node, bool Suspended) : Mutation
 {
     /// <inheritdoc/>

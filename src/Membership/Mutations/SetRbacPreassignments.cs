@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -9,6 +10,7 @@ namespace Membership;
 /// <summary><c>set_rbac_preassignments</c>: replaces the pre-assigned roles. Current members keep their roles.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Roles">At most 10000 roles. A role of 0 stands for an unknown text.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetRbacPreassignments(NetworkId Network, ImmutableArray<PreAssignment> Roles) : Mutation
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -7,6 +8,7 @@ namespace Membership;
 /// <summary><c>set_task_exec</c>: sets the task-exec flag of a node.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Enabled">The new value of the flag.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetTaskExec(NodeId Node, bool Enabled) : Mutation
 {
     /// <inheritdoc/>

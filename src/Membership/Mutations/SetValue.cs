@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Unicode;
 using Membership.Events;
 using Membership.Mutations;
@@ -10,6 +11,7 @@ namespace Membership;
 /// <param name="Scope">The node, network, member or cluster to which the value belongs.</param>
 /// <param name="Name">1 to 128 characters of <c>a-z 0-9 . _ - / :</c>.</param>
 /// <param name="Content">The content, up to 64 KiB.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : Mutation
 {
     /// <inheritdoc/>

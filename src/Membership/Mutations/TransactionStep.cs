@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -8,6 +9,7 @@ namespace Membership;
 
 /// <summary>A step of <see cref="RunTransaction"/>. A mutation converts to a step.</summary>
 /// <param name="Mutation">The change. It can name a new node by <see cref="NodeOf"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TransactionStep(Mutation Mutation)
 {
     /// <summary>The network to write into a mutation that has <see cref="NetworkFrom"/>.</summary>

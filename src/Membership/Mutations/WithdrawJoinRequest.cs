@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -7,6 +8,7 @@ namespace Membership;
 /// <summary><c>withdraw_join_request</c>: removes the request of a node.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Network">The network.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WithdrawJoinRequest(NodeId Node, NetworkId Network) : Mutation
 {
     /// <inheritdoc/>

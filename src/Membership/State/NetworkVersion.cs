@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Membership.State;
 
 namespace Membership;
@@ -7,6 +8,7 @@ namespace Membership;
 /// <param name="Revision">The revision of the mutation that changed the network, or of the state that contained it.</param>
 /// <param name="Network">The record of the network; null when the mutation deleted it.</param>
 /// <param name="ExprPolicy">The expression policy; empty when there is none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkVersion(NetworkId Id, ulong Revision, Network? Network, ReadOnlyMemory<byte> ExprPolicy)
 {
     /// <summary>Returns the networks of a state, ordered by id.</summary>

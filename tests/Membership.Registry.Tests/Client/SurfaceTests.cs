@@ -65,8 +65,15 @@ public sealed class SurfaceTests
         var requests = typeof(Consistency).Assembly.GetExportedTypes().Where(type => type.Namespace == typeof(Consistency).Namespace && !type.IsNested);
         Assert.Equal([typeof(Consistency)], requests.Where(IsShown));
         Assert.All(typeof(RegistryHandlers).GetMethods(), method => Assert.True(IsShown(method)));
+    }
 
-        static bool IsShown(System.Reflection.MemberInfo member) => member.GetCustomAttribute<EditorBrowsableAttribute>(inherit: false) is null;
+    [Fact]
+    public void Completion_hides_mutations_and_shows_the_types_that_callers_pass()
+    {
+        var mutations = typeof(Mutation).Assembly.GetExportedTypes().Where(type => type.IsAssignableTo(typeof(Mutation)));
+        Assert.DoesNotContain([.. mutations, typeof(Proposal), typeof(Results)], IsShown);
+        var parameters = typeof(IMembership).GetMethods().Concat(typeof(Transaction).GetMethods()).SelectMany(method => method.GetParameters());
+        Assert.All(parameters, parameter => Assert.True(IsShown(parameter.ParameterType)));
     }
 
     // The compiler checks these assemblies, and .ci/run runs them in a native host.
@@ -76,6 +83,8 @@ public sealed class SurfaceTests
     [InlineData(typeof(NodeId))]
     public void The_assemblies_of_the_client_support_native_programs(Type type) => Assert.Contains(
         type.Assembly.GetCustomAttributes<AssemblyMetadataAttribute>(), metadata => metadata is { Key: "IsAotCompatible", Value: "True" });
+
+    private static bool IsShown(System.Reflection.MemberInfo member) => member.GetCustomAttribute<EditorBrowsableAttribute>(inherit: false) is null;
 
     private static object? ExampleOf(Type type, int number) =>
         type == typeof(NodeId) ? new NodeId((uint)number) : type == typeof(string) ? $"{number}" : type.IsValueType ? Activator.CreateInstance(type) : null;
