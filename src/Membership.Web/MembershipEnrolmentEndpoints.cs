@@ -5,6 +5,7 @@ using Membership.Web;
 using Membership.Web.Authentication;
 using Membership.Web.Enrolling;
 using Membership.Web.Http;
+using Membership.Web.OpenApi;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
@@ -20,7 +21,7 @@ public static class MembershipEnrolmentEndpoints
     /// <remarks>The host's fallback policy does not apply to the route. A policy that the host gives to the route or to its group does.</remarks>
     /// <example><code>
     /// app.MapMembershipEnrolment("/enrol", async machine =>
-    ///     Results.Ok(await machine.EnrolAsync((change, node, network) => change.SetValue(node, "zone", "eu"))));
+    ///     TypedResults.Ok(await machine.EnrolAsync((change, node, network) => change.SetValue(node, "zone", "eu"))));
     /// </code></example>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="pattern">The path of the route.</param>
@@ -36,6 +37,7 @@ public static class MembershipEnrolmentEndpoints
         RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembership");
         RequestDelegate serve = new EnrolmentEndpoint(endpoints.ServiceProvider, answer).AnswerAsync;
         var route = endpoints.MapPost(pattern, serve);
+        route.Add(RouteDescriptions.DescribeEnrolment);
         route.Finally(FallbackExemption.Apply);
         return route;
     }

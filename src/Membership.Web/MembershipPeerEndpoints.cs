@@ -5,6 +5,7 @@ using Membership.Registry;
 using Membership.Web;
 using Membership.Web.Api;
 using Membership.Web.Http;
+using Membership.Web.OpenApi;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
@@ -91,7 +92,9 @@ public static class MembershipPeerEndpoints
         RequiredServices.Require<RegistryHandlers>(endpoints, "AddMembershipRegistry");
         var (commands, route) = (new CommandEndpoint(endpoints.ServiceProvider), new PeerRoute([.. values], render, renderSelf, version));
         RequestDelegate follow = context => commands.FollowPeersAsync(context, route);
-        return endpoints.MapGet(pattern, follow).WithMetadata(new NoBody(), PeerRequests.Route)
+        var mapped = endpoints.MapGet(pattern, follow);
+        mapped.Add(RouteDescriptions.DescribePeers);
+        return mapped.WithMetadata(new NoBody(), PeerRequests.Route)
             .RequireAuthorization(policy => policy.AddAuthenticationSchemes(NodeSignatureOptions.Scheme).RequireAuthenticatedUser());
     }
 
