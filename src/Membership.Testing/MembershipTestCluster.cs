@@ -48,6 +48,9 @@ public sealed class MembershipTestCluster : IAsyncDisposable
             ?? Replicas.FirstOrDefault(replica => replica.IsRunning))?.Handlers);
     }
 
+    /// <summary>The cluster id, which is <c>test</c>. An <see cref="Enrolment"/> is signed for this id.</summary>
+    public string ClusterId => Topology.ClusterId;
+
     /// <summary>All voters, including those that were killed. Their ids are <c>r1</c>, <c>r2</c> and so on.</summary>
     public IReadOnlyList<TestReplica> Replicas { get; }
 
