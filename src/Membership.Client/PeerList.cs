@@ -145,4 +145,13 @@ public sealed record PeerChanges(
 {
     /// <summary>The <see cref="PeerList.Self"/> of the later list.</summary>
     public Peer? Self { get; init; }
+
+    /// <inheritdoc/>
+    public bool Equals(PeerChanges? other) => RecordContent<PeerChanges>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<PeerChanges>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<PeerChanges>.Print(this);
 }

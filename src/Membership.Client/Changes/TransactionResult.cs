@@ -6,8 +6,10 @@ namespace Membership.Client;
 /// <param name="Steps">The answer of each step, with the same type as the answer of the single command. It lacks the policies and rules of networks.</param>
 public record TransactionResult(ImmutableArray<object> Steps)
 {
+    private readonly Uncompared<int> _tag;
+
     /// <summary>The tag of the transaction's <see cref="StandIns"/>; 0 when a fake has made the result.</summary>
-    internal int Tag { get; init; }
+    internal int Tag { get => _tag.Value; init => _tag = new(value); }
 
     /// <summary>Returns the real id of a node that a step has registered or enrolled. The id of an existing node is returned as it is.</summary>
     /// <exception cref="ArgumentException">The id is a stand-in of another transaction.</exception>
@@ -21,6 +23,15 @@ public record TransactionResult(ImmutableArray<object> Steps)
     /// <exception cref="ArgumentException">The network is a stand-in of another transaction.</exception>
     public NetworkId IdOf(NetworkRef network) => network.Step is { } step ? ((CreatedNetwork)AnswerOf(step, network.Tag, nameof(network))).Network : network.Id;
 
+    /// <inheritdoc/>
+    public virtual bool Equals(TransactionResult? other) => RecordContent<TransactionResult>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<TransactionResult>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<TransactionResult>.Print(this);
+
     private object AnswerOf(int step, int tag, string argument) =>
         tag == Tag || tag == 0 || Tag == 0 ? Steps[step] : throw new ArgumentException("The stand-in belongs to another transaction.", argument);
 }
@@ -28,4 +39,14 @@ public record TransactionResult(ImmutableArray<object> Steps)
 /// <summary>The answer that a transaction would have. Its ids are not reserved.</summary>
 /// <param name="Steps">The answer of each step.</param>
 /// <param name="Events">The events that the transaction would have, as far as the caller may see them.</param>
-public sealed record DryRunResult(ImmutableArray<object> Steps, ImmutableArray<WatchedEvent> Events) : TransactionResult(Steps);
+public sealed record DryRunResult(ImmutableArray<object> Steps, ImmutableArray<WatchedEvent> Events) : TransactionResult(Steps)
+{
+    /// <inheritdoc/>
+    public bool Equals(DryRunResult? other) => RecordContent<DryRunResult>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<DryRunResult>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<DryRunResult>.Print(this);
+}

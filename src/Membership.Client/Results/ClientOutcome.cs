@@ -32,9 +32,21 @@ public abstract class ClientOutcome<T>
 
     internal SentMutation<T>? Sent { get; }
 
+    private protected virtual object? Content => null;
+
     /// <summary>Returns the answer of a successful request.</summary>
     /// <exception cref="MembershipRequestException">The request was rejected, or its outcome is unknown.</exception>
     public abstract T Require();
+
+    /// <summary>Returns true for an outcome of the same kind with the same content, revision and request id. Ignores <see cref="Age"/>.</summary>
+    /// <remarks>The operator <c>==</c> compares references.</remarks>
+    public override bool Equals(object? obj) =>
+        obj is ClientOutcome<T> other
+        && (GetType(), Revision, RequestId) == (other.GetType(), other.Revision, other.RequestId)
+        && ResultContent.Equal(Content, other.Content);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Revision, RequestId, ResultContent.Hash(Content));
 }
 
 /// <summary>The request succeeded. If the request was a mutation, a majority of the replicas have stored it on disk.</summary>
@@ -57,11 +69,13 @@ public sealed class Done<T> : ClientOutcome<T>
     /// <inheritdoc/>
     public override Code? Code => Membership.Code.Ok;
 
+    private protected override object? Content => Answer;
+
     /// <inheritdoc/>
     public override T Require() => Answer;
 
     /// <summary>Returns the revision and the answer.</summary>
-    public override string ToString() => $"done at revision {Revision}: {Answer}";
+    public override string ToString() => $"done at revision {Revision}: {ResultContent.Print(Answer)}";
 }
 
 /// <summary>The request changed nothing. <see cref="MayRetry"/> tells whether a new request can succeed.</summary>
@@ -105,6 +119,8 @@ public sealed class Rejected<T> : ClientOutcome<T>
     public IReadOnlyList<ConnectionFailure> Failures => Reason.Failures;
 
     internal Rejection Reason { get; }
+
+    private protected override object? Content => Reason;
 
     /// <inheritdoc/>
     public override T Require() => throw new MembershipRequestException(Reason, RequestId);

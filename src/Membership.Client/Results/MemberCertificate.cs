@@ -39,6 +39,15 @@ public sealed record MemberCertificate(
         return certificate is not null;
     }
 
+    /// <inheritdoc/>
+    public bool Equals(MemberCertificate? other) => RecordContent<MemberCertificate>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<MemberCertificate>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<MemberCertificate>.Print(this);
+
     /// <summary>Returns the content of a token that one of the keys has signed; otherwise null. The caller checks the network and the expiry.</summary>
     internal static MemberCertificate? Verify(string? token, IEnumerable<CertificateKey> keys, out bool isKeyUnknown)
     {

@@ -62,6 +62,8 @@ public sealed class MembershipRequestException : Exception
 /// <summary>The reason why a request was rejected.</summary>
 internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
 {
+    private readonly Uncompared<TimeSpan?> _retryAfter;
+
     /// <summary>The replicas that could not be used, each with its last failure.</summary>
     public IReadOnlyList<ConnectionFailure> Failures { get; init; } = [];
 
@@ -78,7 +80,7 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <inheritdoc cref="ErrorAnswer.RetryAfter"/>
-    public TimeSpan? RetryAfter { get; init; }
+    public TimeSpan? RetryAfter { get => _retryAfter.Value; init => _retryAfter = new(value); }
 
     /// <summary>Details in addition to the code; null for none.</summary>
     public string? Details
@@ -114,4 +116,8 @@ internal sealed record Rejection(Code? Code, string? CodeName, string? Field)
     };
 
     public static Rejection From(Code code) => new(code, code.ToName(), null);
+
+    public bool Equals(Rejection? other) => RecordContent<Rejection>.Equal(this, other);
+
+    public override int GetHashCode() => RecordContent<Rejection>.Hash(this);
 }

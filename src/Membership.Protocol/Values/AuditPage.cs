@@ -11,4 +11,13 @@ public sealed record AuditPage(ImmutableArray<AuditEntry> Records, ulong OldestR
 {
     /// <summary>True on the first page of a query without a first revision, when the registry has dropped earlier records.</summary>
     public bool IsTruncated { get; init; }
+
+    /// <inheritdoc/>
+    public bool Equals(AuditPage? other) => RecordContent<AuditPage>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<AuditPage>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<AuditPage>.Print(this);
 }

@@ -77,6 +77,15 @@ public sealed record JoinKeyInfo(
 
     /// <summary>The TTL of the lease that each enrolled node gets; null for permanent nodes.</summary>
     public TimeSpan? NodeLifetime { get; init; }
+
+    /// <inheritdoc/>
+    public bool Equals(JoinKeyInfo? other) => RecordContent<JoinKeyInfo>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<JoinKeyInfo>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<JoinKeyInfo>.Print(this);
 }
 
 /// <summary>A key pair that was removed from a network. The join keys that have admitted it refuse it.</summary>
@@ -89,6 +98,15 @@ public sealed record RemovalInfo(PublicKey PublicKey, NodeId? Node, RemovalCause
 {
     /// <summary>The expiry that the machine had, to the second, if it has not passed; otherwise null. A machine that returns earlier keeps this date.</summary>
     public DateTimeOffset? RefusedFrom { get; init; }
+
+    /// <inheritdoc/>
+    public bool Equals(RemovalInfo? other) => RecordContent<RemovalInfo>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<RemovalInfo>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<RemovalInfo>.Print(this);
 }
 
 /// <summary>The result of lifting a removal.</summary>

@@ -25,7 +25,17 @@ public sealed record ListOptions : QueryOptions
 /// <typeparam name="T">The type of the items.</typeparam>
 /// <param name="Items">The items, in the order of the list.</param>
 /// <param name="Next">The cursor for the next page; null on the last page.</param>
-public sealed record ListPage<T>(ImmutableArray<T> Items, PageCursor? Next);
+public sealed record ListPage<T>(ImmutableArray<T> Items, PageCursor? Next)
+{
+    /// <inheritdoc/>
+    public bool Equals(ListPage<T>? other) => RecordContent<ListPage<T>>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<ListPage<T>>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<ListPage<T>>.Print(this);
+}
 
 /// <summary>Marks the end of a page, so that a query can request the next page. A cursor is valid for the same list on any replica.</summary>
 public readonly record struct PageCursor

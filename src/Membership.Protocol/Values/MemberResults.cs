@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Membership.Client;
 
@@ -43,7 +44,17 @@ public sealed record MemberRole(NetworkId Network, NodeId Target, Role Role)
 /// <param name="Network">The network.</param>
 /// <param name="Target">The node.</param>
 /// <param name="Tags">The tags in the order in which they were set. A node that is not a member has no tags.</param>
-public sealed record MemberTags(NetworkId Network, NodeId Target, ImmutableArray<string> Tags);
+public sealed record MemberTags(NetworkId Network, NodeId Target, ImmutableArray<string> Tags)
+{
+    /// <inheritdoc/>
+    public bool Equals(MemberTags? other) => RecordContent<MemberTags>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<MemberTags>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<MemberTags>.Print(this);
+}
 
 /// <summary>The result of an ownership transfer.</summary>
 /// <param name="Network">The network.</param>
@@ -61,6 +72,10 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 {
     private readonly Uncompared<Setter?> _tagsSetBy;
     private readonly Uncompared<Setter?> _expirySetBy;
+
+    /// <summary>The member's node id. JSON omits it, because it is part of <see cref="Address"/>.</summary>
+    [JsonIgnore]
+    public NodeId Node => Address.Node;
 
     /// <summary>The node's current key; null when the list does not contain keys.</summary>
     public PublicKey? PublicKey { get; init; }
@@ -88,6 +103,15 @@ public sealed record MemberInfo(NodeAddress Address, Role Role, ImmutableArray<s
 
     /// <summary>True when the node is suspended in all its networks.</summary>
     public bool IsNodeSuspended { get; init; }
+
+    /// <inheritdoc/>
+    public bool Equals(MemberInfo? other) => RecordContent<MemberInfo>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<MemberInfo>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<MemberInfo>.Print(this);
 }
 
 /// <summary>The expiry of a membership.</summary>

@@ -55,6 +55,15 @@ public sealed record NodeInfo(
 
     /// <summary>True when the node is suspended in all its networks.</summary>
     public bool IsSuspended { get; init; }
+
+    /// <inheritdoc/>
+    public bool Equals(NodeInfo? other) => RecordContent<NodeInfo>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<NodeInfo>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<NodeInfo>.Print(this);
 }
 
 /// <summary>The expiry of a node.</summary>

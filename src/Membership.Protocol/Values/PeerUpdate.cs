@@ -24,4 +24,13 @@ public sealed record PeerUpdate(ulong Revision, bool IsReset, ImmutableArray<Pee
         ArgumentNullException.ThrowIfNull(list);
         return (IsReset ? list.Clear() : list.RemoveRange(Removed)).SetItems(Peers.Select(peer => KeyValuePair.Create(peer.Node, peer)));
     }
+
+    /// <inheritdoc/>
+    public bool Equals(PeerUpdate? other) => RecordContent<PeerUpdate>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<PeerUpdate>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<PeerUpdate>.Print(this);
 }

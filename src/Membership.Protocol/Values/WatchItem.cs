@@ -53,6 +53,15 @@ public sealed record WatchedEvent(
     /// <remarks>The policies of a <see cref="NetworkPolicyChanged"/> contain only the fields that have changed.</remarks>
     [JsonIgnore]
     public Event? Event => new EventReader(Attributes).Read(Action);
+
+    /// <inheritdoc/>
+    public bool Equals(WatchedEvent? other) => RecordContent<WatchedEvent>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<WatchedEvent>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<WatchedEvent>.Print(this);
 }
 
 /// <summary>
@@ -68,13 +77,32 @@ public sealed record PresentState(
 {
     /// <summary>The values of the application, if <c>WatchFilter.WithValues</c> is set. Otherwise empty.</summary>
     public ImmutableArray<StoredValue> Values { get; init; } = [];
+
+    /// <inheritdoc/>
+    public bool Equals(PresentState? other) => RecordContent<PresentState>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<PresentState>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<PresentState>.Print(this);
 }
 
 /// <summary>A network with its members and invites.</summary>
 /// <param name="Network">The network. Only admins see the number of <see cref="NetworkInfo.Members"/>.</param>
 /// <param name="Members">The members in the order in which they joined. With <c>WatchFilter.Node</c>, only this node.</param>
 /// <param name="Invites">The pending invites; empty when the client is not allowed to list them.</param>
-public sealed record PresentNetwork(NetworkInfo Network, ImmutableArray<MemberInfo> Members, ImmutableArray<NetworkInvite> Invites);
+public sealed record PresentNetwork(NetworkInfo Network, ImmutableArray<MemberInfo> Members, ImmutableArray<NetworkInvite> Invites)
+{
+    /// <inheritdoc/>
+    public bool Equals(PresentNetwork? other) => RecordContent<PresentNetwork>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<PresentNetwork>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<PresentNetwork>.Print(this);
+}
 
 /// <summary>One answer to the command <c>watch</c>.</summary>
 /// <param name="Events">The events in order, always with all events of a revision. Empty when no event happened in time.</param>

@@ -49,4 +49,13 @@ public sealed record AuditEntry
         AuditRecordFormat.Encode(encoded, this);
         return SHA256.HashData(encoded.WrittenSpan);
     }
+
+    /// <inheritdoc/>
+    public bool Equals(AuditEntry? other) => RecordContent<AuditEntry>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<AuditEntry>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<AuditEntry>.Print(this);
 }

@@ -59,6 +59,9 @@ public sealed class Audience : IEquatable<Audience>
     /// <inheritdoc/>
     public override int GetHashCode() => _isEverybody ? -1 : _members.Length;
 
+    /// <inheritdoc/>
+    public override string ToString() => _isEverybody ? "everyone" : $"{NodeCount} nodes";
+
     /// <summary>Creates the audience of a network. An open network has every requester as its audience, and any other network has its members.</summary>
     /// <param name="network">The network.</param>
     /// <param name="members">The members. The audience keeps the array.</param>

@@ -22,6 +22,15 @@ public sealed record JoinKeyCreated(
     /// <inheritdoc/>
     public override string Action => "join_key.created";
 
+    /// <inheritdoc/>
+    public bool Equals(JoinKeyCreated? other) => RecordContent<JoinKeyCreated>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<JoinKeyCreated>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<JoinKeyCreated>.Print(this);
+
     internal override EventSubjects Subjects => new(Network, default);
 
     internal override void Describe(ref AttributeWriter attributes)

@@ -40,6 +40,15 @@ public sealed record NetworkLeft(NodeId Node, NetworkId Network) : Event
     /// <summary>The tags that the member had; null in a network without peer rules.</summary>
     public ImmutableArray<string>? OldTags { get; init; }
 
+    /// <inheritdoc/>
+    public bool Equals(NetworkLeft? other) => RecordContent<NetworkLeft>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<NetworkLeft>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<NetworkLeft>.Print(this);
+
     internal override EventSubjects Subjects => new(Network, Node);
 
     internal override void Describe(ref AttributeWriter attributes)
@@ -64,6 +73,15 @@ public sealed record MemberKicked(NodeId Target, NetworkId Network, Role Role) :
     /// <summary>The tags that the member had; null in a network without peer rules.</summary>
     public ImmutableArray<string>? OldTags { get; init; }
 
+    /// <inheritdoc/>
+    public bool Equals(MemberKicked? other) => RecordContent<MemberKicked>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<MemberKicked>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<MemberKicked>.Print(this);
+
     internal override EventSubjects Subjects => new(Network, Target);
 
     internal override void Describe(ref AttributeWriter attributes)
@@ -87,6 +105,15 @@ public sealed record MemberTagsChanged(NetworkId Network, NodeId Target, Immutab
 
     /// <summary>The tags that the member had; null in a network without peer rules.</summary>
     public ImmutableArray<string>? OldTags { get; init; }
+
+    /// <inheritdoc/>
+    public bool Equals(MemberTagsChanged? other) => RecordContent<MemberTagsChanged>.Equal(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RecordContent<MemberTagsChanged>.Hash(this);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<MemberTagsChanged>.Print(this);
 
     internal override EventSubjects Subjects => new(Network, Target);
 

@@ -63,6 +63,9 @@ public sealed record NetworkPolicy(int MaxMembers, ImmutableArray<ushort> Allowe
 
     /// <inheritdoc/>
     public override int GetHashCode() => MaxMembers ^ (AllowedPorts.Length << 16);
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<NetworkPolicy>.Print(this);
 }
 
 /// <summary>The way in which nodes join a network. Entries and snapshots store the numbers, so a number is never reused.</summary>

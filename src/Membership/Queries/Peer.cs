@@ -42,6 +42,9 @@ public sealed record Peer(NodeId Node, PublicKey PublicKey, ImmutableArray<Share
 
     /// <inheritdoc/>
     public override int GetHashCode() => Node.GetHashCode();
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<Peer>.Print(this);
 }
 
 /// <summary>A peer's membership of a shared network.</summary>
@@ -55,4 +58,7 @@ public sealed record SharedNetwork(NetworkId Network, Role Role, ImmutableArray<
 
     /// <inheritdoc/>
     public override int GetHashCode() => Network.GetHashCode();
+
+    /// <inheritdoc/>
+    public override string ToString() => RecordContent<SharedNetwork>.Print(this);
 }
