@@ -20,7 +20,7 @@ public sealed class NodeKey : IDisposable
     /// <summary>The public key.</summary>
     public PublicKey PublicKey { get; }
 
-    /// <summary>Creates a random key.</summary>
+    /// <summary>Creates a random key and overwrites <paramref name="seed"/>. To load a stored seed, use <see cref="FromSeed"/>.</summary>
     /// <param name="seed">Receives the seed, 32 secret bytes. Store the seed, because <see cref="FromSeed"/> needs it to restore the key.</param>
     /// <exception cref="ArgumentException">The span does not have exactly 32 bytes.</exception>
     public static NodeKey Create(Span<byte> seed)
