@@ -1,0 +1,5 @@
+# Mutations are hidden from IntelliSense, but hosts that use MembershipReplica need their reference pages.
+apiRules:
+  - include:
+      uidRegex: ^Membership\.\w+$
+      type: Type
