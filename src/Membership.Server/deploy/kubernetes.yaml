@@ -86,6 +86,8 @@ spec:
             # The replicas found a cluster only when all their volumes are empty.
             - --bootstrap
             - --data=/var/lib/membership/data
+            # Network disks can stall for longer than the default election timeout.
+            - --election-ms=1000-2000
             # [::] stands for all addresses of IPv6 and IPv4.
             - "--listen=[::]:7002"
             - "--listen-wire=[::]:7001"
