@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [test, slow, simulator, upgrades, samples, operations, site]
+        stage: [test, slow, simulator, upgrades, samples, soak, operations, site]
     uses: ./.github/workflows/job.yml
     with:
       name: ${{ matrix.stage }}

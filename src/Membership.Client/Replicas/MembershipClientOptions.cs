@@ -60,6 +60,7 @@ public sealed record MembershipClientOptions
 
     /// <summary>
     /// The number of recent mutations whose outcomes the replicas keep for <see cref="MembershipClient.RepeatAsync"/>: 0 to 1000, default 64.
+    /// When the replicas are short of deduplication memory, the client releases the outcomes that it has already received.
     /// </summary>
     public int OutcomesKept { get; init; } = 64;
 

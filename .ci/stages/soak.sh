@@ -1,0 +1,6 @@
+# shellcheck shell=bash
+# A scaled-down soak test of a leased fleet on three embedded hosts. Its state size limit per node is that of the full test.
+
+compile build tests/Programs/Membership.BadDay
+check "embedded soak test" timeout 600 dotnet run --project tests/Programs/Membership.BadDay --no-build -- \
+  embedded --Nodes=3000 --ContainerMiB=256 --LeaseSeconds=30 --StateBytes=2400000
