@@ -41,3 +41,17 @@ apt_get() {
   command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] &&
     { timeout 120 apt-get update -q && DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -q -y "$@"; } >/dev/null </dev/null
 }
+
+# Installs conda-forge packages into a folder under artifacts, unless they are already there: FOLDER SPEC... Returns 77 if micromamba is missing.
+conda_install() {
+  local folder specs=("${@:2}")
+  folder=$(realpath -m "$1")
+
+  # The marker is written last, so an interrupted installation or a changed spec is installed again.
+  [ "$(cat "$folder/.specs" 2>/dev/null)" != "${specs[*]}" ] || return 0
+  command -v micromamba >/dev/null || { echo "micromamba is needed to install ${specs[*]}."; return 77; }
+  [[ $folder == "$(realpath -m artifacts)"/* ]] || { echo "'$1' is not a folder under artifacts." >&2; return 2; }
+  rm -rf "$folder"
+  timeout 600 micromamba create -q -y -p "$folder" --override-channels -c conda-forge "${specs[@]}" </dev/null || return
+  echo "${specs[*]}" >"$folder/.specs"
+}
