@@ -1,19 +1,20 @@
 using System.Globalization;
 using Microsoft.Extensions.Configuration;
+using OpenTelemetry;
 using OpenTelemetry.Exporter;
 
 namespace Membership.Server.Hosting;
 
 /// <summary>The collectors that receive metrics, traces and logs by OTLP. The setting <c>otlp</c> has precedence over OpenTelemetry's variables.</summary>
-/// <remarks>A platform may set the variables for all its programs. So a wrong address or protocol in them is a warning, and the replica still starts.</remarks>
+/// <remarks>A platform may set the variables for all its programs. So an invalid value is a warning, and the replica still starts.</remarks>
 internal sealed class CollectorPlan
 {
     private const string Prefix = "OTEL_";
     private const string Disabled = "OTEL_SDK_DISABLED";
-    private const string OfExporter = "OTEL_EXPORTER_OTLP_";
+    private const string OfExporter = Collector.VariablePrefix;
 
     private readonly Dictionary<string, string?> _variables;
-    private readonly SortedSet<string> _problems = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, string> _problems = new(StringComparer.Ordinal);
 
     /// <param name="settings">The settings.</param>
     /// <param name="environment">The environment variables.</param>
@@ -26,9 +27,9 @@ internal sealed class CollectorPlan
         var chosen = settings["otlp"] is { } text
             ? ParseUrl(text) ?? throw new FormatException($"otlp: '{text}' is not a URL such as http://127.0.0.1:4318")
             : null;
-        Metrics = Find("METRICS", "v1/metrics", chosen);
-        Traces = Find("TRACES", "v1/traces", chosen);
-        Logs = Find("LOGS", "v1/logs", chosen);
+        Metrics = Find(Collector.Metrics, "v1/metrics", chosen);
+        Traces = Find(Collector.Traces, "v1/traces", chosen);
+        Logs = Find(Collector.Logs, "v1/logs", chosen);
     }
 
     /// <summary>The collector of metrics; null for none.</summary>
@@ -41,13 +42,21 @@ internal sealed class CollectorPlan
     public Collector? Logs { get; }
 
     /// <summary>The host and the port of each collector.</summary>
-    public IEnumerable<string> Hosts => new[] { Metrics, Traces, Logs }.OfType<Collector>().Select(collector => collector.Url.Authority).Distinct();
+    public IEnumerable<string> Hosts => All.Select(collector => collector.Url.Authority).Distinct();
 
-    /// <summary>A line for each variable that is ignored.</summary>
-    public IEnumerable<string> Problems => _problems;
+    /// <summary>A line for each variable that is ignored and each exporter that is disabled.</summary>
+    public IEnumerable<string> Problems => _problems.Values;
+
+    private IEnumerable<Collector> All => new[] { Metrics, Traces, Logs }.OfType<Collector>();
 
     /// <summary>Passes the variables on to OpenTelemetry. It stays enabled, because it also serves the setting <c>metrics</c>.</summary>
     public void AddTo(IConfigurationBuilder configuration) => configuration.AddInMemoryCollection(_variables.Where(variable => variable.Key != Disabled));
+
+    /// <summary>Adds an exporter for each collector.</summary>
+    public void AddTo(OpenTelemetryBuilder telemetry)
+    {
+        foreach (var collector in All) collector.AddTo(telemetry, _variables);
+    }
 
     private static Uri? ParseUrl(string text) => Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" ? url : null;
 
@@ -55,15 +64,38 @@ internal sealed class CollectorPlan
 
     private Collector? Find(string signal, string path, Uri? chosen)
     {
-        if (Has(Disabled, "true") || Has($"{Prefix}{signal}_EXPORTER", "none")) return null;
+        var exporter = $"{Prefix}{signal}_EXPORTER";
+        if (Has(Disabled, "true") || Has(exporter, "none")) return null;
         var protocol = chosen is null ? ReadProtocol($"{OfExporter}{signal}_PROTOCOL") ?? ReadProtocol($"{OfExporter}PROTOCOL") : null;
         var url = chosen is null ? ReadUrl(signal, protocol == OtlpExportProtocol.Grpc ? "" : path) : Below(chosen, path);
         if (url is null) return null;
-        return new(url, protocol ?? OtlpExportProtocol.HttpProtobuf)
-        {
-            Headers = _variables.GetValueOrDefault($"{OfExporter}{signal}_HEADERS"),
-            TimeoutMs = int.TryParse(_variables.GetValueOrDefault($"{OfExporter}{signal}_TIMEOUT"), CultureInfo.InvariantCulture, out var ms) ? ms : null,
-        };
+        if (_variables.ContainsKey(exporter) && !Has(exporter, "otlp")) Ignore(exporter, "it is neither otlp nor none");
+        var collector = new Collector(signal, url, protocol ?? OtlpExportProtocol.HttpProtobuf, ReadTimeout($"{OfExporter}{signal}_TIMEOUT"));
+        return CanExport(collector) ? collector : null;
+    }
+
+    // The exporter is disabled rather than run without the variable, which may hold its credentials or its trusted certificate.
+    private bool CanExport(Collector collector)
+    {
+        if (_variables.Count == 0) return true;
+        var (ignored, fatal) = ExporterProbe.Run(collector, _variables);
+
+        // The protocol comes from ReadProtocol, which accepts more spellings than the SDK.
+        foreach (var name in ignored.Where(name => !name.EndsWith("_PROTOCOL", StringComparison.Ordinal))) Ignore(name, "its value is invalid");
+        if (fatal is null) return true;
+        var names = string.Join(" and ", fatal.DefaultIfEmpty($"the {Prefix}* variables"));
+        _problems[collector.Signal] = $"OTLP export of {collector.Signal.ToLowerInvariant()} is disabled, because the exporter cannot start. Check {names}.";
+        return false;
+    }
+
+    private void Ignore(string name, string reason) => _problems.TryAdd(name, $"{name} is ignored, because {reason}.");
+
+    private int? ReadTimeout(string name)
+    {
+        if (_variables.GetValueOrDefault(name) is not { } text) return null;
+        if (int.TryParse(text, CultureInfo.InvariantCulture, out var ms) && ms > 0) return ms;
+        Ignore(name, "it is not a positive number of milliseconds");
+        return null;
     }
 
     private bool Has(string name, string value) => value.Equals(_variables.GetValueOrDefault(name), StringComparison.OrdinalIgnoreCase);
@@ -76,7 +108,7 @@ internal sealed class CollectorPlan
     {
         if (_variables.GetValueOrDefault(name) is not { } text) return null;
         var url = ParseUrl(text);
-        if (url is null) _problems.Add($"{name} is ignored, because it is not a URL such as http://127.0.0.1:4318.");
+        if (url is null) Ignore(name, "it is not a URL such as http://127.0.0.1:4318");
         return url;
     }
 
@@ -84,27 +116,7 @@ internal sealed class CollectorPlan
     {
         if (Has(name, "grpc")) return OtlpExportProtocol.Grpc;
         if (Has(name, "http/protobuf")) return OtlpExportProtocol.HttpProtobuf;
-        if (_variables.ContainsKey(name)) _problems.Add($"{name} is ignored, because it is neither http/protobuf nor grpc.");
+        if (_variables.ContainsKey(name)) Ignore(name, "it is neither http/protobuf nor grpc");
         return null;
-    }
-}
-
-/// <summary>The destination of metrics, of traces or of logs.</summary>
-/// <param name="Url">The whole address.</param>
-/// <param name="Protocol">The protocol.</param>
-internal sealed record Collector(Uri Url, OtlpExportProtocol Protocol)
-{
-    /// <summary>The headers for this signal; null for those of all signals.</summary>
-    public string? Headers { get; init; }
-
-    /// <summary>The timeout for this signal; null for that of all signals.</summary>
-    public int? TimeoutMs { get; init; }
-
-    public void ApplyTo(OtlpExporterOptions options)
-    {
-        options.Protocol = Protocol;
-        options.Endpoint = Url;
-        options.Headers = Headers ?? options.Headers;
-        if (TimeoutMs is > 0 and { } ms) options.TimeoutMilliseconds = ms;
     }
 }

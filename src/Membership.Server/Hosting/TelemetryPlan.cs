@@ -10,10 +10,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
-using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
-using OpenTelemetry.Trace;
 
 namespace Membership.Server.Hosting;
 
@@ -41,10 +39,9 @@ internal sealed record TelemetryPlan(string Replica, IPEndPoint? Metrics, Collec
             {
                 metrics.AddMeter(MembershipTelemetry.Name);
                 if (Metrics is not null) metrics.AddPrometheusExporter();
-                if (Collectors.Metrics is { } collector) metrics.AddOtlpExporter(collector.ApplyTo);
             });
-        if (Collectors.Traces is { } ofTraces) telemetry.WithTracing(traces => traces.AddSource(MembershipTelemetry.Name).AddOtlpExporter(ofTraces.ApplyTo));
-        if (Collectors.Logs is { } ofLogs) telemetry.WithLogging(logs => logs.AddOtlpExporter(ofLogs.ApplyTo));
+        if (Collectors.Traces is not null) telemetry.WithTracing(traces => traces.AddSource(MembershipTelemetry.Name));
+        Collectors.AddTo(telemetry);
     }
 
     /// <summary>Opens the port for Prometheus and for health checks.</summary>
