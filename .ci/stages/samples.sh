@@ -5,6 +5,7 @@ require curl unzip jq npm ip=iproute2 wg=wireguard-tools wireguard-go ping=iputi
 
 for project in ThreeNodeCluster WireGuardAgent; do compile build "samples/$project"; done
 compile build tests/Programs/Membership.BadDay
+check "agent addresses" timeout 300 tests/Scripts/agent-addresses.sh samples/WireGuardAgent/bin/Debug/net10.0/WireGuardAgent
 step "three nodes" timeout 300 dotnet run --project samples/ThreeNodeCluster --no-build -- --exit --results "$results/ThreeNodeCluster.trx"
 beside check "TypeScript client" timeout 300 samples/TypeScriptClient/try.sh "$PWD/src/Membership.Server/bin/Debug/net10.0/membership-server"
 

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Membership.Protocol.Signing;
+using static WireGuardAgent.Command;
 
 namespace WireGuardAgent;
 
@@ -17,7 +18,7 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
 {
     private readonly string _tunnelKey = Encoding.UTF8.GetString(Keep($"{device}.tunnel-key", () => Encoding.UTF8.GetBytes(Run("wg", ["genkey"]))));
     private readonly PublishedEndpoints _endpoints = new();
-    private string[] _addresses = [];
+    private readonly InterfaceAddresses _addresses = new(device);
 
     public byte[] NodeSeed { get; } = Keep($"{device}.key", () => RandomNumberGenerator.GetBytes(NodeKey.SeedBytes));
 
@@ -42,25 +43,28 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
 
     public void Apply(Mesh mesh)
     {
-        var addresses = mesh.Addresses ?? [mesh.Me.Address];
-
-        // The deletions come first, because Linux deletes the later IPv4 addresses of a subnet together with the first one.
-        foreach (var address in _addresses.Except(addresses)) Run("ip", ["address", "delete", address, "dev", device]);
-        foreach (var address in addresses.Except(_addresses))
-        {
-            Run("ip", ["address", "replace", address, "dev", device]);
-            Run("ip", ["link", "set", device, "up"]);
-            Console.WriteLine($"Node {mesh.Me.Node} has the address {address}");
-        }
-
-        _addresses = addresses;
+        Run("ip", ["link", "set", device, "up"]);
+        var rejected = _addresses.Assign(mesh.Me.Node, mesh.Addresses ?? [mesh.Me.Address]);
+        var peers = mesh.Peers.Values.Select(peer => rejected.Aggregate(peer, WithoutRange));
         var own = $"[Interface]\nPrivateKey = {_tunnelKey}\nListenPort = {IPEndPoint.Parse(endpoint).Port}\n";
-        Run("wg", ["syncconf", device, "/dev/stdin"], own + _endpoints.Configure(mesh.Peers.Values, Run("wg", ["show", device, "endpoints"])));
+        Run("wg", ["syncconf", device, "/dev/stdin"], own + _endpoints.Configure(peers, Run("wg", ["show", device, "endpoints"])));
         _endpoints.Remember(mesh.Peers.Values);
         Store(MeshFile, JsonSerializer.SerializeToUtf8Bytes(mesh), mayReplace: true);
     }
 
     public void Report(string problem) => Console.Error.WriteLine(problem);
+
+    // Peers must not send from a rejected range either, because the replies would leave through the other interface.
+    private static string WithoutRange(string peer, IPNetwork range)
+    {
+        const string Setting = "AllowedIPs = ";
+        return string.Join('\n', peer.Split('\n').Select(line =>
+        {
+            if (!line.StartsWith(Setting, StringComparison.Ordinal)) return line;
+            var allowed = line[Setting.Length..].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+            return Setting + string.Join(", ", allowed.Where(address => !range.Contains(InterfaceAddresses.HostOf(address))));
+        }));
+    }
 
     private static byte[] Keep(string path, Func<byte[]> create)
     {
@@ -89,15 +93,5 @@ internal sealed class LinuxMachine(string device, string endpoint) : IMachine
         using var sync = Process.Start("sync", [path]);
         sync.WaitForExit();
         if (sync.ExitCode != 0) throw new IOException($"The flush of '{path}' has failed.");
-    }
-
-    private static string Run(string program, string[] arguments, string input = "")
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
-        process.StandardInput.Write(input);
-        process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? output.Trim() : throw new InvalidOperationException($"{program} {arguments[0]} has failed.");
     }
 }
