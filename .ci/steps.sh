@@ -42,6 +42,12 @@ apt_get() {
     { timeout 120 apt-get update -q && DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -q -y "$@"; } >/dev/null </dev/null
 }
 
+# Puts the oldest Caddy that the manual allows on the PATH. Debian's package is too old.
+require_caddy() {
+  conda_install artifacts/caddy caddy=2.11.2 || echo "Not installed: caddy"
+  PATH=$PWD/artifacts/caddy/bin:$PATH
+}
+
 # Installs conda-forge packages into a folder under artifacts, unless they are already there: FOLDER SPEC... Returns 77 if micromamba is missing.
 conda_install() {
   local folder specs=("${@:2}")

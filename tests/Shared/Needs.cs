@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Intrinsics.X86;
@@ -19,6 +20,9 @@ internal static class Needs
     public const string CallFilters = "Linux 5.19 or later on x64";
     public const string UserTimeout = "Linux 5.11 or later";
     public const string Postgres = "the server programs of PostgreSQL";
+    public const string Caddy = $"Caddy {OldestCaddy} or later";
+
+    private const string OldestCaddy = "2.11.2";
 
     private static readonly ConcurrentDictionary<string, bool> Known = new();
 
@@ -46,8 +50,17 @@ internal static class Needs
         CallFilters => OperatingSystem.IsLinux() && Environment.OSVersion.Version >= new Version(5, 19) && X86Base.X64.IsSupported,
         UserTimeout => OperatingSystem.IsLinux() && Environment.OSVersion.Version >= new Version(5, 11),
         Postgres => FindPostgres() is not null,
+        Caddy => IsMet("caddy") && ReadCaddyVersion() >= Version.Parse(OldestCaddy),
         _ => PathFolders().Any(folder => Has(folder, need)),
     };
+
+    // Official builds print "v2.11.2 h1:HASH", and Debian's build prints "2.6.2".
+    private static Version? ReadCaddyVersion()
+    {
+        using var caddy = Process.Start(new ProcessStartInfo("caddy", "version") { RedirectStandardOutput = true })!;
+        var number = caddy.StandardOutput.ReadToEnd().Trim().TrimStart('v').Split(' ', '-', '+')[0];
+        return Version.TryParse(number, out var version) ? version : null;
+    }
 
     private static string[] PathFolders() => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
 

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # The short bad day behind Caddy, and the whole one behind nginx: 1 000 machines for 20 minutes. Nothing else may use the processors meanwhile.
 
-require ip=iproute2 nginx=nginx-light caddy nft=nftables
+require ip=iproute2 nginx=nginx-light nft=nftables
+require_caddy
 
 # The sample must not find the packages of an earlier run, which had the same version.
 rm -rf artifacts/{packages,web-application} samples/WebApplication/{bin,obj}

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Membership.Client;
 using Membership.Testing;
@@ -14,6 +15,8 @@ public sealed class ProxyTests
     // A web server offers 100 streams on one connection of HTTP/2.
     private const int Streams = 120;
 
+    private const int RequestBytesMax = 4 << 20;
+
     // The longest wait of a watch is 30 s.
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(35);
 
@@ -22,7 +25,7 @@ public sealed class ProxyTests
     public Task Nginx_passes_on_signed_requests_streams_and_WebSockets() => PassOnAsync("nginx", "HTTP/1.1");
 
     [Trait("Category", "Slow")]
-    [FactNeeding("caddy", Needs.SecondLoopback)]
+    [FactNeeding(Needs.Caddy, Needs.SecondLoopback)]
     public Task Caddy_passes_on_signed_requests_streams_and_WebSockets() => PassOnAsync("caddy", "HTTP/2");
 
     [Trait("Category", "Slow")]
@@ -30,12 +33,46 @@ public sealed class ProxyTests
     public Task Nginx_hides_a_stopped_host_and_a_silent_one() => LoseHostAsync("nginx");
 
     [Trait("Category", "Slow")]
-    [FactNeeding("caddy", Needs.Linux)]
+    [FactNeeding(Needs.Caddy, Needs.Linux)]
     public Task Caddy_hides_a_stopped_host_and_a_silent_one() => LoseHostAsync("caddy");
 
+    [Trait("Category", "Slow")]
+    [FactNeeding("nginx", Needs.SecondLoopback)]
+    public Task Nginx_forwards_a_request_of_the_maximum_size() => UploadAsync("nginx", RequestBytesMax);
+
+    [Trait("Category", "Slow")]
+    [FactNeeding(Needs.Caddy, Needs.SecondLoopback)]
+    public Task Caddy_does_not_truncate_large_bodies() => UploadAsync("caddy", RequestBytesMax, RequestBytesMax + 1, 2 * RequestBytesMax);
+
     [Trait("Category", "Nightly")]
-    [FactNeeding("nginx", "caddy", Needs.SecondLoopback)]
+    [FactNeeding("nginx", Needs.Caddy, Needs.SecondLoopback)]
     public Task No_proxy_cuts_a_late_answer_or_a_quiet_stream() => Task.WhenAll(StayQuietAsync("nginx"), StayQuietAsync("caddy"));
+
+    private static async Task UploadAsync(string proxy, params int[] sizes)
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        await using var hosts = new ProxiedHosts();
+        await hosts.StartAsync(proxy, cluster, web => web.MapPost("/upload", async (Stream body) => Convert.ToHexString(await SHA256.HashDataAsync(body))));
+        using var client = hosts.Connect();
+
+        // The body must also survive a retry on the other host.
+        await hosts.StopSecondAsync();
+        foreach (var body in sizes.Select(RandomNumberGenerator.GetBytes))
+        {
+            await SendAsync(body, HttpVersion.Version11, length: null);
+            await SendAsync(body, HttpVersion.Version11, body.Length);
+            await SendAsync(body, HttpVersion.Version20, length: null);
+            await SendAsync(body, HttpVersion.Version20, body.Length);
+        }
+
+        async Task SendAsync(byte[] body, Version version, int? length)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, "upload") { Version = version, Content = new ByteArrayContent(body) };
+            request.Content.Headers.ContentLength = length;
+            using var response = await client.SendAsync(request);
+            Assert.Equal(Convert.ToHexString(SHA256.HashData(body)), await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync());
+        }
+    }
 
     private static async Task LoseHostAsync(string proxy)
     {
