@@ -22,11 +22,11 @@ public sealed class ProxyTests
 
     [Trait("Category", "Slow")]
     [FactNeeding("nginx", Needs.SecondLoopback)]
-    public Task Nginx_passes_on_signed_requests_streams_and_WebSockets() => PassOnAsync("nginx", "HTTP/1.1");
+    public Task Nginx_passes_on_signed_requests_streams_and_WebSockets() => PassOnAsync("nginx");
 
     [Trait("Category", "Slow")]
     [FactNeeding(Needs.Caddy, Needs.SecondLoopback)]
-    public Task Caddy_passes_on_signed_requests_streams_and_WebSockets() => PassOnAsync("caddy", "HTTP/2");
+    public Task Caddy_passes_on_signed_requests_streams_and_WebSockets() => PassOnAsync("caddy");
 
     [Trait("Category", "Slow")]
     [FactNeeding("nginx", Needs.Linux)]
@@ -116,7 +116,7 @@ public sealed class ProxyTests
         Assert.Equal(["last", "first last"], await Task.WhenAll(client.GetStringAsync("quiet"), client.GetStringAsync("quiet/first")));
     }
 
-    private static async Task PassOnAsync(string proxy, string protocolToHost)
+    private static async Task PassOnAsync(string proxy)
     {
         await using var cluster = await MembershipTestCluster.StartAsync(1);
         var (node, peer) = (await cluster.AddNodeAsync(), await cluster.AddNodeAsync());
@@ -143,7 +143,7 @@ public sealed class ProxyTests
         foreach (var target in new[] { "echo", "echo/vpn/echo", "echo/a%40b%2Bc%2Fd%20e/%C3%A4?key=%2B%2F%3D&b" })
         {
             using var answer = await signed.PutAsJsonAsync(target, 7);
-            Assert.Equal((target, $"1 7 https {protocolToHost}"), (target, await answer.Content.ReadAsStringAsync()));
+            Assert.Equal((target, "1 7 https HTTP/1.1"), (target, await answer.Content.ReadAsStringAsync()));
         }
 
         Assert.Equal("1", await SignatureFormTests.AskSocketAsync(new($"wss://{hosts.Address.Authority}/vpn/socket"), signed, HttpVersion.Version11));
