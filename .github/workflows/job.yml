@@ -34,6 +34,11 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+      # Installs the programs whose Debian packages are too old.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: ${{ inputs.command }}
       - uses: actions/upload-artifact@v7
         if: failure()
