@@ -16,7 +16,7 @@ internal static class TimeCorrection
         foreach (var network in networks.Where(network => !c.State.Tables.Owners.ContainsKey(network))) Departure.Succeed(c, network, NodeId.Nobody);
     }
 
-    // Newer records may have taken the places of expired ones. Returns the live networks with expired members.
+    // Newer records may have taken the places of expired ones. Returns the networks that may need a new owner.
     private static List<NetworkId> MakeRoom(MutationContext c)
     {
         ref var t = ref c.State.Tables;
@@ -27,14 +27,28 @@ internal static class TimeCorrection
         }
 
         List<NetworkId> networks = [];
-        foreach (var (member, _) in t.Ends.MembersByEnd.CopyRange((default, new(c.Now + 1, default, 0))))
+        foreach (var member in FindAffectedMembers(c))
         {
             if (!c.State.TryGetNetwork(member.Network, out var network)) continue;
             networks.Add(network.Id);
-            if (network.Policy.MaxMembers is > 0 and var max && c.State.CountHeld(network.Id) > max)
-                Departure.End(c, network.Id, new(member.Id), InviteRevokeCause.InviterLeft, DepartureCause.Expired);
+            if (IsOverfull(c, network)) Departure.End(c, network.Id, new(member.Id), InviteRevokeCause.InviterLeft, DepartureCause.Expired);
         }
 
         return networks;
     }
+
+    // Returns the expired members of networks that are overfull or have no owner. Dry runs repeat this search, so it must not copy all expired members.
+    private static List<TimeKey> FindAffectedMembers(MutationContext c)
+    {
+        List<TimeKey> members = [];
+        foreach (var (member, _) in c.State.Tables.Ends.MembersByEnd.Between(default, new(c.Now + 1, default, 0)))
+        {
+            if (!c.State.TryGetNetwork(member.Network, out var network)) continue;
+            if (IsOverfull(c, network) || !c.State.Tables.Owners.ContainsKey(network.Id)) members.Add(member);
+        }
+
+        return members;
+    }
+
+    private static bool IsOverfull(MutationContext c, Network network) => network.Policy.MaxMembers is > 0 and var max && c.State.CountHeld(network.Id) > max;
 }
