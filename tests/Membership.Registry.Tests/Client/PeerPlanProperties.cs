@@ -48,7 +48,7 @@ public sealed class PeerPlanProperties : IAsyncLifetime
     {
         var held = Assert.Single(await HeldNetwork.ReadAsync(Admin, await HeldNetwork.ListAsync(Admin, null, default), null, default));
         var revision = (await Admin.GetNetworkAsync(held.Id)).Revision;
-        var basis = new PlanBasis(revision, DateTimeOffset.UnixEpoch, Prune: true, new Dictionary<NodeId, NodeInfo?>());
+        var basis = new PlanBasis(revision, DateTimeOffset.UnixEpoch, Prune: true, new Dictionary<NodeId, NodeStanding>());
         var plan = NetworkPlan.Of(wanted, held, basis, stepsMax: 1);
 
         // A transaction can end after each step that does not need the next one.

@@ -185,7 +185,7 @@ public sealed class PlanTests : IAsyncLifetime
         {
             Expiry = id == 1 ? null : Expiry.At(DateTimeOffset.MaxValue),
         });
-        var basis = new PlanBasis(1, DateTimeOffset.UnixEpoch, Prune: false, new Dictionary<NodeId, NodeInfo?>());
+        var basis = new PlanBasis(1, DateTimeOffset.UnixEpoch, Prune: false, new Dictionary<NodeId, NodeStanding>());
         var plan = NetworkPlan.Of(Network("large", [.. members]), held: null, basis);
         Assert.Equal(999, new PlanBatch().Fill(plan.Steps, default));
     }
