@@ -5,20 +5,30 @@ using Membership.Registry.Tests.Handlers;
 
 namespace Membership.Registry.Tests.Catalogue;
 
+/// <summary>A request of the story without its credential, and the state in which it succeeded. Without a signer, a registry admin sent it.</summary>
+internal sealed record StoryStep(string Command, JsonObject Request, uint? Signer, State.MembershipState Before);
+
 /// <summary>Sends one successful request of each command to a replica. These requests and their answers are the examples on the pages.</summary>
 /// <remarks>Node 1 owns the network <c>ops</c>, which has the id 1.</remarks>
-internal sealed class ExampleStory(ReplicaHost host) : IDisposable
+internal sealed class ExampleStory(ReplicaHost host, Func<StoryStep, Task>? afterStep) : IDisposable
 {
     private readonly RegistryClient _client = host.Client();
     private readonly Dictionary<string, Example> _examples = [];
     private readonly NodeKey[] _keys = [.. Enumerable.Range(0, 8).Select(seed => NodeKey.FromSeed(Enumerable.Repeat((byte)seed, 32).ToArray()))];
+    private uint _enrolled;
 
     /// <summary>Returns the example of each command.</summary>
     public static async Task<Dictionary<string, Example>> RunAsync()
     {
         await using var host = await ReplicaHost.StartAsync();
+        return await RunAsync(host, afterStep: null);
+    }
+
+    /// <summary>Runs the story on an empty replica. The callback follows each example, and may add members once the network exists.</summary>
+    public static async Task<Dictionary<string, Example>> RunAsync(ReplicaHost host, Func<StoryStep, Task>? afterStep)
+    {
         await Wait.UntilAsync(() => host.Replica.Status.StateVersion == State.MembershipState.NewestVersion, "the newest state version");
-        using var story = new ExampleStory(host);
+        using var story = new ExampleStory(host, afterStep);
         await story.NodesAsync();
         await story.NetworksAsync();
         await story.MembersAsync();
@@ -54,7 +64,8 @@ internal sealed class ExampleStory(ReplicaHost host) : IDisposable
         await ShowAsync("set_network_enterprise", """{"network_id": 1, "enterprise": true}""");
         await ShowAsync("set_join_rule", """{"network_id": 1, "join_rule": "token", "token": "a-long-random-text"}""");
         await ShowAsync("set_network_admin_token", """{"network_id": 1, "network_admin_token": "another-long-random-text"}""");
-        await ShowAsync("set_network_policy", """{"network_id": 1, "max_members": 50, "allowed_ports": [22, 443]}""");
+        var max = host.Replica.State.MemberCount + 49;
+        await ShowAsync("set_network_policy", $$"""{"network_id": 1, "max_members": {{max}}, "allowed_ports": [22, 443]}""");
         await ShowAsync("get_network_policy", """{"network_id": 1}""");
         await ShowAsync("set_expr_policy", """{"network_id": 1, "expr_policy": {"version": 1, "rules": [{"name": "all"}]} }""");
         await ShowAsync("get_expr_policy", """{"network_id": 1}""");
@@ -129,9 +140,10 @@ internal sealed class ExampleStory(ReplicaHost host) : IDisposable
         var machine = _keys[6].PublicKey;
         var proof = Enrolment.Create(_keys[6], key, ReplicaHost.ClusterId).Proof;
         await ShowAsync("join_with_key", $$"""{"node_id": 4, "key": "{{key}}"}""");
-        await ShowAsync("enrol_node", $$"""{"public_key": "{{machine}}", "key": "{{key}}", "key_proof": "{{proof}}"}""");
+        var enrolled = await ShowAsync("enrol_node", $$"""{"public_key": "{{machine}}", "key": "{{key}}", "key_proof": "{{proof}}"}""");
+        _enrolled = (uint)enrolled["node_id"]!;
         await ShowAsync("list_join_keys", """{"network_id": 1}""");
-        await ShowAsync("kick_member", """{"network_id": 1, "target_node_id": 5}""", signer: 1);
+        await ShowAsync("kick_member", $$"""{"network_id": 1, "target_node_id": {{_enrolled}} }""", signer: 1);
         await ShowAsync("list_removals", """{"network_id": 1}""");
         await ShowAsync("lift_removal", $$"""{"network_id": 1, "public_key": "{{machine}}"}""");
         await ShowAsync("revoke_join_key", $$"""{"network_id": 1, "key_id": {{created["key_id"]}} }""");
@@ -139,7 +151,7 @@ internal sealed class ExampleStory(ReplicaHost host) : IDisposable
 
     private async Task EndsAsync()
     {
-        await ShowAsync("set_member", """{"network_id": 1, "target_node_id": 5, "role": "admin"}""");
+        await ShowAsync("set_member", $$"""{"network_id": 1, "target_node_id": {{_enrolled}}, "role": "admin"}""");
         await ShowAsync("transfer_ownership", """{"network_id": 1, "new_owner_id": 2}""", signer: 1);
         await ShowAsync("set_member_expiry", """{"network_id": 1, "target_node_id": 3, "expires_in_s": 86400}""");
         await ShowAsync("set_node_expiry", """{"node_id": 3, "expires_in_s": 2592000}""");
@@ -181,8 +193,11 @@ internal sealed class ExampleStory(ReplicaHost host) : IDisposable
     // Sends the example of a command.
     private async Task<JsonNode> ShowAsync(string command, string fields, uint? signer = null)
     {
+        var before = host.Replica.State;
         var answer = await SendAsync(command, fields, signer);
-        _examples.Add(command, Example.Of(RegistryClient.Fields(command, FieldsOf(fields)), answer, signer));
+        var request = RegistryClient.Fields(command, FieldsOf(fields));
+        _examples.Add(command, Example.Of(request, answer, signer));
+        if (afterStep is not null) await afterStep(new(command, request, signer, before));
         return answer;
     }
 
