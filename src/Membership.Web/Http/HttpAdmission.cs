@@ -87,7 +87,8 @@ internal sealed class HttpAdmission
         var address = RequestOrigin.AddressOf(context);
         SourceLease? own = null;
         var isCounted = Covers(ofConnection, address, isHealthCheck);
-        if (!isCounted) Limits.Sources.TryConnect(address, out own, context.Abort, mayUseReserve: isHealthCheck);
+        using var eviction = new RequestEviction(context);
+        if (!isCounted) Limits.Sources.TryConnect(address, out own, eviction.Abort, mayUseReserve: isHealthCheck);
         var lease = isCounted ? ofConnection : own;
         var hasRoom = TryBegin(lease, isHealthCheck);
         using var place = new RequestPlace(hasRoom ? lease : null);
