@@ -24,11 +24,15 @@ internal sealed class ThreadPoolRule(Func<int> countRunning, int processors)
     // Work items that are shorter on average lack processors, and more threads would only slow them down.
     private static readonly TimeSpan BlockingItemMin = TimeSpan.FromMilliseconds(1);
 
+    // CPU-bound threads also block now and then, for example on a lock. Such a moment must not outweigh the time in which they have kept the CPUs busy.
+    private static readonly TimeSpan CpuBoundMemory = TimeSpan.FromMilliseconds(120);
+
     private const int StepMin = 8;
 
     private int _own;
     private int _chosen;
     private TimeSpan _calm;
+    private TimeSpan _cpuBound;
 
     // The number of busy threads behind which work has waited for long; null while none has.
     private int? _blocked;
@@ -60,10 +64,12 @@ internal sealed class ThreadPoolRule(Func<int> countRunning, int processors)
 
     private bool LacksThreads(PoolLook look)
     {
-        if (look.Delay < DelayMax || look.Busy < look.Minimum) return false;
-        if (look.Completed * BlockingItemMin >= look.Busy * look.Passed) return false;
+        var isStuck = look.Delay >= DelayMax && look.Busy >= look.Minimum && look.Completed * BlockingItemMin < look.Busy * look.Passed;
 
         // Long work items can be CPU-bound, too. More threads would only multiply their memory.
-        return countRunning() < Math.Min(look.Busy, processors);
+        var isCpuBound = isStuck && countRunning() >= Math.Min(look.Busy, processors);
+        var balance = isCpuBound ? _cpuBound + look.Passed : _cpuBound - look.Passed;
+        _cpuBound = TimeSpan.FromTicks(Math.Clamp(balance.Ticks, 0, CpuBoundMemory.Ticks));
+        return isStuck && _cpuBound == TimeSpan.Zero;
     }
 }

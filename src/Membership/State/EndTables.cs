@@ -29,7 +29,7 @@ internal struct EndTables
     /// <summary>The ms by which a preview keeps the clock of leases behind, instead of postponing each lease. It is 0 in a replica's state.</summary>
     public long LeaseLag;
 
-    /// <summary>The time by which fixed expiries have passed. It is later than <see cref="Now"/> only in a query or preview of a state behind the clock.</summary>
+    /// <summary>The time by which fixed expiries have passed. It is later than <see cref="Now"/> only in a query or a preview.</summary>
     public long FixedNow;
 
     /// <summary>No node or membership ends before this time. It spares most queries the search for the ends of their records.</summary>

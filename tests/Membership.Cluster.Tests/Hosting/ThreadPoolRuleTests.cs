@@ -21,6 +21,16 @@ public sealed class ThreadPoolRuleTests
         Assert.Equal(addsThreads, rule.Choose(Blocked with { Minimum = busy, Busy = busy }, 256) > busy);
     }
 
+    [Fact]
+    public void Threads_that_were_CPU_bound_must_stay_blocked_before_more_are_added()
+    {
+        var running = 2;
+        var rule = new ThreadPoolRule(() => running, processors: 2);
+        for (var i = 0; i < 100; i++) rule.Choose(Blocked, 256);
+        running = 0;
+        Assert.Equal([2, 2, 2, 2, 2, 10], Enumerable.Range(0, 6).Select(_ => rule.Choose(Blocked, 256)).ToArray());
+    }
+
     [FactNeeding(Needs.Linux)]
     public async Task The_kernel_reports_a_pool_thread_that_is_running() => Assert.InRange(await Task.Run(PoolThreads.CountRunning), 1, int.MaxValue);
 
