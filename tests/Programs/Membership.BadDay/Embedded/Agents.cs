@@ -5,10 +5,11 @@ using Membership.Protocol.Signing;
 
 namespace Membership.BadDay.Embedded;
 
-/// <summary>The fleet. Each agent acts once per period: it enrols if it has just started, and otherwise renews its lease.</summary>
+/// <summary>The fleet. An agent enrols whenever it starts, and renews its lease once per period from its first enrolment on.</summary>
 internal sealed class Agents(SoakSettings settings, Hosts hosts, LoadBalancer balancer, SoakReport report, string joinKey)
 {
     private const int Burst = 100;
+    private const int ConcurrentEnrolments = 300;
 
     private static readonly TimeSpan PublishInterval = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan RebootInterval = TimeSpan.FromHours(1);
@@ -22,7 +23,9 @@ internal sealed class Agents(SoakSettings settings, Hosts hosts, LoadBalancer ba
 
     public static NodeKey KeyOf(int number) => NodeKey.FromSeed(SHA256.HashData(BitConverter.GetBytes(number)));
 
-    public void RebootAll() => Array.ForEach(_agents, agent => agent.IsEnrolled = false);
+    /// <summary>Starts this many agents. They enrol as fast as the hosts can serve them.</summary>
+    public Task BootAsync(int count) => Parallel.ForEachAsync(
+        _agents.Take(count), new ParallelOptions { MaxDegreeOfParallelism = ConcurrentEnrolments }, (agent, _) => new(EnrolAsync(agent)));
 
     public void SwitchOffHalf() => Array.ForEach(_agents, agent => agent.IsOff = agent.Number % 2 == 1);
 
@@ -45,10 +48,10 @@ internal sealed class Agents(SoakSettings settings, Hosts hosts, LoadBalancer ba
 
     private async Task ActAsync(Agent agent)
     {
-        if (agent.IsOff) return;
-        if (!agent.IsEnrolled || IsDue(RebootInterval)) await EnrolAsync(agent);
+        if (agent.IsOff || agent.Node.IsNobody) return;
+        if (IsDue(RebootInterval)) await EnrolAsync(agent);
         else await RenewAsync(agent);
-        if (agent.IsEnrolled && IsDue(PublishInterval)) await report.CheckAsync("endpoint", balancer.PostAsync($"publish/{agent.Node}", agent.Number));
+        if (IsDue(PublishInterval)) await report.CheckAsync("endpoint", balancer.PostAsync($"publish/{agent.Node}", agent.Number));
     }
 
     private bool IsDue(TimeSpan interval) => Random.Shared.NextDouble() < settings.Period / interval;
@@ -66,7 +69,6 @@ internal sealed class Agents(SoakSettings settings, Hosts hosts, LoadBalancer ba
         var node = NodeId.Parse(response.Body, provider: null);
         if (!agent.Node.IsNobody && agent.Node != node) report.Fail("a live machine lost its node");
         agent.Node = node;
-        agent.IsEnrolled = true;
     }
 
     private Enrolment EnrolmentOf(Agent agent)
@@ -80,8 +82,6 @@ internal sealed class Agents(SoakSettings settings, Hosts hosts, LoadBalancer ba
         public int Number => number;
 
         public NodeId Node { get; set; }
-
-        public bool IsEnrolled { get; set; }
 
         public bool IsOff { get; set; }
     }

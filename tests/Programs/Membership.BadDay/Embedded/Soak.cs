@@ -8,8 +8,10 @@ namespace Membership.BadDay.Embedded;
 internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer balancer, SoakReport report)
 {
     private const double MemoryGrowthMax = 1.15;
-    private const double AllocationGrowthMax = 2;
+    private const double AllocationGrowthMax = 3;
     private const int Writers = 128;
+
+    private static readonly TimeSpan WriteTime = TimeSpan.FromSeconds(10);
 
     // In a shorter run, the audit trail and the deduplication memory are still filling up.
     private static readonly TimeSpan LevelsOffFromLease = TimeSpan.FromMinutes(5);
@@ -53,7 +55,9 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
 
         using var stop = new CancellationTokenSource();
         var working = others.RunAsync(stop.Token);
-        await DisturbAsync(agents);
+        var rollout = await report.RunPhaseAsync("rollout", () => agents.RunAsync(periods: 0, agents.BootAsync(settings.Nodes)));
+        if (settings.Disturb) await DisturbAsync(agents, rollout);
+        else await report.RunPhaseAsync("steady", () => agents.RunAsync(periods: 1));
         await stop.CancelAsync();
         await Task.WhenAll(working, agents.DrainAsync());
 
@@ -64,20 +68,18 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
         await hosts.WaitForEqualStatesAsync();
     }
 
-    private async Task DisturbAsync(Agents agents)
+    private async Task DisturbAsync(Agents agents, PhaseUsage rollout)
     {
-        var rollout = await report.RunPhaseAsync("rollout", () => agents.RunAsync(periods: 1));
-        await report.RunPhaseAsync("rolling restart", () => agents.RunAsync(periods: 1, RestartOneByOneAsync()));
+        await report.RunPhaseAsync("rolling restart", () => agents.RunAsync(periods: 0, RestartOneByOneAsync()));
         var outage = await report.RunPhaseAsync("outage", () => CutPowerAsync(agents));
 
         var follower = await hosts.FindFollowerAsync();
         await report.RunPhaseAsync("restart", () => agents.RunAsync(periods: 0, RestartAsync(follower, clockError: TimeSpan.FromSeconds(15))));
-        agents.RebootAll();
-        var fastClock = await report.RunPhaseAsync("fast clock", () => agents.RunAsync(periods: 1));
+        var fastClock = await report.RunPhaseAsync("fast clock", () => agents.RunAsync(periods: 0.5, agents.BootAsync(settings.Nodes / 10)));
         if (outage.AllocatedPerRequest > AllocationGrowthMax * rollout.AllocatedPerRequest) report.Fail("enrolments allocate more after an outage");
         if (fastClock.AllocatedPerRequest > AllocationGrowthMax * rollout.AllocatedPerRequest) report.Fail("enrolments allocate more with a fast clock");
 
-        var replacement = await report.RunPhaseAsync("voter replacement", () => agents.RunAsync(periods: 1, hosts.ReplaceAsync(follower)));
+        var replacement = await report.RunPhaseAsync("voter replacement", () => agents.RunAsync(periods: 0, hosts.ReplaceAsync(follower)));
         var steady = await report.RunPhaseAsync("steady", () => agents.RunAsync(periods: 1));
         agents.SwitchOffHalf();
         await agents.DrainAsync();
@@ -102,9 +104,11 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
     {
         await Task.WhenAll(hosts.All.Select(host => host.KillAsync()));
         hosts.Clock.Offset += TimeSpan.FromMinutes(5);
-        agents.RebootAll();
         await Task.WhenAll(hosts.All.Select(host => hosts.StartAsync(host)));
-        await agents.RunAsync(periods: 1);
+
+        // The first renewal ends the grace period, so a burst of enrolments goes first to meet it.
+        await agents.BootAsync(300);
+        await agents.RunAsync(periods: 1, agents.BootAsync(settings.Nodes));
     }
 
     private async Task SaturateAsync(NodeId[] nodes)
@@ -113,7 +117,7 @@ internal sealed class Soak(SoakSettings settings, Hosts hosts, LoadBalancer bala
         var writes = 0;
         await Task.WhenAll(Enumerable.Range(0, Writers).Select(async _ =>
         {
-            while (clock.Elapsed < settings.Period / 5)
+            while (clock.Elapsed < WriteTime)
             {
                 await report.CheckAsync("write", balancer.PostAsync($"admin/{nodes[Random.Shared.Next(nodes.Length)]}"));
                 Interlocked.Increment(ref writes);

@@ -14,6 +14,9 @@ internal sealed class SoakSettings
     /// <summary>Whether agents renew with signed HTTP requests, instead of the host calling <c>RenewNodeAsync</c> for them.</summary>
     public bool Signed { get; set; }
 
+    /// <summary>False runs only the rollout, the steady load and the write rate.</summary>
+    public bool Disturb { get; set; } = true;
+
     /// <summary>A lower state size limit, which puts a small fleet under the same pressure as a large one; null for the container's default.</summary>
     public long? StateBytes { get; set; }
 
