@@ -92,7 +92,7 @@ server="$project/../../../src/Membership.Server"
 # The files of the builds must not disturb the turns.
 sync
 
-# An election runs code for the first time. So this benchmark uses a precompiled build, as the manual does.
+# An election runs code for the first time. So this benchmark uses a precompiled build.
 run() {
   if [ "$1" = failover ]; then
     "$(dirname "${MEMBERSHIP_PRECOMPILED_HOST-}")/Membership.Benchmarks" "$@"
