@@ -24,7 +24,7 @@ internal sealed class StateViews
         Events.CatchUpWith(_store.Current);
         _quarantine.Activated += Events.Wake;
         lifetime.Stopped.Register(Events.Close);
-        Delivery = new(Events, subjects => new CredentialRecords(_store).NetworksOf(subjects.Node), context.Time, lifetime.Stopped);
+        Delivery = new(Events, subjects => new CredentialRecords(_store).NetworksOf(subjects.Node), context.Time, lifetime.Stopped) { Expiries = new(_store) };
     }
 
     /// <summary>Compares this replica's state with the leader's state at each checkpoint.</summary>

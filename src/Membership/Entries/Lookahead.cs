@@ -64,17 +64,18 @@ internal sealed class Lookahead(Draft state)
         state.Tables.MembersByJoin.PrefetchMany(joins[..count]);
     }
 
-    // A membership is in two indexes by the end of its node.
+    // A membership is in two indexes by the fixed expiry of its node.
     private void FetchEnds(ReadOnlySpan<NodeNetworkKey> keys, ReadOnlySpan<NodeId> nodes)
     {
         Span<NodeEnd> ends = stackalloc NodeEnd[keys.Length];
         state.Tables.Ends.Nodes.GetMany(nodes, ends);
+        if (state.Tables.Ends.MembersByEnd.Count < MembersMin) return;
         Span<TimeKey> byEnd = stackalloc TimeKey[keys.Length];
         Span<NetworkTimeKey> byNetwork = stackalloc NetworkTimeKey[keys.Length];
         for (var i = 0; i < keys.Length; i++)
         {
-            byEnd[i] = new(ends[i].Earlier, keys[i].Network, nodes[i].Value);
-            byNetwork[i] = new(keys[i].Network, ends[i].Earlier, nodes[i]);
+            byEnd[i] = new(ends[i].Fixed, keys[i].Network, nodes[i].Value);
+            byNetwork[i] = new(keys[i].Network, ends[i].Fixed, nodes[i]);
         }
 
         state.Tables.Ends.MembersByEnd.PrefetchMany(byEnd);

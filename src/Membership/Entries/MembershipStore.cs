@@ -70,7 +70,7 @@ public sealed class MembershipStore
     /// <summary>
     /// The number of records of each kind. Reading them never delays an entry. While an entry is being applied, the numbers can belong to different moments.
     /// </summary>
-    public StateCounts Counts => StateCounts.Of(Volatile.Read(ref _current));
+    public StateCounts Counts => Volatile.Read(ref _current) is { HasUnindexedExpiries: false } state ? state.Counts : Read(0, static (read, _) => read.Counts);
 
     /// <summary>The readers of the cluster, ordered by id. Reading them never delays an entry.</summary>
     public ImmutableArray<ListedReader> Readers => Volatile.Read(ref _current).Readers;

@@ -14,6 +14,9 @@ namespace Membership.Entries;
 /// </remarks>
 internal sealed class Sweep(MutationContext c) : IIdSubstitution
 {
+    // Indexing a membership costs less than removing it. The indexes should catch up well before the sweep, because queries are slower until then.
+    private const long IndexedPerRemoval = 4;
+
     private readonly ArrayBufferWriter<byte> _fields = new();
     private readonly List<NetworkId> _networks = [];
     private readonly List<NodeId> _nodes = [];
@@ -40,9 +43,12 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     /// </summary>
     public bool RemoveOldest(int max)
     {
+        c.State.IndexLeases(after: -1, Ends.Now, IndexedPerRemoval * max);
         if (c.State.Header.Hold.IsActive) return RemoveThoseNotHeld(max);
         for (var left = max; left > 0 && Ends.First <= Ends.Now; left--)
         {
+            // The order of removals is part of the digest, so no deferred lease may come before the first indexed membership.
+            IndexAhead(after: -1, max, () => Math.Min(Ends.FirstOfMembers, Ends.Now));
             if (Ends.MembersByEnd.TryGetFirst(out var first) && first.Key.Time <= Ends.Now) RemoveMember(first.Key.Network, OwnerOr(first.Key));
             else if (Ends.NodesByEnd.TryGetFirst(out first)) RemoveNode(new(first.Key.Id));
         }
@@ -92,15 +98,9 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     private bool RemoveThoseNotHeld(int max)
     {
         var hold = c.State.Header.Hold;
-        var (from, to) = (new TimeKey(hold.SweptUntil + 1, default, 0), new TimeKey(Ends.Now + 1, default, 0));
-        List<TimeKey> due = [];
-        foreach (var (key, _) in Ends.MembersByEnd.Between(from, to))
-        {
-            if (due.Count == max) break;
-            if (!hold.Keeps(c.State.Tables, key.Network, new(key.Id))) due.Add(key);
-        }
-
-        foreach (var (key, _) in Ends.NodesByEnd.Between(from, to))
+        IndexAhead(hold.SweptUntil, max, () => FindMembersNotHeld(hold, max) is var found && found.Count == max ? found[^1].Time : Ends.Now);
+        var due = FindMembersNotHeld(hold, max);
+        foreach (var (key, _) in Ends.NodesByEnd.Between(TimeKey.After(hold.SweptUntil), TimeKey.After(Ends.Now)))
         {
             if (due.Count == max) break;
             if (!hold.Keeps(c.State.Tables, new(key.Id))) due.Add(key);
@@ -114,6 +114,28 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
 
         if (due.Count < max) c.State.Header.Hold = hold with { SweptUntil = Ends.Now };
         return End();
+    }
+
+    private List<TimeKey> FindMembersNotHeld(in ExpiryHold hold, int max)
+    {
+        List<TimeKey> due = [];
+        foreach (var (key, _) in Ends.MembersByEnd.Between(TimeKey.After(hold.SweptUntil), TimeKey.After(Ends.Now)))
+        {
+            if (due.Count == max) break;
+
+            // This membership has expired earlier, with a deferred lease.
+            if (Ends.EndOf(new NodeId(key.Id)) < key.Time) continue;
+            if (!hold.Keeps(c.State.Tables, key.Network, new(key.Id))) due.Add(key);
+        }
+
+        return due;
+    }
+
+    // Indexes the deferred leases up to a time, which may become earlier with each batch. A preview discards its work, and needs no exact order.
+    private void IndexAhead(long after, int batch, Func<long> until)
+    {
+        var hasMore = !c.State.IsPreview && Ends.FirstDeferred <= Ends.Now;
+        while (hasMore) hasMore = c.State.IndexLeases(after, until(), batch);
     }
 
     private void RemoveNamed(Mutation mutation, NodeId actor, RunTransaction? transaction)

@@ -94,7 +94,7 @@ public sealed record Limits
     /// <summary>The gap between two entries above which expired records are held, in ms: 15 minutes. Applies since state version 9.</summary>
     public long HoldGapMinMs { get; init; } = 15 * 60 * 1000;
 
-    /// <summary>The maximum number of memberships of an ephemeral node. Each renewal takes a step for each of them.</summary>
+    /// <summary>The maximum number of memberships of an ephemeral node. It bounds the work when the lease expires.</summary>
     public int EphemeralMembershipsMax { get; init; } = 100;
 
     /// <summary>The maximum number of join keys of a network.</summary>

@@ -99,6 +99,7 @@ internal static class PeerStream
     }
 
     /// <summary>Returns the first expiry in the node's networks after a time, in Unix ms; null when the clock alone changes nothing.</summary>
+    /// <remarks>It may omit leases. Only a log entry expires a lease, and that entry wakes the stream.</remarks>
     public static long? NextExpiry(this PeerView view, long after)
     {
         var (ends, next) = (view.State.Tables.Ends, EndTables.Never);
@@ -134,13 +135,27 @@ internal static class PeerStream
             basis = Add(Add(basis, network.Value), own.JoinRevision);
             if (view.SightIn(network) is { IsAll: false } sight) basis = Add(basis, sight.Tags);
             basis = Add(Add(basis, own.Role >= Role.Admin && !selection.Values.IsEmpty ? 1UL : 0), state.Tables.HeirOf(network).Value);
-            foreach (var ((_, _, id), _) in state.Tables.Ends.MembersByNetwork.Between(new(network, 0, default), new(network, state.Tables.Ends.FixedNow + 1, default)))
-            {
-                if (view.IsStranger(network, id)) basis = Add(basis, id.Value);
-            }
+            basis = AddStrangers(basis, view, network);
         }
 
         return (uint)basis;
+    }
+
+    // Every replica must add them in the same order, whichever of them it has indexed.
+    private static ulong AddStrangers(ulong basis, PeerView view, NetworkId network)
+    {
+        ref readonly var t = ref view.State.Tables;
+        if (!t.Ends.MayHaveExpired) return basis;
+        SortedSet<(long End, NodeId Id)> strangers = [];
+        foreach (var (key, _) in t.Ends.MembersByNetwork.Between(new(network, 0, default), new(network, t.Ends.FixedNow + 1, default))) Note(key.Node);
+        var latest = t.Ends.AreDates ? Math.Min(t.Ends.Now, view.OwnMember(network).JoinedAt) : t.Ends.Now;
+        foreach (var id in t.FindUnindexed(network, latest, t.Ends.FixedNow)) Note(id);
+        return strangers.Aggregate(basis, static (sum, stranger) => Add(sum, stranger.Id.Value));
+
+        void Note(NodeId id)
+        {
+            if (view.IsStranger(network, id)) strangers.Add((view.State.Tables.Ends.EndOf(network, id), id));
+        }
     }
 
     private static ulong AddSelf(ulong basis, Peer self)

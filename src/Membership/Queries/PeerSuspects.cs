@@ -50,14 +50,18 @@ internal static class PeerSuspects
         List<Suspect>? found = null;
         foreach (var network in view.Networks)
         {
-            foreach (var ((_, _, id), _) in now.MembersByNetwork.Between(new(network, 0, default), new(network, until, default)))
-            {
-                if (then.IsExpired(network, id) == now.IsExpired(network, id) || !view.SeesTagsOf(id)) continue;
-                (found ??= [.. named]).Add(new(id, IsOfNetwork: false));
-            }
+            foreach (var (key, _) in now.MembersByNetwork.Between(new(network, 0, default), new(network, until, default))) Note(network, key.Node);
+            if (last.Now == now.Now) continue;
+            foreach (var id in view.State.Tables.FindUnindexed(network, Math.Max(now.Now, last.Now), until - 1)) Note(network, id);
         }
 
         return found is null ? named : Merge(found);
+
+        void Note(NetworkId network, NodeId id)
+        {
+            if (then.IsExpired(network, id) == now.IsExpired(network, id) || !view.SeesTagsOf(id)) return;
+            (found ??= [.. named]).Add(new(id, IsOfNetwork: false));
+        }
     }
 
     /// <summary>Orders nodes by id, and names each of them once.</summary>

@@ -5,6 +5,9 @@ internal sealed partial class Draft
     // Moving the index entries of a typical node takes about as long as building them anew for this number of memberships.
     private const int MembershipsIndexedForOneNode = 100;
 
+    // The sweep orders the memberships of one millisecond by network, so it must index all leases of that millisecond in one entry.
+    private long DeferredPerMsMax => 2L * _limits.ExpiredMax;
+
     /// <summary>Returns the expiry that is this number of ms ahead; <see cref="EndTables.Never"/> for 0.</summary>
     public long EndIn(long ms) => ms == 0 ? EndTables.Never : EndTables.Move(ClusterClock.NowOfEnds(Header), ms);
 
@@ -13,22 +16,36 @@ internal sealed partial class Draft
 
     public NodeEnd EndOfNode(NodeId node) => Tables.Ends.Nodes.TryGetValue(node, out var end) ? end : NodeEnd.None;
 
-    /// <summary>Sets the ends of a node. This takes a step for each of its memberships.</summary>
+    /// <summary>Sets the expiries of a node. Unless only a deferred lease moves, this takes a step for each of its memberships.</summary>
     public void PutNodeEnd(NodeId node, NodeEnd end)
     {
-        var old = ExchangeEnd(node, end);
-        if (old == end) return;
-        foreach (var network in Tables.Members.NetworksOf(node))
-        {
-            var own = Tables.Ends.OwnEndOf(network, node);
-            MoveEnd(network, node, Math.Min(own, old.Earlier), Math.Min(own, end.Earlier));
-        }
+        var (from, to) = ExchangeEnd(node, end);
+        MoveEnds(node, from, to);
     }
 
-    /// <summary>Sets the ends of many nodes. Unless they are few among all that expire, the indexes of the memberships are built anew.</summary>
+    /// <summary>Indexes the memberships of the earliest deferred leases in a period, until about <paramref name="max"/> memberships are done.</summary>
+    /// <returns>False when the period has no deferred lease.</returns>
+    public bool IndexLeases(long after, long until, long max)
+    {
+        var done = 0;
+        while (done < max && Tables.Ends.Deferred.Between(TimeKey.After(after), TimeKey.After(until)).GetEnumerator() is var leases && leases.MoveNext())
+            done += 1 + SetDeferred(new(leases.Current.Key.Id), isDeferred: false);
+        return done > 0;
+    }
+
+    /// <summary>Defers the lease of a node, or indexes its memberships by it. Returns the number of memberships that have moved.</summary>
+    public int SetDeferred(NodeId node, bool isDeferred)
+    {
+        var end = EndOfNode(node);
+        var from = UnindexNode(node, end);
+        return MoveEnds(node, from, IndexNode(node, end, isDeferred));
+    }
+
+    /// <summary>Sets the expiries of many nodes. If that would move many memberships, their indexes are rebuilt instead.</summary>
     public void PutNodeEnds(List<KeyValuePair<NodeId, NodeEnd>> ends)
     {
-        if (ends.Count <= Tables.Ends.MembersByEnd.Count / MembershipsIndexedForOneNode)
+        var indexed = ends.Count(one => !Tables.Ends.IsDeferred(one.Key, EndOfNode(one.Key)));
+        if (indexed <= Tables.Ends.ExpiringMembers / MembershipsIndexedForOneNode)
         {
             foreach (var (node, end) in ends) PutNodeEnd(node, end);
             return;
@@ -42,57 +59,106 @@ internal sealed partial class Draft
     public void PutMemberEnd(NetworkId network, NodeId node, MemberEnd end)
     {
         ref var ends = ref Tables.Ends;
-        var (key, ofNode) = (new NodeNetworkKey(node, network), ends.EndOf(node));
+        var key = new NodeNetworkKey(node, network);
         if (ends.Members.TryGetValue(key, out var old)) Subtract(_hasher.Hash(key, old));
         else if (end.Time == EndTables.Never) return;
         else old = new(EndTables.Never);
 
         if (end.Time != EndTables.Never) Add(_hasher.Hash(key, end));
         ends.Members = end.Time == EndTables.Never ? ends.Members.Remove(key, _mark) : ends.Members.Set(key, end, _mark);
+        var ofNode = ends.IndexedEndOf(node);
         MoveEnd(network, node, Math.Min(old.Time, ofNode), Math.Min(end.Time, ofNode));
     }
 
-    // Returns the former ends. The caller updates the indexes of the node's memberships.
-    private NodeEnd ExchangeEnd(NodeId node, NodeEnd end)
+    // Returns the old and the new indexed expiry. The caller updates the indexes of the node's memberships.
+    private (long From, long To) ExchangeEnd(NodeId node, NodeEnd end)
     {
         ref var ends = ref Tables.Ends;
         var old = EndOfNode(node);
-        if (old == end) return old;
+        if (old == end) return default;
+        var (from, to, wasDeferred) = (EndTables.Never, EndTables.Never, ends.IsDeferred(node, old));
         if (old != NodeEnd.None)
         {
             Subtract(_hasher.Hash(node, old));
-            ends.NodesByEnd = ends.NodesByEnd.Remove(new(old.Earlier, default, node.Value), _mark);
+            from = UnindexNode(node, old);
         }
 
         if (end != NodeEnd.None)
         {
             Add(_hasher.Hash(node, end));
             ends.NoneBefore = Math.Min(ends.NoneBefore, end.Earlier);
-            ends.NodesByEnd = ends.NodesByEnd.Set(new(end.Earlier, default, node.Value), default, _mark);
+            to = IndexNode(node, end, CanDefer(end) && (wasDeferred || Tables.Members.HasAtLeast(node, 1)));
         }
 
         ends.Nodes = end == NodeEnd.None ? ends.Nodes.Remove(node, _mark) : ends.Nodes.Set(node, end, _mark);
-        return old;
+        return (from, to);
     }
 
+    private bool CanDefer(in NodeEnd end) =>
+        end.Renewed < end.Fixed && Tables.Ends.Deferred.CountBetween(TimeKey.After(end.Renewed - 1), TimeKey.After(end.Renewed)) < DeferredPerMsMax;
+
+    private long IndexNode(NodeId node, in NodeEnd end, bool isDeferred)
+    {
+        ref var index = ref isDeferred ? ref Tables.Ends.Deferred : ref Tables.Ends.NodesByEnd;
+        index = index.Set(end.KeyOf(node), default, _mark);
+        return end.IndexedAs(isDeferred);
+    }
+
+    private long UnindexNode(NodeId node, in NodeEnd end)
+    {
+        var isDeferred = Tables.Ends.IsDeferred(node, end);
+        ref var index = ref isDeferred ? ref Tables.Ends.Deferred : ref Tables.Ends.NodesByEnd;
+        index = index.Remove(end.KeyOf(node), _mark);
+        return end.IndexedAs(isDeferred);
+    }
+
+    // Call this before the member is stored.
+    private void AddEndOf(NetworkId network, NodeId node)
+    {
+        var end = EndOfNode(node);
+        if (!Tables.Ends.IsDeferred(node, end) && CanDefer(end)) SetDeferred(node, isDeferred: true);
+        MoveEnd(network, node, EndTables.Never, Tables.Ends.IndexedEndOf(node, end));
+    }
+
+    // Call this after the member is removed.
     private void RemoveEndOf(NetworkId network, NodeId node)
     {
-        if (Tables.Ends.MembersByEnd.IsEmpty) return;
+        if (Tables.Ends.ExpiringMembers == 0) return;
         PutMemberEnd(network, node, new(EndTables.Never));
-        MoveEnd(network, node, Tables.Ends.EndOf(node), EndTables.Never);
+        var end = EndOfNode(node);
+        MoveEnd(network, node, Tables.Ends.IndexedEndOf(node, end), EndTables.Never);
+
+        // Otherwise the sweep could pass any number of deferred leases in its search for the next expired membership.
+        if (Tables.Ends.IsDeferred(node, end) && !Tables.Members.HasAtLeast(node, 1)) SetDeferred(node, isDeferred: false);
+    }
+
+    private int MoveEnds(NodeId node, long from, long to)
+    {
+        if (from == to) return 0;
+        var count = 0;
+        foreach (var network in Tables.Members.NetworksOf(node))
+        {
+            var own = Tables.Ends.OwnEndOf(network, node);
+            MoveEnd(network, node, Math.Min(own, from), Math.Min(own, to));
+            count++;
+        }
+
+        return count;
     }
 
     private void MoveEnd(NetworkId network, NodeId node, long from, long to)
     {
         if (from == to) return;
         ref var ends = ref Tables.Ends;
-        if (from != EndTables.Never)
+        if (from == EndTables.WithLease) ends.CountLeased(network, -1, _mark);
+        if (to == EndTables.WithLease) ends.CountLeased(network, 1, _mark);
+        if (from < EndTables.WithLease)
         {
             ends.MembersByEnd = ends.MembersByEnd.Remove(new(from, network, node.Value), _mark);
             ends.MembersByNetwork = ends.MembersByNetwork.Remove(new(network, from, node), _mark);
         }
 
-        if (to == EndTables.Never) return;
+        if (to >= EndTables.WithLease) return;
         ends.NoneBefore = Math.Min(ends.NoneBefore, to);
         ends.MembersByEnd = ends.MembersByEnd.Set(new(to, network, node.Value), default, _mark);
         ends.MembersByNetwork = ends.MembersByNetwork.Set(new(network, to, node), default, _mark);

@@ -13,6 +13,10 @@ internal sealed partial class Draft
     /// <summary>Counts the members of a network that have not expired.</summary>
     public int CountMembers(NetworkId network) => Tables.CountMembers(network);
 
+    /// <summary>Returns true when a network has at least this number of members that have not expired. Usually needs no search for expired leases.</summary>
+    public bool HasMembers(NetworkId network, long count) =>
+        CountHeld(network) - Tables.Ends.CountIndexedExpired(network) >= count && CountMembers(network) >= count;
+
     /// <summary>Returns the members of a network in join order, including expired ones that wait for the sweep.</summary>
     public NodeId[] MembersOf(NetworkId network)
     {
@@ -27,8 +31,8 @@ internal sealed partial class Draft
     public void AddMember(NetworkId network, NodeId node, in Member member)
     {
         Tables.MembersByJoin = Tables.MembersByJoin.Set(new(network, member.JoinRevision), node, _mark);
+        AddEndOf(network, node);
         Put(network, node, member, hadDetails: false);
-        MoveEnd(network, node, EndTables.Never, Tables.Ends.EndOf(node));
     }
 
     /// <summary>Adds a member from a snapshot, before any expiry. Call <see cref="IndexJoinOrder"/> after the last member.</summary>
@@ -58,11 +62,11 @@ internal sealed partial class Draft
     {
         Subtract(_hasher.Hash(new MemberKey(network, node), member));
         RemoveValuesOf(Scope.Of(network, node));
-        RemoveEndOf(network, node);
         TrySetSuspension(new(node, network), isSuspended: false);
         DropRoleIndex(network, node, member);
         Tables.Members = Tables.Members.Remove(network, node, MemberMap.HasDetails(member), _mark);
         Tables.MembersByJoin = Tables.MembersByJoin.Remove(new(network, member.JoinRevision), _mark);
+        RemoveEndOf(network, node);
     }
 
     /// <summary>Adds or removes the suspension of a member or a node. Returns false when nothing has changed.</summary>

@@ -10,6 +10,9 @@ internal struct EndTables
     /// <summary>The end of a record that has none.</summary>
     public const long Never = long.MaxValue;
 
+    /// <summary>The indexed expiry of a membership that expires only with a deferred lease. Such memberships are counted instead of indexed.</summary>
+    public const long WithLease = Never - 1;
+
     public OrderedMap<NodeId, NodeEnd> Nodes;
 
     /// <summary>The ends that memberships have of their own.</summary>
@@ -17,11 +20,21 @@ internal struct EndTables
 
     // The fields below are derived. The two indexes of memberships also contain those that end only with their node.
 
+    /// <summary>The nodes that expire, except for those in <see cref="Deferred"/>.</summary>
     public OrderedMap<TimeKey, Present> NodesByEnd;
+
+    /// <summary>The nodes whose memberships are indexed without regard to their lease, by the lease's expiry. See <see cref="DeferredLeases"/>.</summary>
+    public OrderedMap<TimeKey, Present> Deferred;
 
     public OrderedMap<TimeKey, Present> MembersByEnd;
 
     public OrderedMap<NetworkTimeKey, Present> MembersByNetwork;
+
+    /// <summary>The number of members that expire <see cref="WithLease"/>, for each network that has any.</summary>
+    public OrderedMap<NetworkId, int> LeasedByNetwork;
+
+    /// <summary>The sum of <see cref="LeasedByNetwork"/>.</summary>
+    public int LeasedMembers;
 
     /// <summary>A copy of <see cref="ClusterClock.NowOfEnds"/>, less <see cref="LeaseLag"/>.</summary>
     public long Now;
@@ -45,13 +58,21 @@ internal struct EndTables
     public bool IsRenewedInGrace;
 
     /// <summary>The earliest end of a node or a membership.</summary>
-    public readonly long First => Math.Min(FirstOf(NodesByEnd), FirstOf(MembersByEnd));
+    public readonly long First => Math.Min(FirstDeferred, Math.Min(FirstOf(NodesByEnd), FirstOfMembers));
+
+    public readonly long FirstDeferred => FirstOf(Deferred);
+
+    public readonly long FirstOfMembers => FirstOf(MembersByEnd);
+
+    /// <summary>The number of memberships that expire at any time.</summary>
+    public readonly int ExpiringMembers => MembersByEnd.Count + LeasedMembers;
 
     /// <summary>False when certainly no record has expired.</summary>
     public readonly bool MayHaveExpired => NoneBefore <= FixedNow;
 
-    public readonly int ExpiredNodes => NodesByEnd.CountLess(new(Now + 1, default, 0));
+    public readonly int ExpiredNodes => NodesByEnd.CountLess(TimeKey.After(Now)) + Deferred.CountLess(TimeKey.After(Now));
 
+    /// <summary>The number of expired memberships in the indexes.</summary>
     public readonly int ExpiredMembers => MembersByEnd.CountLess(new(Now + 1, default, 0));
 
     /// <summary>Moves an expiry by a number of ms.</summary>
@@ -71,11 +92,17 @@ internal struct EndTables
     public void IndexMembers(in MemberMap members, EditMark mark)
     {
         var byEnd = new List<NodeEntries<TimeKey, Present>.Entry>(MembersByEnd.Count);
+        (LeasedByNetwork, LeasedMembers) = (default, 0);
         foreach (var (node, end) in Nodes)
         {
             if (end.Earlier == Never) continue;
+            var ofNode = IndexedEndOf(node, end);
             foreach (var network in members.NetworksOf(node))
-                byEnd.Add(new(new(Math.Min(end.Earlier, OwnEndOf(network, node)), network, node.Value), default));
+            {
+                var time = Math.Min(ofNode, OwnEndOf(network, node));
+                if (time == WithLease) CountLeased(network, 1, mark);
+                else byEnd.Add(new(new(time, network, node.Value), default));
+            }
         }
 
         foreach (var ((node, network), own) in Members)
@@ -94,8 +121,25 @@ internal struct EndTables
         MembersByNetwork = OrderedMap<NetworkTimeKey, Present>.Of(byNetwork, mark);
     }
 
+    public void CountLeased(NetworkId network, int change, EditMark mark)
+    {
+        var count = LeasedIn(network) + change;
+        LeasedByNetwork = count == 0 ? LeasedByNetwork.Remove(network, mark) : LeasedByNetwork.Set(network, count, mark);
+        LeasedMembers += change;
+    }
+
+    // Searches NodesByEnd, which is usually far smaller than Deferred.
+    public readonly bool IsDeferred(NodeId node, in NodeEnd end) => end.Renewed < end.Fixed && !NodesByEnd.ContainsKey(end.KeyOf(node));
+
+    /// <summary>Returns the expiry that a node contributes to the index entries of its memberships.</summary>
+    public readonly long IndexedEndOf(NodeId node, in NodeEnd end) => end.IndexedAs(IsDeferred(node, end));
+
+    public readonly long IndexedEndOf(NodeId node) => Nodes.TryGetValue(node, out var end) ? IndexedEndOf(node, end) : Never;
+
+    public readonly long IndexedEndOf(NetworkId network, NodeId node) => Math.Min(OwnEndOf(network, node), IndexedEndOf(node));
+
     /// <summary>Returns the earliest expiry after a time.</summary>
-    public readonly long FirstAfter(long time) => Math.Min(FirstOf(NodesByEnd, time), FirstOf(MembersByEnd, time));
+    public readonly long FirstAfter(long time) => Math.Min(FirstOf(Deferred, time), Math.Min(FirstOf(NodesByEnd, time), FirstOf(MembersByEnd, time)));
 
     public readonly KeyValuePair<NodeId, NodeEnd>[] CopyNodes() => Nodes.CopyRange((default, new(uint.MaxValue)));
 
@@ -116,7 +160,8 @@ internal struct EndTables
     /// <summary>Returns true when the node has expired, or its membership of this network.</summary>
     public readonly bool IsExpired(NetworkId network, NodeId node) => MayHaveExpired && (OwnEndOf(network, node) <= FixedNow || IsExpired(node));
 
-    public readonly int CountExpired(NetworkId network)
+    /// <summary>Counts the expired members of a network in the indexes.</summary>
+    public readonly int CountIndexedExpired(NetworkId network)
     {
         var count = CountUntil(network, Now);
         if (FixedNow == Now) return count;
@@ -128,8 +173,8 @@ internal struct EndTables
         return count;
     }
 
-    /// <summary>Counts the members of a network that expire at this time or earlier.</summary>
-    public readonly int CountUntil(NetworkId network, long time) => MembersByNetwork.CountBetween(new(network, 0, default), new(network, time + 1, default));
+    /// <summary>Counts the members of a network that expire at any time.</summary>
+    public readonly int CountExpiring(NetworkId network) => CountUntil(network, WithLease) + LeasedIn(network);
 
     public readonly bool HasEphemeralNodes()
     {
@@ -140,6 +185,10 @@ internal struct EndTables
 
         return false;
     }
+
+    private readonly int CountUntil(NetworkId network, long time) => MembersByNetwork.CountBetween(new(network, 0, default), new(network, time + 1, default));
+
+    private readonly int LeasedIn(NetworkId network) => LeasedByNetwork.TryGetValue(network, out var count) ? count : 0;
 
     private static long FirstOf(in OrderedMap<TimeKey, Present> index) => index.TryGetFirst(out var first) ? first.Key.Time : Never;
 
@@ -167,4 +216,8 @@ internal readonly record struct NodeEnd(long Fixed, uint LifetimeS, long Renewed
     public uint LifetimeMaxS { get; init; }
 
     public long Earlier => Math.Min(Fixed, Renewed);
+
+    public long IndexedAs(bool isDeferred) => isDeferred ? Math.Min(Fixed, EndTables.WithLease) : Earlier;
+
+    public TimeKey KeyOf(NodeId node) => new(Earlier, default, node.Value);
 }

@@ -60,6 +60,9 @@ public static partial class Invariants
             RequireSame(_t.Ends.NodesByEnd, rebuilt.Ends.NodesByEnd, "nodes by their end");
             RequireSame(_t.Ends.MembersByEnd, rebuilt.Ends.MembersByEnd, "members by their end");
             RequireSame(_t.Ends.MembersByNetwork, rebuilt.Ends.MembersByNetwork, "members by network and end");
+            RequireSame(_t.Ends.Deferred, rebuilt.Ends.Deferred, "deferred leases");
+            RequireSame(_t.Ends.LeasedByNetwork, rebuilt.Ends.LeasedByNetwork, "members with deferred leases");
+            Require(_t.Ends.LeasedMembers == rebuilt.Ends.LeasedMembers, "I9: the number of members with deferred leases does not match the records");
             RequireSame(_t.Joins.KeysByEnd, rebuilt.Joins.KeysByEnd, "join keys by their end");
             RequireSame(_t.Joins.RemovalsByAge, rebuilt.Joins.RemovalsByAge, "removals by age");
             RequireSame(_t.Joins.SuspendedPairs, rebuilt.Joins.SuspendedPairs, "suspended key pairs");
@@ -69,7 +72,14 @@ public static partial class Invariants
 
         private void RebuildLifetimes(Draft draft)
         {
-            foreach (var (node, end) in _t.Ends.Nodes) draft.PutNodeEnd(node, end);
+            foreach (var (node, end) in _t.Ends.Nodes)
+            {
+                draft.PutNodeEnd(node, end);
+
+                // The records do not determine which leases are deferred.
+                draft.SetDeferred(node, _t.Ends.IsDeferred(node, end) && _t.Members.HasAtLeast(node, 1));
+            }
+
             foreach (var ((node, network), end) in _t.Ends.Members) draft.PutMemberEnd(network, node, end);
             foreach (var (name, key) in _t.Joins.Keys) draft.PutJoinKey(name, key);
             foreach (var (pair, removed) in _t.Joins.RemovedPairs) draft.PutRemovedPair(pair, removed);

@@ -96,7 +96,7 @@ public static partial class Invariants
             foreach (var (id, network) in _t.Networks)
             {
                 var (members, owners) = id.Value < tallies.Length ? tallies[id.Value] : default;
-                members -= _t.Ends.CountExpired(id);
+                members -= _t.CountExpired(id);
                 Require(owners == 1 || (owners == 0 && members <= 0), $"I1: network {id} has {members} members and {owners} owners");
                 var limit = network.Policy.MaxMembers;
                 Require(limit == 0 || members <= limit, $"I5: network {id} has {members} members, its limit is {limit}");

@@ -80,6 +80,9 @@ internal readonly record struct InviteAgeKey(long CreatedAt, NetworkId Network, 
 [StructLayout(LayoutKind.Sequential, Pack = sizeof(ushort))]
 internal readonly record struct TimeKey(long Time, NetworkId Network, uint Id) : IComparable<TimeKey>
 {
+    /// <summary>Returns the first key after a time.</summary>
+    public static TimeKey After(long time) => new(time + 1, default, 0);
+
     public int CompareTo(TimeKey other)
     {
         if (Time != other.Time) return Time.CompareTo(other.Time);

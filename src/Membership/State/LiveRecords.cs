@@ -29,8 +29,10 @@ internal static class LiveRecords
     public static int CountMembers(this in Tables t, NetworkId network)
     {
         var (from, to) = Ranges.ByJoin(network);
-        return t.MembersByJoin.CountBetween(from, to) - t.Ends.CountExpired(network);
+        return t.MembersByJoin.CountBetween(from, to) - t.CountExpired(network);
     }
+
+    public static int CountExpired(this in Tables t, NetworkId network) => t.Ends.CountIndexedExpired(network) + t.FindUnindexed(network).Length;
 
     /// <summary>Returns the successor of an owner that has expired but was not removed yet; otherwise node 0.</summary>
     public static NodeId HeirOf(this in Tables t, NetworkId network) =>
@@ -50,11 +52,11 @@ internal static class LiveRecords
         return t.Ends.ImposedEndOf(network, setter) != EndTables.Never || (t.Ends.Nodes.TryGetValue(setter, out var end) && end.Fixed <= t.Ends.FixedNow);
     }
 
-    /// <summary>Counts the expired members of live networks.</summary>
+    /// <summary>Counts the expired members of live networks in the indexes.</summary>
     public static int CountExpiredMembers(this in Tables t)
     {
         var count = t.Ends.ExpiredMembers;
-        foreach (var (deleted, _) in t.DeletedWithMembers) count -= t.Ends.CountExpired(deleted);
+        foreach (var (deleted, _) in t.DeletedWithMembers) count -= t.Ends.CountIndexedExpired(deleted);
         return count;
     }
 

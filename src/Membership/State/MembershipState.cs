@@ -47,6 +47,7 @@ public sealed class MembershipState
     internal readonly long? TimeToNextEnd;
     internal readonly long Bytes;
     internal readonly bool HoldsRecords;
+    internal readonly bool HasUnindexedExpiries;
     internal readonly RoomUse FullestRoom;
 
     private int _use;
@@ -61,6 +62,7 @@ public sealed class MembershipState
         AppliedTerm = term;
         Bytes = tables.LimitedBytes(header);
         HoldsRecords = header.Hold.KeepsAny(tables, header.Time, header.Time - limits.InviteTtlMs);
+        HasUnindexedExpiries = tables.Ends.FirstDeferred <= tables.Ends.Now;
         FullestRoom = RoomUse.Fullest(tables, header, limits);
         TimeToNextEnd = tables.TimeToNextEnd(header);
         if (TimeToNextEnd == 0 || header.Hold.IsActive) (_expiredNodes, _expiredMembers) = (tables.Ends.ExpiredNodes, tables.CountExpiredMembers());
@@ -106,7 +108,7 @@ public sealed class MembershipState
     public int NetworkCount => Tables.Networks.Count;
 
     /// <summary>The number of memberships in all networks.</summary>
-    public int MemberCount => Math.Max(0, Tables.Members.Count - Tables.MembersOfDeleted - _expiredMembers);
+    public int MemberCount => Math.Max(0, Tables.Members.Count - Tables.MembersOfDeleted - _expiredMembers - (HasUnindexedExpiries ? Tables.CountUnindexed() : 0));
 
     /// <summary>The number of records of each kind.</summary>
     public StateCounts Counts => StateCounts.Of(this);

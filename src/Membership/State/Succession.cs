@@ -23,7 +23,7 @@ internal static class Succession
     public static bool HasLasting(in Tables t, NetworkId network)
     {
         var (from, to) = Ranges.ByJoin(network);
-        return t.Ends.CountUntil(network, EndTables.Never - 1) < t.MembersByJoin.CountBetween(from, to);
+        return t.Ends.CountExpiring(network) < t.MembersByJoin.CountBetween(from, to);
     }
 
     /// <summary>Returns the first candidate that is neither expired nor suspended.</summary>

@@ -86,7 +86,7 @@ internal struct Tables
 
     /// <summary>The size of the state without the two trails, which have limits of their own.</summary>
     public readonly long Bytes =>
-        RecordBytes + KeyedBytes + ((long)Sessions.Count * State.RecordBytes.Session) + ((long)Ends.MembersByEnd.Count * State.RecordBytes.ExpiringMember);
+        RecordBytes + KeyedBytes + ((long)Sessions.Count * State.RecordBytes.Session) + ((long)Ends.ExpiringMembers * State.RecordBytes.ExpiringMember);
 
     public OutcomeShares Shares;
 

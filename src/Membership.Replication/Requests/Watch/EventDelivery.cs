@@ -29,6 +29,9 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
     private bool _isSorting;
     private bool _isServing;
 
+    /// <summary>Finds the expiries that no event has reported yet.</summary>
+    public UnsweptExpiries? Expiries { get; init; }
+
     /// <summary>Returns the next page for a watcher as soon as there is one.</summary>
     /// <param name="from">The first revision.</param>
     /// <param name="max">The greatest number of events on a page. The first revision is always returned whole, even if it has more events.</param>
@@ -148,7 +151,13 @@ internal sealed class EventDelivery(EventRing ring, Func<EventSubjects, NetworkI
             while (NextToSort() is { } from)
             {
                 await ring.WaitUntilDifferentAsync(from, stop).ConfigureAwait(false);
-                lock (_sync) _waiting.Sort();
+                var expired = Expiries?.FindNew(ring.NextRevision) ?? [];
+                lock (_sync)
+                {
+                    _waiting.Sort();
+                    foreach (var network in expired) _waiting.WakePeersIn(network);
+                }
+
                 if (TryBeginServing()) _ = ServeAsync();
             }
         }

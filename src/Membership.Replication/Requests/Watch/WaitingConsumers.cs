@@ -81,6 +81,12 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
         Sorted = next ?? ring.NextRevision;
     }
 
+    /// <summary>Lets the peer streams of a network continue without an event.</summary>
+    public void WakePeersIn(NetworkId network)
+    {
+        if (_topics.TryGetValue(new(network, null, IsOfPeers: true), out var list)) Note(list, position: null);
+    }
+
     /// <summary>Moves the next consumers of one lane into a batch. The batch stays empty when no consumer is due.</summary>
     /// <returns>The lane, which the caller charges.</returns>
     public DeliveryLane? TakeNext(List<Waiter> batch)

@@ -10,7 +10,7 @@ internal static class Admission
 {
     /// <summary>Checks that the network has room for another member, and the node for another membership.</summary>
     public static Code CheckRoom(MutationContext c, Network network, NodeId node) =>
-        network.Policy.MaxMembers != 0 && c.State.CountMembers(network.Id) >= network.Policy.MaxMembers ? Code.NetworkFull
+        network.Policy.MaxMembers != 0 && c.State.HasMembers(network.Id, network.Policy.MaxMembers) ? Code.NetworkFull
         : IsAtItsLimit(c, node) ? Code.TooManyMemberships
         : Code.Ok;
 

@@ -41,13 +41,17 @@ internal static class TimeCorrection
     private static List<TimeKey> FindAffectedMembers(MutationContext c)
     {
         List<TimeKey> members = [];
-        foreach (var (member, _) in c.State.Tables.Ends.MembersByEnd.Between(default, new(c.Now + 1, default, 0)))
+        foreach (var (id, network) in c.State.Tables.Networks)
         {
-            if (!c.State.TryGetNetwork(member.Network, out var network)) continue;
-            if (IsOverfull(c, network) || !c.State.Tables.Owners.ContainsKey(network.Id)) members.Add(member);
+            if (!IsOverfull(c, network) && c.State.Tables.Owners.ContainsKey(id)) continue;
+            foreach (var (key, _) in c.State.Tables.Ends.MembersByNetwork.Between(new(id, 0, default), new(id, c.Now + 1, default))) Add(id, key.Node);
+            foreach (var node in c.State.Tables.FindUnindexed(id, c.Now, c.Now)) Add(id, node);
         }
 
+        members.Sort();
         return members;
+
+        void Add(NetworkId network, NodeId node) => members.Add(new(c.State.Tables.Ends.EndOf(network, node), network, node.Value));
     }
 
     private static bool IsOverfull(MutationContext c, Network network) => network.Policy.MaxMembers is > 0 and var max && c.State.CountHeld(network.Id) > max;
