@@ -203,9 +203,6 @@ internal readonly partial struct OrderedMap<TKey, TValue>
         FindLeaves(keys, cursors[..keys.Length]);
     }
 
-    /// <summary>Loads the entries of the root into the processor's cache.</summary>
-    public void PrefetchRoot() => _root?.PrefetchEntries();
-
     private void FindLeaves(ReadOnlySpan<TKey> keys, Span<Node<TKey, TValue>?> nodes)
     {
         nodes.Fill(_root);

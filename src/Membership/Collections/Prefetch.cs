@@ -22,10 +22,10 @@ internal static class Prefetch
 
     /// <summary>Prefetches the first fields of an object. Uses only the reference, because reading the object itself would wait for its memory.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static unsafe void Object<T>(ref T? reference)
+    public static unsafe void Object<T>(ref T? reference, int lines = 1)
         where T : class
     {
-        if (Sse.IsSupported) Sse.Prefetch0((byte*)Unsafe.As<T?, nint>(ref reference) + HeaderBytes);
+        for (var i = 0; Sse.IsSupported && i < lines; i++) Sse.Prefetch0((byte*)Unsafe.As<T?, nint>(ref reference) + HeaderBytes + (i * LineBytes));
     }
 
     /// <summary>

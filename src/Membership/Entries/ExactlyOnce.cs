@@ -111,8 +111,8 @@ internal static class ExactlyOnce
         // Only its age refuses the copy of a request whose outcome is gone. So the outcome of a request without a time stays as long as its session.
         if (header.IssuedAtMs is { } issuedAt && !FormerOutcomes.ApplyTo(c.State)) stored = stored with { ExpiresAfter = ExpiryOfOutcome(c, issuedAt) };
         var session = c.State.UseSession(key, admitted);
-        c.State.AddOutcome(key, session, header.RequestId.Sequence, stored);
         c.State.RaiseFloor(session, header.Settled + 1 ?? 0);
+        c.State.AddOutcome(key, session, header.RequestId.Sequence, stored);
         c.State.RemoveExpiredOutcomes(session);
         CountUse(c, key, header, session);
     }
@@ -184,7 +184,7 @@ internal static class ExactlyOnce
         var held = OutcomeShares.AmountOf(c.State.Tables.Shares.InSessions, key.Caller);
         if (held >= c.Limits.ActorOutcomesMax && session is not null && settled is { } last)
         {
-            foreach (var (_, outcome) in session.Outcomes.Between(0, last + 1)) held -= outcome.Weight;
+            foreach (var (sequence, outcome) in session.Outcomes) held -= sequence <= last ? outcome.Weight : 0;
         }
 
         return held < c.Limits.ActorOutcomesMax;

@@ -19,6 +19,7 @@ internal sealed class Lookahead(Draft state)
 
     private readonly Node?[] _nodes = new Node?[Prefetch.KeysMax];
     private readonly Network?[] _networks = new Network?[Prefetch.KeysMax];
+    private readonly SessionKey[] _keys = new SessionKey[Prefetch.KeysMax];
     private readonly Session?[] _sessions = new Session?[Prefetch.KeysMax];
 
     /// <summary>Loads the sessions, nodes, networks and memberships of these mutations.</summary>
@@ -32,7 +33,7 @@ internal sealed class Lookahead(Draft state)
 
     private void FetchSessions(ReadOnlySpan<DecodedProposal> proposals)
     {
-        Span<SessionKey> keys = stackalloc SessionKey[proposals.Length];
+        var keys = _keys.AsSpan(0, proposals.Length);
         Span<ulong> callers = stackalloc ulong[proposals.Length];
         for (var i = 0; i < keys.Length; i++)
         {
@@ -42,9 +43,8 @@ internal sealed class Lookahead(Draft state)
 
         var sessions = _sessions.AsSpan(0, keys.Length);
         state.Tables.Sessions.GetMany(keys, sessions);
-        foreach (ref var session in sessions) Prefetch.Object(ref session);
+        foreach (ref var session in sessions) Prefetch.Object(ref session, lines: 5);
         state.Tables.Shares.InSessions.PrefetchMany(callers);
-        foreach (var session in sessions) session?.Outcomes.PrefetchRoot();
     }
 
     private void FetchMemberships(ReadOnlySpan<DecodedProposal> proposals)

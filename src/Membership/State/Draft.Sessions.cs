@@ -56,7 +56,7 @@ internal sealed partial class Draft
     {
         var held = outcome with { Hash = _hasher.Hash(key, sequence, outcome) };
         Add(new RecordMeasure(held.Hash, RecordBytes.Of(held)));
-        session.Outcomes = session.Outcomes.Set(sequence, held, _mark);
+        session.Outcomes.Set(sequence, held, _mark);
         session.Weight += held.Weight;
         session.Bytes += RecordBytes.Of(held);
     }
@@ -163,7 +163,7 @@ internal sealed partial class Draft
     private void RemoveOutcome(Session session, ulong sequence, in StoredOutcome outcome)
     {
         Subtract(new RecordMeasure(outcome.Hash, RecordBytes.Of(outcome)));
-        session.Outcomes = session.Outcomes.Remove(sequence, _mark);
+        session.Outcomes.RemoveFirst(sequence, _mark);
         session.Weight -= outcome.Weight;
         session.Bytes -= RecordBytes.Of(outcome);
     }

@@ -46,7 +46,7 @@ internal sealed class Session
     public long GreatestIssuedAt { get; set; }
 
     /// <summary>The outcomes by sequence, all of them unsettled.</summary>
-    public OrderedMap<ulong, StoredOutcome> Outcomes { get; set; }
+    public SessionOutcomes Outcomes;
 
     /// <summary>
     /// The used signatures of HTTP requests, the oldest second first. <see cref="MinSequence"/> is the first second that the session accepts.
@@ -142,10 +142,24 @@ internal readonly record struct LatestRenewal(RequestId Id, Fingerprint Content,
 /// Identifies a session by its actor and client. The key ignores token ids and key versions. All admin tokens therefore share their sessions, and a
 /// node keeps its sessions when it rotates its key.
 /// </summary>
-internal readonly record struct SessionKey(ActorKind Kind, uint Id, PublicKey PublicKey, ulong Client) : IComparable<SessionKey>
+internal readonly record struct SessionKey : IComparable<SessionKey>
 {
+    // Few sessions have a public key, which would be two thirds of each key in the maps.
+    private readonly Tuple<PublicKey>? _key;
+
+    public SessionKey(ActorKind kind, uint id, PublicKey key, ulong client) =>
+        (Caller, _key, Client) = ((ulong)kind << 32 | id, kind == ActorKind.Key ? new(key) : null, client);
+
+    public ActorKind Kind => (ActorKind)(Caller >> 32);
+
+    public uint Id => (uint)Caller;
+
+    public PublicKey PublicKey => _key?.Item1 ?? default;
+
+    public ulong Client { get; init; }
+
     /// <summary>A number for the actor. All admin tokens have one number, and all registering keys another one.</summary>
-    public ulong Caller => (ulong)Kind << 32 | Id;
+    public ulong Caller { get; }
 
     /// <summary>True when the outcomes in all sessions of the actor have a common limit.</summary>
     public bool HasShare => Kind is ActorKind.Node or ActorKind.NetworkAdmin;
@@ -161,8 +175,7 @@ internal readonly record struct SessionKey(ActorKind Kind, uint Id, PublicKey Pu
 
     public int CompareTo(SessionKey other)
     {
-        if (Kind != other.Kind) return (int)Kind - (int)other.Kind;
-        if (Id != other.Id) return Id.CompareTo(other.Id);
+        if (Caller != other.Caller) return (int)((long)(Caller - other.Caller) >> 63) | 1;
         var byKey = Kind == ActorKind.Key ? PublicKey.CompareTo(other.PublicKey) : 0;
         return byKey != 0 ? byKey : Client.CompareTo(other.Client);
     }

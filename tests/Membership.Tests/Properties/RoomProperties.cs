@@ -99,7 +99,7 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
         + state.Tables.PreAssignments.Count + state.Tables.ExprPolicies.Count + state.Tables.Joins.Keys.Count + state.Tables.Joins.Requests.Count;
 
     private static int RecountOutcomes(Tables t) =>
-        Sum(t.Sessions, session => RecordBytes.Session + Sum(session.Outcomes, outcome => RecordBytes.Of(outcome)))
+        Sum(t.Sessions, session => RecordBytes.Session + Sum(session.Outcomes))
         + Sum(t.KeyedOutcomes, keyed => keyed.Weight * RecordBytes.IdempotencyKey);
 
     private static long Recount(Tables t)
@@ -115,6 +115,13 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
             bytes += RecordBytes.Of(member) + (t.Ends.EndOf(network, node) == EndTables.Never ? 0 : RecordBytes.ExpiringMember);
         foreach (var (pool, _) in t.Values.Pools) bytes += RecordBytes.Of(pool);
         return bytes;
+    }
+
+    private static int Sum(SessionOutcomes outcomes)
+    {
+        var sum = 0;
+        foreach (var (_, outcome) in outcomes) sum += RecordBytes.Of(outcome);
+        return sum;
     }
 
     private static int Sum<TKey, TRecord>(OrderedMap<TKey, TRecord> records, Func<TRecord, int> size)
