@@ -152,8 +152,17 @@ internal readonly partial struct OrderedMap<TKey, TValue>
 
     private static LeafNode<TKey, TValue> LeafFor(Node<TKey, TValue> node, TKey key)
     {
-        while (node is InnerNode<TKey, TValue> inner) node = inner.ChildAt(inner.IndexFor(key));
-        return (LeafNode<TKey, TValue>)node;
+        // Each step of a binary search would wait for another line of memory. In a large map, the two lowest levels are seldom in the cache.
+        var isLarge = node.Size >= 20_000;
+        while (node is InnerNode<TKey, TValue> inner)
+        {
+            if (isLarge && inner.Size <= NodeFill.Max * NodeFill.Max) inner.PrefetchEntries();
+            node = inner.ChildAt(inner.IndexFor(key));
+        }
+
+        var leaf = (LeafNode<TKey, TValue>)node;
+        if (isLarge) leaf.PrefetchEntries();
+        return leaf;
     }
 
     private static bool TryGetEntry(Node<TKey, TValue>? leaf, int index, out KeyValuePair<TKey, TValue> entry)
