@@ -101,14 +101,16 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
         RequestedChange change, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)
     {
         var request = change.Request;
-        if (CanGoElsewhere(request, actor)) await replica.ConfirmForClientAsync(token).ConfigureAwait(false);
-        else await replica.ReadAsync(token).ConfigureAwait(false);
-        var present = replica.State;
-        var mayRead = MayRead(present, request, actor);
-        if (mayRead && outcome is { Repeated: true, IsOk: true }) writer.JoinKeys = change.FindJoinKeys(present, actor, outcome.Revision);
-        writer.JoinKeys?.State = present;
-        var isSeen = outcome.IsOk || new Viewer(present, mayRead ? actor : null, options.DirectoryAccess).GetNetwork(command.Network!.Value).IsOk;
-        writer.WriteOutcome(request, Hide(outcome, isSeen), mayRead ? present : null, actor);
+        await replica.Engine.Reads.ConfirmAsync(CanGoElsewhere(request, actor), token).ConfigureAwait(false);
+        replica.Read(0, (present, _) =>
+        {
+            var mayRead = MayRead(present, request, actor);
+            if (mayRead && outcome is { Repeated: true, IsOk: true }) writer.JoinKeys = change.FindJoinKeys(present, actor, outcome.Revision);
+            writer.JoinKeys?.State = present;
+            var isSeen = outcome.IsOk || new Viewer(present, mayRead ? actor : null, options.DirectoryAccess).GetNetwork(command.Network!.Value).IsOk;
+            writer.WriteOutcome(request, Hide(outcome, isSeen), mayRead ? present : null, actor);
+            return 0;
+        });
     }
 
     // The credential must pass the checks of a query. The authentication before the proposal may have used a state that was behind.

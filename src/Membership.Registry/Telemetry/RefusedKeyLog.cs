@@ -42,7 +42,7 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
         }
 
         var machine = command.Mutation is JoinWithKey join ? $"node {join.Node}" : $"the public key {command.RegisteredKey}";
-        logger.JoinKeyRefused(shown.Id, shown.Network, machine, reason ?? ExplainAbsence(replica.State, shown));
+        logger.JoinKeyRefused(shown.Id, shown.Network, machine, reason ?? replica.Read(shown, ExplainAbsence));
     }
 
     private static string ExplainAbsence(MembershipState state, JoinKeyText shown)

@@ -184,7 +184,8 @@ public sealed class MembershipStore
         lock (_publication) Monitor.PulseAll(_publication);
     }
 
-    private MembershipState Borrow()
+    /// <summary>Returns the current state, which stays unchanged until the caller calls <see cref="MembershipState.Return"/>.</summary>
+    internal MembershipState Borrow()
     {
         var state = Volatile.Read(ref _current);
         if (state.TryBorrow()) return state;

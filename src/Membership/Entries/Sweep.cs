@@ -15,7 +15,7 @@ namespace Membership.Entries;
 internal sealed class Sweep(MutationContext c) : IIdSubstitution
 {
     // Indexing a membership costs less than removing it. The indexes should catch up well before the sweep, because queries are slower until then.
-    private const long IndexedPerRemoval = 4;
+    private const long IndexedPerRemoval = 8;
 
     private readonly ArrayBufferWriter<byte> _fields = new();
     private readonly List<NetworkId> _networks = [];

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Membership.Events;
+using Membership.State;
 
 namespace Membership.Queries;
 

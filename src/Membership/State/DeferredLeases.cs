@@ -58,9 +58,9 @@ internal static class DeferredLeases
     }
 
     /// <summary>Returns the networks with members that have expired after a time and still wait for the sweep.</summary>
-    public static HashSet<NetworkId> FindNetworksWithExpired(this in Tables t, long after)
+    public static SortedSet<NetworkId> FindNetworksWithExpired(this in Tables t, long after)
     {
-        HashSet<NetworkId> networks = [];
+        SortedSet<NetworkId> networks = [];
         var (from, to) = (TimeKey.After(after), TimeKey.After(t.Ends.Now));
         foreach (var (key, _) in t.Ends.MembersByEnd.Between(from, to)) networks.Add(key.Network);
         foreach (var (key, _) in t.Ends.Deferred.Between(from, to)) networks.UnionWith(t.Members.NetworksOf(new(key.Id)));

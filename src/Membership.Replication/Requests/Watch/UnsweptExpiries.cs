@@ -12,7 +12,7 @@ internal sealed class UnsweptExpiries(MembershipStore store)
     /// <param name="nextRevision">The first revision whose events are not available yet.</param>
     public IEnumerable<NetworkId> FindNew(ulong nextRevision) => store.Summary.TimeToNextEnd == 0 ? store.Read(nextRevision, Find) : [];
 
-    private HashSet<NetworkId> Find(MembershipState state, ulong nextRevision)
+    private SortedSet<NetworkId> Find(MembershipState state, ulong nextRevision)
     {
         var now = state.Tables.Ends.Now;
         if (now < _reportedUntil) _reportedUntil = 0;

@@ -1,5 +1,4 @@
 using Membership.Replication.Telemetry;
-using Membership.State;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Storage;
@@ -59,7 +58,7 @@ internal sealed class SnapshotScheduler(
         if (_bytes < _intervalFactor * Math.Max(everyBytes, store.Newest?.Length ?? 0) || !_writing.IsCompleted) return;
         _bytes = 0;
         _intervalFactor = RandomFactor();
-        _writing = WriteAsync(states.Current);
+        _writing = WriteAsync();
     }
 
     /// <summary>Returns a snapshot of the current state or of a later state. Writes a new file if there is no such snapshot.</summary>
@@ -70,7 +69,7 @@ internal sealed class SnapshotScheduler(
         lock (_sync)
         {
             if (_isFinished) throw new ReplicaUnavailableException("The replica is being stopped.");
-            var asked = store.WriteRequestedAsync(states.Current);
+            var asked = states.ReadAsync(state => store.WriteRequestedAsync(state));
             _requests = _requests.IsCompleted ? asked : Task.WhenAll(_requests, asked);
             return asked;
         }
@@ -95,11 +94,11 @@ internal sealed class SnapshotScheduler(
     // All replicas apply the same entries. With equal intervals they would all write their snapshots at the same time.
     private static double RandomFactor() => 0.5 + Random.Shared.NextDouble() / 2;
 
-    private async Task WriteAsync(MembershipState state)
+    private async Task WriteAsync()
     {
         try
         {
-            await store.WriteAsync(state).ConfigureAwait(false);
+            await states.ReadAsync(state => store.WriteAsync(state)).ConfigureAwait(false);
             await store.DeleteUnusedRequestedAsync().ConfigureAwait(false);
             if (_spaceProblem is not null) logger.SnapshotHasRoom();
             _spaceProblem = null;
