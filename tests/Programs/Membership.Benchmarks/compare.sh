@@ -85,25 +85,16 @@ dotnet build -c Release -v quiet --nologo -p:RunAnalyzers=false "$project" || ex
 server="$project/../../../src/Membership.Server"
 ! wants 'fleet|servers|restart' || publish MEMBERSHIP_SERVER "$server" native-server/membership-server -p:Native=true
 ! wants 'servers|restart' || publish MEMBERSHIP_PUBLISHED_SERVER "$server" published-server/membership-server --no-self-contained
-! wants warmup || publish MEMBERSHIP_NATIVE_HOST "$project" native-host/Membership.Benchmarks -p:NativeHost=true
-! wants 'warmup|failover' ||
+! wants 'warmup|failover' || publish MEMBERSHIP_NATIVE_HOST "$project" native-host/Membership.Benchmarks -p:NativeHost=true
+! wants warmup ||
   publish MEMBERSHIP_PRECOMPILED_HOST "$project" precompiled/Membership.Benchmarks.dll --no-self-contained -p:PublishReadyToRun=true
 
 # The files of the builds must not disturb the turns.
 sync
 
-# An election runs code for the first time. So this benchmark uses a precompiled build.
-run() {
-  if [ "$1" = failover ]; then
-    "$(dirname "${MEMBERSHIP_PRECOMPILED_HOST-}")/Membership.Benchmarks" "$@"
-  else
-    "$project/bin/Release/net10.0/Membership.Benchmarks" "$@"
-  fi
-}
-
 for name in $benchmarks; do
   echo "== $name, after $SECONDS s" >&2
-  run "$name" ${quick[@]+"${quick[@]}"} >"$sections/$name" 2>"$sections/$name.errors" ||
+  "$project/bin/Release/net10.0/Membership.Benchmarks" "$name" ${quick[@]+"${quick[@]}"} >"$sections/$name" 2>"$sections/$name.errors" ||
     { failed+=("$name"); echo "FAILED: $name" >&2; tail -20 "$sections/$name.errors" >&2; }
   grep -h '^figure ' "$sections/$name"
 done

@@ -10,6 +10,8 @@ namespace Membership.Benchmarks.Infrastructure;
 [JsonSerializable(typeof(object))]
 [JsonSerializable(typeof(ReplicaPlan))]
 [JsonSerializable(typeof(ReplicaReport))]
+[JsonSerializable(typeof(SeedOrder))]
+[JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(HostOrder))]
 [JsonSerializable(typeof(LoadResult))]
 internal sealed partial class CommandJson : JsonSerializerContext

@@ -1,5 +1,5 @@
 -- The tables and rules of join_network and leave_network. The server of the application has authenticated the node.
-create table nodes (id bigint primary key, expires_at timestamptz);
+create table nodes (id bigint primary key, expires_at timestamptz, lifetime interval);
 create table networks (id int primary key, join_rule text not null, enterprise bool not null, members_max int not null);
 create table members (
   network int references networks,

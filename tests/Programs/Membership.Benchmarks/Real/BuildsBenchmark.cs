@@ -1,6 +1,5 @@
 using Membership.Benchmarks.Infrastructure;
 using Membership.Benchmarks.Replicas;
-using Membership.Benchmarks.Reporting;
 
 namespace Membership.Benchmarks.Real;
 
@@ -13,11 +12,11 @@ internal static class BuildsBenchmark
         await using var stage = new Stage(options);
         var own = await stage.StartHostsAsync("this build", Fleet.Main, HostBuild.Plain);
         var other = await stage.StartHostsAsync("the other build", Fleet.Main, before);
-        foreach (var (name, operation) in new[] { ("mix", RealOperation.Mix), ("changes", RealOperation.Changes) })
+        foreach (var (name, operation) in new[] { ("mix", RealOperation.Mix), ("changes", RealOperation.Changes), ("renewals", RealOperation.Renewals) })
         {
             if (!options.Wants(name)) continue;
             var turns = await Turns.TakeAsync(options, name, new(operation), own, other);
-            new Figure($"{name}_vs_other_build", "x").Print(turns.Ratio(own, other));
+            turns.Compare(name, own, "other_build", other);
         }
 
         return 0;

@@ -11,6 +11,8 @@ internal sealed class EtcdUser(EtcdClient connection, FleetShare share) : IRealC
 
     public ValueTask<string?> ChangeAsync() => new(connection.PutAsync(KeyOf(share.DrawChange().Node, 0)));
 
+    public ValueTask<string?> RenewAsync() => throw new NotSupportedException("etcd does not write the renewal of a lease to its log.");
+
     public ValueTask<string?> ReadAsync()
     {
         var (node, _, index) = share.DrawMembership();

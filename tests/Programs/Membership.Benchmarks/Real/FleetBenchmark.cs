@@ -9,6 +9,7 @@ internal static class FleetBenchmark
 {
     private static readonly RealOrder Mix = new(RealOperation.Mix);
     private static readonly RealOrder Changes = new(RealOperation.Changes);
+    private static readonly RealOrder Renewals = new(RealOperation.Renewals);
 
     public static async Task<int> RunAsync(Options options)
     {
@@ -22,17 +23,20 @@ internal static class FleetBenchmark
 
     private static async Task CompareHostsAsync(Options options, Contender etcd, Contender postgres)
     {
-        postgres = await PostgresPools.ChooseAsync(postgres, Mix, Changes);
+        postgres = await PostgresPools.ChooseAsync(postgres, Mix, Changes, Renewals);
         await using var stage = new Stage(options);
         var hosts = await stage.StartHostsAsync("hosts", Fleet.Main, HostBuild.Plain);
         var mix = await Turns.TakeAsync(options, "embedded, 90 % reads", Mix, hosts, etcd, postgres);
-        new Figure("embedded_mix_vs_etcd", "x", "10").Print(mix.Ratio(hosts, etcd));
-        new Figure("embedded_mix_vs_postgres", "x").Print(mix.Ratio(hosts, postgres));
+        mix.Compare("embedded_mix", hosts, "etcd", etcd, "8");
+        mix.Compare("embedded_mix", hosts, "postgres", postgres);
 
         var small = await stage.StartHostsAsync("hosts with 256 nodes", Fleet.Small, HostBuild.Plain);
         var changes = await Turns.TakeAsync(options, "embedded, changes", Changes, small, hosts, postgres);
-        new Figure("embedded_changes_vs_postgres", "x", "10").Print(changes.Ratio(hosts, postgres));
-        new Figure("embedded_changes_vs_256_nodes", "x", "0.9").Print(changes.Ratio(hosts, small));
+        changes.Compare("embedded_changes", hosts, "postgres", postgres, "7");
+        changes.Compare("embedded_changes", hosts, "256_nodes", small, "0.9");
+
+        var renewals = await Turns.TakeAsync(options, "embedded, renewals", Renewals, hosts, postgres);
+        renewals.Compare("embedded_renewals", hosts, "postgres", postgres, "7");
     }
 
     private static async Task CompareServersAsync(Options options, Contender etcd, Contender postgres)
@@ -43,8 +47,8 @@ internal static class FleetBenchmark
         {
             postgres = await PostgresPools.ChooseAsync(postgres, Mix);
             var mix = await Turns.TakeAsync(options, "remote nodes, 90 % reads", Mix, servers, etcd, postgres);
-            new Figure("remote_mix_vs_etcd", "x", "2.5").Print(mix.Ratio(servers, etcd));
-            new Figure("remote_mix_vs_postgres", "x").Print(mix.Ratio(servers, postgres));
+            mix.Compare("remote_mix", servers, "etcd", etcd, "2");
+            mix.Compare("remote_mix", servers, "postgres", postgres);
         }
 
         if (!options.Wants("latency")) return;

@@ -31,10 +31,12 @@ internal sealed class FleetShare
         return (NodeAt(place), _fleet.NetworkOf(NodeAt(place), Fleet.NetworksOfNode), _hasJoined[place]);
     }
 
+    public int DrawNode() => NodeAt(Random.Shared.Next(_hasJoined.Length));
+
     /// <summary>Draws a node and one of its ten networks.</summary>
     public (int Node, NetworkId Network, int Index) DrawMembership()
     {
-        var node = NodeAt(Random.Shared.Next(_hasJoined.Length));
+        var node = DrawNode();
         var index = Random.Shared.Next(Fleet.NetworksOfNode);
         return (node, _fleet.NetworkOf(node, index), index);
     }

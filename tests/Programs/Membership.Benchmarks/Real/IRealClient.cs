@@ -6,6 +6,9 @@ internal interface IRealClient : IAsyncDisposable
     /// <summary>Makes one durable change.</summary>
     ValueTask<string?> ChangeAsync();
 
+    /// <summary>Renews the lease of one node durably.</summary>
+    ValueTask<string?> RenewAsync();
+
     /// <summary>Reads one membership with linearizable consistency.</summary>
     ValueTask<string?> ReadAsync();
 

@@ -44,6 +44,12 @@ internal sealed class NodeClient : IRealClient
         return joins ? Judge(await As(id).JoinNetworkAsync(id, network)) : Judge(await As(id).LeaveNetworkAsync(id, network));
     }
 
+    public async ValueTask<string?> RenewAsync()
+    {
+        var id = Fleet.IdOf(_share.DrawNode());
+        return Judge(await As(id).RenewNodeAsync(id));
+    }
+
     public async ValueTask<string?> ReadAsync()
     {
         var (node, network, _) = _share.DrawMembership();

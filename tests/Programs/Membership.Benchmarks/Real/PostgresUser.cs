@@ -9,6 +9,8 @@ internal sealed class PostgresUser(Func<NpgsqlDataSource> pool, FleetShare share
         select tags from members join nodes on id = node where network = $1 and node = $2 and (expires_at is null or expires_at > now())
         """;
 
+    private const string Renewal = "update nodes set expires_at = now() + lifetime where id = $1 and expires_at > now() returning expires_at";
+
     /// <summary>Creates a caller. Earlier callers may have left its own node in the network that it joins first.</summary>
     public static async Task<PostgresUser> CreateAsync(Func<NpgsqlDataSource> pool, FleetShare share)
     {
@@ -24,6 +26,8 @@ internal sealed class PostgresUser(Func<NpgsqlDataSource> pool, FleetShare share
         return code is "ok" ? null : $"{code}";
     }
 
+    public async ValueTask<string?> RenewAsync() => await AskAsync(Renewal, network: null, share.DrawNode()) is null ? "node_not_found" : null;
+
     public async ValueTask<string?> ReadAsync()
     {
         var (node, network, _) = share.DrawMembership();
@@ -34,10 +38,10 @@ internal sealed class PostgresUser(Func<NpgsqlDataSource> pool, FleetShare share
 
     public ValueTask DisposeAsync() => default;
 
-    private async Task<object?> AskAsync(string statement, NetworkId network, int node)
+    private async Task<object?> AskAsync(string statement, NetworkId? network, int node)
     {
         await using var command = pool().CreateCommand(statement);
-        command.Parameters.Add(new NpgsqlParameter<int> { TypedValue = network.Value });
+        if (network is { } id) command.Parameters.Add(new NpgsqlParameter<int> { TypedValue = id.Value });
         command.Parameters.Add(new NpgsqlParameter<long> { TypedValue = Fleet.IdOf(node).Value });
         return await command.ExecuteScalarAsync();
     }

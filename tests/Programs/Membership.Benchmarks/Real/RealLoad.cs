@@ -23,6 +23,9 @@ internal enum RealOperation
 
     /// <summary>One client at the leader makes changes. The time ends when a watcher at a follower has the event.</summary>
     Event,
+
+    /// <summary>All clients renew leases, as fast as they can.</summary>
+    Renewals,
 }
 
 /// <summary>The settings of one run.</summary>
@@ -71,9 +74,12 @@ internal sealed class RealLoad(RealPlan plan)
     }
 
     /// <summary>Returns the next operation of a client in the mix.</summary>
-    public static Func<ValueTask<string?>> Mix(IRealClient client, RealOrder order, int turn) => order.Operation == RealOperation.Changes
-        ? client.ChangeAsync
-        : () => ++turn % (ReadsPerChange + 1) == 0 ? client.ChangeAsync() : client.ReadAsync();
+    public static Func<ValueTask<string?>> Mix(IRealClient client, RealOrder order, int turn) => order.Operation switch
+    {
+        RealOperation.Changes => client.ChangeAsync,
+        RealOperation.Renewals => client.RenewAsync,
+        _ => () => ++turn % (ReadsPerChange + 1) == 0 ? client.ChangeAsync() : client.ReadAsync(),
+    };
 
     // The operation counts itself, so that it can leave out a part of its time.
     private static async Task<LoadResult> RepeatAsync(RealOrder order, Func<Tally, long, Task> operation)
@@ -92,7 +98,7 @@ internal sealed class RealLoad(RealPlan plan)
     {
         if (order.PoolSize != _poolSize) await ReplacePoolAsync(order.PoolSize);
         var follower = (order.Leader + 1) % plan.Ports.Length;
-        if (order.Operation is RealOperation.Mix or RealOperation.Changes) return await MixAsync(order);
+        if (order.Operation is RealOperation.Mix or RealOperation.Changes or RealOperation.Renewals) return await MixAsync(order);
         if (order.Operation == RealOperation.Event) return await WatchAsync(order, follower);
         var client = await ClientAsync(IndexAt(follower));
         return await RepeatAsync(order, async (tally, began) => tally.Add(began, await client.ChangeAsync() ?? await client.ReadAsync()));

@@ -20,9 +20,9 @@ internal sealed class Turns
 
     private Turns(Contender[] systems) => _turns = systems.ToDictionary(system => system, _ => new List<Turn>());
 
-    /// <summary>Runs a load until its rate has stopped growing and the JIT compiler rests. Returns the rate of each window of 5 s.</summary>
+    /// <summary>Runs a load until its rate has stopped growing and the JIT compiler rests.</summary>
     /// <exception cref="TimeoutException">The system is not steady after five minutes.</exception>
-    public static async Task<List<double>> WarmUpAsync(Contender system, RealOrder load)
+    public static async Task WarmUpAsync(Contender system, RealOrder load)
     {
         List<double> rates = [];
         while (rates.Count < WindowsMax)
@@ -33,7 +33,7 @@ internal sealed class Turns
             if (rates.Count < WindowsMin || rates[^1] > GrowthMax * best) continue;
             if (system.CompilerSeconds - compiled > CompilerShareMax * Window.TotalSeconds) continue;
             Console.WriteLine($"warm-up of {system.Name}, {load.Operation}, a second in each 5 s: {string.Join(' ', rates.Select(rate => $"{rate:0}"))}");
-            return rates;
+            return;
         }
 
         throw new TimeoutException($"{system.Name} has not become steady.");
@@ -65,6 +65,13 @@ internal sealed class Turns
     {
         of ??= load => load.PerSecond;
         return new(_turns[one].Zip(_turns[other], (mine, theirs) => of(mine.Load) / of(theirs.Load)));
+    }
+
+    /// <summary>Prints the ratios of the throughput and of the p99 latency.</summary>
+    public void Compare(string load, Contender own, string peerName, Contender peer, string? target = null)
+    {
+        new Figure($"{load}_vs_{peerName}", "x", target).Print(Ratio(own, peer));
+        new Figure($"{load}_p99_vs_{peerName}", "x").Print(Ratio(own, peer, result => result.P99Ms));
     }
 
     private static async Task<Turn> MeasureAsync(Contender system, Contender[] resting, RealOrder load)

@@ -29,6 +29,8 @@ internal static class WarmUpBenchmark
             new Figure($"first_answer_{name}", "s").Print(new Spread(runs.Select(run => run.Seconds)));
             new Figure($"first_10_s_{name}", "1/s").Print(new Spread(runs.Select(run => run.First)));
             new Figure($"steady_{name}", "1/s").Print(new Spread(runs.Select(run => run.Steady)));
+            new Figure($"first_10_s_p99_{name}", "ms").Print(new Spread(runs.Select(run => run.FirstP99Ms)));
+            new Figure($"steady_p99_{name}", "ms").Print(new Spread(runs.Select(run => run.SteadyP99Ms)));
             new Figure($"first_10_s_vs_steady_{name}", "x").Print(new Spread(runs.Select(run => run.First / run.Steady)));
         }
 
@@ -39,13 +41,13 @@ internal static class WarmUpBenchmark
     private static IEnumerable<(string Name, HostBuild Build)> FindBuilds(Options options)
     {
         var precompiled = Environment.GetEnvironmentVariable("MEMBERSHIP_PRECOMPILED_HOST");
-        var native = Environment.GetEnvironmentVariable("MEMBERSHIP_NATIVE_HOST");
+        var native = HostBuild.Native;
         List<(string Name, HostBuild Build)> builds = [("defaults", HostBuild.Plain)];
         var wantsHalves = !options.IsQuick || options.HasSelection;
         if (wantsHalves) builds.Add(("no_pgo", HostBuild.Plain with { Settings = NoProfile }));
         if (wantsHalves && precompiled is not null) builds.Add(("precompiled", HostBuild.Plain with { Program = precompiled }));
         if (precompiled is not null) builds.Add(("manual", new(precompiled, NoProfile)));
-        if (native is not null) builds.Add(("native", new(native, Settings: null)));
+        if (native is not null) builds.Add(("native", native));
         return builds.Where(build => options.Wants(build.Name));
     }
 
@@ -59,13 +61,14 @@ internal static class WarmUpBenchmark
         await Task.WhenAll(hosts.Processes.Select(host => host.AskAsync<bool>("read")));
         var seconds = clock.Elapsed.TotalSeconds;
         var callers = Stage.CallersIn(name, hosts, Fleet.Main);
-        var first = (await Turns.WarmUpAsync(callers, Mix)).Take(2).Average();
-        var steady = (await callers.Run(Mix with { Seconds = options.Run.TotalSeconds })).RateWithoutFailures();
+        var first = await callers.Run(Mix with { Seconds = 10 });
+        await Turns.WarmUpAsync(callers, Mix);
+        var steady = await callers.Run(Mix with { Seconds = options.Run.TotalSeconds });
         await hosts.StopAllAsync();
         foreach (var id in hosts.Ids) hosts.Wipe(id);
-        return new(seconds, first, steady);
+        return new(seconds, first.RateWithoutFailures(), steady.RateWithoutFailures(), first.P99Ms, steady.P99Ms);
     }
 
     /// <summary>The seconds until all hosts answer a linearizable read, and the rates afterwards.</summary>
-    private sealed record Start(double Seconds, double First, double Steady);
+    private sealed record Start(double Seconds, double First, double Steady, double FirstP99Ms, double SteadyP99Ms);
 }

@@ -26,7 +26,8 @@ internal sealed class FailoverBenchmark : IAsyncDisposable
 
     public static async Task<int> RunAsync(Options options)
     {
-        var replicas = await ReplicaGroup.StartAsync(options, new(CanBeCut: options.Wants("cut")));
+        var replicas = await ReplicaGroup.StartAsync(options, new(CanBeCut: options.Wants("cut")), HostBuild.Native);
+        Console.WriteLine(HostBuild.Native is null ? "the replicas use the JIT compiler" : "the replicas are native");
         var leader = await replicas.LeaderAsync();
         await replicas.Processes[leader].AskAsync<bool>("seed", new SeedOrder(1 + Acknowledgements.Callers, Acknowledgements.Networks));
         var load = Acknowledgements.Start(Enumerable.Range(0, replicas.Count).Select(replicas.WirePortOf));

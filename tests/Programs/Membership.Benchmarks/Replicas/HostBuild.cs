@@ -14,6 +14,9 @@ internal sealed record HostBuild(string Program, IReadOnlyDictionary<string, str
     /// <summary>This build with the default settings of .NET, as in a host that sets none.</summary>
     public static HostBuild Plain { get; } = Own with { Settings = new Dictionary<string, string>() };
 
+    /// <summary>The native build that <c>compare.sh</c> has published; null when there is none.</summary>
+    public static HostBuild? Native => Environment.GetEnvironmentVariable("MEMBERSHIP_NATIVE_HOST") is { } program ? new(program, Settings: null) : null;
+
     /// <summary>Starts a process without waiting until it is ready.</summary>
     /// <param name="arguments">The result of <see cref="HiddenMode.ArgumentsOf"/>.</param>
     /// <param name="folder">Receives the file with the settings.</param>

@@ -37,9 +37,9 @@ internal sealed class ReplicaGroup : ProcessCluster
     public int[] ProcessIds => [.. Processes.Select(process => process.Id)];
 
     /// <summary>Starts new replicas, and returns when one of them leads.</summary>
-    public static async Task<ReplicaGroup> StartAsync(Options options, GroupSetup? setup = null)
+    public static async Task<ReplicaGroup> StartAsync(Options options, GroupSetup? setup = null, HostBuild? build = null)
     {
-        var group = new ReplicaGroup(options, options.Voters, setup);
+        var group = new ReplicaGroup(options, options.Voters, setup) { Build = build ?? HostBuild.Own };
         await group.FoundAsync();
         return group;
     }

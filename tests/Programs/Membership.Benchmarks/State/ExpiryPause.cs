@@ -1,49 +1,72 @@
+using System.Diagnostics;
 using Membership.Benchmarks.Infrastructure;
+using Membership.Benchmarks.Real;
 using Membership.Benchmarks.Reporting;
 
 namespace Membership.Benchmarks.State;
 
-/// <summary>Measures how late other mutations are applied when 100 000 memberships expire at one moment.</summary>
+/// <summary>Measures the longest entry of a mass expiry. A leader has one entry in flight, so this is the longest delay that the sweep adds to a write.</summary>
 internal static class ExpiryPause
 {
-    private const int Members = 100_000;
     private const int MutationsPerEntry = 20;
-    private const int Entries = 2 * SteadyEntries.PerSecond;
+    private const uint LeaseSeconds = 30;
 
-    private static readonly Figure Result = new("expiry_pause_ms", "ms", "<=10");
+    private static readonly Fleet Fleet = Fleet.Main;
+
+    // A longer step would count as an outage, which postpones the leases.
+    private static readonly TimeSpan Step = TimeSpan.FromSeconds(9);
 
     public static void Measure(Options options)
     {
+        Measure(options, new("expiry_longest_entry_ms", "ms"), AddGuests);
+        Measure(options, new("lease_expiry_longest_entry_ms", "ms"), AddLeases);
+    }
+
+    private static void Measure(Options options, Figure figure, Action<SampleState, NodeId> fill)
+    {
+        Console.WriteLine($"{figure.Name} while the JIT compiler warms up: {FindLongestEntry(fill):0.0} ms");
+        figure.Print(new Spread(Enumerable.Range(0, options.Rounds(full: 5, quick: 3)).Select(_ => FindLongestEntry(fill))));
+    }
+
+    // 100,000 members of one network expire at the same moment. The owner expires too, and its successor is the last member.
+    private static void AddGuests(SampleState sample, NodeId owner)
+    {
+        var large = sample.Create(owner, "large");
+        var end = DateTimeOffset.FromUnixTimeMilliseconds(sample.State.ClusterTime) + Step;
+        var guests = DeletionPause.Others(owner, Fleet.Nodes);
+        sample.Apply(guests.SelectMany(node => new Mutation[] { new JoinNetwork(node, large), new SetMemberExpiry(large, node, end) }));
+        sample.Apply([new SetMemberExpiry(large, owner, end), new SetMember(large, Fleet.IdOf(Fleet.Nodes + 1), Role.Member)]);
+    }
+
+    // All leases of the main fleet, with its million memberships, expire in one entry.
+    private static void AddLeases(SampleState sample, NodeId owner)
+    {
+        for (var number = 1; number <= Fleet.Networks; number++) sample.Create(owner, $"net-{number}");
+        sample.Apply(
+            from node in Enumerable.Range(1, Fleet.Nodes)
+            from index in Enumerable.Range(0, Fleet.NetworksOfNode)
+            select new JoinNetwork(Fleet.IdOf(node), Fleet.NetworkOf(node, index)));
+        sample.Apply(DeletionPause.Others(owner, Fleet.Nodes).Select(node => new SetNodeEphemeral(node, LeaseSeconds)));
+    }
+
+    private static double FindLongestEntry(Action<SampleState, NodeId> fill)
+    {
         var sample = new SampleState();
-        var first = sample.Register(Members + 2);
-        var other = sample.Create(first, "other");
-        var pauses = new List<double>();
-
-        // The first round only lets the compiler optimize the code.
-        for (var round = 0; round <= options.Rounds(full: 5, quick: 3); round++)
+        var owner = sample.Register(Fleet.Nodes + 2);
+        fill(sample, owner);
+        var bystander = sample.Register(1 + MutationsPerEntry);
+        var changes = DeletionPause.Changes(bystander, sample.Create(bystander, "other")).Take(2 * MutationsPerEntry).ToArray();
+        GC.Collect();
+        var longest = 0.0;
+        while (sample.Store.Summary.TimeToNextEnd is { } left)
         {
-            var large = sample.Create(first, $"large-{round}");
-            var end = DateTimeOffset.FromUnixTimeMilliseconds(sample.State.ClusterTime + 9_000);
-            sample.Apply(DeletionPause.Others(first, Members).SelectMany(node => new Mutation[] { new JoinNetwork(node, large), new SetMemberExpiry(large, node, end) }));
-
-            // The owner expires too, and its successor is the last member.
-            sample.Apply([new SetMemberExpiry(large, first, end), new SetMember(large, new(first.Value + Members + 1), Role.Member)]);
-
-            var before = sample.EncodeAll(DeletionPause.Changes(first, other).Take(Entries / 4 * MutationsPerEntry), MutationsPerEntry);
-            sample.Skip(TimeSpan.FromSeconds(9));
-            var after = sample.EncodeAll(DeletionPause.Changes(first, other).Take(Entries * MutationsPerEntry), MutationsPerEntry);
-
-            var entries = new SteadyEntries(sample.Store);
-            var without = entries.Run(before);
-            var with = entries.Run(after);
-            if (sample.Store.Summary.TimeToNextEnd is not null) throw new InvalidOperationException("The sweep has not removed all members.");
-
-            Console.WriteLine(
-                $"latest apply {without.Latest.TotalMilliseconds:0.0} ms before the expiry, {with.Latest.TotalMilliseconds:0.0} ms with it; " +
-                $"the garbage collector stopped all threads for {without.Collector.TotalMilliseconds:0} and {with.Collector.TotalMilliseconds:0} ms in total");
-            if (round > 0) pauses.Add(with.Latest.TotalMilliseconds);
+            if (left > 0) sample.Skip(Step);
+            var entry = sample.EncodeAll(changes)[0];
+            var began = Stopwatch.GetTimestamp();
+            sample.Apply(entry);
+            longest = Math.Max(longest, Stopwatch.GetElapsedTime(began).TotalMilliseconds);
         }
 
-        Result.Print(new Spread(pauses));
+        return longest;
     }
 }

@@ -75,7 +75,7 @@ internal sealed class PauseBenchmark
     private (TimeSpan Latest, TimeSpan Collector) RunOnce(TimeSpan length, bool withSnapshot)
     {
         var entries = MakeEntries((int)(length.TotalSeconds * SteadyEntries.PerSecond));
-        return new SteadyEntries(_store).Run(entries, withSnapshot ? () => _snapshots.WriteAsync(_store.Current) : null);
+        return new SteadyEntries(_store).Run(entries, withSnapshot ? () => _store.ReadAsync(state => _snapshots.WriteAsync(state)) : null);
     }
 
     private List<ReadOnlySequence<byte>> MakeEntries(int count)

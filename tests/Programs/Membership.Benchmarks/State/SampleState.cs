@@ -32,7 +32,7 @@ internal sealed class SampleState
     /// <summary>Registers the given number of nodes with consecutive ids, and returns the first id.</summary>
     public NodeId Register(int count)
     {
-        var first = State.NodeCount + 1;
+        var first = _store.Counts.Nodes + 1;
         Apply(Enumerable.Range(first, count).Select(i => (Mutation)new RegisterNode(KeyOf(i))));
         return new((uint)first);
     }
