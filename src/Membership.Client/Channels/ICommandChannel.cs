@@ -17,7 +17,7 @@ internal interface ICommandChannel : IDisposable
     /// <param name="attempts">The attempts of earlier calls.</param>
     /// <param name="limit">The time for all attempts together.</param>
     /// <param name="cancel">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
-    Task<SendResult> SendAsync(PreparedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel);
+    ValueTask<SendResult> SendAsync(PreparedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel);
 
     /// <summary>Sends a request that has no id: a query, a dry run, or a change of the cluster.</summary>
     ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel);

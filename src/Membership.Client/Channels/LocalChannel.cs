@@ -25,8 +25,8 @@ internal sealed class LocalChannel(InProcessCall call, Func<string?>? outage, Me
         SealedAt = options.TimeProvider.GetTimestamp(),
     };
 
-    public Task<SendResult> SendAsync(PreparedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel) =>
-        RepeatAsync(((Prepared)mutation).Request, mutation, renew: null, begun: null, attempts, limit, cancel).AsTask();
+    public ValueTask<SendResult> SendAsync(PreparedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel) =>
+        RepeatAsync(((Prepared)mutation).Request, mutation, renew: null, begun: null, attempts, limit, cancel);
 
     public ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel)
     {

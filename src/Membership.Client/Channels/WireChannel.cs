@@ -28,8 +28,8 @@ internal sealed class WireChannel : ICommandChannel
 
     public PreparedRequest Prepare(in Outgoing mutation, RequestStamp stamp) => Seal(mutation, stamp, mutation.Identity);
 
-    public Task<SendResult> SendAsync(PreparedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel) =>
-        _sender.SendAsync((SealedRequest)mutation, attempts, limit, cancel);
+    public ValueTask<SendResult> SendAsync(PreparedRequest mutation, Attempts attempts, TimeSpan limit, CancellationToken cancel) =>
+        new(_sender.SendAsync((SealedRequest)mutation, attempts, limit, cancel));
 
     // Each attempt of a query is sealed again, because a signature is valid for only two minutes. Attempts may differ, because a query has no request id.
     public ValueTask<SendResult> AskAsync(Outgoing query, TimeSpan limit, CancellationToken cancel) =>

@@ -121,11 +121,13 @@ internal sealed class ReadBarrier
     // A replica can be cut off after it has learned the index, and before the entries arrive.
     private async Task WaitForApplyAsync(long index, bool canGoElsewhere, Deadline deadline, CancellationToken token)
     {
-        var applied = _log.WaitForApplyAsync(index, token).AsTask().MayBeAbandoned();
+        // Without a token, all callers that wait for this index share one task.
+        var applied = _log.WaitForApplyAsync(index, CancellationToken.None).AsTask();
         while (canGoElsewhere && !applied.IsCompleted && deadline.Left > LeaderCheckPause)
         {
-            await applied.WaitAsync(LeaderCheckPause, _time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!applied.IsCompleted) RequireLeader();
+            await applied.WaitAsync(LeaderCheckPause, _time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (applied.IsCompleted || token.IsCancellationRequested) break;
+            RequireLeader();
         }
 
         await applied.WaitAsync(deadline.Left, _time, token).ConfigureAwait(false);

@@ -153,7 +153,8 @@ internal readonly partial struct OrderedMap<TKey, TValue>
     private static LeafNode<TKey, TValue> LeafFor(Node<TKey, TValue> node, TKey key)
     {
         // Each step of a binary search would wait for another line of memory. In a large map, the two lowest levels are seldom in the cache.
-        var isLarge = node.Size >= 20_000;
+        const int UncachedSizeMin = 20_000;
+        var isLarge = node.Size >= UncachedSizeMin;
         while (node is InnerNode<TKey, TValue> inner)
         {
             if (isLarge && inner.Size <= NodeFill.Max * NodeFill.Max) inner.PrefetchEntries();

@@ -90,8 +90,9 @@ internal static class ExactlyOnce
             && state.Tables.SessionsByExpiry.TryGetFirst(out var first)
             && first.Key.ExpiresAfter < state.SessionNow)
         {
-            state.TryGetSession(first.Value, out var session);
-            state.RemoveSession(first.Value, session);
+            state.Tables.SessionsByUse.TryGetValue(first.Key.LastUseRevision, out var key);
+            state.TryGetSession(key, out var session);
+            state.RemoveSession(key, session);
         }
     }
 

@@ -17,6 +17,8 @@ internal sealed class Lookahead(Draft state)
     private const int NetworksMin = 2_000;
     private const int SessionsMin = 2_000;
 
+    private const int SessionCacheLines = 5;
+
     private readonly Node?[] _nodes = new Node?[Prefetch.KeysMax];
     private readonly Network?[] _networks = new Network?[Prefetch.KeysMax];
     private readonly SessionKey[] _keys = new SessionKey[Prefetch.KeysMax];
@@ -29,6 +31,25 @@ internal sealed class Lookahead(Draft state)
         if (proposals.Length < KeysMin) return;
         if (state.Tables.Sessions.Count >= SessionsMin) FetchSessions(proposals);
         if (state.Tables.Members.Count >= MembersMin) FetchMemberships(proposals);
+        if (state.Tables.Ends.Deferred.Count >= MembersMin) FetchLeases(proposals);
+    }
+
+    private void FetchLeases(ReadOnlySpan<DecodedProposal> proposals)
+    {
+        Span<NodeId> nodes = stackalloc NodeId[Prefetch.KeysMax];
+        var count = 0;
+        foreach (ref readonly var proposal in proposals)
+        {
+            if (proposal.Mutation is RenewNode renewal) nodes[count++] = renewal.Node;
+        }
+
+        if (count < KeysMin) return;
+        Span<NodeEnd> ends = stackalloc NodeEnd[count];
+        Span<TimeKey> byEnd = stackalloc TimeKey[count];
+        state.Tables.Nodes.PrefetchMany(nodes[..count]);
+        state.Tables.Ends.Nodes.GetMany(nodes[..count], ends);
+        for (var i = 0; i < count; i++) byEnd[i] = ends[i].KeyOf(nodes[i]);
+        state.Tables.Ends.Deferred.PrefetchMany(byEnd);
     }
 
     private void FetchSessions(ReadOnlySpan<DecodedProposal> proposals)
@@ -43,7 +64,7 @@ internal sealed class Lookahead(Draft state)
 
         var sessions = _sessions.AsSpan(0, keys.Length);
         state.Tables.Sessions.GetMany(keys, sessions);
-        foreach (ref var session in sessions) Prefetch.Object(ref session, lines: 5);
+        foreach (ref var session in sessions) Prefetch.Object(ref session, SessionCacheLines);
         state.Tables.Shares.InSessions.PrefetchMany(callers);
     }
 

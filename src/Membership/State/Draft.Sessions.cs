@@ -138,7 +138,7 @@ internal sealed partial class Draft
                 new(session.ExpiresAfter(_limits), session.LastUseRevision), _hasher.Hash(key, session));
             Add(entry.Hash);
             Tables.SessionsByUse = Tables.SessionsByUse.Set(entry.Key.LastUseRevision, key, _mark);
-            Tables.SessionsByExpiry = Tables.SessionsByExpiry.Set(entry.Key, key, _mark);
+            Tables.SessionsByExpiry = Tables.SessionsByExpiry.Set(entry.Key, default, _mark);
             session.IndexEntry = entry;
             session.IsInUse = false;
         }

@@ -175,6 +175,7 @@ internal readonly record struct SessionKey : IComparable<SessionKey>
 
     public int CompareTo(SessionKey other)
     {
+        // Computes -1 or 1 without a branch, which a binary search would mispredict half of the time.
         if (Caller != other.Caller) return (int)((long)(Caller - other.Caller) >> 63) | 1;
         var byKey = Kind == ActorKind.Key ? PublicKey.CompareTo(other.PublicKey) : 0;
         return byKey != 0 ? byKey : Client.CompareTo(other.Client);

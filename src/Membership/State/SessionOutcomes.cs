@@ -2,7 +2,7 @@ using Membership.Collections;
 
 namespace Membership.State;
 
-/// <summary>The outcomes of a session by sequence. Most sessions have one, so the highest lies in the session itself, and only the others are in a map.</summary>
+/// <summary>The outcomes of a session by sequence. Most sessions have one, so the highest is stored inline, and only the others need a map.</summary>
 internal struct SessionOutcomes
 {
     private OrderedMap<ulong, StoredOutcome> _lower;
@@ -28,11 +28,7 @@ internal struct SessionOutcomes
         return _hasAny;
     }
 
-    public readonly IEnumerator<KeyValuePair<ulong, StoredOutcome>> GetEnumerator()
-    {
-        foreach (var lower in _lower) yield return lower;
-        if (_hasAny) yield return _highest;
-    }
+    public readonly Enumerator GetEnumerator() => new(this);
 
     public void Set(ulong sequence, in StoredOutcome outcome, EditMark mark)
     {
@@ -51,5 +47,17 @@ internal struct SessionOutcomes
     {
         if (_lower.IsEmpty) this = default;
         else _lower = _lower.Remove(sequence, mark);
+    }
+
+    /// <summary>Enumerates in ascending order. It is a struct, because a snapshot enumerates every session.</summary>
+    public struct Enumerator(in SessionOutcomes outcomes)
+    {
+        private OrderedMap<ulong, StoredOutcome>.Enumerator _lower = outcomes._lower.GetEnumerator();
+        private readonly KeyValuePair<ulong, StoredOutcome> _highest = outcomes._highest;
+        private int _left = outcomes.Count;
+
+        public readonly KeyValuePair<ulong, StoredOutcome> Current => _left == 0 ? _highest : _lower.Current;
+
+        public bool MoveNext() => --_left > 0 ? _lower.MoveNext() : _left == 0;
     }
 }

@@ -71,7 +71,7 @@ internal struct Tables
     public OrderedMap<PublicKey, KeyHolder> KeyHolders;
     public OrderedMap<ExternalIdKey, Present> NodesByExternalId;
     public OrderedMap<ulong, SessionKey> SessionsByUse;
-    public OrderedMap<ExpiryKey, SessionKey> SessionsByExpiry;
+    public OrderedMap<ExpiryKey, Present> SessionsByExpiry;
 
     public OrderedMap<ulong, SessionKey> KeyedByUse;
 

@@ -1,4 +1,5 @@
 using Membership.Replication.Telemetry;
+using Membership.State;
 using Microsoft.Extensions.Logging;
 
 namespace Membership.Replication.Storage;
