@@ -39,6 +39,11 @@ public sealed class EmbeddedPageTests(PageBrowser browser)
             {
                 await Expect(page["#leadership"]).ToContainTextAsync("a leads in term");
                 await Expect(page["#network-list > li"]).ToContainTextAsync("backbone");
+
+                // The redirect that adds the trailing slash keeps the fragment.
+                await page.Page.GotoAsync($"{web.Urls.Single()}/site/cluster#/networks/0");
+                await Expect(page["#network-title"]).ToHaveTextAsync("backbone");
+                await Expect(page["#panel .result"]).ToHaveTextAsync("0 members");
                 Assert.Empty(page.Faults);
             }
 

@@ -18,8 +18,6 @@ public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser brows
         var network = await PrepareAsync();
         var (leader, page) = await OpenAtFollowerAsync();
         await using var opened = page;
-        await page["input[name=search]"].FillAsync(Name);
-        await page["#network-list > li:only-child summary"].ClickAsync();
 
         await cluster.Replicas.KillAsync(leader);
         var dead = page[$"#replicas > [data-key={leader}]"];
@@ -38,13 +36,15 @@ public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser brows
 
         // The other replicas still accept changes, and the page shows them.
         var joined = await cluster.JoinAsync(network);
-        await Expect(page[$"#network-list tr[data-key='{joined.Id.Value}']"]).ToBeVisibleAsync();
+        await page.OpenNetworkAsync(network);
+        await Expect(page.RowOf(joined.Id)).ToBeVisibleAsync();
+        await page.Page.GoBackAsync();
         await page.Page.ScreenshotAsync(new() { Path = PageBrowser.Kept("page-without-leader.png"), FullPage = true });
 
         cluster.Start(leader);
         await Expect(page[".news"]).ToContainTextAsync($"Replica {leader} is back, as follower.");
         await Expect(dead.Locator("[data-figure=digest]")).ToContainTextAsync("✓ same");
-        await Expect(dead.Locator("[data-figure=health]")).ToHaveTextAsync("well");
+        await Expect(dead.Locator("[data-figure=health]")).ToHaveTextAsync("Healthy");
         Assert.Empty(page.Faults);
         await KeepPictureAsync(page);
     }
@@ -55,14 +55,14 @@ public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser brows
         await cluster.Replicas.AgreeAsync();
         var (network, _) = await cluster.CreateAsync();
         await using var page = await browser.OpenAsync(cluster.PageOf("b"));
-        await page["input[name=search]"].FillAsync((await cluster.Client.GetNetworkAsync(network)).Require().Name);
-        await page["#network-list > li:only-child summary"].ClickAsync();
+        await page.OpenNetworkAsync(network);
+        await Expect(page.Rows).ToHaveCountAsync(1);
         await cluster.Replicas.KillAsync("b");
-        await Expect(page["#link"]).ToContainTextAsync("does not answer. The data is old");
+        await Expect(page["#link"]).ToContainTextAsync("is unreachable. The data is stale");
         var missed = await cluster.JoinAsync(network);
         cluster.Start("b");
         await Expect(page["#link"]).ToHaveTextAsync("Live");
-        await Expect(page[$"#network-list tr[data-key='{missed.Id.Value}']"]).ToBeVisibleAsync();
+        await Expect(page.RowOf(missed.Id)).ToBeVisibleAsync();
         await Expect(page["#event-list > li"].Filter(new() { HasText = "network.joined" }).Filter(new() { HasText = $"node_id {missed.Id.Value} " }))
             .ToHaveCountAsync(1);
     }
@@ -75,7 +75,7 @@ public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser brows
         await cluster.Replicas.KillAsync("b");
         await Expect(page["#verdict[data-state=warn]"]).ToHaveTextAsync("Serving, but survives no failure");
         await cluster.Replicas.KillAsync("c");
-        await Expect(page["#verdict[data-state=bad]"]).ToHaveTextAsync("Not serving: no leader answers");
+        await Expect(page["#verdict[data-state=bad]"]).ToHaveTextAsync("Not serving: no leader is reachable");
         await page.Page.ScreenshotAsync(new() { Path = PageBrowser.Kept("page-without-majority.png") });
         cluster.Start("b");
         cluster.Start("c");
@@ -115,11 +115,12 @@ public sealed class LeaderDeathTests(RunningProcesses cluster, PageBrowser brows
         return (leader, await browser.OpenAsync(cluster.PageOf("b")));
     }
 
-    // The README shows this picture. It is replaced only in a run with MEMBERSHIP_REWRITE=1.
+    // The manual shows this picture. It is replaced only in a run with MEMBERSHIP_REWRITE=1.
     private static async Task KeepPictureAsync(OpenedPage page)
     {
         await page.Page.ScreenshotAsync(new() { Path = PageBrowser.Kept("page.png"), FullPage = true });
         if (!SourceTree.IsRewriting) return;
+        await page["#network-search input"].ClearAsync();
         await page["input[name=wanted]"].FillAsync("laptop-7");
         await page["#node-search button"].ClickAsync();
         await Expect(page["#node-list h3"]).ToBeVisibleAsync();

@@ -1,3 +1,4 @@
+using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
 using Xunit;
 
@@ -88,6 +89,35 @@ internal sealed class OpenedPage : IAsyncDisposable
     }
 
     public ILocator this[string selector] => Page.Locator(selector);
+
+    /// <summary>The rows of the table in the network view.</summary>
+    public ILocator Rows => this["#panel .data tbody tr"];
+
+    public ILocator RowOf(NodeId node) => this[$"#panel tr[data-key='{node.Value}']"];
+
+    public ILocator Column(string id) => this[$"#panel td[data-column={id}]"];
+
+    public ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+
+    /// <summary>Follows the link to a network from the overview.</summary>
+    public async Task OpenNetworkAsync(NetworkId network)
+    {
+        await this["#network-search input"].FillAsync($"#{network.Value}");
+        await this[$"#network-list > [data-key='{network.Value}']:only-child a"].ClickAsync();
+    }
+
+    public async Task OpenTabAsync(string id)
+    {
+        await this[$"#tabs [data-key={id}]"].ClickAsync();
+        await Assertions.Expect(this[$"#tabs [data-key={id}]"]).ToHaveAttributeAsync("aria-current", "page");
+    }
+
+    public async Task AssertAccessibleAsync()
+    {
+        var violations = (await Page.RunAxe()).Violations.Select(found => $"{found.Id}: {found.Help}: {found.Nodes[0].Html}").ToList();
+        Assert.True(violations.Count == 0, $"{Page.Url}: {string.Join('\n', violations)}");
+        Assert.Equal(Page.ViewportSize!.Width, await Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
+    }
 
     public async ValueTask DisposeAsync() => await _context.DisposeAsync();
 

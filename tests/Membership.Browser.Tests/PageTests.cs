@@ -1,5 +1,3 @@
-using Deque.AxeCore.Commons;
-using Deque.AxeCore.Playwright;
 using Membership.Client;
 using Membership.EndToEnd.Infrastructure;
 using Microsoft.Playwright;
@@ -23,14 +21,14 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         await Expect(page["#leadership"]).ToContainTextAsync("leads in term");
         await Expect(page["#tolerance"]).ToContainTextAsync("The cluster survives 1 more failure.");
         await Expect(page["#verdict[data-state=good]"]).ToHaveTextAsync("Serving, survives 1 failure");
-        await Expect(page["#charts b"]).ToContainTextAsync(["a second", "ms", "entries"]);
-        await Expect(page["#replicas > [data-key=a] .here"]).ToHaveTextAsync("serves this page");
+        await Expect(page["#charts b"]).ToContainTextAsync(["per second", "ms", "entries"]);
+        await Expect(page["#replicas > [data-key=a] .here"]).ToHaveTextAsync("serves this dashboard");
         foreach (var id in new[] { "a", "b", "c" })
         {
             var replica = page[$"#replicas > [data-key={id}]"];
             await Expect(replica.Locator("[data-figure=digest]")).ToContainTextAsync("✓ same");
             await Expect(replica.Locator("[data-figure=lag]")).ToHaveTextAsync("0");
-            await Expect(replica.Locator("[data-figure=health]")).ToHaveTextAsync("well");
+            await Expect(replica.Locator("[data-figure=health]")).ToHaveTextAsync("Healthy");
         }
 
         // A backup makes one replica write a snapshot.
@@ -49,45 +47,24 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         var row = page[$"#network-list > [data-key='{network.Value}']"];
         await Expect(row.Locator(".facts")).ToContainTextAsync("1 member · enterprise");
 
-        await row.Locator("summary").ClickAsync();
-        await Expect(row.Locator($"tr[data-key='{owner.Id.Value}']")).ToContainTextAsync("owner");
+        await row.Locator("a").ClickAsync();
+        await Expect(page.RowOf(owner.Id)).ToContainTextAsync("Owner");
         var member = await cluster.JoinAsync(network);
         (await cluster.Client.SetMemberTagsAsync(network, member.Id, ["eu-west", "gateway"])).Require();
         (await cluster.Client.SetNetworkPolicyAsync(network, new() { MaxMembers = 50, Description = Markup + "\u202eback" })).Require();
-        await Expect(row.Locator($"tr[data-key='{member.Id.Value}'] .tag")).ToHaveTextAsync(["eu-west", "gateway"]);
-        await Expect(row.Locator(".facts")).ToContainTextAsync("2 of 50 members");
-        await Expect(row.Locator("meter[aria-label='Members used']")).ToHaveAttributeAsync("max", "50");
-        foreach (var shown in new[] { row.Locator(".about"), page["#event-list > li:first-child"] })
+        await Expect(page.RowOf(member.Id).Locator(".tag")).ToHaveTextAsync(["eu-west", "gateway"]);
+        await page.OpenTabAsync("settings");
+        await Expect(page["meter[aria-label='Members used']"]).ToHaveAttributeAsync("max", "50");
+        foreach (var shown in new[] { page["#network-description"], page["#event-list > li:first-child"] })
             await Expect(shown).ToContainTextAsync(Markup + "\\u{202e}back");
         Assert.Equal(0, await page["main img, main script"].CountAsync());
+        await page[".back"].ClickAsync();
+        await Expect(row.Locator(".facts")).ToContainTextAsync("2 of 50 members");
         Assert.Equal($"{RunningCluster.ClusterId} – Membership", await page.Page.TitleAsync());
 
         var (closed, inviter) = await cluster.CreateAsync(JoinRule.Invite);
         (await cluster.Client.InviteToNetworkAsync(closed, inviter.Id, member.Id)).Require();
         await Expect(page[$"#invite-list > [data-key='{closed.Value}.{member.Id.Value}'] td:last-child"]).ToContainTextAsync("29 d");
-        Assert.Empty(page.Faults);
-    }
-
-    [BrowserFact]
-    public async Task Shows_join_keys_requests_and_ends_but_no_secret()
-    {
-        var ((network, owner), guest) = (await cluster.CreateAsync(JoinRule.Approval), await cluster.RegisterAsync());
-        await using var page = await browser.OpenAsync(cluster.PageOf("a"));
-        await page["input[name=search]"].FillAsync((await cluster.Client.GetNetworkAsync(network)).Require().Name);
-        var row = page[$"#network-list > [data-key='{network.Value}']"];
-        await row.Locator("summary").ClickAsync();
-        await Expect(row.Locator(".joins")).ToContainTextAsync("The network has no join key.");
-
-        var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Label = Markup, Uses = 3 })).Require().Key;
-        (await cluster.Client.RequestJoinAsync(guest.Id, network)).Require();
-        (await cluster.Client.SetMemberExpiryAsync(network, owner.Id, TimeSpan.FromDays(1))).Require();
-
-        await Expect(row.Locator(".joins tbody tr")).ToContainTextAsync(["0 of 3", $"{guest.Id}"]);
-        await Expect(row.Locator(".joins")).ToContainTextAsync(Markup);
-        await Expect(row.Locator($"tr[data-key='{owner.Id.Value}']")).ToContainTextAsync("ends ");
-        await Expect(row.Locator($"tr[data-key='{owner.Id.Value}']")).ToContainTextAsync("expiry set by admin");
-        Assert.DoesNotContain(key[^32..], await page.Page.ContentAsync(), StringComparison.Ordinal);
-        Assert.Equal(0, await page["main img, main script"].CountAsync());
         Assert.Empty(page.Faults);
     }
 
@@ -98,27 +75,33 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         var member = await cluster.JoinAsync(network);
         var node = await cluster.JoinAsync(network);
         await using var page = await browser.OpenAsync(cluster.PageOf("a"));
-        await page["input[name=search]"].FillAsync((await cluster.Client.GetNetworkAsync(network)).Require().Name);
-        var row = page[$"#network-list > [data-key='{network.Value}']"];
-        await row.Locator("summary").ClickAsync();
+        await page.OpenNetworkAsync(network);
+        await page.OpenTabAsync("rules");
+        await Expect(page["#panel .notice"]).ToContainTextAsync("Full mesh");
 
+        (await cluster.Client.SetPeerRulesAsync(network, new(new TagPair("*", "*"), new("hub", "hub")))).Require();
+        await Expect(page["#panel .notice"]).ToContainTextAsync("the other rules have no effect");
         (await cluster.Client.SetPeerRulesAsync(network, PeerRules.Nobody)).Require();
-        await Expect(row.Locator(".about")).ToContainTextAsync("no member has a peer");
+        await Expect(page["#panel .notice"]).ToContainTextAsync("no member has a peer");
         (await cluster.Client.SetPeerRulesAsync(network, new(new TagPair("server", "laptop"), new("hub", "*")))).Require();
         (await cluster.Client.SetMemberSuspendedAsync(network, member.Id, suspended: true)).Require();
         (await cluster.Client.SetNodeSuspendedAsync(node.Id, suspended: true)).Require();
 
-        await Expect(row.Locator(".about")).ToContainTextAsync("*:hub, laptop:server");
-        await Expect(row.Locator("tbody .warn")).ToHaveTextAsync(["suspended", "suspended in all networks"]);
+        await Expect(page.Column("name")).ToHaveTextAsync(["*:hub", "laptop:server"]);
+        await page.OpenTabAsync("members");
+        await Expect(page.Column("status")).ToHaveTextAsync(["Active", "Suspended", "Suspended in all networks"], new() { UseInnerText = true });
+        await page[".back"].ClickAsync();
         await Expect(page["#event-list > li"]).ToContainTextAsync(["node.suspension_set", "member.suspension_set", "pairs [*:hub, laptop:server]"]);
         await page["input[name=wanted]"].FillAsync($"{node.Id}");
         await page["#node-search button"].ClickAsync();
         await Expect(page["#node-list"]).ToContainTextAsync("The node is suspended in all networks.");
         await Expect(page["#node-list tbody tr"]).ToContainTextAsync(["member, suspended"]);
         (await cluster.Client.KickMemberAsync(network, member.Id)).Require();
-        await Expect(row.Locator(".joins tbody td:last-child")).ToHaveTextAsync(["suspended"]);
+        await page.OpenNetworkAsync(network);
+        await page.OpenTabAsync("removals");
+        await Expect(page.Column("status")).ToHaveTextAsync(["Suspended"]);
         await page.Page.ScreenshotAsync(new() { Path = PageBrowser.Kept("page-suspensions.png"), FullPage = true });
-        Assert.Empty((await page.Page.RunAxe()).Violations);
+        await page.AssertAccessibleAsync();
         Assert.Empty(page.Faults);
     }
 
@@ -165,11 +148,11 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
             await Expect(page["#node-list tbody tr"]).ToContainTextAsync([$"{name} #{network.Value}member", $"#{closed.Value}#{inviter.Id.Value}29 d"]);
         }
 
-        await page["input[name=search]"].FillAsync(name);
-        await page["#network-list > li:only-child summary"].ClickAsync();
-        await Expect(page[$"#network-list tr[data-key='{node.Id.Value}']"]).ToContainTextAsync(Markup);
+        await page.AssertAccessibleAsync();
+        await page["#node-list a"].ClickAsync();
+        await Expect(page[".profile"]).ToContainTextAsync(Markup);
         Assert.Equal(0, await page["main img, main script"].CountAsync());
-        Assert.Empty((await page.Page.RunAxe()).Violations);
+        await page.AssertAccessibleAsync();
         Assert.Empty(page.Faults);
 
         async Task FindAsync(string wanted)
@@ -197,21 +180,27 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
         await keys.TypeAsync((await cluster.Client.GetNetworkAsync(network)).Require().Name);
         await Expect(page["#network-list > li"]).ToHaveCountAsync(1);
         await keys.PressAsync("Tab");
-        await Expect(page["#network-list summary"]).ToBeFocusedAsync();
+        await Expect(page["#network-list a"]).ToBeFocusedAsync();
         await keys.PressAsync("Enter");
-        await Expect(page["#network-list tbody tr"]).ToHaveCountAsync(1);
+        await Expect(page.Rows).ToHaveCountAsync(1);
+        await Expect(page["#network"]).ToBeFocusedAsync();
 
-        // An update of the list keeps the focus.
+        // An update of the view keeps the focus.
+        await keys.PressAsync("Tab");
+        await keys.PressAsync("Tab");
         await cluster.JoinAsync(network);
-        await Expect(page["#network-list tbody tr"]).ToHaveCountAsync(2);
-        await Expect(page["#network-list summary"]).ToBeFocusedAsync();
+        await Expect(page.Rows).ToHaveCountAsync(2);
+        await Expect(page["#network-badges a"]).ToBeFocusedAsync();
+        await keys.PressAsync("Shift+Tab");
+        await keys.PressAsync("Enter");
+        await Expect(page["#networks"]).ToBeFocusedAsync();
 
         await page["#pause"].FocusAsync();
         await keys.PressAsync("Space");
         await Expect(page["#pause"]).ToHaveAttributeAsync("aria-pressed", "true");
         var newest = await page["#event-list > li:first-child"].TextContentAsync();
         await cluster.JoinAsync(network);
-        await Expect(page["#network-list tbody tr"]).ToHaveCountAsync(3);
+        await Expect(page["#network-list .facts"]).ToContainTextAsync("3 members");
         Assert.Equal(newest, await page["#event-list > li:first-child"].TextContentAsync());
         await keys.PressAsync("Space");
         await Expect(page["#event-list > li:first-child"]).ToContainTextAsync($"network_id {network.Value}");
@@ -229,17 +218,15 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
             {
                 await using var page = await browser.OpenAsync(
                     cluster.PageOf("a"), new() { ViewportSize = new() { Width = width, Height = 740 }, ColorScheme = scheme, ReducedMotion = ReducedMotion.Reduce });
-                await page["input[name=search]"].FillAsync((await cluster.Client.GetNetworkAsync(network)).Require().Name);
-                await page["#network-list > li:only-child summary"].ClickAsync();
-                await Expect(page["#network-list .tag"]).ToHaveCountAsync(10);
                 await Expect(page["#audit-result"]).ToContainTextAsync("record");
-                Assert.Equal(width, await page.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
                 var ground = await page.Page.EvaluateAsync<string>("getComputedStyle(document.body).backgroundColor");
                 Assert.Equal(scheme == ColorScheme.Dark ? "rgb(20, 23, 26)" : "rgb(246, 247, 248)", ground);
                 var name = $"page-{width}-{scheme}.png".ToLowerInvariant();
                 await page.Page.ScreenshotAsync(new() { Path = PageBrowser.Kept(name), FullPage = true });
-                var found = await page.Page.RunAxe();
-                Assert.True(found.Violations.Length == 0, $"{name}: {Describe(found.Violations)}");
+                await page.AssertAccessibleAsync();
+                await page.OpenNetworkAsync(network);
+                await Expect(page["#panel .tag"]).ToHaveCountAsync(10);
+                await page.AssertAccessibleAsync();
             }
         }
     }
@@ -254,7 +241,4 @@ public sealed class PageTests(RunningCluster cluster, PageBrowser browser) : ICl
 
         await page["#audit-search button"].ClickAsync();
     }
-
-    private static string Describe(IEnumerable<AxeResultItem> violations) =>
-        string.Join('\n', violations.Select(found => $"{found.Id}: {found.Help}: {string.Join(", ", found.Nodes.Select(node => node.Html))}"));
 }

@@ -28,6 +28,6 @@ beside step "pods" tests/Scripts/pods.sh --logger trx --results-directory "$resu
 # A native program has no unused code, so these tests run every kind of command at the native server.
 classes=(Commands.NetworkTests Files.OfflineTests Replica.HttpTests Replica.ListenerTests Replica.LogTests)
 step "native programs" tests tests/Membership.EndToEnd --no-build --filter "Category=Native$(printf '|FullyQualifiedName~%s' "${classes[@]}")"
-step "dashboard of the native server" tests tests/Membership.Browser.Tests --no-build --filter "Tests.LeaderDeathTests|Tests.PageTests"
+step "dashboard of the native server" tests tests/Membership.Browser.Tests --no-build --filter "Tests.LeaderDeathTests|Tests.PageTests|Tests.NetworkViewTests"
 step "telemetry of the native server" tests tests/Membership.Cluster.Tests --no-build --filter "FullyQualifiedName~SampleTelemetryTests"
 wait

@@ -39,6 +39,9 @@ internal sealed record NodeView(
     /// <summary>The join requests of the node.</summary>
     public IReadOnlyList<JoinRequestView> Requests { get; init; } = [];
 
+    /// <summary>The removals of the node's current key.</summary>
+    public IReadOnlyList<RemovalView> Removals { get; init; } = [];
+
     public static NodeView Of(NodeAnswer node, Viewer viewer, MembershipState state, long now)
     {
         var (names, networks) = (new Names(viewer), node.Networks.Where(network => !network.IsBackbone).ToList());
@@ -57,6 +60,7 @@ internal sealed record NodeView(
             LifetimeSetBy = node.LifetimeSetBy?.ToString(),
             IsSuspended = node.IsSuspended,
             Requests = [.. viewer.ListJoinRequests(node.Id).Answer!.Select(request => JoinRequestView.Of(request, names))],
+            Removals = [.. RemovalTable.OfMachine(state, viewer, node.PublicKey).Take(NetworksMax)],
         };
     }
 }

@@ -14,7 +14,11 @@ namespace Membership.Web.Page;
 internal sealed class OperatorsPage
 {
     private const string Folder = "Membership.Web.Page.";
-    private static readonly string[] Scripts = ["page.js", "rows.js", "cluster.js", "charts.js", "networks.js", "nodes.js", "records.js"];
+    private static readonly string[] Scripts =
+    [
+        "page.js", "views.js", "routes.js", "rows.js", "cluster.js", "charts.js", "networks.js", "nodes.js", "records.js",
+        "network.js", "tables.js", "members.js", "rules.js", "joins.js",
+    ];
 
     private readonly IHostApplicationLifetime _lifetime;
     private readonly HttpAdmission _admission;
@@ -39,6 +43,7 @@ internal sealed class OperatorsPage
         var page = Read("page.html");
         group.MapGet("/", (HttpRequest request) => RedirectToFolder(request) ?? HttpResults.Bytes(page, "text/html; charset=utf-8"));
         MapFile(group, "page.css", "text/css; charset=utf-8");
+        MapFile(group, "network.css", "text/css; charset=utf-8");
         MapFile(group, "page.svg", "image/svg+xml");
         foreach (var script in Scripts) MapFile(group, script, "text/javascript; charset=utf-8");
         _queries.Map(group);

@@ -24,12 +24,18 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
     // The largest number of networks that one request reads. The answer contains the position to continue from.
     private const int NetworksReadMax = 4096;
 
+    // Scans of a whole network take turns, so any number of open dashboards occupies at most one thread with them.
+    private readonly TaskScheduler _scans = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+
     public void Map(RouteGroupBuilder group)
     {
         group.MapGet("/api/networks", ListNetworks);
         group.MapGet("/api/networks/{id:int}", GetNetwork);
         group.MapGet("/api/networks/{id:int}/members", ListMembers);
         group.MapGet("/api/networks/{id:int}/joins", ListJoins);
+        group.MapGet("/api/networks/{id:int}/summary", SummarizeAsync);
+        group.MapGet("/api/networks/{id:int}/member-table", ReadMemberTableAsync);
+        group.MapGet("/api/networks/{id:int}/removals", ReadRemovalsAsync);
         group.MapGet("/api/nodes", FindNodes);
         group.MapGet("/api/invites", ListInvites);
         group.MapGet("/api/audit", ListAudit);
@@ -75,11 +81,37 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
 
     private IResult ListJoins(int id)
     {
-        var (viewer, _) = ReadState();
+        var (viewer, state) = ReadState();
         if (ToId(id) is not { } network || viewer.ListJoinKeys(network).Answer is not { } keys) return HttpResults.NotFound();
         var requests = viewer.ListJoinRequests(network).Answer!.Select(request => JoinRequestView.Of(request, new(viewer)));
         var removals = viewer.ListRemovals(network, limit: PageDefault).Answer!;
-        return Json(PageJson.Default.JoinsView, new(keys.Select(JoinKeyView.Of), requests, removals.Items.Select(RemovalView.Of), removals.Next is not null));
+        var first = removals.Items.Select(removal => RemovalView.Of(network, removal, new(viewer), state));
+        return Json(PageJson.Default.JoinsView, new(keys.Select(key => JoinKeyView.Of(network, key, state)), requests, first, removals.Next is not null));
+    }
+
+    private Task<IResult> SummarizeAsync(int id, CancellationToken token) => ScanAsync(id, PageJson.Default.NetworkSummary, NetworkSummary.Of, token);
+
+    private Task<IResult> ReadMemberTableAsync(
+        int id, string? search, string? tag, string? status, string? sort, bool? descending, int? offset, uint? peersOf, string? anchor, int? anchorIndex,
+        CancellationToken token)
+    {
+        var query = new MemberQuery(search, tag, status, sort, descending, offset, peersOf) { Anchor = anchor, AnchorIndex = anchorIndex ?? 0 };
+        return ScanAsync(id, PageJson.Default.MemberTableView, (state, viewer, network) => new MemberTable(state, viewer, network).Read(query), token);
+    }
+
+    private Task<IResult> ReadRemovalsAsync(int id, string? search, int? offset, CancellationToken token) =>
+        ScanAsync(id, PageJson.Default.Removals, (state, viewer, network) => RemovalTable.Read(state, viewer, network.Id, new(search), offset), token);
+
+    private Task<IResult> ScanAsync<T>(int id, JsonTypeInfo<T> type, Func<MembershipState, Viewer, NetworkAnswer, T> read, CancellationToken token)
+    {
+        return Task.Factory.StartNew(Scan, token, TaskCreationOptions.RunContinuationsAsynchronously, _scans);
+
+        IResult Scan()
+        {
+            var (viewer, state) = ReadState();
+            if (ToId(id) is not { } network || viewer.GetNetwork(network).Answer is not { } answer) return HttpResults.NotFound();
+            return Json(type, read(state, viewer, answer));
+        }
     }
 
     // A number can be an id and an external id, so the answer has the nodes of each reading. Several nodes can have the same external id.
@@ -150,8 +182,8 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
 
     private (Viewer Viewer, MembershipState State) ReadState()
     {
-        var state = replica.Value.State;
-        return (new Viewer(state, Actor.Admin()).At(Now), state);
+        var state = replica.Value.State.AsOf(Now);
+        return (new Viewer(state, Actor.Admin()), state);
     }
 
     private static bool Matches(NetworkAnswer network, string wanted) =>

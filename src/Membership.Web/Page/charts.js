@@ -5,9 +5,9 @@ const span = 120000;
 const gapMax = 5000;
 const [width, height] = [240, 40];
 const charts = [
-  { key: "rate", title: "Requests for changes", unit: "a second" },
-  { key: "latency", title: "Latency of a confirmed read", unit: "ms" },
-  { key: "lag", title: "Largest lag", unit: "entries" },
+  { key: "rate", title: "Writes", unit: "per second" },
+  { key: "latency", title: "Linearizable read latency", unit: "ms" },
+  { key: "lag", title: "Maximum replication lag", unit: "entries" },
 ];
 let samples = [];
 

@@ -1,6 +1,6 @@
 // Shows the cluster, and changes of replicas and leaders.
 import { showCharts } from "./charts.js";
-import { byId, clock, count, duration, keep, make, setText, usage } from "./rows.js";
+import { byId, clock, count, duration, keep, make, setText, setTitle, usage } from "./rows.js";
 
 const newsMax = 20;
 const figures = ["Term", "Commit", "Applied", "Lag", "Digest", "Snapshot", "Health"];
@@ -9,14 +9,14 @@ let shown = null;
 
 export function showCluster(view) {
   setText(byId("cluster-name"), view.cluster);
-  document.title = `${view.cluster} – Membership`;
+  setTitle({ cluster: view.cluster });
   const [state, verdict] = judge(view);
   byId("verdict").dataset.state = state;
   setText(byId("verdict"), verdict);
   showCharts(view);
   setText(byId("leadership"), view.leader
     ? `${view.leader} leads in term ${view.term}, revision ${count(view.revision)}.`
-    : `No leader answers. Term ${view.term}, revision ${count(view.revision)}.`);
+    : `No leader is reachable. Term ${view.term}, revision ${count(view.revision)}.`);
   byId("leadership").classList.toggle("bad", !view.leader);
   setText(byId("tolerance"), view.tolerance?.text ?? "");
   byId("tolerance").classList.toggle("warn", view.tolerance?.failures === 0);
@@ -27,7 +27,7 @@ export function showCluster(view) {
 }
 
 function judge({ leader, readMs, tolerance, self }) {
-  if (readMs === null) return ["bad", leader ? `Not serving at replica ${self}: it cannot confirm a read` : "Not serving: no leader answers"];
+  if (readMs === null) return ["bad", leader ? `Not serving at replica ${self}: it cannot confirm a read` : "Not serving: no leader is reachable"];
   const failures = tolerance?.failures ?? 0;
   return failures === 0 ? ["warn", "Serving, but survives no failure"] : ["good", `Serving, survives ${failures} failure${failures === 1 ? "" : "s"}`];
 }
@@ -48,7 +48,7 @@ function* changes(before, now) {
     else if (was === undefined || was === "unreachable" || was === "removed") yield `Replica ${replica.id} is back, as ${replica.role}.`;
     else if (replica.role === "standby" || replica.role === "stopped") yield `Replica ${replica.id} is ${replica.role}.`;
   }
-  if (before.leader !== now.leader) yield now.leader ? `Replica ${now.leader} leads now, in term ${now.term}.` : "No leader answers.";
+  if (before.leader !== now.leader) yield now.leader ? `Replica ${now.leader} leads now, in term ${now.term}.` : "No leader is reachable.";
 }
 
 function createReplica(replica) {
@@ -62,7 +62,7 @@ function showReplica(element, replica, view) {
   element.dataset.role = replica.role;
   element.firstElementChild.dataset.role = replica.role;
   setText(element.querySelector(".badge"), replica.role);
-  setText(element.querySelector(".here"), replica.id === view.self ? "serves this page" : "");
+  setText(element.querySelector(".here"), replica.id === view.self ? "serves this dashboard" : "");
   const say = (name, text, className = "") => {
     const value = element.querySelector(`[data-figure=${name}]`);
     setText(value, text);
@@ -76,8 +76,10 @@ function showReplica(element, replica, view) {
   say("lag", own ? count(own.lag) : "–", own?.lag > 0 ? "warn" : "");
   say("digest", own ? `${own.digest.slice(0, 8)} ${matchText}` : "–", matchClass);
   say("snapshot", !own ? "–" : own.snapshotIndex === 0 ? "none yet" : `${ageOf(own)} at index ${count(own.snapshotIndex)}`);
-  say("health", replica.health.length > 0 ? replica.health.join(", ").replaceAll("_", " ") : "well", replica.health.length > 0 ? "bad" : "good");
+  say("health", replica.health.length > 0 ? replica.health.map(problemOf).join(", ") : "Healthy", replica.health.length > 0 ? "bad" : "good");
 }
+
+const problemOf = code => code.replace(/^room_/, "capacity_").replaceAll("_", " ");
 
 const ageOf = own => own.snapshotAge === null ? "age unknown," : `${duration(own.snapshotAge)} old,`;
 

@@ -1,9 +1,15 @@
 // Finds a node by its id, its external id or its key, and shows its networks and invites.
+import { networkLink } from "./routes.js";
 import { ask, byId, count, duration, listOf, make, moment, named, setText } from "./rows.js";
 
 const form = byId("node-search");
 const invitation = byId("node-result").textContent;
 let turn = 0;
+
+export function findNode(id) {
+  form.elements.wanted.value = `#${id}`;
+  form.requestSubmit();
+}
 
 form.addEventListener("submit", async event => {
   event.preventDefault();
@@ -13,27 +19,31 @@ form.addEventListener("submit", async event => {
     if (mine !== turn) return;
     byId("node-list").replaceChildren(...items.map(createNode));
     setText(byId("node-result"), search === "" ? invitation
-      : items.length === 0 ? "No node has this id, this external id or this key. A part of one is not enough."
+      : items.length === 0 ? "No node has this id, external id or public key. The search needs an exact match."
       : `${items.length} node${items.length === 1 ? "" : "s"}${hasMore ? ", and there are more" : ""}.`);
   } catch (problem) {
-    if (mine === turn) setText(byId("node-result"), `No answer: ${problem.message}.`);
+    if (mine === turn) setText(byId("node-result"), `Request failed: ${problem.message}.`);
   }
 });
 
 function createNode(node) {
-  const networks = node.networks.map(one => [named(one.network, one.name), one.isSuspended ? `${one.role}, suspended` : one.role, one.tags.join(", ") || "–"]);
+  const networks = node.networks.map(one =>
+    [networkLink(one.network, one.name, `members/${node.id}`), one.isSuspended ? `${one.role}, suspended` : one.role, one.tags.join(", ") || "–"]);
+  const removals = node.removals.map(one =>
+    [networkLink(one.network, one.networkName, "removals", { search: one.publicKey }), one.cause, one.removedAt ? moment(one.removedAt) : "unknown"]);
   const invites = node.invites.map(one => [named(one.network, one.name), named(one.inviter, one.inviterName), duration(one.left)]);
   const requests = node.requests.map(one => [named(one.network, one.networkName), moment(one.createdAt)]);
   return make("li", {},
     make("h3", { text: named(node.id, node.name) }),
     ...node.isSuspended ? [make("p", { className: "warn", text: "The node is suspended in all networks." })] : [],
     make("p", { className: "soft", text: `Key ${node.keyVersion}: ${node.publicKey} · registered ${moment(node.registeredAt)}${endOf(node)}` }),
-    listOf("Networks of the node", ["Member of", "Role", "Tags"], networks, "The node has joined no network."),
+    listOf("Networks of the node", ["Member of", "Role", "Tags"], networks, "The node is not a member of any network."),
     ...node.networkCount > networks.length ? [make("p", { className: "soft", text: `These are the first of ${count(node.networkCount)} networks.` })] : [],
-    listOf("Invites of the node", ["Invited to", "By", "Time left"], invites, "No invite waits for its answer."),
-    listOf("Join requests of the node", ["Asks to join", "Since"], requests, "The node waits for no approval."));
+    ...removals.length > 0 ? [listOf("Removals of the node", ["Removed from", "Cause", "Date"], removals)] : [],
+    listOf("Invites of the node", ["Invited to", "By", "Time left"], invites, "No pending invites."),
+    listOf("Join requests of the node", ["Requested to join", "Since"], requests, "No pending join requests."));
 }
 
-const endOf = node => (node.lifetimeS > 0 ? ` · ephemeral, a renewal lasts ${duration(node.lifetimeS * 1000)}` : "")
+const endOf = node => (node.lifetimeS > 0 ? ` · ephemeral, ${duration(node.lifetimeS * 1000)} lease` : "")
   + (node.lifetimeSetBy ? ` · lifetime set by ${node.lifetimeSetBy}` : "")
-  + (node.expiresAt ? ` · ends ${moment(node.expiresAt)}` : "");
+  + (node.expiresAt ? ` · expires ${moment(node.expiresAt)}` : "");

@@ -1,18 +1,14 @@
 // Receives events from the replica, and passes them on.
 import { byId, setText } from "./rows.js";
 import { showCluster } from "./cluster.js";
-import { refreshLists } from "./networks.js";
-import "./nodes.js";
 import { searchAudit, showEvents, showGone } from "./records.js";
+import { concernsView, navigate, refresh } from "./views.js";
 
 const silenceMax = 5000;
-const refreshPause = 1000;
 let lastSeen = null;
 let lastHeard = 0;
 let lastStatus = 0;
 let stream = null;
-let isRefreshing = false;
-let isStale = false;
 
 function listen() {
   stream?.close();
@@ -26,7 +22,7 @@ function listen() {
     const events = JSON.parse(message.data).events.filter(event => lastSeen === null || event.revision > lastSeen);
     heard(message);
     showEvents(events);
-    refresh();
+    if (events.some(concernsView)) refresh();
   });
   stream.addEventListener("gone", message => {
     heard(message);
@@ -49,7 +45,7 @@ setInterval(() => {
     setText(byId("verdict"), "State unknown");
   }
   if (Date.now() - lastHeard < silenceMax) return;
-  show("lost", "This replica does not answer. The data is old. Trying again …");
+  show("lost", "This replica is unreachable. The data is stale. Retrying …");
   if (stream.readyState === EventSource.CLOSED) listen();
 }, 1000);
 
@@ -58,24 +54,8 @@ function show(state, text) {
   setText(byId("link"), text);
 }
 
-// Lists are loaded one after the other, and at most once a second, however many events arrive.
-async function refresh() {
-  isStale = true;
-  if (isRefreshing) return;
-  isRefreshing = true;
-  while (isStale) {
-    isStale = false;
-    try {
-      await refreshLists();
-    } catch {
-      isStale = byId("link").dataset.state === "live";
-    }
-    await new Promise(resolve => setTimeout(resolve, refreshPause));
-  }
-  isRefreshing = false;
-}
-
+// Quiet values and passing time change a view without an event.
 setInterval(() => byId("link").dataset.state === "live" && refresh(), 30000);
 listen();
-refresh();
+navigate();
 searchAudit();

@@ -88,10 +88,10 @@ async function look() {
     } while (next !== null && found.length < wanted);
     byId("audit-result").textContent = `${found.length} record${found.length === 1 ? "" : "s"}${next === null ? "" : ", and there are more"}.`;
     const isFiltered = Object.values(parameters).some(Boolean);
-    const reason = found.length > 0 ? "" : isFiltered ? "No record fitted all fields. " : "Nothing had changed yet. ";
+    const reason = found.length > 0 ? "" : isFiltered ? "No records match these filters. " : "Nothing had changed yet. ";
     byId("audit-note").textContent = `${reason}This is the trail at ${clock(Date.now())}. Search again for newer records.`;
   } catch (problem) {
-    byId("audit-result").textContent = `No answer: ${problem.message}.`;
+    byId("audit-result").textContent = `Request failed: ${problem.message}.`;
   }
   keep(byId("audit-list"), found, record => record.key, record => createRecord(record, moment));
   byId("audit-more").hidden = next === null;

@@ -21,45 +21,70 @@ export function setText(element, text) {
   if (element.textContent !== shown) element.textContent = shown;
 }
 
-// Shows items in order. An item that was there before keeps its element.
+// Replaces only the children that differ, so that an update keeps the focus and the text selection elsewhere. Falsy children are skipped.
+export function redraw(element, ...children) {
+  patch(element, make("div", {}, ...children.filter(Boolean)));
+}
+
+function patch(element, wanted) {
+  const children = [...wanted.childNodes];
+  children.forEach((child, at) => {
+    const present = element.childNodes[at];
+    if (!present) element.append(child);
+    else if (present.isEqualNode(child)) return;
+    else if (present.cloneNode().isEqualNode(child.cloneNode())) patch(present, child);
+    else present.replaceWith(child);
+  });
+  while (element.childNodes.length > children.length) element.lastChild.remove();
+}
+
+const title = { view: "", cluster: "" };
+
+export function setTitle(parts) {
+  Object.assign(title, parts);
+  document.title = plain([title.view, title.cluster, "Membership"].filter(Boolean).join(" – "));
+}
+
+// Shows items in order. An item that was there before keeps its element. Moving an element would take its focus, so that is given back.
 export function keep(list, items, keyOf, create, update = () => {}) {
+  const focused = list.contains(document.activeElement) ? document.activeElement : null;
   const known = new Map([...list.children].map(element => [element.dataset.key, element]));
+  const wanted = new Set(items.map(item => String(keyOf(item))));
+  for (const [key, element] of known) if (!wanted.has(key)) element.remove();
   let at = list.firstElementChild;
   for (const item of items) {
     const key = String(keyOf(item));
-    let element = known.get(key);
-    known.delete(key);
-    if (!element) {
-      element = create(item);
-      element.dataset.key = key;
-    }
+    const element = known.get(key) ?? create(item);
+    element.dataset.key = key;
     update(element, item);
     if (element === at) at = at.nextElementSibling;
     else list.insertBefore(element, at);
   }
-  for (const element of known.values()) element.remove();
+  if (focused !== document.activeElement) focused?.focus({ preventScroll: true });
 }
 
-export const tableOf = (caption, columns, body) => make("table", {},
+const tableOf = (caption, columns, body) => make("table", {},
   make("caption", { className: "unseen", text: caption }),
   make("thead", {}, make("tr", {}, ...columns.map(text => make("th", { scope: "col", text })))),
   body);
 
-// Returns a table of texts, or the reason why there are no rows.
+// Returns a table of strings or elements, or the reason why there are no rows.
 export const listOf = (caption, columns, rows, none) => rows.length === 0
   ? make("p", { className: "none", text: none })
-  : tableOf(caption, columns, make("tbody", {}, ...rows.map(cells => make("tr", {}, ...cells.map(text => make("td", { className: "name", text }))))));
+  : tableOf(caption, columns, make("tbody", {}, ...rows.map(cells => make("tr", {}, ...cells.map(cell => make("td", { className: "name" }, cell))))));
 
 export const named = (id, name) => name ? `${name} #${id}` : `#${id}`;
 
-export async function ask(path, parameters = {}) {
+export async function ask(path, parameters = {}, signal = null) {
   const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== null && value !== undefined && value !== ""));
-  const answer = await fetch(`${path}?${query}`);
-  if (!answer.ok) throw new Error(`${path} answered ${answer.status}`);
+  const answer = await fetch(`${path}?${query}`, { signal });
+  if (!answer.ok) throw Object.assign(new Error(`${path} returned status ${answer.status}`), { status: answer.status });
   return answer.json();
 }
 
 export const count = value => value.toLocaleString("en");
+
+export const plural = (value, noun) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
 
 export const clock = time => new Date(time).toLocaleTimeString("en-GB");
 

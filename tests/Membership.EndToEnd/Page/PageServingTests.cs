@@ -29,7 +29,8 @@ public sealed class PageServingTests(RunningCluster cluster) : IDisposable
         Assert.DoesNotContain("unsafe", policy, StringComparison.Ordinal);
         Assert.Contains("frame-ancestors 'none'", policy, StringComparison.Ordinal);
         Assert.True(answer.Headers.CacheControl!.NoStore);
-        foreach (var name in new[] { "", "page.css", "page.js", "rows.js", "cluster.js", "networks.js", "records.js" })
+        string[] networkView = ["network.css", "views.js", "routes.js", "network.js", "tables.js", "members.js", "rules.js", "joins.js"];
+        foreach (var name in networkView.Concat(["", "page.css", "page.js", "rows.js", "cluster.js", "networks.js", "records.js"]))
         {
             var text = await _http.GetStringAsync(new Uri(cluster.PageOf("a"), name));
             Assert.DoesNotMatch("https?://", text);
@@ -49,7 +50,7 @@ public sealed class PageServingTests(RunningCluster cluster) : IDisposable
     [Fact]
     public async Task Protected_page_requires_a_token()
     {
-        foreach (var path in new[] { "", "api/networks", "api/feed" })
+        foreach (var path in new[] { "", "api/networks", "api/feed", "api/networks/0/summary", "api/networks/0/member-table", "api/networks/0/removals" })
         {
             var address = new Uri(cluster.PageOf(RunningCluster.Guarded), path);
             foreach (var password in new[] { null, "", "another token" })

@@ -1,0 +1,34 @@
+// Maps the URL fragment to a view. Only the fragment changes, so relative requests keep working under any path prefix.
+import { make, named } from "./rows.js";
+
+export function readRoute() {
+  const [path, ...query] = location.hash.split("?");
+  const [, network, tab = "members", member] = path.match(/^#\/networks\/(\d{1,9})(?:\/([a-z]+)(?:\/(\d{1,9}))?)?\/?$/) ?? [];
+  const [, node] = path.match(/^#\/nodes\/(\d+)$/) ?? [];
+  return { path, network: network && Number(network), tab, member, node, query: Object.fromEntries(new URLSearchParams(query.join("?"))) };
+}
+
+function withQuery(path, query) {
+  const text = new URLSearchParams(Object.entries(query).filter(([, value]) => value)).toString();
+  return text ? `${path}?${text}` : path;
+}
+
+export const networkUrl = (id, tab = "", query = {}) => withQuery(`#/networks/${id}${tab && `/${tab}`}`, query);
+
+export const nodeUrl = id => `#/nodes/${id}`;
+
+export const nodeLink = (id, name) => make("a", { href: nodeUrl(id), text: named(id, name) });
+
+export const networkLink = (id, name, tab, query) => make("a", { href: networkUrl(id, tab, query), text: named(id, name) });
+
+// Changes filters without a new history entry, so that Back leaves the view instead of undoing keystrokes.
+export function replaceQuery(changes) {
+  const { path, query } = readRoute();
+  const url = withQuery(path, { ...query, ...changes });
+  if (url !== location.hash) history.replaceState(history.state, "", url);
+}
+
+export function changeQuery(changes) {
+  replaceQuery({ offset: 0, ...changes });
+  dispatchEvent(new Event("querychange"));
+}

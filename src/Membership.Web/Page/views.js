@@ -1,0 +1,90 @@
+// Switches between the overview and a network, and keeps the visible one up to date.
+import { closeNetwork, loadNetwork, openNetwork } from "./network.js";
+import { refreshLists } from "./networks.js";
+import { findNode } from "./nodes.js";
+import { readRoute } from "./routes.js";
+import { byId } from "./rows.js";
+
+const pauseMin = 1000;
+const pauseMax = 30000;
+const pausePerLoadTime = 10;
+const scrollPositions = new Map();
+let network;
+let entry = null;
+let userLoad = null;
+let isRefreshing = false;
+let isStale = false;
+
+const load = isLive => network === undefined ? refreshLists().then(() => true, () => false) : loadNetwork({ isLive });
+
+// An event without a network is about a node, which may be a member. A registration alone changes only the backbone.
+export function concernsView({ action, attributes }) {
+  if (network === undefined) return true;
+  if (action === "node.registered") return network === 0;
+  return (attributes.network_id ?? network) === network;
+}
+
+// Reloads at most once per second however many events arrive, less often if the server is slow, and never in a background tab.
+export async function refresh() {
+  isStale = true;
+  if (isRefreshing) return;
+  isRefreshing = true;
+  try {
+    while (isStale && !document.hidden) {
+      while (userLoad) await userLoad;
+      isStale = false;
+      const started = performance.now();
+      const succeeded = await load(true);
+      if (!succeeded) isStale = byId("link").dataset.state === "live";
+      const pause = succeeded ? Math.min(pauseMax, pausePerLoadTime * (performance.now() - started)) : 0;
+      await new Promise(resolve => setTimeout(resolve, Math.max(pauseMin, pause)));
+    }
+  } finally {
+    isRefreshing = false;
+  }
+}
+
+async function loadForUser() {
+  const mine = load(false).finally(() => {
+    if (userLoad === mine) userLoad = null;
+  });
+  userLoad = mine;
+  if (!await mine) refresh();
+}
+
+export async function navigate() {
+  const route = readRoute();
+  const isFirst = entry === null;
+  const isOverview = route.network === undefined;
+  if (network !== undefined) scrollPositions.set(entry, scrollY);
+
+  // The browser would restore a network's scroll position before its rows have loaded, so each history entry gets an id to do that here.
+  if (!history.state) history.replaceState(Math.random(), "");
+  history.scrollRestoration = isOverview ? "auto" : "manual";
+  const mine = entry = history.state;
+  network = route.network;
+  byId("overview").hidden = !isOverview;
+  byId("network").hidden = isOverview;
+  if (isOverview) showOverview(route);
+  else openNetwork(route);
+  if (!isOverview && !isFirst && !byId("tabs").contains(document.activeElement)) byId("network").focus({ preventScroll: true });
+
+  await loadForUser();
+  if (!isOverview && mine === entry) scrollTo(0, scrollPositions.get(entry) ?? 0);
+}
+
+function showOverview({ path, node }) {
+  closeNetwork();
+  if (node) findNode(node);
+  const section = byId(node ? "nodes" : path.slice(1));
+  section?.focus();
+  section?.scrollIntoView();
+}
+
+addEventListener("hashchange", navigate);
+addEventListener("querychange", loadForUser);
+document.addEventListener("visibilitychange", () => isStale && refresh());
+document.querySelector(".skip").addEventListener("click", event => {
+  event.preventDefault();
+  byId(network === undefined ? "cluster" : "network").focus();
+});
