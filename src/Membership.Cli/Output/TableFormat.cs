@@ -1,5 +1,4 @@
 using System.Text;
-using Spectre.Console;
 using Spectre.Console.Rendering;
 
 namespace Membership.Cli.Output;
@@ -8,18 +7,20 @@ namespace Membership.Cli.Output;
 internal static class TableFormat
 {
     /// <summary>Returns a table with a name and its value on each line. In a list of sentences, each sentence has its own line.</summary>
-    public static IRenderable Of(Fields fields)
+    /// <remarks>The text includes the padding after the name. Values are not padded, so one long line does not inflate all others.</remarks>
+    public static IEnumerable<(string Name, string Text)> Of(Fields fields)
     {
-        var grid = new Grid().AddColumns(new GridColumn().NoWrap(), new GridColumn());
+        var width = fields.Select(field => field.Key.Length).DefaultIfEmpty().Max() + 2;
         foreach (var (name, value) in fields)
         {
             var isSentences = value is IReadOnlyList<string> texts && texts.Any(text => text.Contains(' ', StringComparison.Ordinal));
             var lines = isSentences ? ((IReadOnlyList<string>)value!).Select(TextFormat.Of) : [TextFormat.Of(value)];
             foreach (var (index, line) in lines.Index())
-                grid.AddRow(new Text(index == 0 ? name : "", new(decoration: Decoration.Bold)), new Text(line));
+            {
+                var label = index == 0 ? name : "";
+                yield return (label, (new string(' ', width - label.Length) + line).TrimEnd());
+            }
         }
-
-        return grid;
     }
 
     /// <summary>Returns a list as columns, in parts: first the heading, then some rows at a time.</summary>

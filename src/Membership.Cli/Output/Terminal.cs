@@ -2,7 +2,6 @@ using System.Text;
 using Membership.Cli.Errors;
 using Microsoft.Win32.SafeHandles;
 using Spectre.Console;
-using Spectre.Console.Rendering;
 
 namespace Membership.Cli.Output;
 
@@ -40,7 +39,10 @@ internal sealed class Terminal
     public bool IsRedirected { get; private set; } = true;
 
     /// <summary>True when a user can answer questions.</summary>
-    public bool CanAsk { get; }
+    public bool CanAsk { get => field || Answer is not null; }
+
+    /// <summary>Answers confirmations in place of a user; null to ask at the terminal.</summary>
+    public Func<string, bool>? Answer { get; init; }
 
     /// <summary>Reads the secret in a line of a file.</summary>
     /// <returns>The secret; null for a blank line or a comment.</returns>
@@ -64,21 +66,15 @@ internal sealed class Terminal
         }
     }
 
-    /// <summary>Writes a table: with colours at a terminal, and as plain columns elsewhere.</summary>
-    public void Write(IRenderable table)
+    /// <summary>Writes a table line by line, with bold names at a terminal.</summary>
+    public void Write(IEnumerable<(string Name, string Text)> table)
     {
-        if (!IsRedirected)
+        foreach (var (name, text) in table)
         {
-            AnsiConsole.Profile.Width = UnfoldedWidth;
-            AnsiConsole.Write(table);
-            return;
+            var isBold = !IsRedirected && name.Length > 0;
+            if (isBold) WriteHeading(name);
+            Write(isBold ? $"{text}\n" : $"{name}{text}\n");
         }
-
-        using var text = new StringWriter();
-        var plain = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), Ansi = AnsiSupport.No, Interactive = InteractionSupport.No });
-        plain.Profile.Width = UnfoldedWidth;
-        plain.Write(table);
-        Write(string.Concat(text.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.TrimEnd() + "\n")));
     }
 
     /// <summary>Writes the heading of a list at a terminal.</summary>
@@ -103,7 +99,7 @@ internal sealed class Terminal
     /// <summary>Asks a question. The default answer is "no".</summary>
     /// <exception cref="ToolException">The user pressed Ctrl-C.</exception>
     public bool Ask(string question, CancellationToken cancel) =>
-        AwaitAnswer(() => _errorConsole.Value.Confirm(Markup.Escape(SafeText.Of(question)), defaultValue: false), cancel);
+        Answer?.Invoke(question) ?? AwaitAnswer(() => _errorConsole.Value.Confirm(Markup.Escape(SafeText.Of(question)), defaultValue: false), cancel);
 
     /// <summary>Asks for a secret, which the terminal does not show. From a pipe, reads the first line that is neither blank nor a comment.</summary>
     /// <exception cref="ToolException">The user pressed Ctrl-C.</exception>

@@ -17,13 +17,22 @@ internal static class Tool
     {
         // The default limit of a request is too short for a busy machine.
         if ((environment.Count > 0 || arguments.Contains("--endpoints")) && !arguments.Contains("--timeout")) arguments = [.. arguments, "--timeout", "1m"];
-        if (ToolProcess.IsOtherBuild) return await ToolProcess.RunAsync(environment, arguments);
+        return ToolProcess.IsOtherBuild ? await ToolProcess.RunAsync(environment, arguments) : await RunHereAsync(environment, arguments, answer: null);
+    }
 
+    /// <summary>Runs the tool as a registry admin at a terminal, who gives this answer to a confirmation.</summary>
+    public static Task<ToolRun> AnswerAsync(this RunningCluster cluster, bool answer, string words) => RunHereAsync(
+        new Dictionary<string, string>(),
+        [.. words.Split(' '), "--endpoints", cluster.EndPoints, "--token-file", cluster.TokenFile, "--timeout", "1m"],
+        _ => answer);
+
+    private static async Task<ToolRun> RunHereAsync(IReadOnlyDictionary<string, string> environment, string[] arguments, Func<string, bool>? answer)
+    {
         using var output = new StringWriter { NewLine = "\n" };
         using var error = new StringWriter { NewLine = "\n" };
         using var limit = new CancellationTokenSource(2 * Wait.Limit);
         var settings = new Settings(environment.GetValueOrDefault, environment.GetValueOrDefault("XDG_CONFIG_HOME", AppContext.BaseDirectory));
-        var exitCode = await Task.Run(() => CommandLine.RunAsync(arguments, new(output, error), settings, output, limit.Token));
+        var exitCode = await Task.Run(() => CommandLine.RunAsync(arguments, new(output, error) { Answer = answer }, settings, output, limit.Token));
         Assert.False(limit.IsCancellationRequested, $"membership {string.Join(' ', arguments)} did not end.\n{output}{error}");
         return new(string.Join(' ', arguments), exitCode, $"{output}", $"{error}");
     }

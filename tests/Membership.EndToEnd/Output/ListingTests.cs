@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Membership.Cli.Output;
-using Spectre.Console;
 using Xunit;
 
 namespace Membership.EndToEnd.Output;
@@ -39,11 +38,17 @@ public sealed class ListingTests
     public void Each_step_has_its_own_line()
     {
         using var text = new StringWriter();
-        var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), Ansi = AnsiSupport.No, Interactive = InteractionSupport.No });
-        console.Write(TableFormat.Of(new Fields { { "next", Steps }, { "columns", Columns } }));
-        var lines = text.ToString().ReplaceLineEndings("\n").Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
-        Assert.Equal([$"next {Steps[0]}", Steps[1], $"columns {string.Join(',', Columns)}"], lines);
+        new Terminal(text, TextWriter.Null).Write(TableFormat.Of(new Fields { { "next", Steps }, { "columns", Columns } }));
+        Assert.Equal($"next     {Steps[0]}\n         {Steps[1]}\ncolumns  {string.Join(',', Columns)}\n", $"{text}");
+    }
+
+    [Fact]
+    public void One_long_line_does_not_inflate_a_large_plan()
+    {
+        string[] lines = [new('x', 10_000), .. Enumerable.Range(1, 20_000).Select(node => $"~ ops: node {node} tags: [] -> [laptop]")];
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        new Terminal(TextWriter.Null, TextWriter.Null).Write(TableFormat.Of(new Fields { { "changes", lines } }));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 32 << 20);
     }
 
     [Trait("Category", "Slow")]
