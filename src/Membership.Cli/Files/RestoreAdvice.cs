@@ -25,6 +25,8 @@ internal static class RestoreAdvice
         yield return $"all changes after revision {state.Revision} ({Timestamp.OfMilliseconds(state.ClusterTime)}) are undone, so repeat those that ended access";
         yield return "kicked and demoted members have their roles again: check them with 'membership export'";
         yield return "deregistered nodes, replaced node keys, replaced tokens of networks and revoked invites are valid again";
+        yield return "later suspensions, expiries, tags and peer rules are undone, so members may have peers that they had lost: set them again";
+        yield return "numbers that were allocated later are free again, so two machines can get one address: enrol the affected machines again";
         foreach (var key in StoredToken.AllOf(state).Where(token => token.KeyId is not null && !cluster.Lacks(token.Verifier.Salt.SecretIdStart())))
             yield return $"join key {key.KeyId} of {key.NetworkName} may have been revoked or used up: 'membership join-key revoke {key.Network} {key.KeyId}'";
     }

@@ -25,6 +25,7 @@ public sealed class BackupTests(RunningCluster cluster)
         Assert.Equal($"{saved.GetProperty("revision")}", first.Value("revision"));
         var second = (await RestoreAsync("b", "new", "-o", "json")).Document();
         Assert.Equal(first.Value("digest"), second.GetProperty("digest").GetString());
+        Assert.Matches("(?s)suspensions.*peer rules.*numbers", $"{second.GetProperty("revived")}");
         Assert.Contains($"join-key revoke {network} {key}'", $"{second.GetProperty("revived")}", StringComparison.Ordinal);
         Assert.Contains("kicked", first.Output, StringComparison.Ordinal);
         Assert.Contains($"issuer new instead of {RunningCluster.ClusterId}", $"{second.GetProperty("peers")}", StringComparison.Ordinal);
