@@ -3,12 +3,13 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Membership.Cli.Errors;
 using Membership.Cli.Infrastructure;
+using Membership.Cli.Output;
 using Membership.Client;
 using Membership.Protocol.Json;
 
 namespace Membership.Cli.Commands;
 
-/// <summary>Reads a file that describes networks. Every error names the line and the field.</summary>
+/// <summary>Reads a file that describes networks. Every error names the line, the field and its value.</summary>
 internal sealed partial class PlanFile
 {
     private const int MebibytesMax = 256;
@@ -51,17 +52,28 @@ internal sealed partial class PlanFile
     public ToolException Explain(PlanException fault)
     {
         var (place, line) = (fault.Place, "");
+        var found = "";
         if (_objects.TryGetValue(place.Network, out var network))
         {
             var members = ListOf(network, "members", item => ObjectOf(item, MemberExample, MemberKeys));
             var member = members?.FindLast(fields => fields["node_id"].TryGetNumber(uint.MaxValue, out var id) && id == place.Member?.Value);
             line = $"{_file.PlaceOf(member ?? network, place.Field)}: ";
+
+            // The registry's rejection has only a code.
+            if (fault.Problem == fault.Code.ToText()) found = Found((member ?? network)[place.Field]);
         }
 
-        var message = $"{line}{place}: {fault.Problem}";
-        return fault.Code == Code.InvalidArgument
-            ? ToolException.WrongArgument($"{message}, correct it")
-            : new(ExitCode.Refused, fault.Code.ToName(), $"{message}, {Advice.For(fault.Code)}");
+        var message = $"{line}{place}: {fault.Problem}{found}";
+        if (fault.Code == Code.InvalidArgument) return ToolException.WrongArgument($"{message}, correct it");
+        var advice = fault.Code is Code.TagInvalid or Code.TooManyTags ? "correct it" : Advice.For(fault.Code);
+        return new(ExitCode.Refused, fault.Code.ToName(), $"{message}, {advice}");
+    }
+
+    private static string Found(JsonValue value)
+    {
+        if (value.IsAbsent) return "";
+        var lines = SafeText.Shorten(Encoding.UTF8.GetString(value.Raw.Span)).Split('\n', StringSplitOptions.TrimEntries);
+        return $" (found {string.Join(' ', lines)})";
     }
 
     // The result is the same for every layout of the file.
@@ -79,6 +91,10 @@ internal sealed partial class PlanFile
     [GeneratedRegex(@"\\(?:u([0-9A-F]{4})|.)")]
     private static partial Regex Escape();
 
+    private ToolException Wrong(JsonObject fields, string name, string problem) => _file.Wrong(fields, new(name, problem + Found(fields[name])));
+
+    private ToolException Wrong(JsonValue value, string problem) => _file.Wrong(value, problem + Found(value));
+
     private NetworkDescription ReadNetwork(JsonValue item)
     {
         var fields = ObjectOf(item, NetworkExample, NetworkKeys);
@@ -87,7 +103,7 @@ internal sealed partial class PlanFile
         return new(name)
         {
             JoinRule = TextOf(fields, "join_rule") is not { } word ? null
-                : JoinRuleText.TryParse(word, out var rule) ? rule : throw _file.Wrong(fields, new("join_rule", "must be open, token, invite or approval")),
+                : JoinRuleText.TryParse(word, out var rule) ? rule : throw Wrong(fields, "join_rule", "must be open, token, invite or approval"),
             RenamedFrom = TextOf(fields, "renamed_from"),
             Enterprise = FlagOf(fields, "enterprise"),
             MaxMembers = fields["max_members"].IsAbsent ? null : NumberOf(fields["max_members"], "max_members"),
@@ -103,7 +119,7 @@ internal sealed partial class PlanFile
 
     private TagPair ReadPair(JsonValue item) => item.Token == JsonTokenType.String && TagPair.TryParse(item.ToText(), out var pair)
         ? pair
-        : throw _file.Wrong(item, "each of peer_rules must be a pair of tags such as \"laptop:server\"");
+        : throw Wrong(item, "each of peer_rules must be a pair of tags such as \"laptop:server\"");
 
     private string? ReadExprPolicy(JsonObject fields) => fields["expr_policy"] switch
     {
@@ -111,16 +127,16 @@ internal sealed partial class PlanFile
         { Token: JsonTokenType.Null } => "",
         { Token: JsonTokenType.StartObject } document => Compact(document),
         { Token: JsonTokenType.String } text when ExprPolicyJson.IsValid(text.ToUtf8().ToArray(), needsRules: false) => text.ToText(),
-        _ => throw _file.Wrong(fields, new("expr_policy", "must be an object, or null for none")),
+        _ => throw Wrong(fields, "expr_policy", "must be an object, or null for none"),
     };
 
     private MemberDescription ReadMember(JsonValue item)
     {
         var fields = ObjectOf(item, MemberExample, MemberKeys);
-        if (!fields["node_id"].TryGetNumber(int.MaxValue, out var node) || node == 0) throw _file.Wrong(fields, new("node_id", "must be the id of a node"));
+        if (!fields["node_id"].TryGetNumber(int.MaxValue, out var node) || node == 0) throw Wrong(fields, "node_id", "must be the id of a node");
         Role? role = TextOf(fields, "role") is not { } word ? null
-            : word.Length > 0 && RoleText.TryParse(word, out var known) ? known : throw _file.Wrong(fields, new("role", "must be owner, admin or member"));
-        var tags = ListOf(fields, "tags", tag => tag.Token == JsonTokenType.String ? tag.ToText() : throw _file.Wrong(tag, "each of tags must be a text"));
+            : word.Length > 0 && RoleText.TryParse(word, out var known) ? known : throw Wrong(fields, "role", "must be owner, admin or member");
+        var tags = ListOf(fields, "tags", tag => tag.Token == JsonTokenType.String ? tag.ToText() : throw Wrong(tag, "each of tags must be a text"));
         return new(new((uint)node), role, tags)
         {
             Expiry = ReadExpiry(fields),
@@ -134,14 +150,14 @@ internal sealed partial class PlanFile
         { IsAbsent: true } => null,
         { Token: JsonTokenType.String } text when Parsing.Expiry(text.ToText()) is { } expiry && (expiry.IsDate || expiry == Expiry.Never) => expiry,
         var number when number.TryGetNumber(UnixSecondsMax, out var seconds) && seconds >= UnixSecondsMin => Expiry.At(DateTimeOffset.FromUnixTimeSeconds((long)seconds)),
-        _ => throw _file.Wrong(fields, new("expires_at", "must be a date such as \"2030-12-31T18:00:00Z\", Unix seconds, or \"never\"")),
+        _ => throw Wrong(fields, "expires_at", "must be a date such as \"2030-12-31T18:00:00Z\", Unix seconds, or \"never\""),
     };
 
     private bool? FlagOf(JsonObject fields, string name) => fields[name] switch
     {
         { IsAbsent: true } => null,
         { Token: JsonTokenType.True or JsonTokenType.False } flag => flag.Token == JsonTokenType.True,
-        _ => throw _file.Wrong(fields, new(name, "must be true or false")),
+        _ => throw Wrong(fields, name, "must be true or false"),
     };
 
     // An unknown field is refused, because its author expects an effect.
@@ -161,16 +177,16 @@ internal sealed partial class PlanFile
     {
         { IsAbsent: true } => null,
         { Token: JsonTokenType.String } text => text.ToText(),
-        _ => throw _file.Wrong(fields, new(name, "must be a text")),
+        _ => throw Wrong(fields, name, "must be a text"),
     };
 
     private uint NumberOf(JsonValue value, string name) =>
-        value.TryGetNumber(uint.MaxValue, out var number) ? (uint)number : throw _file.Wrong(value, $"{name} must be a whole number");
+        value.TryGetNumber(uint.MaxValue, out var number) ? (uint)number : throw Wrong(value, $"{name} must be a whole number");
 
     private List<T>? ListOf<T>(JsonObject fields, string name, Func<JsonValue, T> read)
     {
         if (fields[name].IsAbsent) return null;
-        if (fields[name].Token != JsonTokenType.StartArray) throw _file.Wrong(fields, new(name, "must be a list"));
+        if (fields[name].Token != JsonTokenType.StartArray) throw Wrong(fields, name, "must be a list");
         var items = new JsonArray(fields[name]);
         List<T> all = [];
         while (items.TryRead(out var item)) all.Add(read(item));

@@ -58,8 +58,7 @@ internal static class ValueCommands
     [
         new ChangeCommand(
             "value set", "Creates or replaces a value.", [Name, Content, Kind, Network, Of],
-            (context, registry) => context.ShowAsync(
-                registry.Client.SetValueAsync(ScopeOf(context), context.Get(Name), ContentOf(context), context.Cancel), ToFields)),
+            SetAsync),
 
         new ChangeCommand(
             "value allocate", "Gives a node or a member a free number of a range as a unique value, or shows the number that it has.",
@@ -92,13 +91,21 @@ internal static class ValueCommands
         new RegistryCommand("value declarations", "Lists the names that have rules.", [ConnectionOptions.Consistency], ListDeclarationsAsync),
     ];
 
+    private static Task SetAsync(CommandContext context, RegistryConnection registry)
+    {
+        var change = context.ShowAsync(registry.Client.SetValueAsync(ScopeOf(context), context.Get(Name), ContentOf(context), context.Cancel), ToFields);
+        return new ValueErrors(context, registry.Client, ScopeOf(context), context.Get(Name)).ExplainAsync(change);
+    }
+
     private static Task AllocateAsync(CommandContext context, RegistryConnection registry)
     {
-        if (context.Get(Last) < context.Get(First)) throw ToolException.WrongArgument("LAST is below FIRST, correct the range");
+        var (first, last) = (context.Get(First), context.Get(Last));
+        if (last < first) throw ToolException.WrongArgument($"LAST ({last}) is below FIRST ({first}), correct the range");
         var scope = new Scope(context.Get(Network), context.Get(Holder));
-        return context.ShowAsync(
-            registry.Client.AllocateValueAsync(scope, context.Get(Name), context.Get(First), context.Get(Last), context.Cancel),
+        var change = context.ShowAsync(
+            registry.Client.AllocateValueAsync(scope, context.Get(Name), first, last, context.Cancel),
             held => new() { { "name", context.Get(Name) }, { "number", held.Number }, { "existing", held.Existing } });
+        return new ValueErrors(context, registry.Client, scope, context.Get(Name)) { Range = $"{first} to {last}" }.ExplainAsync(change);
     }
 
     private static Task ListAsync(CommandContext context, RegistryConnection registry)

@@ -36,6 +36,9 @@ internal static class RegistryErrors
         return new(refused.MayRetry ? ExitCode.Unavailable : ExitCode.Refused, code, $"{message}, {Advice.ForRequest(refused)}");
     }
 
+    /// <summary>Returns the error for a rejection whose cause the command has found. Its code and exit code are the usual ones.</summary>
+    public static ToolException Explained(MembershipRequestException rejected, string message) => new(ExitCode.Refused, rejected.CodeName ?? "error", message);
+
     /// <summary>Returns the error for the case that no replica can be used.</summary>
     /// <param name="failures">One failure for each replica, and at least one.</param>
     public static ToolException NoReplica(IReadOnlyList<ConnectionFailure> failures)

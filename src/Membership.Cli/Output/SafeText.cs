@@ -9,6 +9,11 @@ namespace Membership.Cli.Output;
 /// </summary>
 internal static class SafeText
 {
+    private const int QuotedMax = 80;
+
+    /// <summary>Returns the start of a value that an error quotes.</summary>
+    public static string Shorten(string text) => text.Length <= QuotedMax ? text : $"{string.Concat(text.EnumerateRunes().Take(QuotedMax))}...";
+
     /// <summary>Returns the text with such characters written as <c>\u{…}</c>.</summary>
     public static string Of(string text)
     {
