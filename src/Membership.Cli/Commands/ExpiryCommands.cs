@@ -9,6 +9,9 @@ namespace Membership.Cli.Commands;
 /// <summary>The commands that end memberships and nodes at a later time.</summary>
 internal static class ExpiryCommands
 {
+    // Each network takes up to two queries.
+    private const int NetworksMax = 100;
+
     private const string LifetimeForms = "a time of 30s or more, such as 5m, or off";
 
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
@@ -47,15 +50,27 @@ internal static class ExpiryCommands
         await context.ShowAsync(
             registry.Client.SetMemberExpiryAsync(network, context.Get(Node), expiry, context.Cancel),
             set => new() { { "network_id", set.Network }, { "target_node_id", set.Target }, { "expires_at", Timestamp.OfEnd(set.ExpiresAt) } });
-        if (expiry != Expiry.Never) await WaysBack.WarnOfRuleOrKeyAsync(context, registry.Client, network);
+        if (expiry == Expiry.Never) return;
+        var reads = new OptionalReads(registry.Client, context.Cancel);
+        var rule = (await reads.NetworkAsync(network))?.JoinRule;
+        var way = rule switch { JoinRule.Open => "the network is open", JoinRule.Token => "it may know the join token", _ => null };
+        if (way is null) await WarnOfKeysAsync(context, reads, network);
+        else context.Terminal.WriteError($"warning: the node can join again without this expiry, because {way}");
     }
 
     private static async Task SetNodeExpiryAsync(CommandContext context, RegistryConnection registry)
     {
         var (node, expiry) = (context.Get(Node), context.Get(End));
         await context.ShowAsync(registry.Client.SetNodeExpiryAsync(node, expiry, context.Cancel), ToFields);
-        if (expiry != Expiry.Never && await WaysBack.FindNodeAsync(context, registry.Client, node) is { } found)
-            await WaysBack.WarnOfKeyAsync(context, registry.Client, found.Networks);
+        var reads = new OptionalReads(registry.Client, context.Cancel);
+        if (expiry == Expiry.Never || await reads.NodeAsync(node) is not { } found) return;
+        foreach (var network in found.Networks.Take(NetworksMax)) await WarnOfKeysAsync(context, reads, network);
+    }
+
+    private static async Task WarnOfKeysAsync(CommandContext context, OptionalReads reads, NetworkId network)
+    {
+        var keys = await AdmittingKeys.ReadAsync(reads, network, [context.Get(Node)], await reads.KeysAsync(network) ?? []);
+        foreach (var warning in keys.Warnings()) context.Terminal.WriteError($"warning: {warning}");
     }
 
     private static Fields ToFields(NodeExpiry node) => new() { { "node_id", node.Node }, { "expires_at", Timestamp.OfEnd(node.ExpiresAt) } };

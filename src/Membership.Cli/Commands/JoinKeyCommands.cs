@@ -129,7 +129,7 @@ internal static class JoinKeyCommands
                 { "member_lifetime_s", (long?)created.MemberLifetime?.TotalSeconds },
                 { "enrols", created.Enrols },
                 { "node_lifetime_s", (long?)created.NodeLifetime?.TotalSeconds },
-            });
+            }).ExplainTagsAsync(key.Tags);
         if (key is { MemberLifetime: not null, Uses: not 1 })
             context.Terminal.WriteError($"warning: a guest can rejoin under a new key pair with a new lifetime, give each its own key with {Uses.Name} 1");
     }

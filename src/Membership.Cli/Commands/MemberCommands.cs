@@ -63,23 +63,9 @@ internal static class MemberCommands
 
         new ChangeCommand(
             "member leave", "Ends a node's membership of a network. For the node itself and registry admins.", [Network, Node, CommonOptions.Yes],
-            async (context, registry) =>
-            {
-                var (network, node) = (context.Get(Network), context.Get(Node));
-                context.Confirm($"node {node} will leave network {network} and lose its tags and invites there");
-                await context.ShowAsync(registry.Client.LeaveNetworkAsync(node, network, context.Cancel), left => new() { { "network_id", left } });
-                await WaysBack.AfterDepartureAsync(context, registry.Client, network, node);
-            }),
+            LeaveAsync),
 
-        new ChangeCommand(
-            "member kick", "Removes a member from an enterprise network.", [Network, Node, CommonOptions.Yes],
-            async (context, registry) =>
-            {
-                var (network, node) = (context.Get(Network), context.Get(Node));
-                context.Confirm($"node {node} will be removed from network {network} and lose its tags and invites there");
-                await context.ShowAsync(registry.Client.KickMemberAsync(network, node, context.Cancel), NetworkFields.Of);
-                await WaysBack.AfterDepartureAsync(context, registry.Client, network, node);
-            }),
+        new ChangeCommand("member kick", "Removes a member from an enterprise network.", [Network, Node, CommonOptions.Yes], KickAsync),
 
         new RegistryCommand(
             "member role", "Shows a member's role.", [Network, Node, ConnectionOptions.Consistency],
@@ -112,9 +98,37 @@ internal static class MemberCommands
             }),
     ];
 
+    private static Task LeaveAsync(CommandContext context, RegistryConnection registry)
+    {
+        var (network, node) = (context.Get(Network), context.Get(Node));
+        var change = new RiskyChange(context, registry)
+        {
+            Trial = new Transaction().LeaveNetwork(node, network),
+            Consequence = $"node {node} will leave network {network} and lose its tags, values and invites there",
+            Network = network,
+            Leaving = node,
+        };
+        return change.RunAsync(() => context.ShowAsync(
+            registry.Client.LeaveNetworkAsync(node, network, context.Cancel), left => new() { { "network_id", left } }));
+    }
+
+    private static Task KickAsync(CommandContext context, RegistryConnection registry)
+    {
+        var (network, node) = (context.Get(Network), context.Get(Node));
+        var change = new RiskyChange(context, registry)
+        {
+            Trial = new Transaction().KickMember(network, node),
+            Consequence = $"node {node} will be removed from network {network} and lose its tags, values and invites there",
+            Network = network,
+            Leaving = node,
+        };
+        return change.RunAsync(() => context.ShowAsync(registry.Client.KickMemberAsync(network, node, context.Cancel), NetworkFields.Of));
+    }
+
     private static Task ListAsync(CommandContext context, RegistryConnection registry)
     {
         var (network, role, tag) = (context.Get(Network), context.Get(Role), context.Get(Tag));
+        if (tag is not null && TagFormat.FindProblem([tag]) is { } problem) context.Terminal.WriteError($"warning: {problem}");
         var members = registry.Client.EnumerateNodesAsync(network, registry.ReadOptions, context.Cancel)
             .Where(member => (role is null || member.Role.ToText() == role) && (tag is null || member.Tags.Contains(tag)))
             .Select(member => new Fields
@@ -145,9 +159,10 @@ internal static class MemberCommands
         {
             case ({ } node, { } option):
                 var list = Parsing.List(context.Get(option));
-                return option == NewTags ? context.ShowAsync(registry.Client.SetMemberTagsAsync(network, node, list, context.Cancel), ToFields)
+                var change = option == NewTags ? context.ShowAsync(registry.Client.SetMemberTagsAsync(network, node, list, context.Cancel), ToFields)
                     : option == AddedTags ? context.ShowAsync(registry.Client.AddMemberTagsAsync(network, node, list, context.Cancel), NetworkFields.Of)
                     : context.ShowAsync(registry.Client.RemoveMemberTagsAsync(network, node, list, context.Cancel), NetworkFields.Of);
+                return change.ExplainTagsAsync(list);
             case ({ } node, null):
                 return context.ShowAsync(registry.Client.GetMemberTagsAsync(network, node, registry.ReadOptions, context.Cancel), ToFields);
             case (null, null):

@@ -126,17 +126,19 @@ internal static class NodeCommands
             [Node, AllowReturn, CommonOptions.Yes], DeregisterAsync),
     ];
 
-    private static async Task DeregisterAsync(CommandContext context, RegistryConnection registry)
+    private static Task DeregisterAsync(CommandContext context, RegistryConnection registry)
     {
         var id = context.Get(Node);
-        context.Confirm($"node {id} will leave every network and lose its id permanently");
-        var node = await WaysBack.FindNodeAsync(context, registry.Client, id);
-        await context.ShowAsync(
-            registry.Client.DeregisterNodeAsync(id, context.Get(AllowReturn), context.Cancel),
-            removed => new() { { "node_id", removed.Node }, { "existing", removed.Existing } });
-        if (node is null) return;
-        await WaysBack.WarnOfAllTokensAsync(context, registry.Client, id);
-        if (!context.Get(AllowReturn)) await WaysBack.WarnOfKeyAsync(context, registry.Client, node.Networks);
-        await WaysBack.NoteRemovalsAsync(context, registry.Client, node.Networks, node.PublicKey);
+        var allowsReturn = context.Get(AllowReturn);
+        var change = new RiskyChange(context, registry)
+        {
+            Trial = new Transaction().DeregisterNode(id, allowsReturn),
+            Consequence = $"node {id} will leave every network and lose its id and its values permanently",
+            Leaving = id,
+            AllowsReturn = allowsReturn,
+        };
+        return change.RunAsync(() => context.ShowAsync(
+            registry.Client.DeregisterNodeAsync(id, allowsReturn, context.Cancel),
+            removed => new() { { "node_id", removed.Node }, { "existing", removed.Existing } }));
     }
 }

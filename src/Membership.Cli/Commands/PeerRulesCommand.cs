@@ -21,25 +21,25 @@ internal static class PeerRulesCommand
 
     public static ToolCommand Create() => new ChangeCommand(
         "network peer-rules", "Shows or replaces the pairs of tags that decide which members are peers.",
-        [Network, NewRules, Nobody, ConnectionOptions.Consistency], RunAsync);
+        [Network, NewRules, Nobody, CommonOptions.Yes, ConnectionOptions.Consistency], RunAsync);
 
-    private static async Task RunAsync(CommandContext context, RegistryConnection registry)
+    private static Task RunAsync(CommandContext context, RegistryConnection registry)
     {
         var network = context.Get(Network);
         if (context.Has(NewRules) && context.Get(Nobody)) throw ToolException.WrongArgument("--set and --nobody exclude each other, set one of them");
         var rules = context.Get(Nobody) ? PeerRules.Nobody : context.Get(NewRules);
-        if (rules is null)
+        if (rules is null) return ShowAsync(context, registry, network);
+        var change = new RiskyChange(context, registry)
         {
-            rules = (await registry.Client.GetNetworkAsync(network, registry.ReadOptions, context.Cancel)).Require().PeerRules;
-            context.Show(new() { { "network_id", network }, { "pairs", rules } });
-        }
-        else
-        {
-            await context.ShowAsync(
-                registry.Client.SetPeerRulesAsync(network, rules, context.Cancel), set => new() { { "network_id", network }, { "pairs", set.Rules } });
-        }
+            Trial = new Transaction().SetPeerRules(network, rules),
+            Consequence = $"the peer rules of network {network} will be replaced",
+            Network = network,
+            Rules = rules,
+        };
+        return change.RunAsync(SetAsync).ExplainTagsAsync(Mesh.TagsOf(rules));
 
-        await WarnOfUnusedTagsAsync(context, registry.Client, network, rules);
+        Task SetAsync() => context.ShowAsync(
+            registry.Client.SetPeerRulesAsync(network, rules, context.Cancel), set => new() { { "network_id", network }, { "pairs", set.Rules } });
     }
 
     // An empty list is refused, because it may be a variable that a script has forgotten to set.
@@ -55,21 +55,13 @@ internal static class PeerRulesCommand
         return new PeerRules(pairs) is { Pairs.Length: > 0 and <= PeerRules.PairsMax } rules ? rules : null;
     }
 
-    private static async Task WarnOfUnusedTagsAsync(CommandContext context, MembershipClient client, NetworkId network, PeerRules rules)
+    private static async Task ShowAsync(CommandContext context, RegistryConnection registry, NetworkId id)
     {
-        var unused = new SortedSet<string>(rules.Pairs.SelectMany(pair => new[] { pair.First, pair.Second }), StringComparer.Ordinal);
-        unused.Remove(TagPair.Any);
-        try
-        {
-            await using var members = client.EnumerateNodesAsync(network, cancel: context.Cancel).GetAsyncEnumerator(context.Cancel);
-            while (unused.Count > 0 && await members.MoveNextAsync()) unused.ExceptWith(members.Current.Tags);
-        }
-        catch (MembershipRequestException)
-        {
-            // The command has succeeded, and a warning must not fail it.
-            return;
-        }
-
-        foreach (var tag in unused) context.Terminal.WriteError($"warning: no member of network {network} has the tag {tag}");
+        var network = (await registry.Client.GetNetworkAsync(id, registry.ReadOptions, context.Cancel)).Require();
+        context.Show(new() { { "network_id", id }, { "pairs", network.PeerRules } });
+        if (network.PeerRules.IsDefault) return;
+        var reads = new OptionalReads(registry.Client, context.Cancel);
+        var preview = await AccessPreview.ReadAsync(reads, new(network.Name, network) { Rules = network.PeerRules, Members = await reads.MembersAsync(id) });
+        foreach (var warning in preview.Warnings) context.Terminal.WriteError(RiskyChange.LineOf(network.Name, warning));
     }
 }

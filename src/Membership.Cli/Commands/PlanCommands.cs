@@ -79,7 +79,8 @@ internal static class PlanCommands
         if (needsParts && !(context.Terminal.CanAsk && context.Terminal.Ask($"{TooLarge(plan)}. Apply it network by network?", context.Cancel)))
             throw new ToolException(ExitCode.NotConfirmed, "not_confirmed", $"{TooLarge(plan)}, set --in-parts to apply it network by network");
         var deleted = plan.DeletedNetworks == 0 ? "" : $"{plan.DeletedNetworks} networks will be deleted, ";
-        context.Confirm($"in cluster {plan.Cluster}, {deleted}{Count(plan, AccessEffect.Gains)} memberships will begin, and {Count(plan, AccessEffect.Loses)} will end");
+        var memberships = $"{Count(plan, AccessEffect.Gains)} memberships will begin, and {Count(plan, AccessEffect.Loses)} will end";
+        context.Confirm($"in cluster {plan.Cluster}, {deleted}{memberships}; {plan.Peers.Gained} pairs of peers will be gained, and {plan.Peers.Lost} lost");
         return true;
     }
 
@@ -114,6 +115,8 @@ internal static class PlanCommands
         { "atomic", plan.IsAtomic },
         { "gain", Count(plan, AccessEffect.Gains) },
         { "lose", Count(plan, AccessEffect.Loses) },
+        { "peers_gained", plan.Peers.Gained },
+        { "peers_lost", plan.Peers.Lost },
         { "changes", format == OutputFormat.Json ? plan.Changes.Select(FieldsOf) : plan.Changes.Select(change => $"{change}").ToArray() },
         { "remarks", format == OutputFormat.Json ? plan.Remarks.Select(FieldsOf) : plan.Remarks.Select(remark => $"{remark}").ToArray() },
         { "cluster", plan.Cluster },

@@ -63,6 +63,19 @@ internal static class RequestResults
         return (Done<T>)outcome;
     }
 
+    /// <summary>Waits for a change. If the registry rejects one of its tags, the error names the tag and the accepted format.</summary>
+    public static async Task ExplainTagsAsync(this Task change, IEnumerable<string> tags)
+    {
+        try
+        {
+            await change;
+        }
+        catch (MembershipRequestException e) when (e.Code == Code.TagInvalid && TagFormat.FindProblem(tags) is { } problem)
+        {
+            throw RegistryErrors.Explained(e, $"{problem}, correct it");
+        }
+    }
+
     /// <summary>Waits until a request has succeeded. Then shows its answer, the revision and, after a change, the request id.</summary>
     /// <inheritdoc cref="DoneAsync"/>
     public static async Task ShowAsync<T>(this CommandContext context, Task<ClientOutcome<T>> request, Func<T, Fields> toFields)

@@ -19,6 +19,9 @@ internal sealed class CommandContext(ParseResult parsed, Terminal terminal, Sett
     /// <summary>The fields that <see cref="Show"/> appends to a result.</summary>
     public Fields Appendix { get; } = [];
 
+    /// <summary>True when <see cref="Confirm"/> asks the user.</summary>
+    public bool WillAsk => terminal.CanAsk && !Get(CommonOptions.Yes) && !Get(CommonOptions.DryRun);
+
     /// <summary>Returns the value of an argument. The parser guarantees that a required argument has a value.</summary>
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
 

@@ -2,7 +2,7 @@ namespace Membership.Client;
 
 /// <summary>A network as the registry has it.</summary>
 /// <param name="Info">The answer about the network itself.</param>
-/// <param name="Settings">All settings, without members.</param>
+/// <param name="Settings">All settings, without members. Default peer rules are null, because plan ids depend on that.</param>
 /// <param name="Members">All members, in the order in which they joined.</param>
 internal sealed record HeldNetwork(NetworkInfo Info, NetworkDescription Settings, IReadOnlyList<MemberInfo> Members)
 {

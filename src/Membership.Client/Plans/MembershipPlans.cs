@@ -63,8 +63,8 @@ public static class MembershipPlans
         foreach (var some in parts.Chunk(HeldNetwork.ParallelReads)) await Task.WhenAll(some.Select(part => part.ListLossesAsync(membership, cancel))).ConfigureAwait(false);
 
         var unlisted = isRead[false].Select(info => new PlanRemark(info.Name, null, "is not listed, and stays"));
-        var plan = new Plan(membership, parts, IdOf(cluster, held, networks, parts, basis), unlisted) { Cluster = cluster };
-        await plan.CheckAsync(cancel).ConfigureAwait(false);
+        var plan = new Plan(membership, parts, IdOf(cluster, held, networks, parts, basis)) { Cluster = cluster };
+        await plan.PreviewAsync(unlisted, cancel).ConfigureAwait(false);
         return plan;
     }
 
@@ -91,7 +91,10 @@ public static class MembershipPlans
         var kept = await ReadRevisionAsync(membership, new() { Limit = 1, AtRevision = 0, MinRevision = current }, cancel).ConfigureAwait(false);
         var options = new QueryOptions { AtRevision = kept };
         var networks = await HeldNetwork.ReadAsync(membership, await HeldNetwork.ListAsync(membership, options, cancel).ConfigureAwait(false), options, cancel).ConfigureAwait(false);
-        return [.. networks.Select(network => network.Describe() with { Cluster = cluster }).OrderBy(network => network.Name, StringComparer.Ordinal)];
+
+        // Null would mean "leave unchanged", so a rollback would remove the tags and keep the rules that depend on them.
+        var exported = networks.Select(network => network.Describe() with { Cluster = cluster, PeerRules = network.Info.PeerRules });
+        return [.. exported.OrderBy(network => network.Name, StringComparer.Ordinal)];
     }
 
     // Only admins may list all nodes. A caller with fewer rights would get an incomplete picture, so this query refuses it.

@@ -37,7 +37,7 @@ public sealed record NetworkDescription(string Name)
     /// <summary>The members. A new network needs an owner among them.</summary>
     public IReadOnlyList<MemberDescription>? Members { get; init; }
 
-    /// <summary>The peer rules. An export leaves them null when they are the default.</summary>
+    /// <summary>The peer rules. An export always sets them, so that applying it also restores the default.</summary>
     public PeerRules? PeerRules { get; init; }
 }
 

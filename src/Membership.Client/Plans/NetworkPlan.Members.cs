@@ -79,12 +79,6 @@ internal sealed partial class NetworkPlan
         return _basis.IsLasting(member) ? "" : " until its lease lapses";
     }
 
-    private void RemarkOnTokens(NodeId removed)
-    {
-        if (_info?.AdminTokenSetBy == removed) Remark("has set the network's admin token, which stays valid", removed);
-        if (_info?.JoinTokenSetBy == removed && _wanted.JoinRule is null or JoinRule.Token) Remark("has set the join token, which stays valid", removed);
-    }
-
     // Sets the owner, removes and suspends members, and replaces the peer rules.
     private void MakeRoom(NodeId? owner)
     {
@@ -117,7 +111,6 @@ internal sealed partial class NetworkPlan
         Note("loses access", node, AccessEffect.Loses);
         Removes(all => all.OfMember(node, leaves: true));
         Add("members", (all, network) => all.LeaveNetwork(node, network));
-        RemarkOnTokens(node);
         _members.Remove(node);
     }
 
@@ -156,6 +149,10 @@ internal sealed partial class NetworkPlan
             if (!member.IsOptional && _held.TryGetValue(member.Node, out var present) && present.ExpiresAt != present.OwnExpiresAt)
                 Remark("expires with its registration, and then stops the plan unless it is optional", member.Node);
             if (!member.IsSuspended && _suspended.Contains(member.Node)) Remark("is suspended, and stays so", member.Node);
+
+            // The node's suspension hides that of the member, so a step for it would appear in every plan.
+            if (member.IsSuspended && _held.GetValueOrDefault(member.Node) is { IsNodeSuspended: true })
+                Remark("is suspended in all networks, so the plan skips its suspension in this one: suspend the member before resuming the node", member.Node);
             SetTags(member.Node, member.Tags?.Distinct(StringComparer.Ordinal).ToArray());
         }
     }
@@ -213,6 +210,11 @@ internal sealed partial class NetworkPlan
     private void SetTags(NodeId node, string[]? tags)
     {
         if (tags is null || tags.SequenceEqual(_members[node].Tags)) return;
+
+        // The dry run of a large plan does not reach every member.
+        if (tags.Length > Limits.Production.TagsMax)
+            throw new PlanException(new(Name, node, "tags"), Code.TooManyTags, $"a member can have {Limits.Production.TagsMax} tags, not {tags.Length}");
+        if (TagFormat.FindProblem(tags) is { } problem) throw new PlanException(new(Name, node, "tags"), Code.TagInvalid, problem);
         Note($"tags: {ListOf(_members[node].Tags)} -> {ListOf(tags)}", node);
         _members[node] = _members[node] with { Tags = tags };
         if (!_keptTags.TryGetValue(node, out var kept) || !tags.SequenceEqual(kept)) AddTags(node, tags);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Membership.Events;
 using Membership.Protocol.Json;
 
 namespace Membership.Client;
@@ -23,6 +24,11 @@ internal sealed partial class NetworkPlan
     // The settings after the steps so far.
     private NetworkDescription _now;
 
+    // The line with both complete lists of peer rules. Plan ids depend on it, but the preview shows only the difference.
+    private PlannedChange? _rulesChange;
+
+    private List<PlannedChange> _previewed = [];
+
     private NetworkPlan(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis)
     {
         (_wanted, _basis, Id) = (wanted, basis, held?.Id ?? default);
@@ -44,12 +50,15 @@ internal sealed partial class NetworkPlan
 
     public List<PlanStep> Steps { get; } = [];
 
+    /// <summary>The changes that the plan id covers.</summary>
     public List<PlannedChange> Changes { get; private set; } = [];
 
     public List<PlanRemark> Remarks { get; } = [];
 
-    /// <summary>The line that counts the pairs of peers. The id of a plan leaves it out, because it changes with each ephemeral machine.</summary>
-    public List<PlannedChange> Totals { get; } = [];
+    /// <summary>The changes with those of the preview. The plan id omits the preview, because its counts change with each ephemeral machine.</summary>
+    public IEnumerable<PlannedChange> ShownChanges => Changes.Where(change => change != _rulesChange).Concat(_previewed);
+
+    public PeerChange Peers { get; private set; }
 
     public bool IsDeletion { get; private init; }
 
@@ -70,8 +79,7 @@ internal sealed partial class NetworkPlan
         // A change of tags can take two steps, which only a plan with several transactions needs.
         var plan = Make(wanted, held, basis, splitsTags: false);
         if (plan.HasPeerRules && new PlanBatch(stepsMax).Fill(plan.Steps, plan.Id) < plan.Steps.Count) plan = Make(wanted, held, basis, splitsTags: true);
-        plan.RemarkOnPeerRules();
-        plan.CountPeers();
+        if (wanted.PeerRules is null && plan.HasPeerRules) plan.Remark($"keeps its peer rules {ListOf(plan.FormerRules.Pairs)}, which are not listed");
         return plan;
     }
 
@@ -86,7 +94,6 @@ internal sealed partial class NetworkPlan
             plan.Remark("is suspended, which ends with the network", member.Node);
         plan.Add("name", (all, network) => all.DeleteNetwork(network));
         plan._members.Clear();
-        plan.CountPeers();
         return plan;
     }
 
@@ -101,6 +108,32 @@ internal sealed partial class NetworkPlan
         PlannedChange[] WithLosses(PlannedChange change) => _losses.TryGetValue(change, out var find) && string.Join(", ", find(belongings)) is { Length: > 0 } text
             ? [change, new(Name, change.Node, AccessEffect.None, $"loses {text}") { Deletes = true }]
             : [change];
+    }
+
+    /// <summary>Adds the effects on peers, tokens and join keys.</summary>
+    /// <param name="reads">The registry.</param>
+    /// <param name="events">The events of the plan's dry run.</param>
+    public async Task PreviewAsync(OptionalReads reads, IReadOnlyList<Event> events)
+    {
+        HashSet<NodeId> suspending = [.. _suspended.Where(node => _held.GetValueOrDefault(node) is not { IsSuspended: true })];
+        if (!HasPeerRules && suspending.Count == 0 && Changes.All(line => line.Effect == AccessEffect.None)) return;
+
+        // Another join rule discards the join token, whoever has set it.
+        var network = _info is null || _wanted.JoinRule is null or JoinRule.Token ? _info : _info with { JoinTokenSetBy = null };
+        var change = new AccessChange(Name, network)
+        {
+            Rules = IsDeletion ? null : FinalRules,
+            Members = _held,
+            FinalTags = _members.ToDictionary(member => member.Key, member => member.Value.Tags),
+            Leaving = IsDeletion ? [] : [.. _held.Keys.Where(node => !_members.ContainsKey(node))],
+            Suspending = suspending,
+            Events = events,
+        };
+        var preview = await AccessPreview.ReadAsync(reads, change).ConfigureAwait(false);
+        Peers = preview.Peers.GetValueOrDefault();
+        if (HasPeerRules) _previewed = [.. preview.Changes];
+        foreach (var warning in preview.Warnings) Remark(warning.Text, warning.Node);
+        if (reads.Warning is { } incomplete) Remark(incomplete);
     }
 
     private static NetworkPlan Make(NetworkDescription wanted, HeldNetwork? held, PlanBasis basis, bool splitsTags)
@@ -251,28 +284,12 @@ internal sealed partial class NetworkPlan
     {
         var rules = FinalRules;
         if (rules.Equals(FormerRules)) return;
-        if (rules.Pairs.Length > PeerRules.PairsMax) throw Fault("peer_rules", $"a network can have at most {PeerRules.PairsMax} pairs");
-        if (Mesh.TagsOf(rules).FirstOrDefault(tag => !NameRules.IsLabel(tag, Limits.Production.TagBytesMax)) is { } wrong)
-            throw Fault("peer_rules", $"'{wrong}' is neither a tag nor *");
+        if (rules.Pairs.Length > PeerRules.PairsMax)
+            throw Fault("peer_rules", $"a network can have at most {PeerRules.PairsMax} pairs, not {rules.Pairs.Length}");
+        if (TagFormat.FindProblem(Mesh.TagsOf(rules)) is { } problem) throw Fault("peer_rules", problem);
         Note($"peer rules: {ListOf(FormerRules.Pairs)} -> {ListOf(rules.Pairs)}");
+        _rulesChange = Changes[^1];
         Add("peer_rules", (all, network) => all.SetPeerRules(network, rules), bytes: 70 * rules.Pairs.Length);
-    }
-
-    private void RemarkOnPeerRules()
-    {
-        if (_wanted.PeerRules is null && HasPeerRules) Remark($"keeps its peer rules {ListOf(FormerRules.Pairs)}, which are not listed");
-        var unused = Mesh.TagsOf(FinalRules);
-        unused.ExceptWith(_members.Values.SelectMany(member => member.Tags));
-        foreach (var tag in unused) Remark($"no member has the tag {tag} of the peer rules");
-    }
-
-    private void CountPeers()
-    {
-        if (!HasPeerRules || Steps.Count == 0) return;
-        var before = _held.Where(member => !member.Value.IsSuspended).ToDictionary(member => member.Key, member => (IReadOnlyList<string>)member.Value.Tags);
-        var after = _members.Where(member => !_suspended.Contains(member.Key)).ToDictionary(member => member.Key, member => member.Value.Tags);
-        var change = PeerChange.Between(new(FormerRules, before), new(FinalRules, after));
-        Totals.Add(new(Name, null, AccessEffect.None, $"pairs of peers: {change.Gained} gained, {change.Lost} lost"));
     }
 
     // A network keeps its policy, its pre-assigned roles and its suspensions without the flag. So the flag is set for the steps that change them.

@@ -1,8 +1,8 @@
-using System.Collections.Immutable;
+using System.Numerics;
 
 namespace Membership.Client;
 
-/// <summary>The rules of a network and the tags of its members, before or after a plan.</summary>
+/// <summary>The rules of a network and the tags of its members, before or after a change.</summary>
 /// <param name="Rules">The peer rules.</param>
 /// <param name="Tags">The tags of each member that is not suspended.</param>
 internal sealed record Mesh(PeerRules Rules, IReadOnlyDictionary<NodeId, IReadOnlyList<string>> Tags)
@@ -12,53 +12,72 @@ internal sealed record Mesh(PeerRules Rules, IReadOnlyDictionary<NodeId, IReadOn
         new(rules.Pairs.SelectMany(pair => new[] { pair.First, pair.Second }).Where(side => side != TagPair.Any), StringComparer.Ordinal);
 }
 
-/// <summary>The effect of a plan on the peers in one network.</summary>
+/// <summary>The effect of a change on the peers in one network.</summary>
 /// <param name="Gained">The number of pairs of members that become peers.</param>
 /// <param name="Lost">The number of pairs of members that stop being peers.</param>
 internal readonly record struct PeerChange(long Gained, long Lost)
 {
-    /// <summary>Counts the pairs. Members with equal tags before and after form a group, so the time grows with the pairs of groups.</summary>
+    /// <summary>Counts the pairs. Members with equal tags before and after form a group, whose peers are computed once as a bit set.</summary>
     public static PeerChange Between(Mesh before, Mesh after)
     {
-        var namedBefore = Mesh.TagsOf(before.Rules);
-        var namedAfter = Mesh.TagsOf(after.Rules);
-        var groups = before.Tags.Keys.Union(after.Tags.Keys)
-            .CountBy(node => (Before: KeyOf(before, namedBefore, node), After: KeyOf(after, namedAfter, node)))
-            .Select(group => (Before: Place.Of(before.Rules, group.Key.Before), After: Place.Of(after.Rules, group.Key.After), Size: (long)group.Value))
-            .ToArray();
-
+        NodeId[] nodes = [.. before.Tags.Keys.Union(after.Tags.Keys)];
+        var former = new TagIndex(before, nodes);
+        var final = new TagIndex(after, nodes);
         long gained = 0;
         long lost = 0;
-        for (var i = 0; i < groups.Length; i++)
+        foreach (var group in Enumerable.Range(0, nodes.Length).GroupBy(place => (former.KeyOf(nodes[place]), final.KeyOf(nodes[place]))))
         {
-            var one = groups[i];
-            for (var j = i; j < groups.Length; j++)
+            var place = group.First();
+            long size = group.Count();
+            var had = former.PeersOf(nodes[place], place);
+            var has = final.PeersOf(nodes[place], place);
+            for (var word = 0; word < had.Length; word++)
             {
-                var other = groups[j];
-                var pairs = i == j ? one.Size * (one.Size - 1) / 2 : one.Size * other.Size;
-                var wasConnected = one.Before.Sees(other.Before);
-                var isConnected = one.After.Sees(other.After);
-                if (isConnected && !wasConnected) gained += pairs;
-                if (wasConnected && !isConnected) lost += pairs;
+                gained += size * BitOperations.PopCount(has[word] & ~had[word]);
+                lost += size * BitOperations.PopCount(had[word] & ~has[word]);
             }
         }
 
-        return new(gained, lost);
+        // Each pair was counted from both ends.
+        return new(gained / 2, lost / 2);
     }
 
-    // Only the tags of the rules count, so that tags such as host names make no further groups. Null stands for a node that is nobody's peer.
-    private static string? KeyOf(Mesh mesh, SortedSet<string> named, NodeId node) =>
-        mesh.Tags.TryGetValue(node, out var tags) ? string.Join(' ', tags.Where(named.Contains).Order(StringComparer.Ordinal)) : null;
-
-    private readonly record struct Place(ImmutableArray<string>? Tags, TagSight Sight)
+    // Has a bit set of members for each tag of the rules, and one for all members.
+    private sealed class TagIndex
     {
-        public static Place Of(PeerRules rules, string? key)
+        private readonly Mesh _mesh;
+        private readonly Dictionary<string, ulong[]> _holders;
+        private readonly ulong[] _peers;
+
+        public TagIndex(Mesh mesh, NodeId[] nodes)
         {
-            if (key is null) return new(null, TagSight.None);
-            ImmutableArray<string> tags = [.. key.Split(' ', StringSplitOptions.RemoveEmptyEntries)];
-            return new(tags, rules.SightOf(tags));
+            _mesh = mesh;
+            _peers = new ulong[(nodes.Length + 63) / 64];
+            _holders = Mesh.TagsOf(mesh.Rules).Append(TagPair.Any).ToDictionary(tag => tag, _ => new ulong[_peers.Length], StringComparer.Ordinal);
+            foreach (var (place, node) in nodes.Index())
+            {
+                if (!mesh.Tags.TryGetValue(node, out var tags)) continue;
+                foreach (var tag in tags.Where(_holders.ContainsKey).Append(TagPair.Any)) _holders[tag][place / 64] |= 1UL << (place % 64);
+            }
         }
 
-        public bool Sees(Place other) => other.Tags is { } tags && Sight.Includes(tags);
+        // Only the tags of the rules count, so that tags such as host names make no further groups. Null stands for a node that is nobody's peer.
+        public string? KeyOf(NodeId node) =>
+            _mesh.Tags.TryGetValue(node, out var tags) ? string.Join(' ', tags.Where(_holders.ContainsKey).Order(StringComparer.Ordinal)) : null;
+
+        // The next call overwrites the result.
+        public ulong[] PeersOf(NodeId node, int place)
+        {
+            Array.Clear(_peers);
+            if (!_mesh.Tags.TryGetValue(node, out var tags)) return _peers;
+            foreach (var tag in _mesh.Rules.SightOf([.. tags]).Tags)
+            {
+                var holders = _holders[tag];
+                for (var word = 0; word < holders.Length; word++) _peers[word] |= holders[word];
+            }
+
+            _peers[place / 64] &= ~(1UL << (place % 64));
+            return _peers;
+        }
     }
 }

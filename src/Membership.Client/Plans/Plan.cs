@@ -1,19 +1,23 @@
+using Membership.Events;
+
 namespace Membership.Client;
 
 /// <summary>The changes that make the registry match a description. <see cref="MembershipPlans.PlanAsync"/> creates a plan.</summary>
 public sealed class Plan
 {
     private readonly IMembership _membership;
+    private readonly IReadOnlyList<NetworkPlan> _all;
+
+    // The networks that have steps.
     private readonly IReadOnlyList<NetworkPlan> _networks;
 
     // Null when one transaction cannot hold the plan.
     private readonly PlanBatch? _whole = new();
 
-    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, string id, IEnumerable<PlanRemark> remarks)
+    internal Plan(IMembership membership, IReadOnlyList<NetworkPlan> networks, string id)
     {
-        Remarks = [.. networks.SelectMany(network => network.Remarks), .. remarks];
+        _all = networks;
         (_membership, _networks, Id) = (membership, [.. networks.Where(network => network.Steps.Count > 0)], id);
-        Changes = [.. _networks.SelectMany(network => network.Changes.Concat(network.Totals))];
         if (!_networks.All(network => _whole.Fill(network.Steps, network.Id) == network.Steps.Count)) _whole = null;
     }
 
@@ -27,10 +31,10 @@ public sealed class Plan
     public string? Cluster { get; internal init; }
 
     /// <summary>The differences that the plan removes, by network.</summary>
-    public IReadOnlyList<PlannedChange> Changes { get; }
+    public IReadOnlyList<PlannedChange> Changes { get; private set; } = [];
 
-    /// <summary>The differences that stay, such as temporary members that the description lacks.</summary>
-    public IReadOnlyList<PlanRemark> Remarks { get; }
+    /// <summary>The differences that stay, such as temporary members that the description lacks, and the side effects on tokens and join keys.</summary>
+    public IReadOnlyList<PlanRemark> Remarks { get; private set; } = [];
 
     /// <summary>The number of networks that the plan deletes.</summary>
     public int DeletedNetworks => _networks.Count(network => network.IsDeletion);
@@ -40,6 +44,9 @@ public sealed class Plan
 
     /// <summary>True when one transaction holds all steps with their conditions.</summary>
     public bool IsAtomic => _whole is not null;
+
+    /// <summary>The pairs of peers that all networks gain and lose.</summary>
+    internal PeerChange Peers => new(_networks.Sum(network => network.Peers.Gained), _networks.Sum(network => network.Peers.Lost));
 
     /// <summary>Makes all changes in one transaction, unless the settings of their networks or the affected members have changed since the plan.</summary>
     /// <exception cref="InvalidOperationException">The plan is not <see cref="IsAtomic"/>.</exception>
@@ -74,11 +81,18 @@ public sealed class Plan
         }
     }
 
-    /// <summary>Checks the steps by a dry run. Of a plan that is not atomic, it checks the first transaction of each network.</summary>
-    internal async Task CheckAsync(CancellationToken cancel)
+    /// <summary>Checks the steps by a dry run, and lists their effects. A plan that is not atomic tries the first transaction of each network.</summary>
+    internal async Task PreviewAsync(IEnumerable<PlanRemark> remarks, CancellationToken cancel)
     {
+        List<Event> events = [];
         foreach (var batch in _whole is null ? _networks.Select(FirstOf) : Steps > 0 ? [_whole] : [])
-            batch.Require(await _membership.DryRunAsync(batch.Transaction, cancel).ConfigureAwait(false));
+            events.AddRange(OptionalReads.EventsOf(batch.Require(await _membership.DryRunAsync(batch.Transaction, cancel).ConfigureAwait(false))));
+
+        var eventsOf = events.ToLookup(one => one.Subjects.Network);
+        foreach (var some in _all.Chunk(HeldNetwork.ParallelReads))
+            await Task.WhenAll(some.Select(network => network.PreviewAsync(new(_membership, cancel), [.. eventsOf[network.Id]]))).ConfigureAwait(false);
+        Changes = [.. _networks.SelectMany(network => network.ShownChanges)];
+        Remarks = [.. _all.SelectMany(network => network.Remarks), .. remarks];
     }
 
     private static PlanBatch FirstOf(NetworkPlan network)

@@ -77,17 +77,23 @@ public sealed class JoinTests(RunningCluster cluster)
     [InlineData("member expiry NETWORK NODE 1h")]
     [InlineData("node expiry NODE 1h")]
     [InlineData("node deregister NODE --yes")]
-    public async Task A_removal_warns_of_a_reusable_key(string command)
+    [InlineData("member suspend NETWORK NODE")]
+    [InlineData("node suspend NODE")]
+    public async Task A_removal_warns_of_the_reusable_key_that_admitted_the_machine(string command)
     {
         var (network, _) = await cluster.CreateAsync(JoinRule.Invite);
+        var other = (await cluster.Client.CreateJoinKeyAsync(network, new())).Require();
+        for (var i = 0; i < 2; i++) (await cluster.Client.JoinWithKeyAsync((await cluster.RegisterAsync()).Id, other.Key)).Require();
         foreach (var uses in new uint[] { 1, 0 })
         {
             var node = await cluster.RegisterAsync();
             var key = (await cluster.Client.CreateJoinKeyAsync(network, new() { Uses = uses })).Require();
-            (await cluster.Client.SetMemberAsync(network, node.Id, Role.Member)).Require();
+            (await cluster.Client.JoinWithKeyAsync(node.Id, key.Key)).Require();
             var words = command.Replace("NETWORK", $"{network}", StringComparison.Ordinal).Replace("NODE", $"{node.Id}", StringComparison.Ordinal);
             var run = await cluster.RunAsync(words);
             Assert.Equal((ExitCode.Ok, uses == 0), (run.ExitCode, run.Error.Contains($"join-key revoke {network} {key.KeyId}", StringComparison.Ordinal)));
+            Assert.Equal(uses == 1, run.Error.Contains($"join-key list {network}", StringComparison.Ordinal));
+            Assert.DoesNotContain($"revoke {network} {other.KeyId}", run.Error, StringComparison.Ordinal);
         }
     }
 

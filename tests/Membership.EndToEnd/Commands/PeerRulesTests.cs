@@ -16,7 +16,8 @@ public sealed class PeerRulesTests(RunningCluster cluster)
         Assert.Equal("*:*", (await cluster.RunAsync($"network peer-rules {network}")).Value("pairs"));
 
         var set = await cluster.RunAsync(owner, $"network peer-rules {network} --set server:laptop,server:server");
-        Assert.Equal((ExitCode.Ok, $"warning: no member of network {network} has the tag laptop\n"), (set.ExitCode, set.Error));
+        var name = (await cluster.Client.GetNetworkAsync(network)).Require().Name;
+        Assert.Equal((ExitCode.Ok, $"warning: {name}: no member has the tag laptop of the peer rules\n"), (set.ExitCode, set.Error));
         Assert.Equal("laptop:server,server:server", (await cluster.RunAsync($"network get {network}")).Value("peer_rules"));
         Assert.Contains((await cluster.RunAsync("network list")).Rows(), row => row[0] == $"{network}" && row[^1] == "laptop:server,server:server");
         var record = (await cluster.RunAsync($"audit --network {network} --action network.peer_rules_changed")).Succeeded();

@@ -44,12 +44,14 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
         var member = await cluster.JoinAsync(network);
         await cluster.JoinAsync(network);
         var plain = await ExportAsync();
-        Assert.DoesNotContain("peer_rules", plain, StringComparison.Ordinal);
+        Assert.Contains("\"*:*\"", plain, StringComparison.Ordinal);
         Assert.DoesNotContain("suspended", plain, StringComparison.Ordinal);
 
         (await cluster.Client.SetPeerRulesAsync(network, new(new TagPair("hub", "*")))).Require();
         (await cluster.Client.SetMemberSuspendedAsync(network, member.Id, suspended: true)).Require();
-        Assert.Equal("0", (await cluster.RunAsync($"plan {cluster.Write(plain)} --prune")).Value("steps"));
+        Assert.Equal("1", (await cluster.RunAsync($"plan {cluster.Write(plain)} --prune")).Value("peers_gained"));
+        var withoutRules = plain.Replace("\"peer_rules\": [\n        \"*:*\"\n      ],", "", StringComparison.Ordinal);
+        Assert.Equal("0", (await cluster.RunAsync($"plan {cluster.Write(withoutRules)} --prune")).Value("steps"));
         var export = await ExportAsync();
         Assert.Contains("\"*:hub\"", export, StringComparison.Ordinal);
         Assert.Contains("\"suspended\": true", export, StringComparison.Ordinal);
@@ -206,8 +208,9 @@ public sealed class PlanTests(RunningCluster cluster) : IClassFixture<RunningClu
 
     [Theory]
     [InlineData(""" "joinRule": "open" """, "joinRule")]
-    [InlineData(""" "max_members": "5" """, "max_members")]
+    [InlineData(""" "max_members": "5" """, "max_members must be a whole number (found \"5\")")]
     [InlineData(""" "enterprise": true, "allowed_ports": [70000] """, "allowed_ports")]
+    [InlineData(""" "enterprise": true, "allowed_ports": [70000] """, "(found [70000])")]
     [InlineData(""" "description": "a", "description": "b" """, "description")]
     [InlineData(""" "expr_policy": { "version": 2 } """, "expr_policy")]
     public async Task An_error_names_file_line_and_field(string fields, string field)

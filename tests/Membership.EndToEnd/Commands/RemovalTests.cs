@@ -49,8 +49,8 @@ public sealed class RemovalTests(RunningCluster cluster)
         var run = await cluster.RunAsync(Fill(command, network, former.Id));
 
         Assert.Equal(ExitCode.Ok, run.ExitCode);
-        Assert.Contains($"warning: node {former.Id} has set the admin token of network {network}", run.Error, StringComparison.Ordinal);
-        Assert.Contains($"warning: node {former.Id} has set the join token of network {network}", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"node {former.Id} has set the network's admin token, which stays valid", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"node {former.Id} has set the join token, which stays valid", run.Error, StringComparison.Ordinal);
         Assert.Equal($"{former.Id}", (await cluster.RunAsync($"network get {network}")).Value("admin_token_set_by"));
     }
 

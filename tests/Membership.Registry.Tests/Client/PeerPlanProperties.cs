@@ -39,6 +39,28 @@ public sealed class PeerPlanProperties : IAsyncLifetime
         Config.QuickThrowOnFailure.WithMaxTest(Seed.Cases ?? 60).WithReplay((ulong)Seed.Value, 0x9E3779B97F4A7C15).WithQuietOnSuccess(true),
         Prop.ForAll(Descriptions.ToArbitrary(), wanted => Task.Run(() => CheckAsync(wanted)).GetAwaiter().GetResult()));
 
+    [Fact]
+    public void The_count_for_many_members_equals_a_comparison_of_all_pairs()
+    {
+        const int Many = 140;
+        var meshes =
+            from pairs in Pairs.ArrayOf(2)
+            from members in Gen.CollectToArray(Enumerable.Range(1, Many), node => Member(node, isOwner: false))
+            select new Mesh(new(pairs), members.Where(member => !member.IsSuspended).ToDictionary(member => member.Node, member => member.Tags!));
+        Check.One(
+            Config.QuickThrowOnFailure.WithMaxTest(10).WithReplay((ulong)Seed.Value, 0x9E3779B97F4A7C15).WithQuietOnSuccess(true),
+            Prop.ForAll(meshes.ToArbitrary(), meshes.ToArbitrary(), (before, after) =>
+                Assert.Equal(new PeerChange(CountOnlyIn(after, before), CountOnlyIn(before, after)), PeerChange.Between(before, after))));
+
+        static int CountOnlyIn(Mesh one, Mesh other) => PairsOf(one).Except(PairsOf(other)).Count();
+
+        static IEnumerable<(NodeId, NodeId)> PairsOf(Mesh mesh) =>
+            from one in mesh.Tags
+            from other in mesh.Tags
+            where one.Key.Value < other.Key.Value && mesh.Rules.Connects([.. one.Value], [.. other.Value])
+            select (one.Key, other.Key);
+    }
+
     private static Gen<MemberDescription> Member(int node, bool isOwner) =>
         from tags in Gen.SubListOf("a", "b", "c")
         from isSuspended in Gen.Choose(0, 5).Select(number => number == 0 && !isOwner)
@@ -50,6 +72,7 @@ public sealed class PeerPlanProperties : IAsyncLifetime
         var revision = (await Admin.GetNetworkAsync(held.Id)).Revision;
         var basis = new PlanBasis(revision, DateTimeOffset.UnixEpoch, Prune: true, new Dictionary<NodeId, NodeStanding>());
         var plan = NetworkPlan.Of(wanted, held, basis, stepsMax: 1);
+        await plan.PreviewAsync(new(Admin, default), events: []);
 
         // A transaction can end after each step that does not need the next one.
         List<HashSet<(NodeId, NodeId)>> states = [await ReadPeersAsync()];
@@ -66,7 +89,7 @@ public sealed class PeerPlanProperties : IAsyncLifetime
         {
             Assert.All(states, state => Assert.Empty(state.Except(states[0]).Except(states[^1])));
             var counted = $"pairs of peers: {states[^1].Except(states[0]).Count()} gained, {states[0].Except(states[^1]).Count()} lost";
-            if (plan.Steps.Count > 0) Assert.Equal(counted, Assert.Single(plan.Totals).Text);
+            if (plan.Steps.Count > 0) Assert.Equal(counted, plan.ShownChanges.Last().Text);
         }
 
         // The next case may remove these members, or make one of them the owner.

@@ -160,9 +160,16 @@ public sealed class PlanTests : IAsyncLifetime
         Assert.Contains("! ops: keeps its peer rules [*:hub, db:db], which are not listed", await RemarksAsync(true, wanted with { PeerRules = null }));
         Assert.Equal("~ ops: pairs of peers: 0 gained, 2 lost", (await ChangesAsync())[^1]);
         Assert.Equal(
-            ["~ ops: peer rules: [*:hub, db:db] -> [*:*]", "~ ops: pairs of peers: 1 gained, 0 lost"],
+            [
+                "~ ops: peer rule *:hub is removed", "~ ops: peer rule db:db is removed", "~ ops: peer rule *:* is added",
+                "~ ops: pairs of peers: 1 gained, 0 lost",
+            ],
             await ApplyAsync(wanted with { PeerRules = PeerRules.Everybody }));
     }
+
+    [Fact]
+    public async Task The_preview_does_not_change_the_id_of_a_plan() =>
+        Assert.Equal("f09eba00e7158b4a", (await Admin.PlanAsync([new("ops") { PeerRules = new(new TagPair("hub", "*")) }])).Id);
 
     [Fact]
     public async Task No_plan_resumes_a_member()
@@ -173,9 +180,41 @@ public sealed class PlanTests : IAsyncLifetime
         Assert.Equal(["! ops: node 2 is suspended, which ends with the network"], await RemarksAsync(true));
 
         await ApplyAsync(Network("ops", new MemberDescription(Owner)));
+        Assert.Equal(["! ops: node 2 was suspended earlier, and stays so after it joins"], await RemarksAsync(true, wanted));
         await ApplyAsync(wanted);
 
         Assert.True((await Admin.GetMemberRoleAsync(Ops, Guest)).Require().IsSuspended);
+    }
+
+    [Fact]
+    public async Task A_plan_lists_the_suspension_that_it_skips()
+    {
+        (await Admin.SetNodeSuspendedAsync(Guest, suspended: true)).Require();
+        Assert.Contains("skips its suspension", Assert.Single(await RemarksAsync(true, Network("ops", new(Owner), new(Guest) { IsSuspended = true }))));
+    }
+
+    [Fact]
+    public async Task A_departure_beyond_the_first_transaction_still_shows_its_revoked_token()
+    {
+        (await Admin.As(Actor.ForNode(Owner)).SetNetworkAdminTokenAsync(Ops, "an-admin-token")).Require();
+        (await Admin.SetNodeSuspendedAsync(Owner, suspended: true)).Require();
+
+        var preview = await AccessPreview.ReadAsync(new(Admin, default), new("ops", (await Admin.GetNetworkAsync(Ops)).Require()) { Leaving = [Owner] });
+
+        Assert.EndsWith("is revoked by this change", Assert.Single(preview.Warnings).Text);
+    }
+
+    [Theory]
+    [InlineData("client", "matches no peer rule")]
+    [InlineData("*", "still assigns the tag laptop")]
+    public async Task A_plan_names_the_join_key_of_a_renamed_tag(string side, string remark)
+    {
+        (await Admin.SetPeerRulesAsync(Ops, new(new TagPair("laptop", "server")))).Require();
+        var key = (await Admin.CreateJoinKeyAsync(Ops, new() { Tags = ["laptop"] })).Require().KeyId;
+        (await Admin.CreateJoinKeyAsync(Ops, new() { Tags = ["server"] })).Require();
+        var wanted = Network("ops", new(Owner, Tags: ["server"]), new(Guest, Tags: ["client"])) with { PeerRules = new(new TagPair(side, "server")) };
+
+        Assert.Matches($"join key {key} .*{remark}", Assert.Single(await RemarksAsync(true, wanted)));
     }
 
     [Fact]

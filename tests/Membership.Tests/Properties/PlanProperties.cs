@@ -68,6 +68,7 @@ public sealed class PlanProperties(ITestOutputHelper output) : SeededProperties(
             ExprPolicy = policy,
             Roles = [.. roles],
             Members = members,
+            PeerRules = PeerRules.Everybody,
         };
 
     private static Gen<MemberDescription> Member(int node, bool isOwner) =>

@@ -1,0 +1,45 @@
+using Membership.Events;
+
+namespace Membership.Client;
+
+/// <summary>A proposed change of one network, which <see cref="AccessPreview"/> explains.</summary>
+/// <param name="Name">The name of the network.</param>
+/// <param name="Network">The network before the change; null for a new one.</param>
+internal sealed record AccessChange(string Name, NetworkInfo? Network)
+{
+    /// <summary>The peer rules after the change; null when the change is not about rules or tags.</summary>
+    public PeerRules? Rules { get; init; }
+
+    /// <summary>The members before the change; null when they were not read.</summary>
+    public IReadOnlyDictionary<NodeId, MemberInfo>? Members { get; init; }
+
+    /// <summary>All members after the change, with their tags; null when nobody joins and no tag changes.</summary>
+    public IReadOnlyDictionary<NodeId, IReadOnlyList<string>>? FinalTags { get; init; }
+
+    public HashSet<NodeId> Leaving { get; init; } = [];
+
+    public HashSet<NodeId> Suspending { get; init; } = [];
+
+    /// <summary>False when a return with a join key needs no warning, as after a cleanup.</summary>
+    public bool WarnsOfReturn { get; init; } = true;
+
+    /// <summary>The events of a dry run. They may cover only a part of the change.</summary>
+    public IReadOnlyList<Event> Events { get; init; } = [];
+
+    public PeerRules FormerRules => Network?.PeerRules ?? PeerRules.Everybody;
+}
+
+/// <summary>A side effect of a change.</summary>
+/// <param name="Node">The subject of the text; null for a complete sentence.</param>
+/// <param name="Text">The effect.</param>
+/// <param name="Advice">What a user of the CLI can do about it; null for nothing.</param>
+internal sealed record AccessWarning(NodeId? Node, string Text, string? Advice = null)
+{
+    public static string NameOf(JoinKeyInfo key) => key.Label.Length == 0 ? $"join key {key.KeyId}" : $"join key {key.KeyId} ('{key.Label}')";
+
+    public override string ToString()
+    {
+        var sentence = Node is { } node ? $"node {node} {Text}" : Text;
+        return Advice is null ? sentence : $"{sentence}, {Advice}";
+    }
+}
