@@ -34,7 +34,7 @@ internal sealed record ClusterView(
             reports.Max(report => report.Term),
             reports.Max(report => report.Revision),
             ReplicaReport.ToleranceOf(reports) is { } tolerance ? new(tolerance.Failures, tolerance.ToString()) : null,
-            status is { Divergence: null, Fault: null } ? CountsView.Of(replica.State) : null,
+            status is { Divergence: null, Fault: null } ? replica.Read(0, static (state, _) => CountsView.Of(state)) : null,
             [.. reports.Select(report => ReplicaView.Of(report, matches[report.Address.Id], now))]);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Membership.Audit;
 using Membership.Queries;
@@ -41,9 +42,8 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         group.MapGet("/api/audit", ListAudit);
     }
 
-    private IResult ListNetworks(string? search, ushort? after, int? limit)
+    private IResult ListNetworks(string? search, ushort? after, int? limit) => Read((viewer, state) =>
     {
-        var (viewer, state) = ReadState();
         var (wanted, max) = (search?.Trim() ?? "", Clamp(limit));
         var found = new List<NetworkView>();
         var page = viewer.ListNetworks(NetworksReadMax, after is { } last ? new NetworkId(last) : null);
@@ -55,19 +55,17 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         }
 
         return Json(PageJson.Default.Networks, new(found, page.Next?.Value));
-    }
+    });
 
-    private IResult GetNetwork(int id)
+    private IResult GetNetwork(int id) => Read((viewer, state) =>
     {
-        var (viewer, state) = ReadState();
         return ToId(id) is { } network && viewer.GetNetwork(network).Answer is { } answer
             ? Json(PageJson.Default.NetworkView, NetworkView.Of(answer, state.Limits))
             : HttpResults.NotFound();
-    }
+    });
 
-    private IResult ListMembers(int id, uint? node, string? after, int? limit)
+    private IResult ListMembers(int id, uint? node, string? after, int? limit) => Read((viewer, state) =>
     {
-        var (viewer, state) = ReadState();
         if (ToId(id) is not { } network) return HttpResults.NotFound();
         if (node is { } wanted)
         {
@@ -77,17 +75,16 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
 
         if (viewer.ListNodes(network, Clamp(limit), ReadCursor(after)).Answer is not { } page) return HttpResults.NotFound();
         return Json(PageJson.Default.Members, new(page.Items.Select(member => MemberView.Of(member, state.Limits, new(viewer))), WriteCursor(page.Next)));
-    }
+    });
 
-    private IResult ListJoins(int id)
+    private IResult ListJoins(int id) => Read((viewer, state) =>
     {
-        var (viewer, state) = ReadState();
         if (ToId(id) is not { } network || viewer.ListJoinKeys(network).Answer is not { } keys) return HttpResults.NotFound();
         var requests = viewer.ListJoinRequests(network).Answer!.Select(request => JoinRequestView.Of(request, new(viewer)));
         var removals = viewer.ListRemovals(network, limit: PageDefault).Answer!;
         var first = removals.Items.Select(removal => RemovalView.Of(network, removal, new(viewer), state));
         return Json(PageJson.Default.JoinsView, new(keys.Select(key => JoinKeyView.Of(network, key, state)), requests, first, removals.Next is not null));
-    }
+    });
 
     private Task<IResult> SummarizeAsync(int id, CancellationToken token) => ScanAsync(id, PageJson.Default.NetworkSummary, NetworkSummary.Of, token);
 
@@ -106,18 +103,16 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
     {
         return Task.Factory.StartNew(Scan, token, TaskCreationOptions.RunContinuationsAsynchronously, _scans);
 
-        IResult Scan()
+        IResult Scan() => Read((viewer, state) =>
         {
-            var (viewer, state) = ReadState();
             if (ToId(id) is not { } network || viewer.GetNetwork(network).Answer is not { } answer) return HttpResults.NotFound();
             return Json(type, read(state, viewer, answer));
-        }
+        });
     }
 
     // A number can be an id and an external id, so the answer has the nodes of each reading. Several nodes can have the same external id.
-    private IResult FindNodes(string? search)
+    private IResult FindNodes(string? search) => Read((viewer, state) =>
     {
-        var (viewer, state) = ReadState();
         var wanted = search?.Trim() ?? "";
         var selection = PublicKey.TryParse(wanted, out var key) ? new NodeSelection(key) : new(ExternalId: wanted);
         var page = wanted.Length == 0 ? null : viewer.ListAllNodes(selection, NodesMax).Answer;
@@ -125,11 +120,10 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         if (NodeId.TryParse(wanted.TrimStart('#'), out var id)) ids = ids.Prepend(id);
         var nodes = ids.Distinct().Select(one => viewer.GetNode(one).Answer).OfType<NodeAnswer>();
         return Json(PageJson.Default.FoundNodes, new(nodes.Select(node => NodeView.Of(node, viewer, state, Now)), HasMore: page?.Next is not null));
-    }
+    });
 
-    private IResult ListInvites(ushort? network, string? after, int? limit)
+    private IResult ListInvites(ushort? network, string? after, int? limit) => Read((viewer, state) =>
     {
-        var (viewer, state) = ReadState();
         var invites = new List<InviteView>();
         var (max, cursor) = (Clamp(limit), InviteCursor.Read(after));
         InviteCursor? next = null;
@@ -145,7 +139,7 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         }
 
         return Json(PageJson.Default.Invites, new(invites, next?.ToString()));
-    }
+    });
 
     // Returns a limited number of networks, starting at the cursor.
     private static List<ushort> NetworksFrom(Viewer viewer, InviteCursor? cursor, out InviteCursor? next)
@@ -157,9 +151,9 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         return ids;
     }
 
-    private IResult ListAudit(ushort? network, uint? node, string? action, string? actor, long? since, long? until, ulong? before, int? limit)
+    private IResult ListAudit(
+        ushort? network, uint? node, string? action, string? actor, long? since, long? until, ulong? before, int? limit) => Read((viewer, _) =>
     {
-        var (viewer, _) = ReadState();
         var filter = new AuditFilter
         {
             Network = network is { } id ? new NetworkId(id) : null,
@@ -174,17 +168,20 @@ internal sealed class PageQueries(Lazy<MembershipReplica> replica, TimeProvider 
         return viewer.GetLatestAudit(filter, Clamp(limit), before, Selects).Answer is { } page
             ? Json(PageJson.Default.Audit, new(page.Items.Select(entry => EventView.Of(entry).With(new(viewer))), page.Next))
             : Json(PageJson.Default.Audit, new([], null));
-    }
+    });
 
-    private static IResult Json<T>(JsonTypeInfo<T> type, T answer) => HttpResults.Json(answer, type);
+    // Serializes at once, because a view may contain lazy sequences over the borrowed state.
+    private static IResult Json<T>(JsonTypeInfo<T> type, T answer) =>
+        HttpResults.Text(JsonSerializer.SerializeToUtf8Bytes(answer, type), "application/json; charset=utf-8");
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    private (Viewer Viewer, MembershipState State) ReadState()
+    // An open dashboard polls, so pinning the state would slow down all writes.
+    private IResult Read(Func<Viewer, MembershipState, IResult> query) => replica.Value.Read(Now, (borrowed, now) =>
     {
-        var state = replica.Value.State.AsOf(Now);
-        return (new Viewer(state, Actor.Admin()), state);
-    }
+        var state = borrowed.AsOf(now);
+        return query(new(state, Actor.Admin()), state);
+    });
 
     private static bool Matches(NetworkAnswer network, string wanted) =>
         wanted.Length == 0
