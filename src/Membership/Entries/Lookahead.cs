@@ -31,25 +31,6 @@ internal sealed class Lookahead(Draft state)
         if (proposals.Length < KeysMin) return;
         if (state.Tables.Sessions.Count >= SessionsMin) FetchSessions(proposals);
         if (state.Tables.Members.Count >= MembersMin) FetchMemberships(proposals);
-        if (state.Tables.Ends.Deferred.Count >= MembersMin) FetchLeases(proposals);
-    }
-
-    private void FetchLeases(ReadOnlySpan<DecodedProposal> proposals)
-    {
-        Span<NodeId> nodes = stackalloc NodeId[Prefetch.KeysMax];
-        var count = 0;
-        foreach (ref readonly var proposal in proposals)
-        {
-            if (proposal.Mutation is RenewNode renewal) nodes[count++] = renewal.Node;
-        }
-
-        if (count < KeysMin) return;
-        Span<NodeEnd> ends = stackalloc NodeEnd[count];
-        Span<TimeKey> byEnd = stackalloc TimeKey[count];
-        state.Tables.Nodes.PrefetchMany(nodes[..count]);
-        state.Tables.Ends.Nodes.GetMany(nodes[..count], ends);
-        for (var i = 0; i < count; i++) byEnd[i] = ends[i].KeyOf(nodes[i]);
-        state.Tables.Ends.Deferred.PrefetchMany(byEnd);
     }
 
     private void FetchSessions(ReadOnlySpan<DecodedProposal> proposals)
