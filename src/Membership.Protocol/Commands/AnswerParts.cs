@@ -49,6 +49,7 @@ internal static class AnswerParts
         a.MaybeExprPolicy(x => x.Effects.Network?.ExprPolicy))
     {
         ExpiresAt = a.MaybeTime(Field.ExpiresAt, x => ExpiryIn(x.Effects.Results)),
+        IsSuspended = a.IfTrue(Field.Suspended, x => x.Effects.IsSuspended(x.Address)),
     };
 
     public static NetworkPolicy Policy(Fields<NetworkPolicy> a) => new(

@@ -120,7 +120,9 @@ public sealed partial class AnswerWriter : IDisposable
     public void WriteOutcome(Request request, in Outcome outcome, MembershipState? present, Actor actor)
     {
         ArgumentNullException.ThrowIfNull(request);
-        WriteOutcome(request, outcome, present is null ? null : FindVisibleNetwork(request.Command, present, actor));
+        if (present is not null && request.Command is MutationCommand command)
+            WriteAnswer(request, outcome, FindVisibleNetwork(command, present, actor), SuspendedAdmissions.Find(present, command, outcome));
+        else WriteOutcome(request, outcome, network: null);
     }
 
     /// <summary>Writes the outcome of a mutation.</summary>
@@ -128,7 +130,10 @@ public sealed partial class AnswerWriter : IDisposable
     /// <param name="outcome">The outcome of the first attempt or of a repeated one.</param>
     /// <param name="network">The network whose policy, rules and expression policy the answer shows; null to show none of them.</param>
     /// <exception cref="ArgumentException">The request is a query.</exception>
-    public void WriteOutcome(Request request, in Outcome outcome, NetworkVersion? network)
+    public void WriteOutcome(Request request, in Outcome outcome, NetworkVersion? network) => WriteAnswer(request, outcome, network, suspended: null);
+
+    /// <summary>Writes the outcome of a mutation, with the parts of the response that were read from the state.</summary>
+    internal void WriteAnswer(Request request, in Outcome outcome, NetworkVersion? network, IReadOnlySet<NodeAddress>? suspended)
     {
         ArgumentNullException.ThrowIfNull(request);
         if (request.Command is not MutationCommand command) throw new ArgumentException("A query has no outcome.", nameof(request));
@@ -138,7 +143,8 @@ public sealed partial class AnswerWriter : IDisposable
             return;
         }
 
-        var effects = new Effects(outcome.Results, network) { JoinKeys = JoinKeys, Steps = command.AppliedSteps(outcome.Transaction, JoinKeys) };
+        var effects = new Effects(outcome.Results, network) { JoinKeys = JoinKeys, Suspended = suspended };
+        effects = effects with { Steps = command.AppliedSteps(outcome.Transaction, effects) };
         End(command.Definition.SendAnswer(Begin(request, outcome.Revision), command.Mutation, effects));
     }
 
@@ -146,11 +152,13 @@ public sealed partial class AnswerWriter : IDisposable
     /// <param name="request">The request.</param>
     /// <param name="outcome">The outcome that the transaction would have.</param>
     /// <param name="events">The events that the caller may see.</param>
-    internal void WriteDryRun(Request request, in Outcome outcome, IReadOnlyList<AppliedEvent> events)
+    /// <param name="suspended">The admitted members that would be suspended; null for none.</param>
+    internal void WriteDryRun(Request request, in Outcome outcome, IReadOnlyList<AppliedEvent> events, IReadOnlySet<NodeAddress>? suspended = null)
     {
         // The answer has the revision of the state before the steps. A condition can use it.
         var command = (MutationCommand)request.Command;
-        var effects = new Effects(outcome.Results, Network: null) { Steps = command.AppliedSteps(outcome.Transaction, keys: null), Events = events };
+        var effects = new Effects(outcome.Results, Network: null) { Suspended = suspended };
+        effects = effects with { Steps = command.AppliedSteps(outcome.Transaction, effects), Events = events };
         End(command.Definition.SendAnswer(Begin(request, outcome.Revision - (ulong)Math.Max(1, command.Steps.Count)), command.Mutation, effects));
     }
 
@@ -228,9 +236,9 @@ public sealed partial class AnswerWriter : IDisposable
 
     // Only members can see the documents of a network. After the node has left or was suspended, or the network was deleted, the answer to a repeated
     // request therefore has no documents.
-    private static NetworkVersion? FindVisibleNetwork(Command command, MembershipState present, Actor actor)
+    private static NetworkVersion? FindVisibleNetwork(MutationCommand command, MembershipState present, Actor actor)
     {
-        var member = (command as MutationCommand)?.Mutation.Subject.Member ?? (actor.Kind == ActorKind.Node ? actor.Node : null);
+        var member = command.Mutation.Subject.Member ?? (actor.Kind == ActorKind.Node ? actor.Node : null);
         if (command.Network is not { } network) return null;
         var isVisible = member is null
             || new Viewer(present, requester: null, DirectoryAccess.Open).GetMemberRole(network, member.Value).Answer is { IsSuspended: false };

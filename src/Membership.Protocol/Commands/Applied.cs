@@ -23,6 +23,11 @@ internal readonly record struct Effects(Results Results, NetworkVersion? Network
 
     /// <summary>The events of a dry run; otherwise null.</summary>
     public IReadOnlyList<AppliedEvent>? Events { get; init; }
+
+    /// <summary>The admitted members that are suspended; null for none.</summary>
+    public IReadOnlySet<NodeAddress>? Suspended { get; init; }
+
+    public bool IsSuspended(NodeAddress member) => Suspended?.Contains(member) is true;
 }
 
 /// <summary>A step of a successful transaction. Its mutation has the ids that earlier steps have created.</summary>

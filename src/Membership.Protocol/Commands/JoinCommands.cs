@@ -112,6 +112,7 @@ internal static class JoinCommands
         {
             ExpiresAt = a.NewExpiry(),
             KeyNotApplied = a.IfTrue(Field.KeyNotApplied, x => !x.Results.Network.IsBackbone),
+            IsSuspended = a.IfTrue(Field.Suspended, x => x.Effects.IsSuspended(new(x.Mutation.Network, x.Results.Node))),
         });
 
     public static readonly Change<(NetworkRef Network, PublicKey PublicKey), LiftRemoval, LiftedRemoval> LiftRemoval = new(
@@ -133,6 +134,7 @@ internal static class JoinCommands
             a.Maybe(Field.Role, x => x.Mutation.Approve ? x.Results.Role : null) ?? Role.None)
         {
             ExpiresAt = a.NewExpiry(),
+            IsSuspended = a.IfTrue(Field.Suspended, x => x.Effects.IsSuspended(new(x.Mutation.Network, x.Mutation.Target))),
         });
 
     public static readonly Change<(NodeId Node, NetworkRef Network), WithdrawJoinRequest, NetworkId> WithdrawJoinRequest = new(

@@ -104,7 +104,7 @@ internal static class MemberCommands
         {
             var member = new MemberRole(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Take(Field.Role, x => x.Results.Role));
             a.Give(Field.Existing, x => x.Results.Flag);
-            return member;
+            return member with { IsSuspended = a.IfTrue(Field.Suspended, x => x.Effects.IsSuspended(new(x.Mutation.Network, x.Mutation.Target))) };
         });
 
     public static readonly Change<(NetworkRef Network, NodeId Target, Expiry Expiry), SetMemberExpiry, MemberExpiry> SetMemberExpiry = new(

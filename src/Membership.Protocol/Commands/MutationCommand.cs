@@ -104,14 +104,14 @@ public sealed record MutationCommand : Command
     internal MutationCommand FindRejected(in Outcome outcome) =>
         outcome.Transaction?.FailedStep is { } step && Mutation is RunTransaction all && all.Steps[step].NetworkFrom is null ? Steps[step] : this;
 
-    /// <summary>Returns the steps of a successful transaction; null for another mutation.</summary>
-    internal AppliedStep[]? AppliedSteps(TransactionOutcome? transaction, JoinKeySecrets? keys)
+    /// <summary>Returns the steps of a successful transaction, each with its own results and the shared effects; null for another mutation.</summary>
+    internal AppliedStep[]? AppliedSteps(TransactionOutcome? transaction, in Effects shared)
     {
         if (Mutation is not RunTransaction { Steps: var steps } || transaction is null) return null;
         var (earlier, applied) = (new EarlierSteps(steps), new AppliedStep[steps.Length]);
         for (var i = 0; i < steps.Length; i++)
         {
-            applied[i] = new(Steps[i], earlier.Resolve(steps[i]), new(transaction.Steps[i], Network: null) { JoinKeys = keys });
+            applied[i] = new(Steps[i], earlier.Resolve(steps[i]), shared with { Results = transaction.Steps[i], Network = null });
             earlier.Add(transaction.Steps[i]);
         }
 

@@ -59,4 +59,8 @@ public sealed record EnrolledNode(NodeId Node, NetworkId Network, NodeAddress Ad
     /// an existing node.
     /// </summary>
     public bool KeyNotApplied { get; init; }
+
+    /// <summary>True when the member or its node is suspended. Enrolment still succeeds, so check this before you hand out credentials.</summary>
+    /// <remarks>Replicas before version 0.9.0 do not report it.</remarks>
+    public bool IsSuspended { get; init; }
 }

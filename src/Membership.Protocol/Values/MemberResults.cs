@@ -18,6 +18,10 @@ public sealed record Admission(NetworkId Network, NodeAddress Address, Role Role
     /// <summary>The time at which the new membership expires, to the second; null when it has no expiry of its own.</summary>
     /// <remarks>The expiry comes from the join key, or from the guest that has admitted the node.</remarks>
     public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>True when the new member is suspended, for example because it was suspended when it last left the network.</summary>
+    /// <remarks>Replicas before version 0.9.0 do not report it.</remarks>
+    public bool IsSuspended { get; init; }
 }
 
 /// <summary>The network and the node that a change was about.</summary>
@@ -36,7 +40,8 @@ public sealed record MemberRole(NetworkId Network, NodeId Target, Role Role)
     /// <summary>After an approval by a guest: the expiry that the new member has inherited, to the second. Otherwise null. Equality ignores it.</summary>
     public DateTimeOffset? ExpiresAt { get => _expiresAt.Value; init => _expiresAt = new(value); }
 
-    /// <summary>In the answer to a query: true when the member is suspended, so that its role gives it no rights.</summary>
+    /// <summary>True when the member is suspended, so that its role gives it no rights.</summary>
+    /// <remarks>Queries, approvals and <c>set_member</c> report it. Promotions and demotions do not.</remarks>
     public bool IsSuspended { get; init; }
 }
 

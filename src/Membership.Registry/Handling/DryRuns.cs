@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Protocol.Commands;
 using Membership.Queries;
 using Membership.Replication;
 
@@ -8,14 +9,19 @@ namespace Membership.Registry.Handling;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class DryRuns(MembershipReplica replica, RegistryOptions options, Gate gate, MutationProposer proposer)
 {
-    /// <summary>Returns the outcome, and the events that the caller may see. The caller pays for the work.</summary>
-    public async Task<(Outcome Outcome, IReadOnlyList<AppliedEvent> Events)> RunAsync(RequestedChange change, RequestSource source, CancellationToken token)
+    /// <summary>Returns the outcome, the events that the caller may see, and the admitted members that are suspended. The caller pays for the work.</summary>
+    public async Task<(Outcome Outcome, IReadOnlyList<AppliedEvent> Events, IReadOnlySet<NodeAddress>? Suspended)> RunAsync(
+        RequestedChange change, RequestSource source, CancellationToken token)
     {
+        IReadOnlySet<NodeAddress>? suspended = null;
         var mutation = await CompleteConfirmedAsync(change, token).ConfigureAwait(false);
-        return await replica.DryRunAsync(mutation, change.Actor, change.Request.IssuedAt, canGoElsewhere: true, Finish, token).ConfigureAwait(false);
+        var (outcome, events) =
+            await replica.DryRunAsync(mutation, change.Actor, change.Request.IssuedAt, canGoElsewhere: true, Finish, token).ConfigureAwait(false);
+        return (outcome, events, suspended);
 
         AppliedEvent[] Finish(DryRun run)
         {
+            suspended = SuspendedAdmissions.Find(run.After, change.Command, run.Outcome);
             gate.BudgetsOf(source)?.Charge(run.Work, isDryRun: true);
             return [.. new Viewer(run.After, change.Actor, options.DirectoryAccess).Show(run.Events)];
         }

@@ -62,8 +62,8 @@ internal sealed class MutationHandler(
 
     private async Task<Identity> AnswerDryRunAsync(RequestedChange change, RequestSource source, Permit permit, AnswerWriter writer, CancellationToken token)
     {
-        var (outcome, events) = await dryRuns.RunAsync(change, source, token).ConfigureAwait(false);
-        if (outcome.IsOk) writer.WriteDryRun(change.Request, outcome, events);
+        var (outcome, events, suspended) = await dryRuns.RunAsync(change, source, token).ConfigureAwait(false);
+        if (outcome.IsOk) writer.WriteDryRun(change.Request, outcome, events, suspended);
         else await answers.WriteAsync(change, outcome, writer, token).ConfigureAwait(false);
         permit.End(new(writer.Code, 0));
         return change.Identity;

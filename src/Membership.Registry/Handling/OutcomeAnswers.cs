@@ -1,4 +1,5 @@
 using Membership.Protocol.Answers;
+using Membership.Protocol.Commands;
 using Membership.Protocol.Requests;
 using Membership.Queries;
 using Membership.Registry.Authentication;
@@ -12,7 +13,7 @@ namespace Membership.Registry.Handling;
 /// An outcome contains neither the documents of a network nor the right of the caller to see them. Both are read from the network as it was directly after
 /// the mutation. The present state is unsuitable, because a follower may not have applied the mutation yet, and any replica may have applied later mutations.
 /// The confirmed present state serves only a repeated request and a rejected transaction. A replaced credential and an old signature get nothing from it.
-/// Thread-safe.
+/// An admission also reports a suspension, which is read from the latest state once the replica has applied the mutation. Thread-safe.
 /// </remarks>
 internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions options, TimeProvider time)
 {
@@ -26,6 +27,8 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
             return WriteAnyAsync(change, outcome, change.Actor, writer, token);
         NetworkVersion? network = null;
         if (command is { ShowsNetwork: true, Network: { } id } && !replica.TryReadNetwork(id, outcome.Revision, out network))
+            return WriteAnyAsync(change, outcome, change.Actor, writer, token);
+        if (SuspendedAdmissions.AreReportedBy(command) && MayHaveSuspensions(outcome.Revision))
             return WriteAnyAsync(change, outcome, change.Actor, writer, token);
         writer.WriteOutcome(change.Request, outcome, network);
         return Task.CompletedTask;
@@ -48,7 +51,8 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
         if (outcome is { Repeated: false, IsOk: true } && change.JoinKeys is { } keys && command.NeedsKeyDate)
             keys.State = await KeyDates.ReadAsync(replica, outcome.Revision, token).ConfigureAwait(false);
         if (!outcome.Repeated) writer.JoinKeys = change.JoinKeys;
-        if (!repeatsSecret && (command.Network is null || !NeedsNetwork(command, outcome)))
+        var isAdmission = outcome.IsOk && SuspendedAdmissions.AreReportedBy(command);
+        if (!repeatsSecret && !isAdmission && (command.Network is null || !NeedsNetwork(command, outcome)))
         {
             writer.WriteOutcome(request, outcome, network: null);
             return;
@@ -56,7 +60,9 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
 
         try
         {
-            if (outcome.Repeated || change.Command.Mutation is RunTransaction || outcome.Code is Code.EnterpriseRequired or Code.NotInviteNetwork)
+            if (outcome is { Repeated: false, IsOk: true } && !command.ShowsNetwork)
+                writer.WriteAnswer(request, outcome, network: null, await FindSuspendedAsync(change, outcome, token).ConfigureAwait(false));
+            else if (outcome.Repeated || change.Command.Mutation is RunTransaction || outcome.Code is Code.EnterpriseRequired or Code.NotInviteNetwork)
                 await WriteRepeatedAsync(change, command, outcome, actor, writer, token).ConfigureAwait(false);
             else await WriteFirstAsync(change, command, outcome, actor, writer, token).ConfigureAwait(false);
         }
@@ -94,8 +100,20 @@ internal sealed class OutcomeAnswers(MembershipReplica replica, RegistryOptions 
             return;
         }
 
-        writer.WriteOutcome(request, outcome.IsOk ? outcome : Hide(outcome, network?.Network?.JoinRule == JoinRule.Open), network);
+        if (outcome.IsOk) writer.WriteAnswer(request, outcome, network, await FindSuspendedAsync(change, outcome, token).ConfigureAwait(false));
+        else writer.WriteOutcome(request, Hide(outcome, network?.Network?.JoinRule == JoinRule.Open), network);
     }
+
+    private async ValueTask<IReadOnlySet<NodeAddress>?> FindSuspendedAsync(RequestedChange change, Outcome outcome, CancellationToken token)
+    {
+        if (!SuspendedAdmissions.AreReportedBy(change.Command)) return null;
+        await replica.ReachAsync(outcome.Revision, CanGoElsewhere(change.Request, change.Actor), token).ConfigureAwait(false);
+        if (!MayHaveSuspensions(outcome.Revision)) return null;
+        return replica.Read((change.Command, Outcome: outcome), static (state, sent) => SuspendedAdmissions.Find(state, sent.Command, sent.Outcome));
+    }
+
+    // A replica that has not applied the revision cannot know.
+    private bool MayHaveSuspensions(ulong revision) => replica.Engine.Store.Revision < revision || replica.Engine.Store.HasSuspensions;
 
     private async ValueTask WriteRepeatedAsync(
         RequestedChange change, MutationCommand command, Outcome outcome, Actor actor, AnswerWriter writer, CancellationToken token)

@@ -75,6 +75,9 @@ public sealed class MembershipStore
     /// <summary>The readers of the cluster, ordered by id. Reading them never delays an entry.</summary>
     public ImmutableArray<ListedReader> Readers => Volatile.Read(ref _current).Readers;
 
+    /// <summary>True when any node, member or key pair is suspended. Reading it never delays an entry.</summary>
+    internal bool HasSuspensions => Volatile.Read(ref _current).Tables.HasSuspensions();
+
     /// <summary>Reads the current state.</summary>
     /// <param name="argument">The argument for <paramref name="read"/>.</param>
     /// <param name="read">Reads the state. It must keep neither the state nor a lazy sequence over the state.</param>

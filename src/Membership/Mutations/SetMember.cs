@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -40,7 +41,7 @@ public sealed record SetMember(NetworkId Network, NodeId Target, Role Role) : Mu
         if (!c.State.TryGetNode(Target, out var node)) return Code.NodeNotFound;
         var isMember = c.State.TryGetMember(Network, Target, out var member);
         if (member.Role == Role.Owner && Role != Role.Owner) return Code.CannotChangeOwner;
-        if (Role == Role.Owner && member.Role != Role.Owner && Removals.IsOrWillBeSuspended(c.State, Network, Target, node.PublicKey)) return Code.Suspended;
+        if (Role == Role.Owner && member.Role != Role.Owner && c.State.Tables.IsOrWillBeSuspended(Network, Target, node.PublicKey)) return Code.Suspended;
         if (!isMember && Admission.CheckRoom(c, network, Target) is var room and not Code.Ok) return room;
 
         if (!isMember)

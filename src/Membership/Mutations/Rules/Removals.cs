@@ -93,10 +93,6 @@ internal static class Removals
         return removal.Cause == RemovalCause.Suspended;
     }
 
-    /// <summary>Returns true when a node is suspended in a network, or would be after its admission.</summary>
-    public static bool IsOrWillBeSuspended(Draft state, NetworkId network, NodeId id, PublicKey pair) =>
-        state.Tables.IsSuspended(network, id) || (!state.IsMember(network, id) && state.FindRemoval(new(network, pair))?.Cause == RemovalCause.Suspended);
-
     /// <summary>Lifts a removal. Returns false when there is none.</summary>
     public static bool TryLift(Draft state, RemovalKey key)
     {
