@@ -6,6 +6,10 @@ namespace Membership.Client;
 public sealed record WatchFilter
 {
     /// <summary>Only events of this network; null for all networks.</summary>
+    /// <remarks>
+    /// This also selects two events that change the network's members without naming the network: <c>node.suspension_set</c> for a node that was a member at
+    /// the time, and <c>cluster.time_corrected</c>.
+    /// </remarks>
     public NetworkId? Network { get; init; }
 
     /// <summary>Only events that name this node; null for all nodes.</summary>

@@ -85,7 +85,7 @@ internal sealed class PeerPages(MembershipReplica replica, long bytesMax)
     private ImmutableArray<AppliedEvent>? ReadEvents(PeerView view, ulong from)
     {
         var positions = new List<long>();
-        var next = replica.Events.ReadSubjects(from, (position, subjects) =>
+        var next = replica.Events.ReadSubjects(from, (position, subjects, _) =>
         {
             if (view.MayConcern(subjects)) positions.Add(position);
         });

@@ -1,5 +1,7 @@
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using Membership.Events;
 using Membership.Protocol.Answers;
 using Membership.Protocol.Requests;
 using Membership.Queries;
@@ -104,7 +106,7 @@ internal sealed class WatchHandler(
         var from = watch.FromRevision;
         while (true)
         {
-            var shown = Show(await replica.ReadEventsAsync(from, watch.Max, filter, isPrompt, end, token).ConfigureAwait(false), requester);
+            var shown = Show(await replica.ReadEventsAsync(from, watch.Max, filter, isPrompt, end, token).ConfigureAwait(false), requester, watch.Id);
             token.ThrowIfCancellationRequested();
             from = shown.Page.NextRevision;
             if (shown.Page is { OldestRevision: not null } or { Events.IsEmpty: false } || from > confirmed) return shown;
@@ -123,20 +125,26 @@ internal sealed class WatchHandler(
     }
 
     // Removes events that the caller has no right to see. The state that determines this right is at least as new as the events.
-    private SharedPage Show(SharedPage shared, Actor? requester)
+    private SharedPage Show(SharedPage shared, Actor? requester, NetworkId? network)
     {
         var page = shared.Page;
         if (requester is { IsAdmin: true } || page.Events.IsEmpty) return shared;
-        var visible = replica.Read((page, requester, options.DirectoryAccess), static (state, of) =>
+        var visible = replica.Read((page, requester, network, options.DirectoryAccess), static (state, of) =>
         {
             // After a restart, the replica no longer knows who could see a deleted network. The watcher then reads the present state.
             var viewer = new Viewer(state, of.requester, of.DirectoryAccess);
-            return of.page.Events.All(viewer.CanJudge)
-                ? of.page with { Events = viewer.Show(of.page.Events) }
+            var events = of.network is { } id ? HideMemberships(of.page.Events, id, viewer) : of.page.Events;
+            return events.All(viewer.CanJudge)
+                ? of.page with { Events = viewer.Show(events) }
                 : new([], of.page.NextRevision, of.page.NextRevision);
         });
         return visible.Events == page.Events ? shared : new(visible);
     }
+
+    // A node's suspension is public, but a network's watch also reveals that the node was a member. That needs the same right as a member's suspension.
+    private static ImmutableArray<AppliedEvent> HideMemberships(ImmutableArray<AppliedEvent> events, NetworkId network, Viewer viewer) =>
+        events.RemoveAll(applied =>
+            applied.Event is NodeSuspensionSet set && !viewer.MaySee(applied with { Event = new MemberSuspensionSet(network, set.Node, set.Suspended) }));
 
     // Returns the reason to refuse the request; null when there is none. Confirms the state before a refusal, because the state may be behind.
     private async ValueTask<Code?> FindRefusalAsync(Watch watch, Actor? requester, CancellationToken token)

@@ -44,6 +44,7 @@ internal sealed class StateViews
     public void OnApplied(AppliedEntry applied)
     {
         Networks.OnApplied(applied.Networks, _store.Revision);
+        AffectedNetworks.Attach(applied.Events, _store);
         Events.Append(applied.Events, _store.Revision);
         _context.Meter.Applied.OnApplied(_store.AppliedIndex, applied);
         _context.Applied(applied);

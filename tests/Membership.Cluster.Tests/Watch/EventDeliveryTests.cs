@@ -50,6 +50,16 @@ public sealed class EventDeliveryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_correction_of_cluster_time_reaches_waiting_and_later_consumers_of_each_network()
+    {
+        var waiting = ReadAsync(1, new() { Network = new(7) });
+        var corrected = Happen(new ClusterTimeCorrected(2_000, 1_000));
+
+        Assert.Equal(corrected, Assert.Single((await waiting.WaitAsync(Long)).Events));
+        Assert.Equal(corrected, Assert.Single((await ReadAsync(1, new() { Network = new(8) }).WaitAsync(Long)).Events));
+    }
+
+    [Fact]
     public async Task Consumers_with_the_same_filter_get_the_same_page()
     {
         var readings = Enumerable.Range(0, 100).Select(_ => ReadAsync(1, new() { Network = new(7) })).ToArray();

@@ -16,7 +16,7 @@ internal static class HistoryCatalogue
             Tool = ["watch"],
             Fields = new()
             {
-                ["network_id"] = "Selects the events of this network.",
+                ["network_id"] = "Selects the events of this network, `node.suspension_set` of its members, and `cluster.time_corrected`.",
                 ["node_id"] = "Selects the events about this node.",
                 ["actions"] = "Selects the events with these actions.",
                 ["wait_ms"] = "The longest wait for an event, in ms.",

@@ -69,10 +69,17 @@ internal readonly struct BufferedEvent
     /// <summary>The network and the nodes that the event names.</summary>
     public EventSubjects Subjects => _form switch
     {
-        Form.Itself => EventSubjects.Of((Event)_rest!),
-        Form.Whole => EventSubjects.Of(((AppliedEvent)_rest!).Event),
+        Form.Itself or Form.Whole => EventSubjects.Of(Unpacked!),
         Form.Registered => new(null, _node),
         _ => new(_network, _node, _other),
+    };
+
+    /// <summary>The event, if it is kept as an object; null for the frequent kinds that are packed into fields.</summary>
+    public Event? Unpacked => _form switch
+    {
+        Form.Itself => (Event)_rest!,
+        Form.Whole => ((AppliedEvent)_rest!).Event,
+        _ => null,
     };
 
     /// <summary>Returns an equal event.</summary>
@@ -116,6 +123,7 @@ internal static class EventBytes
         MemberKicked { OldTags: { } old } => Of(old),
         PeerRulesChanged x => (2 * ObjectHeader) + x.Rules.Pairs.Sum(static pair => Of(pair.First) + Of(pair.Second) + (2 * IntPtr.Size)),
         JoinKeyCreated x => Of(x.Label) + Of(x.Tags),
+        NodeSuspensionSet => (2 * ObjectHeader) + (sizeof(ushort) * AffectedNetworks.Of(e).Length),
         ValueEvent x => Of(x.Name),
         RequestRecorded x => Of(x.Name ?? ""),
         ValueDeclared x => Of(x.Declaration.Name),

@@ -78,6 +78,7 @@ internal sealed class EventRing
     {
         var history = EventHistory.Of(state, NextRevision);
         if (history.FromRevision > NextRevision) Restart(history.FromRevision - 1);
+        AffectedNetworks.Attach(history.Events, state);
         foreach (var applied in history.Events) Put(applied);
         Volatile.Write(ref _mark, new(_head, state.Revision, history.Events.IsEmpty ? _mark.LastEvent : history.Events[^1].Revision, []));
         Wake();
@@ -127,10 +128,11 @@ internal sealed class EventRing
     }
 
     /// <summary>
-    /// Calls a function for each event from this revision on, with the event's position and subjects. <see cref="ReadAt"/> accepts these positions.
+    /// Calls a function for each event from this revision on, with its position, its subjects and <see cref="BufferedEvent.Unpacked"/>.
+    /// <see cref="ReadAt"/> accepts these positions.
     /// </summary>
     /// <returns>The revision after the last event; null when some events are gone.</returns>
-    public ulong? ReadSubjects(ulong from, Action<long, EventSubjects> take)
+    public ulong? ReadSubjects(ulong from, Action<long, EventSubjects, Event?> take)
     {
         var mark = Volatile.Read(ref _mark);
         if (from > mark.Revision) return from;
@@ -139,7 +141,7 @@ internal sealed class EventRing
         for (; position < mark.Head; position++)
         {
             if (!TryRead(position, out var slot)) return null;
-            take(position, slot.Subjects);
+            take(position, slot.Subjects, slot.Unpacked);
         }
 
         return mark.Revision + 1;
@@ -237,7 +239,7 @@ internal sealed class EventRing
                 if (whole >= max) return new(events.DrainToImmutable(), revision);
             }
 
-            if (by?.Selects(slot.Subjects) == false) continue;
+            if (by?.Selects(slot.Subjects, slot.Unpacked) == false) continue;
             if (At(position, slot, mark) is not { } applied) return Gone(from);
             if (!selects(applied)) continue;
             events.Add(applied);

@@ -132,10 +132,16 @@ internal sealed class WaitingConsumers(EventRing ring, Func<EventSubjects, Netwo
         return next;
     }
 
-    private void Assign(long position, EventSubjects subjects)
+    private void Assign(long position, EventSubjects subjects, Event? unpacked)
     {
         Add(default);
         if (subjects.Network is { } network) AddForAll(new(network, null));
+        foreach (var affected in AffectedNetworks.Of(unpacked)) Add(new(affected, null));
+        if (AffectedNetworks.AreAll(unpacked))
+        {
+            foreach (var topic in _topics.Keys.Where(static topic => topic is { Network: not null, IsOfPeers: false })) Add(topic);
+        }
+
         AddForAll(new(null, subjects.Node));
         if (subjects.Named != subjects.Node) AddForAll(new(null, subjects.Named));
         if (subjects.AlsoNamed != subjects.Node && subjects.AlsoNamed != subjects.Named) AddForAll(new(null, subjects.AlsoNamed));

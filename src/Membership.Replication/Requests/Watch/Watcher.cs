@@ -8,7 +8,11 @@ namespace Membership.Replication.Watch;
 /// <summary>Selects events to watch. An event must match every property that is set. The default selects all events.</summary>
 public sealed record WatchFilter
 {
-    /// <summary>The network of the events; null for all. Events that concern only a node belong to no network.</summary>
+    /// <summary>The network of the events; null for all.</summary>
+    /// <remarks>
+    /// This also selects two events that change the network's members without naming the network: <c>node.suspension_set</c> for a node that was a member at
+    /// the time, and <c>cluster.time_corrected</c>.
+    /// </remarks>
     public NetworkId? Network { get; init; }
 
     /// <summary>A node that the events name in any role; null for all.</summary>
@@ -18,16 +22,21 @@ public sealed record WatchFilter
     public IReadOnlySet<string> Actions { get; init; } = FrozenSet<string>.Empty;
 
     /// <summary>Returns whether the filter selects this event.</summary>
+    /// <remarks>The networks of a suspended node are known only for events that a replica has delivered.</remarks>
     public bool Selects(AppliedEvent applied)
     {
         ArgumentNullException.ThrowIfNull(applied);
         if (Actions.Count > 0 ? !Actions.Contains(applied.Event.Action) : applied.Event is RequestRecorded) return false;
-        return (Network is null && Node is null) || Selects(EventSubjects.Of(applied.Event));
+        return (Network is null && Node is null) || Selects(EventSubjects.Of(applied.Event), applied.Event);
     }
 
     /// <summary>Returns whether the filter selects events with these subjects, if their action matches.</summary>
-    internal bool Selects(in EventSubjects subjects) =>
-        (Network is not { } network || subjects.Network == network) && (Node is not { } node || subjects.Names(node));
+    internal bool Selects(in EventSubjects subjects, Event? unpacked)
+    {
+        if (Node is { } node && !subjects.Names(node)) return false;
+        if (Network is not { } network) return true;
+        return subjects.Network is { } named ? named == network : AffectedNetworks.Include(unpacked, network);
+    }
 
     /// <summary>
     /// True when a consumer of these events also needs the nodes of the present state. <see cref="SelectsNetworks"/>, <see cref="SelectsMembers"/> and
@@ -37,7 +46,7 @@ public sealed record WatchFilter
 
     internal bool SelectsNetworks => Node is null && SelectsAny("network.");
 
-    internal bool SelectsMembers => SelectsAny("network.", "member.", "member_tags.");
+    internal bool SelectsMembers => SelectsAny("network.", "member.", "member_tags.") || (Network is not null && SelectsAny("node.suspension_set"));
 
     internal bool SelectsInvites => SelectsAny("invite.");
 
