@@ -22,21 +22,24 @@ internal sealed partial class Callbacks(MembershipReplica replica, Database data
 
         // The state is read after the rows, so that it has each node that has just registered.
         var rows = await database.ListNodesAsync(cancel);
-        var state = new Viewer(await replica.ReadAsync(cancel), Actor.Admin());
-        foreach (var node in rows.Where(node => state.GetNode(node).Answer is null)) await database.RemoveAsync(node, cancel);
+        var gone = await replica.ReadAsync(rows, (state, nodes) =>
+        {
+            var admin = new Viewer(state, Actor.Admin());
+            return nodes.Where(node => admin.GetNode(node).Answer is null).ToList();
+        }, cancel);
+        foreach (var node in gone) await database.RemoveAsync(node, cancel);
         foreach (var network in NetworksOf(Scope.Cluster)) PublishMembershipChanged(network);
     }
 
-    private IEnumerable<NetworkId> NetworksOf(Scope changed)
+    // Copy the ids inside the scoped read. Pinning the state for each event would slow down every write.
+    private List<NetworkId> NetworksOf(Scope changed) => replica.Read(changed, (state, scope) => FindNetworks(new(state, Actor.Admin()), scope));
+
+    private static List<NetworkId> FindNetworks(Viewer state, Scope changed) => changed switch
     {
-        var state = new Viewer(replica.State, Actor.Admin());
-        return changed switch
-        {
-            ({ } network, _) => [network],
-            (null, { } node) => (state.GetNode(node).Answer?.Networks ?? []).Where(network => !network.IsBackbone),
-            _ => state.ListNetworks().Items.Select(listed => listed.Id),
-        };
-    }
+        ({ } network, _) => [network],
+        (null, { } node) => [.. (state.GetNode(node).Answer?.Networks ?? []).Where(network => !network.IsBackbone)],
+        _ => [.. state.ListNetworks().Items.Select(listed => listed.Id)],
+    };
 
     // The log stands for the registry's message bus.
     [LoggerMessage(LogLevel.Information, "The members of network {Network} have changed.")]

@@ -53,6 +53,10 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// The state that this replica has applied so far. It is consistent, but may be older than the state of other replicas. <see cref="ReadAsync"/> returns a
     /// state that is up to date.
     /// </summary>
+    /// <remarks>
+    /// Each access pins the state, even if you drop the reference at once: the next entries must copy what they change instead of updating it in place. Doing
+    /// this per event or request makes applying about four times slower, so use <see cref="Read"/> there. This property suits occasional work such as exports.
+    /// </remarks>
     /// <exception cref="ReplicaUnavailableException">
     /// The replica is in quarantine, see <see cref="ReplicaStatus.Divergence"/>, or it has stopped for good.
     /// </exception>
@@ -134,6 +138,10 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     public ValueTask DisposeAsync() => new(_lifecycle.StopAsync(CloseAsync, disposes: true));
 
     /// <summary>Returns a state that contains every change that any replica acknowledged before the call.</summary>
+    /// <remarks>
+    /// This pins the state as <see cref="State"/> does. Calling it per event or request makes applying about four times slower, so use
+    /// <see cref="ReadAsync{TArgument, T}"/> there.
+    /// </remarks>
     /// <param name="token">Ends the wait.</param>
     /// <exception cref="ReplicaUnavailableException">No leader with a majority confirmed the read in time. Retry.</exception>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
@@ -162,6 +170,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// Does the same as <see cref="ReadAsync(CancellationToken)"/>, but returns a code when the cluster is unavailable, like
     /// <see cref="ProposeAsync(Mutation, Actor, CancellationToken)"/>.
     /// </summary>
+    /// <remarks>This pins the state, which slows writes as <see cref="State"/> does. Per request, use <see cref="TryReadAsync{TArgument, T}"/>.</remarks>
     /// <param name="token">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The state, or <see cref="Code.Unavailable"/>: retry.</returns>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>
@@ -252,7 +261,7 @@ public sealed partial class MembershipReplica : IAsyncDisposable
     /// it has more events than that.
     /// </param>
     /// <param name="selects">
-    /// Selects events. It is called after the end of the page is fixed, so a <see cref="State"/> that it reads is not older than any of the events.
+    /// Selects events. It is called after the end of the page is fixed, so the state that it gets from <see cref="Read"/> is not older than any event.
     /// </param>
     /// <exception cref="ReplicaUnavailableException">The replica has stopped or is in quarantine.</exception>
     /// <exception cref="InvalidOperationException">The replica is not started.</exception>

@@ -15,12 +15,16 @@ internal static class SqlRecipe
 
     private static readonly Type Recipe = typeof(SqlRecipe).Assembly.GetType("Examples.Of_sql.Program+MemberTable", throwOnError: true)!;
     private static readonly MethodInfo Copy = Recipe.GetMethod("CopyAsync", BindingFlags.NonPublic | BindingFlags.Instance)!;
+    private static readonly MethodInfo MembersOf = Recipe.GetMethod("MembersOf", BindingFlags.NonPublic | BindingFlags.Static)!;
 
     public static ISubscriber Create(MembershipReplica replica, DbConnection database) => (ISubscriber)Activator.CreateInstance(Recipe, replica, database)!;
 
     /// <summary>Runs the subscriber on a state that is not that of a replica.</summary>
-    public static Task CopyAsync(DbConnection database, MembershipState state, IReadOnlyList<Scope> changed) =>
-        (Task)Copy.Invoke(Create(null!, database), [new Viewer(state, Actor.Admin()), changed, "history", 1L, CancellationToken.None])!;
+    public static Task CopyAsync(DbConnection database, MembershipState state, IReadOnlyList<Scope> changed)
+    {
+        var read = MembersOf.CreateDelegate<Func<Scope, IEnumerable<MemberAnswer>>>(new Viewer(state, Actor.Admin()));
+        return (Task)Copy.Invoke(Create(null!, database), [read, changed, "history", 1L, CancellationToken.None])!;
+    }
 
     /// <summary>Returns the rows that the table must have.</summary>
     public static SortedSet<string> RowsOf(MembershipState state)
