@@ -4,7 +4,7 @@ using Membership.Protocol.Requests;
 namespace Membership.Protocol.Answers;
 
 /// <summary>
-/// An error that a replica returns: a code and its fixed text. From the request, it repeats only the name of an invalid field and the request id.
+/// An error that a replica returns: a code and its fixed text. From the request, it repeats only the request id, names and invalid tags.
 /// </summary>
 /// <param name="Code">The code.</param>
 /// <remarks>Source: reference/protocol.md and reference/codes.md.</remarks>

@@ -64,4 +64,15 @@ internal static partial class RegistryLog
     [OperatorAction("If the client is yours, raise the option. Let a proxy pass on the addresses of its clients. The same line is logged once a minute.")]
     [LoggerMessage(310, LogLevel.Warning, "A client at {Address} has reached the limit {Limit}.")]
     public static partial void ClientAtLimit(this ILogger logger, object address, string limit);
+
+    /// <summary>An allocation was rejected with <c>range_full</c>.</summary>
+    [OperatorAction("Use a larger range, or remove unused holders. Network 0 stands for the values of nodes. Each name and network is logged once a minute.")]
+    [LoggerMessage(311, LogLevel.Warning, "Cannot allocate {Name} in network {Network}: the range from {First} to {Last} is exhausted (range_full).")]
+    public static partial void RangeExhausted(this ILogger logger, string name, NetworkId network, uint first, uint last);
+
+    /// <summary>The host has a fallback policy, and has not said whether enrolment needs a login.</summary>
+    [OperatorAction("Call `RequireAuthorization` on the route to require a login, or `AllowAnonymous` if the join key is enough.")]
+    [LoggerMessage(312, LogLevel.Warning,
+        "The enrolment route {Route} is exempt from the fallback policy and needs only a join key. Call RequireAuthorization or AllowAnonymous on it.")]
+    public static partial void EnrolmentSkipsFallbackPolicy(this ILogger logger, string? route);
 }

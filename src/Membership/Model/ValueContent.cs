@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Membership;
@@ -36,6 +37,13 @@ public readonly record struct ValueContent(ValueKind Kind, ReadOnlyMemory<byte> 
     /// <inheritdoc cref="FromText"/>
     public static implicit operator ValueContent(string text) => FromText(text);
 
+    /// <summary>Reads an allocated number: decimal digits without leading zeros, below 2^32. Returns null for any other content.</summary>
+    /// <remarks>
+    /// An admin can set any content, so use this method instead of parsing the string, and check your range. For example, <c>03</c> is not a number here,
+    /// because the uniqueness check would allow it next to <c>3</c>.
+    /// </remarks>
+    public uint? AsNumber() => ReadNumber(Bytes.Span);
+
     /// <summary>Returns true when the kinds and the bytes are equal.</summary>
     public bool Equals(ValueContent other) => Kind == other.Kind && Bytes.Span.SequenceEqual(other.Bytes.Span);
 
@@ -44,6 +52,13 @@ public readonly record struct ValueContent(ValueKind Kind, ReadOnlyMemory<byte> 
 
     /// <summary>Returns the text or the JSON. Bytes are returned in base64.</summary>
     public override string ToString() => Kind == ValueKind.Bytes ? Convert.ToBase64String(Bytes.Span) : Encoding.UTF8.GetString(Bytes.Span);
+
+    /// <inheritdoc cref="AsNumber"/>
+    internal static uint? ReadNumber(ReadOnlySpan<byte> content)
+    {
+        if (content.Length is 0 or > 10 || content is [(byte)'0', _, ..] || content.ContainsAnyExceptInRange((byte)'0', (byte)'9')) return null;
+        return uint.TryParse(content, NumberStyles.None, NumberFormatInfo.InvariantInfo, out var number) ? number : null;
+    }
 }
 
 /// <summary>A value of the application. It ends with its scope.</summary>

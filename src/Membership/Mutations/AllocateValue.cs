@@ -64,7 +64,7 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
 
     private static Code AnswerHeld(MutationContext c, in ValueRow row)
     {
-        if (Numbers.Read(row.Bytes) is not { } number) return Code.ValueInvalid;
+        if (ValueContent.ReadNumber(row.Bytes) is not { } number) return Code.ValueInvalid;
         c.Results = new(Number: number, Flag: true);
         return Code.Ok;
     }

@@ -1,18 +1,10 @@
 using System.Collections.Immutable;
-using System.Globalization;
 
 namespace Membership.State;
 
 /// <summary>Finds free numbers among the values with one unique name. A number is a text of decimal digits without leading zeros, below 2^32.</summary>
 internal static class Numbers
 {
-    /// <summary>Returns the number in the content of a value; null for any other content.</summary>
-    public static uint? Read(ReadOnlySpan<byte> content)
-    {
-        if (content.Length is 0 or > 10 || content is [(byte)'0', _, ..] || content.ContainsAnyExceptInRange((byte)'0', (byte)'9')) return null;
-        return uint.TryParse(content, NumberStyles.None, NumberFormatInfo.InvariantInfo, out var number) ? number : null;
-    }
-
     /// <summary>Returns the counter of a pool. The index of unique values counts its keys, so each call takes logarithmic time.</summary>
     public static TakenBelow CounterOf(in ValueTables values, PoolKey pool)
     {

@@ -95,8 +95,8 @@ internal readonly record struct NameUse(string Name, int Count);
 internal readonly record struct UniqueKey(string Name, NetworkId Network, byte[] Bytes) : IComparable<UniqueKey>
 {
     // The two fields fit into the padding of the key.
-    private readonly uint _number = Numbers.Read(Bytes) ?? 0;
-    private readonly bool _isNumber = Numbers.Read(Bytes) is not null;
+    private readonly uint _number = ValueContent.ReadNumber(Bytes) ?? 0;
+    private readonly bool _isNumber = ValueContent.ReadNumber(Bytes) is not null;
 
     private UniqueKey(PoolKey pool, uint number)
         : this(pool.Name, pool.Network, [])
