@@ -18,10 +18,13 @@ public static class MembershipEnrolmentEndpoints
     /// Serves <c>POST</c> with an <see cref="Enrolment"/> as its JSON body of at most 4 KiB. The route needs no credential, and has the limits of the
     /// registry's own endpoint. Each refusal is answered with its code, as by <see cref="MembershipRouteConventions.WithMembershipProblems"/>.
     /// </summary>
-    /// <remarks>The host's fallback policy does not apply to the route. A policy that the host gives to the route or to its group does.</remarks>
+    /// <remarks>
+    /// Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the route or its group. Until then, a host with a fallback policy logs a warning at
+    /// startup: that policy's schemes authenticate the user, but its requirements do not apply.
+    /// </remarks>
     /// <example><code>
     /// app.MapMembershipEnrolment("/enrol", async machine =>
-    ///     TypedResults.Ok(await machine.EnrolAsync((change, node, network) => change.SetValue(node, "zone", "eu"))));
+    ///     TypedResults.Ok(await machine.EnrolAsync((change, node, network) => change.SetValue(node, "zone", "eu")))).AllowAnonymous();
     /// </code></example>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="pattern">The path of the route.</param>
@@ -38,7 +41,7 @@ public static class MembershipEnrolmentEndpoints
         RequestDelegate serve = new EnrolmentEndpoint(endpoints.ServiceProvider, answer).AnswerAsync;
         var route = endpoints.MapPost(pattern, serve);
         route.Add(RouteDescriptions.DescribeEnrolment);
-        route.Finally(FallbackExemption.Apply);
+        FallbackExemption.AddTo(route, endpoints.ServiceProvider);
         return route;
     }
 }

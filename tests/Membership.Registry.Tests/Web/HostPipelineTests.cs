@@ -1,4 +1,6 @@
+using System.Security.Claims;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Membership.Client;
 using Membership.Protocol.Signing;
 using Membership.Testing;
@@ -97,9 +99,12 @@ public sealed class HostPipelineTests : IAsyncLifetime
     [Fact]
     public async Task Only_a_fallback_policy_gives_way_to_an_enrolment()
     {
-        await using var service = await StartAsync(AddFallback, web =>
+        using var log = new Handlers.LogLines();
+        await using var service = await StartAsync(services => AddFallback(services.AddSingleton<ILoggerFactory>(log)), web =>
         {
             web.MapMembershipEnrolment("/plain", EnrolAsync);
+            web.MapMembershipEnrolment("/anonymous", EnrolAsync).AllowAnonymous();
+            web.MapGroup("/group-anonymous").AllowAnonymous().MapMembershipEnrolment("/", EnrolAsync);
             web.MapGroup("/group").WithMembershipProblems().MapMembershipEnrolment("/", EnrolAsync);
             web.MapMembershipEnrolment("/own-login", EnrolAsync).RequireAuthorization();
             web.MapMembershipEnrolment("/own-policy", EnrolAsync).WithMetadata(LoggedIn(Cookies));
@@ -113,9 +118,40 @@ public sealed class HostPipelineTests : IAsyncLifetime
             ((IEndpointConventionBuilder)final).Finally(route => route.Metadata.Add(new AuthorizeAttribute()));
         });
 
-        foreach (var route in new[] { "/plain", "/group" }) Assert.Equal((route, "enrolled"), (route, await service.AskAsync(NewEnrolment(route))));
+        var warnings = log.Text.Split('\n').Where(line => line.StartsWith("Warning: The enrolment route", StringComparison.Ordinal));
+        Assert.Equal(["/group/", "/plain"], warnings.Select(line => line.Split(' ')[4]).Order(StringComparer.Ordinal));
+        foreach (var route in new[] { "/plain", "/group", "/anonymous", "/group-anonymous" })
+            Assert.Equal((route, "enrolled"), (route, await service.AskAsync(NewEnrolment(route))));
         foreach (var route in new[] { "/own-login", "/own-policy", "/own-final", "/group-login", "/group-late", "/group-final" })
             Assert.Equal((route, "302"), (route, await service.AskAsync(NewEnrolment(route))));
+    }
+
+    [Fact]
+    public async Task An_enrolment_sees_the_user_of_the_fallback_schemes_who_satisfies_no_other_policy()
+    {
+        await using var service = await StartAsync(
+            services =>
+            {
+                AddSchemes(services, Bearer);
+                services.AddAuthentication(Cookies).AddCookie();
+                services.AddAuthorizationBuilder().SetFallbackPolicy(LoggedIn(Bearer));
+            },
+            web =>
+            {
+                var alice = new ClaimsPrincipal(new ClaimsIdentity([new(ClaimTypes.Name, "alice")], Bearer));
+                web.MapGet("/login", () => TypedResults.SignIn(alice, authenticationScheme: Bearer)).AllowAnonymous();
+                web.MapMembershipEnrolment("/plain", NameAsync);
+                web.MapMembershipEnrolment("/anonymous", NameAsync).AllowAnonymous();
+                web.MapMembershipEnrolment("/final", NameAsync).Finally(route => route.Metadata.Add(new AuthorizeAttribute()));
+            });
+        var token = JsonNode.Parse(await service.AskAsync(new(HttpMethod.Get, "/login", [], null)))!["accessToken"];
+
+        Assert.Equal("nobody", await service.AskAsync(NewEnrolment("/plain")));
+        foreach (var (route, expected) in new[] { ("/plain", "alice"), ("/anonymous", "alice"), ("/final", "302") })
+            Assert.Equal((route, expected), (route, await service.AskAsync(NewEnrolment(route).With("Authorization", $"Bearer {token}"))));
+
+        static Task<IResult> NameAsync(EnrolmentContext machine) =>
+            Task.FromResult<IResult>(TypedResults.Text(machine.HttpContext.User.Identity?.Name ?? "nobody"));
     }
 
     [Fact]
