@@ -70,6 +70,50 @@ public sealed partial class PortedRegistryTests(ITestOutputHelper output) : IAsy
     }
 
     [Fact]
+    public async Task A_lookup_has_the_public_fields_of_a_node_under_any_peer_rules()
+    {
+        await StartAsync(replicas: 1);
+        var node = new NodeId((await RegisterAsync()).Id);
+        var network = (await _cluster.Client.CreateNetworkAsync(new() { Creator = node, Name = "ops" })).Require().Network;
+        (await _cluster.Client.SetExternalIdAsync(node, "private")).Require();
+        (await _cluster.Client.SetNodeEphemeralAsync(node, TimeSpan.FromHours(1))).Require();
+        var expected = await AskForFieldsAsync("get_node");
+        expected.Add($"listen_addr {_addresses[node.Value]}");
+
+        foreach (var rules in new PeerRules[] { new(new TagPair("*", "*")), new(new TagPair("laptop", "server")), new() })
+        {
+            (await _cluster.Client.SetPeerRulesAsync(network, rules)).Require();
+            Assert.Equal(expected, await AskForFieldsAsync("lookup"));
+        }
+
+        async Task<HashSet<string>> AskForFieldsAsync(string type)
+        {
+            var answer = await ExpectAsync(new { type, node_id = node.Value }, new { });
+            return [.. answer.AsObject().Where(field => field.Key is not ("type" or "revision")).Select(field => $"{field.Key} {field.Value}")];
+        }
+    }
+
+    [Fact]
+    public async Task A_suspended_node_is_not_resolved_and_cannot_change_its_address()
+    {
+        await StartAsync(replicas: 1);
+        var node = await RegisterAsync();
+        var (id, address) = (new NodeId(node.Id), _addresses[node.Id]);
+        var owner = await _cluster.AddNodeAsync();
+        var network = (await _cluster.Client.CreateNetworkAsync(new() { Creator = owner, Name = "ops", Enterprise = true })).Require().Network;
+        await JoinAsync(node, network.Value);
+
+        (await _cluster.Client.SetMemberSuspendedAsync(network, id, suspended: true)).Require();
+        await AssertNodeAsync(node, networks: []);
+        (await _cluster.Client.SetNodeSuspendedAsync(id, suspended: true)).Require();
+        await RegisterAsync(node.Key);
+        await ExpectAsync(new { type = "lookup", node_id = node.Id }, new { suspended = true, listen_addr = (string?)null });
+
+        (await _cluster.Client.SetNodeSuspendedAsync(id, suspended: false)).Require();
+        await ExpectAsync(new { type = "lookup", node_id = node.Id }, new { listen_addr = address });
+    }
+
+    [Fact]
     public async Task A_gap_removes_the_rows_of_unknown_nodes()
     {
         await StartAsync(replicas: 1);
