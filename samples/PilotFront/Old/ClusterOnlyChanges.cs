@@ -1,3 +1,4 @@
+using System.Globalization;
 using Membership;
 using Membership.Audit;
 
@@ -19,6 +20,11 @@ internal sealed class ClusterOnlyChanges(FrontStore store)
 
     /// <summary>One line for each subject, with the actions of its changes.</summary>
     public IReadOnlyList<string> All => store.Read(state => state.ClusterOnly.Select(changes => $"{changes.Key}: {string.Join(", ", changes.Value)}").ToList());
+
+    /// <summary>Returns the ids of the subjects of one kind, <c>network</c> or <c>node</c>, that have had one of these actions.</summary>
+    public List<uint> Find(string kind, string[] actions) => store.Read(state => state.ClusterOnly
+        .Where(changes => changes.Key.StartsWith(kind, StringComparison.Ordinal) && changes.Value.Intersect(actions).Any())
+        .Select(changes => uint.Parse(changes.Key.AsSpan(kind.Length + 1), CultureInfo.InvariantCulture)).ToList());
 
     /// <summary>Records a change of the cluster, unless the front copies it.</summary>
     public void Add(AuditEntry change)

@@ -69,8 +69,9 @@ internal sealed class NetworkCopies(MembershipClient cluster, OldRegistry old, F
         }
 
         var info = found.Require();
+        var listed = await cluster.EnumerateNodesAsync(network, cancel: cancel).ToListAsync(cancel);
         var members = new Dictionary<NodeId, string>();
-        await foreach (var member in cluster.EnumerateNodesAsync(network, cancel: cancel)) members[member.Address.Node] = member.Role.ToText();
+        foreach (var member in listed) members[member.Address.Node] = member.Role.ToText();
         var copy = CopyOf(network) ?? await CreateAsync(info, cancel);
         var equal = new MemberCopy(old, proofs, info, members, copy, _enterprise.Contains(copy))
         {
@@ -78,7 +79,7 @@ internal sealed class NetworkCopies(MembershipClient cluster, OldRegistry old, F
         };
         try
         {
-            var problems = await equal.RunAsync(cancel);
+            List<string> problems = [.. await equal.RunAsync(cancel), .. UnenforcedRules.Of(info, listed)];
             return await TryNameAsync(copy, info.Name, cancel) is { } refusal ? [.. problems, refusal] : problems;
         }
         finally

@@ -52,7 +52,7 @@ internal sealed class NodeCopies(MembershipClient cluster, FrontStore store, Dif
             refusals.Add(await old.TryAsync("set_external_id", cancel, id, ("external_id", node.ExternalId ?? "")));
         if (copy is not null && (copy["task_exec"]?.GetValue<bool>() ?? false) != node.TaskExec)
             refusals.Add(await old.TryAsync("set_task_exec", cancel, id, ("enabled", node.TaskExec)));
-        differences.Set(node.Node, refusals.OfType<string>());
+        differences.Set(node.Node, refusals.OfType<string>().Concat(UnenforcedRules.Of(node)));
         return copy;
     }
 

@@ -23,7 +23,8 @@ internal sealed class Repetition(
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
     private const int ComparedPerRound = 50;
     private const int DifferencesShown = 100;
-    private static readonly HashSet<string> NodeActions = ["node.deregistered", "node.key_rotated", "identity.external_id_set", "task_exec.changed"];
+    private static readonly HashSet<string> NodeActions =
+        ["node.deregistered", "node.suspension_set", "node.key_rotated", "identity.external_id_set", "task_exec.changed"];
 
     private readonly SemaphoreSlim _wake = new(0);
     private readonly Lock _lock = new();
@@ -145,6 +146,10 @@ internal sealed class Repetition(
         _position = _reached = store.Read(state => state.Revision);
         _reachedAt = DateTime.UtcNow;
         _uncompared.Clear();
+
+        // An earlier release of the front may have passed these events without reporting a difference.
+        foreach (var id in clusterOnly.Find("network", UnenforcedRules.Actions)) _uncompared.Enqueue(new((ushort)id));
+        foreach (var id in clusterOnly.Find("node", UnenforcedRules.Actions)) _uncomparedNodes.Enqueue(new(id));
         while (true)
         {
             TaskCompletionSource<bool> round;

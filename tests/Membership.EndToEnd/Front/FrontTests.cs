@@ -163,6 +163,31 @@ public sealed class FrontTests
     }
 
     [Fact]
+    public async Task Suspensions_and_peer_rules_show_in_the_health_check_until_they_are_lifted()
+    {
+        await using var scene = await FrontScene.StartAsync();
+        using var alice = scene.Connect();
+        using var bob = scene.Connect();
+        var ops = await FoundAsync(alice, "ops");
+        await bob.RegisterAsync();
+        await bob.JoinAsync(ops);
+
+        await RestrictAsync(true);
+        string[] differences = ["Degraded", $"node {bob.Node}: it is suspended", $"the suspended members {bob.Node}", "peer rules are not enforced"];
+        await Wait.ForAsync(scene.HealthAsync, health => differences.All(health.Contains), "the differences");
+
+        await RestrictAsync(false);
+        await Wait.ForAsync(scene.HealthAsync, health => health.Contains("Healthy", StringComparison.Ordinal), "the agreement");
+
+        async Task RestrictAsync(bool isRestricted)
+        {
+            (await scene.Cluster.SetNodeSuspendedAsync(new(bob.Node), isRestricted)).Require();
+            (await scene.Cluster.SetMemberSuspendedAsync(new(ops), new(bob.Node), isRestricted)).Require();
+            (await scene.Cluster.SetPeerRulesAsync(new(ops), new(new TagPair(TagPair.Any, isRestricted ? "server" : TagPair.Any)))).Require();
+        }
+    }
+
+    [Fact]
     public async Task Refused_changes_delete_nothing_hold_up_no_kick_and_show_in_the_health_check()
     {
         await using var scene = await FrontScene.StartAsync();
