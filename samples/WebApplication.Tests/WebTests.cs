@@ -63,6 +63,19 @@ public sealed class WebTests
         foreach (var text in new[] { "0", "4194303", "02", "100.64.0.9" })
         {
             (await cluster.Client.SetValueAsync(first, "wireguard.number", text)).Require();
+            Assert.Contains("\"suspended\":false", await EnrolAgainAsync(), StringComparison.Ordinal);
+            await ExpectPeerAsync("");
+        }
+
+        // Under either kind of suspension, the machine learns of it and cannot replace its tunnel.
+        Func<bool, Transaction>[] suspensions =
+            [on => new Transaction().SetNodeSuspended(new(2), on), on => new Transaction().SetMemberSuspended(office, new(2), on)];
+        foreach (var suspend in suspensions)
+        {
+            (await cluster.Client.RunTransactionAsync(suspend(true))).Require();
+            Assert.Contains("\"suspended\":true", await EnrolAgainAsync(), StringComparison.Ordinal);
+            Assert.Equal(HttpStatusCode.Forbidden, await PublishAsync(machines[0], "192.0.2.66:51820"));
+            (await cluster.Client.RunTransactionAsync(suspend(false))).Require();
             await ExpectPeerAsync("");
         }
 
@@ -70,11 +83,39 @@ public sealed class WebTests
         Assert.Equal("", await machines[1].GetStringAsync("/networks/1/wireguard"));
         Assert.Equal(HttpStatusCode.Forbidden, (await machines[0].GetAsync("/networks/1/wireguard")).StatusCode);
 
+        async Task<string> EnrolAgainAsync() =>
+            await (await machines[0].PostAsJsonAsync("/enrol", Enrolment.Create(keys[0], joinKey, "test"))).Content.ReadAsStringAsync();
+
         async Task ExpectPeerAsync(string ipv4) => Assert.Equal(
             $"[Peer]\nPublicKey = {tunnel}\nEndpoint = 192.0.2.1:51820\nAllowedIPs = fd6d:656d:6272:1::0:2/128{ipv4}\n",
             await machines[1].GetStringAsync("/networks/1/wireguard"));
 
         async Task<HttpStatusCode> PublishAsync(HttpClient machine, string endpoint) => (await machine.PutAsJsonAsync("/me/tunnel", new { key = tunnel, endpoint })).StatusCode;
+    }
+
+    [Fact]
+    public async Task A_suspended_host_cannot_change_its_address_and_survives_the_cleanup()
+    {
+        await using var cluster = await MembershipTestCluster.StartAsync(1);
+        var nodes = await cluster.AddNodesAsync(2);
+        (await cluster.Client.SetNodeSuspendedAsync(nodes[0], suspended: true)).Require();
+        using var webhook = new Receiver("node.deregistered");
+        await using var factory = new WebApplicationFactory<Program>();
+        using var http = factory.WithWebHostBuilder(host => host.UseSetting("HostLifetime", "00:00:00.2").ConfigureTestServices(services => services
+            .UseMembershipTestCluster(cluster)
+            .ConfigureHttpClientDefaults(client => client.ConfigurePrimaryHttpMessageHandler(() => webhook)))).CreateClient();
+        http.DefaultRequestHeaders.Add("Node-Secret", "lost");
+
+        await RegisterAsync(nodes[0], "lost");
+        Assert.Equal(HttpStatusCode.Forbidden, (await http.PutAsJsonAsync("/me/address", new { Address = "new" })).StatusCode);
+
+        // The second host reports later, so the cleanup has passed the first one when it removes the second.
+        await RegisterAsync(nodes[1], "idle");
+        await webhook.Received.WaitAsync(TimeSpan.FromSeconds(60));
+        Assert.Equal("old", $"{(await cluster.Client.GetValueAsync(nodes[0].Id, "address")).Require().Content}");
+
+        async Task RegisterAsync(TestNode node, string name) =>
+            (await http.PostAsJsonAsync("/hosts", new { Key = $"{node.Key.PublicKey}", name, Address = "old", Secret = name })).EnsureSuccessStatusCode();
     }
 
     /// <summary>Stands in for the receiver of the webhook, and waits for one action.</summary>

@@ -1,11 +1,13 @@
 using System.Globalization;
 using Membership;
 using Membership.Client;
+using Membership.Queries;
+using Membership.Replication;
 
 namespace SmallRegistry;
 
-/// <summary>Deregisters the hosts that have not reported for the time in the setting <c>HostLifetime</c>.</summary>
-internal sealed class Cleanup(IMembership membership, IConfiguration settings) : ILeaderJob
+/// <summary>Deregisters the hosts that have not reported for the time in the setting <c>HostLifetime</c>, unless they are suspended.</summary>
+internal sealed class Cleanup(IMembership membership, MembershipReplica replica, IConfiguration settings) : ILeaderJob
 {
     public async Task RunAsync(Leadership leadership)
     {
@@ -18,6 +20,9 @@ internal sealed class Cleanup(IMembership membership, IConfiguration settings) :
             {
                 if (DateTimeOffset.UtcNow - DateTimeOffset.Parse(seen.Content.ToString(), CultureInfo.InvariantCulture) < lifetime) continue;
 
+                // A missing machine does not report either. Deregistering it would lose the name and roles that its suspension is meant to keep.
+                if (await IsSuspendedAnywhereAsync(seen.Scope.Node!.Value, leadership.Ended)) continue;
+
                 // The host stays if it has just reported, or if this replica no longer leads. A silent host may return with its join key.
                 var removal = new Transaction()
                     .Require(leadership.Fence)
@@ -27,4 +32,11 @@ internal sealed class Cleanup(IMembership membership, IConfiguration settings) :
             }
         }
     }
+
+    private Task<bool> IsSuspendedAnywhereAsync(NodeId host, CancellationToken cancel) => replica.ReadAsync(host, (state, id) =>
+    {
+        var admin = new Viewer(state, Actor.Admin());
+        if (admin.GetNode(id).Answer is not { } node) return false;
+        return node.IsSuspended || node.Networks.Any(network => admin.GetMember(network, id).Answer is { IsSuspended: true });
+    }, cancel);
 }

@@ -36,8 +36,13 @@ internal static class Hosts
     public static async Task<IResult> ReportAsync(Report report, [FromHeader(Name = "Node-Secret")] string secret, IMembership membership)
     {
         if (await AuthenticateAsync(secret, membership) is not { } caller) return Results.Unauthorized();
-        (await membership.RunTransactionAsync(new Transaction().SetValue(caller, Address, report.Address).SetValue(caller, LastSeen, Now()))).Require();
-        return Results.NoContent();
+
+        // A suspended node cannot change its address. It still counts as alive, so that the cleanup does not remove it right after it is resumed.
+        var isSuspended = (await membership.GetNodeAsync(caller)).Require().IsSuspended;
+        var change = new Transaction().SetValue(caller, LastSeen, Now());
+        if (!isSuspended) change.SetValue(caller, Address, report.Address);
+        (await membership.RunTransactionAsync(change)).Require();
+        return isSuspended ? Suspended() : Results.NoContent();
     }
 
     /// <summary>Returns the address of the caller or of one of its peers. Other hosts look as if they did not exist.</summary>
@@ -51,6 +56,9 @@ internal static class Hosts
             ? Results.Ok(new { node = peer, address = (await membership.GetValueAsync(peer, Address)).Require().Content.ToString() })
             : Results.NotFound();
     }
+
+    private static IResult Suspended() =>
+        Results.Problem(Code.Suspended.ToText(), statusCode: StatusCodes.Status403Forbidden, extensions: [new("code", Code.Suspended.ToName())]);
 
     private static Task<NodeId?> AuthenticateAsync(string secret, IMembership membership) => FindAsync(Secret, Hash(secret), membership);
 

@@ -20,7 +20,7 @@ internal static class ReplicaRoutes
         {
             var read = await replica.TryReadAsync(network, (state, id) => new Viewer(state, Actor.Admin()).ListNodes(id));
             return read.Answer is { } members
-                ? Results.Ok(members.Items.Select(member => new { member.Address, member.Role, member.Tags }))
+                ? Results.Ok(members.Items.Select(member => new { member.Address, member.Role, member.Tags, Suspended = member.IsSuspended }))
                 : Results.Json(new { read.Code }, statusCode: read.Code.ToHttpStatus());
         });
     }

@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Net;
 using System.Security.Claims;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Membership;
 using Membership.Client;
@@ -27,8 +27,8 @@ internal static class WireGuard
 
     public static void MapWireGuard(this IEndpointRouteBuilder routes)
     {
-        // The registry checks the join key, and that the machine has its private key.
-        routes.MapMembershipEnrolment("/enrol", EnrolAsync);
+        // The registry checks the join key, and that the machine has its private key, so the route needs no login.
+        routes.MapMembershipEnrolment("/enrol", EnrolAsync).AllowAnonymous();
         routes.MapMembershipPeers("/networks/{network}/wireguard/peers", Values,
             peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = Render(peer) },
             self => new JsonObject { ["addresses"] = new JsonArray([.. AddressesOf(self, "/96", "/10")]) });
@@ -46,28 +46,59 @@ internal static class WireGuard
 
     private static async Task<IResult> EnrolAsync(EnrolmentContext machine)
     {
-        EnrolledNode enrolled;
+        var enrolled = await EnrolWithNumberAsync(machine);
+
+        // A suspended machine may enrol again, and gets no peers. A route that also hands out secrets must withhold them from it.
+        var address = $"{IPv6Of(enrolled.Network, enrolled.Node)}/96";
+        return Results.Ok(new { enrolled.Node, enrolled.Network, address, enrolled.KeyNotApplied, suspended = enrolled.IsSuspended });
+    }
+
+    private static async Task<EnrolledNode> EnrolWithNumberAsync(EnrolmentContext machine)
+    {
+        var log = machine.HttpContext.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(WireGuard));
         try
         {
-            // A machine that enrols again keeps its number.
-            enrolled = await machine.EnrolAsync((change, node, network) => change
+            // A machine that enrols again keeps its number. The audit trail has no numbers, so only this log tells who had an address.
+            var (enrolled, results) = await machine.EnrolWithAnswersAsync((change, node, network) => change
                 .DeclareValue(new(Number) { Readers = ValueAccess.Peers, Unique = true, Scopes = ScopeKinds.Member })
                 .AllocateValue(new Scope(network, node), Number, 1, NumberMax));
+            var (number, existing) = results.OfType<AllocatedValue>().Single();
+            if (IPv4Of(number) is not { } address) WarnOfNumber(enrolled, $"{number}");
+            else if (!existing) LogAllocation(enrolled, number, address);
+            return enrolled;
         }
         catch (MembershipRequestException e) when (e.Code is Code.UnknownCommand)
         {
             // The cluster has not finished its upgrade from release 0.7.0. The machine has only IPv6 until it enrols again.
-            enrolled = await machine.EnrolAsync();
+            return await machine.EnrolAsync();
+        }
+        catch (MembershipRequestException e) when (e.Code is Code.ValueInvalid)
+        {
+            // An admin has mistyped the number. The machine has only IPv6 until that is corrected.
+            var enrolled = await machine.EnrolAsync();
+            var membership = machine.HttpContext.RequestServices.GetRequiredService<IMembership>();
+            var held = await membership.GetValueAsync(Scope.Of(enrolled.Network, enrolled.Node), Number);
+            if (held is Done<StoredValue> done) WarnOfNumber(enrolled, $"{done.Answer.Content}");
+            return enrolled;
         }
 
-        var address = $"{IPv6Of(enrolled.Network, enrolled.Node)}/96";
-        return Results.Ok(new { node = enrolled.Node, network = enrolled.Network, address, keyNotApplied = enrolled.KeyNotApplied });
+        void LogAllocation(EnrolledNode holder, uint number, string address) => log.LogInformation(
+            "Allocated {Address} (number {Number}) to node {Node} in network {Network}.", address, number, holder.Node, holder.Network);
+
+        void WarnOfNumber(EnrolledNode holder, string content) => log.LogWarning(
+            "Node {Node} has no IPv4 address in network {Network}: {Name} is '{Content}', but must be a number from 1 to {Max} without leading zeros.",
+            holder.Node, holder.Network, Number, JsonEncodedText.Encode(content), NumberMax);
     }
 
     // Only this route can write the values. It parses both, because their text becomes part of the configuration of other machines.
     private static async Task<IResult> PublishAsync(Tunnel tunnel, ClaimsPrincipal user, IMembership membership)
     {
         if (!IPEndPoint.TryParse(tunnel.Endpoint, out var endpoint) || endpoint.Port == 0) return Results.BadRequest("The endpoint needs an IP address and a port.");
+
+        // A suspended node still signs in, and this route writes with the host's rights. A stolen machine must not choose the key that its peers get later.
+        if (await IsSuspendedEverywhereAsync(user.GetNode(), membership))
+            return Results.Problem(Code.Suspended.ToText(), statusCode: Code.Suspended.ToHttpStatus(), extensions: [new("code", Code.Suspended.ToName())]);
+
         var change = new Transaction()
             .DeclareValue(new(Key) { Readers = ValueAccess.Peers, Unique = true })
             .DeclareValue(new(Endpoint) { Readers = ValueAccess.Peers })
@@ -75,6 +106,21 @@ internal static class WireGuard
             .SetValue(user.GetNode(), Endpoint, $"{new IPEndPoint(new IPAddress(endpoint.Address.GetAddressBytes()), endpoint.Port)}");
         (await membership.RunTransactionAsync(change)).Require();
         return Results.NoContent();
+    }
+
+    // All networks share the node's tunnel, so a suspension in one network must not block the others.
+    private static async Task<bool> IsSuspendedEverywhereAsync(NodeId id, IMembership membership)
+    {
+        var node = (await membership.GetNodeAsync(id)).Require();
+        if (node.Networks.IsEmpty) return node.IsSuspended;
+        foreach (var network in node.Networks)
+        {
+            var member = await membership.GetMemberRoleAsync(network, id);
+            if (member.Code is Code.NotAMember or Code.NetworkNotFound) continue;
+            if (!member.Require().IsSuspended) return false;
+        }
+
+        return true;
     }
 
     private static async Task<string> ConfigureAsync(NetworkId network, ClaimsPrincipal user, IMembership membership, CancellationToken cancel) =>
@@ -114,12 +160,12 @@ internal static class WireGuard
     {
         var network = peer.Networks[0].Network;
         yield return IPv6Of(network, peer.Node) + ipv6Length;
-
-        // An admin can set any text. "07" would pass as unique, and yet be the address of the machine with "7".
-        var text = $"{peer.ValueOf(Number, network)}";
-        if (uint.TryParse(text, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= NumberMax && text == $"{number}")
-            yield return $"100.{64 + (number >> 16)}.{(number >> 8) & 0xff}.{number & 0xff}{ipv4Length}";
+        if (IPv4Of(peer.ValueOf(Number, network)?.AsNumber()) is { } address) yield return address + ipv4Length;
     }
+
+    // An admin can set any content, including a number outside the range.
+    private static string? IPv4Of(uint? number) =>
+        number is >= 1 and <= NumberMax ? $"100.{64 + (number >> 16)}.{(number >> 8) & 0xff}.{number & 0xff}" : null;
 
     // The registry never gives out a node id twice, so these addresses need no allocation.
     private static string IPv6Of(NetworkId network, NodeId node) => $"fd6d:656d:6272:{network.Value:x}::{node.Value >> 16:x}:{node.Value & 0xffff:x}";

@@ -111,9 +111,10 @@ internal sealed class Agent(Service service, IMachine machine, string cluster, s
     // If the service refuses the tunnel, the machine still follows its peers, and the renewals try again.
     private async Task EnrolAsync(CancellationToken stop)
     {
-        var (me, isKeyApplied) = await service.EnrolAsync(cluster, joinKey, stop);
+        var (me, isKeyApplied, isSuspended) = await service.EnrolAsync(cluster, joinKey, stop);
         _hasShownKey = true;
         _me = me;
+        if (isSuspended) machine.Report("The machine is suspended. It has no peers until an admin resumes it.");
         if (!isKeyApplied) machine.Report("The join key has not taken full effect. The machine keeps tags or lifetimes that differ from those of the key.");
         await service.PublishAsync(machine.Tunnel, stop);
     }

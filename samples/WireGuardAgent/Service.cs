@@ -49,12 +49,12 @@ internal sealed class Service : IDisposable
     /// <summary>The tunnel that the service has stored.</summary>
     public Tunnel? Published { get; private set; }
 
-    public async Task<(Enrolled Me, bool IsKeyApplied)> EnrolAsync(string cluster, string joinKey, CancellationToken stop)
+    public async Task<(Enrolled Me, bool IsKeyApplied, bool IsSuspended)> EnrolAsync(string cluster, string joinKey, CancellationToken stop)
     {
         Published = null;
         using var answer = await RequireAsync(_unsigned.PostAsJsonAsync("enrol", Enrolment.Create(_key, joinKey, cluster, _clock.GetUtcNow()), stop));
-        var (node, network, address, keyNotApplied) = (await answer.Content.ReadFromJsonAsync<Admission>(stop))!;
-        return (new(node, network, address), !keyNotApplied);
+        var (node, network, address, keyNotApplied, suspended) = (await answer.Content.ReadFromJsonAsync<Admission>(stop))!;
+        return (new(node, network, address), !keyNotApplied, suspended);
     }
 
     public async Task PublishAsync(Tunnel tunnel, CancellationToken stop)
@@ -106,7 +106,7 @@ internal sealed class Service : IDisposable
         }
     }
 
-    private sealed record Admission(NodeId Node, NetworkId Network, string Address, bool KeyNotApplied);
+    private sealed record Admission(NodeId Node, NetworkId Network, string Address, bool KeyNotApplied, bool Suspended);
 
     private sealed record Refusal(string? Code, string? Detail);
 

@@ -98,6 +98,7 @@ public sealed class AgentTests
         (await cluster.Client.SetValueAsync(node, Address, "2")).Require();
         await using var second = machine.Run(key, cluster, joinKey);
         await SeeAsync("at 2", peers: 0);
+        await Wait.UntilAsync(() => machine.Count("is suspended") > 0, "the report of the suspension");
         (await cluster.Client.SetNodeSuspendedAsync(node, suspended: false)).Require();
         await SeeAsync("at 2", peers: 1);
         Assert.Equal(node, machine.Mesh.Me.Node);
@@ -137,7 +138,7 @@ public sealed class AgentTests
             {
                 Interlocked.Increment(ref _enrolments);
                 var enrolled = await machine.EnrolAsync();
-                return HttpResults.Ok(new { enrolled.Node, enrolled.Network, Address = $"in {enrolled.Network}" });
+                return HttpResults.Ok(new { enrolled.Node, enrolled.Network, Address = $"in {enrolled.Network}", Suspended = enrolled.IsSuspended });
             });
             var peers = web.MapMembershipPeers("/networks/{network}/wireguard/peers", [Address],
                 peer => new JsonObject { ["node"] = peer.Node.Value, ["config"] = "" },
