@@ -42,7 +42,10 @@ public sealed partial class MembershipClient
         As(ClientIdentity.NewKey(key)).MutateAsync(JoinCommands.EnrolNode.With((key.PublicKey, Required(joinKey), null)), cancel);
 
     /// <summary>Lifts the removal of a key pair, so that the join keys that have admitted it admit it again.</summary>
-    /// <remarks>The machine must then join or enrol again. Each admission, such as <see cref="SetMemberAsync"/>, lifts a removal, too.</remarks>
+    /// <remarks>
+    /// The machine must then join or enrol again. It keeps a future expiry that an admin had set, unless the cause was <see cref="RemovalCause.Expired"/>. Each
+    /// admission, such as <see cref="SetMemberAsync"/>, lifts a removal, too.
+    /// </remarks>
     /// <returns>
     /// The request succeeds even if the pair has no removal. It needs state version 12.
     /// <include file="Commands.xml" path="commands/lift_removal/*"/>

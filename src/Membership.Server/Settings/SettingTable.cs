@@ -36,7 +36,8 @@ internal static class SettingTable
         new("state-bytes", "N", "the size at which the state refuses to grow (default: a fifth of the heap)", "Membership:StateBytesMax"),
         new("caller-bytes", "N", "the size of the values that one node or network token may set (default: at most 16 MiB)", "Membership:CallerBytesMax"),
         new(
-            "hold-state-version", "N", "keeps the state version from rising above N; a return needs 11 for 0.7, 10 for 0.6, 9 for 0.5, and 8 for 0.4",
+            "hold-state-version", "N",
+            "keeps the state version from rising above N; a return needs 12 for 0.8, 11 for 0.7, 10 for 0.6, 9 for 0.5, and 8 for 0.4",
             "Membership:HoldStateVersion"),
         new(
             "tls-certificate", "FILE", "this replica's certificate (PEM) for other replicas, with any intermediate certificates",

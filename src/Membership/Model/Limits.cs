@@ -8,7 +8,7 @@ namespace Membership;
 public sealed record Limits
 {
     /// <summary>The value of <see cref="State.MembershipState.NewestVersion"/>.</summary>
-    internal const uint KnownStateVersion = 12;
+    internal const uint KnownStateVersion = 13;
 
     /// <summary>The number of bytes with which each value counts towards <see cref="ValuesBytesMax"/>, in addition to its name and content.</summary>
     internal const int ValueOverheadBytes = 128;
@@ -101,6 +101,7 @@ public sealed record Limits
     public int JoinKeysMax { get; init; } = 1_000;
 
     /// <summary>The maximum number of removals that other callers have made in a network, and of its other removals. Applies since state version 11.</summary>
+    /// <remarks>It also limits the expiries that are kept for the departed members of each network, and those kept for deregistered nodes.</remarks>
     public int RemovedKeyPairsMax { get; init; } = 10_000;
 
     /// <summary>The maximum number of live join requests of one node.</summary>

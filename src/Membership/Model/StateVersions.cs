@@ -68,4 +68,7 @@ internal static class StateVersions
 
     /// <summary>Adds peer rules, suspension, and numbers from a range.</summary>
     public const uint PeerRules = 12;
+
+    /// <summary>Keeps the expiries that callers have set while a machine is away, and revokes a guest's tokens at every departure.</summary>
+    public const uint KeptExpiries = 13;
 }

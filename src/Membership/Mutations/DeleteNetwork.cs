@@ -41,6 +41,7 @@ public sealed record DeleteNetwork(NetworkId Network, NodeId? Node = null) : Mut
         JoinRequestRemoval.InNetwork(c, Network, JoinRequestCause.NetworkDeleted);
         JoinKeyRemoval.InNetwork(c, Network);
         Removals.RemoveAll(c.State, Network);
+        KeptExpiries.RemoveAll(c.State, Network);
         c.State.RemovePreAssignments(Network);
         c.State.PutExprPolicy(Network, default);
         c.State.RemoveNetwork(network);

@@ -74,8 +74,9 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         if (node is null && Register(c, key.NodeLifetimeS, out id) is var code and not Code.Ok) return code;
 
         // 7. The node joins, and gets the key's lifetime.
-        JoinKeyUse.Admit(c, KeyName, key, id);
-        var isApplied = JoinKeyTerms.ApplyLifetime(c, KeyName, key, id);
+        var (_, keepsExpiry) = JoinKeyUse.Admit(c, KeyName, key, id);
+        var isApplied = JoinKeyTerms.ApplyLifetime(c, Network, key, id) && !keepsExpiry;
+        if (!isApplied) UsedKeys.Note(c.State, id, KeyName, enrols: true, isApplied: false);
 
         // 8. The node is renewed.
         return RenewAndAnswer(c, id, wasMember: false, isApplied);
@@ -88,7 +89,8 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         id = c.Results.Node;
         if (code != Code.Ok) return code;
         if (lifetimeS > 0) SetNodeEphemeral.Set(c, id, lifetimeS, maxS: lifetimeS, c.Recorded(new(SetterKind.JoinKey)));
-        if (Removals.Find(c.State, KeyName, PublicKey) is { } former) SetNodeExpiry.Set(c, id, former.NodeEnd);
+        var ofRemoval = Removals.Find(c.State, KeyName, PublicKey)?.NodeEnd ?? EndTables.Never;
+        SetNodeExpiry.Set(c, id, Math.Min(ofRemoval, KeptExpiries.Find(c.State, NetworkId.Backbone, PublicKey).End));
         return Code.Ok;
     }
 

@@ -15,8 +15,8 @@ internal static class JoinKeyTerms
         var lifetime = SetLifetime(c, name.Network, key, id);
         var tags = SetTags(c, name.Network, key, id);
         var expiry = SetExpiry(c, name.Network, key, id);
-        var isApplied = lifetime != Term.Kept && tags != Term.Kept && expiry != Term.Kept;
-        if (isApplied || lifetime == Term.Replaced || tags == Term.Replaced || expiry == Term.Replaced) JoinKeyUse.Spend(c, name, key);
+        var isApplied = lifetime != Term.Kept && tags != Term.Kept && expiry is Term.Equal or Term.Replaced;
+        if (isApplied || lifetime == Term.Replaced || tags == Term.Replaced || expiry is Term.Replaced or Term.Limited) JoinKeyUse.Spend(c, name, key);
 
         // Even a key without any effect is remembered, because the machine would otherwise return with it after a removal.
         UsedKeys.Note(c.State, id, name, enrols: true, isApplied);
@@ -35,12 +35,7 @@ internal static class JoinKeyTerms
     }
 
     /// <summary>Gives a new member's node the lifetime of its key. Returns false when the node keeps another one.</summary>
-    public static bool ApplyLifetime(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
-    {
-        if (SetLifetime(c, name.Network, key, id) != Term.Kept) return true;
-        UsedKeys.Note(c.State, id, name, enrols: true, isApplied: false);
-        return false;
-    }
+    public static bool ApplyLifetime(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id) => SetLifetime(c, network, key, id) != Term.Kept;
 
     private static Term SetLifetime(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
     {
@@ -69,6 +64,12 @@ internal static class JoinKeyTerms
         var end = EndOfMember(c, key);
         if (end == c.State.Tables.Ends.OwnEndOf(network, id)) return Term.Equal;
         if (!MayReplaceExpiry(c, network, id)) return Term.Kept;
+        if (KeptExpiries.LimitOf(c.State, network, id) is var kept && kept.End < end)
+        {
+            SetMemberExpiry.Set(c, network, id, new(kept.End), kept.Setter);
+            return Term.Limited;
+        }
+
         SetMemberExpiry.Set(c, network, id, new(end), new(SetterKind.JoinKey));
         return Term.Replaced;
     }
@@ -90,6 +91,9 @@ internal static class JoinKeyTerms
         Equal,
 
         Replaced,
+
+        // The key has moved the expiry, but only as far as a kept expiry allows.
+        Limited,
 
         // The member keeps a setting that differs from the term.
         Kept,

@@ -50,7 +50,7 @@ public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, Tok
         // The network of a key exists (I15).
         if (Admission.CheckRoom(c, network, Node) is var room and not Code.Ok) return room;
 
-        var expiresAt = JoinKeyUse.Admit(c, name, key, Node);
+        var (expiresAt, _) = JoinKeyUse.Admit(c, name, key, Node);
         c.Results = c.Results with { Number = expiresAt };
         return Code.Ok;
     }

@@ -56,6 +56,7 @@ public sealed record RotateNodeKey(NodeId Node, PublicKey PublicKey, Code Verdic
         c.State.AddFormerKey(Node, node.KeyVersion, node.PublicKey);
         if (c.State.Header.StateVersion >= BoundedSinceVersion) c.State.RemoveFormerKeys(Node, before: node.KeyVersion + 1L - c.Limits.FormerKeysMax);
         Removals.NoteRotation(c.State, node, PublicKey);
+        KeptExpiries.NoteRotation(c.State, node.PublicKey, PublicKey);
         var rotated = node with { PublicKey = PublicKey, KeyVersion = node.KeyVersion + 1 };
         c.State.ChangeNode(Node, rotated);
         c.Results = new(Node: Node, Number: rotated.KeyVersion);

@@ -47,6 +47,7 @@ public sealed record SetMember(NetworkId Network, NodeId Target, Role Role) : Mu
         if (!isMember)
         {
             Admission.Admit(c, network, Target, node, Role.Member);
+            KeptExpiries.Forget(c.State, NetworkId.Backbone, Target);
             c.State.TryGetMember(Network, Target, out member);
         }
 

@@ -52,6 +52,7 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
         c.Results = new(Number: c.State.DateOf(end));
         var isByMember = ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == EndTables.Never;
         Set(c, Network, Target, new(end, isByMember), c.ActorAsSetter);
+        KeptExpiries.Forget(c.State, Network, Target);
         return Code.Ok;
     }
 

@@ -47,6 +47,7 @@ public sealed record SetNodeExpiry(NodeId Node, Expiry Expiry) : Mutation
     /// <summary>Sets, moves or removes the fixed expiry of a node.</summary>
     internal static void Set(MutationContext c, NodeId id, long end)
     {
+        KeptExpiries.Forget(c.State, NetworkId.Backbone, id);
         var old = c.State.EndOfNode(id);
         if (end == old.Fixed) return;
         c.State.TryGetNode(id, out var node);

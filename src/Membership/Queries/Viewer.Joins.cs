@@ -55,7 +55,7 @@ public sealed partial class Viewer
         foreach (var (key, removal) in _state.Tables.Joins.Removals.Between(new(network, publicKey ?? after ?? default), RemovalKey.RangeOf(network).To))
         {
             if (publicKey is { } selected && key.Pair != selected) break;
-            if (removal.Cause == RemovalCause.None || key.Pair <= after) continue;
+            if (removal.CauseAt(_state.ClusterTime) == RemovalCause.None || key.Pair <= after) continue;
             if (!page.TryAdd(Describe(key.Pair, removal), key.Pair)) break;
         }
 
@@ -102,7 +102,7 @@ public sealed partial class Viewer
     private RemovalAnswer Describe(PublicKey pair, Removal removal)
     {
         var refusing = removal.Keys.Where(used => removal.RefusesFrom(used) != EndTables.Never && IsLive(used.Name)).Select(static used => used.Name.Id);
-        return new(pair, removal.Node.IsNobody ? null : removal.Node, removal.Cause, removal.At == 0 ? null : removal.At, [.. refusing])
+        return new(pair, removal.Node.IsNobody ? null : removal.Node, removal.CauseAt(_state.ClusterTime), removal.At == 0 ? null : removal.At, [.. refusing])
         {
             RefusedFrom = removal.End > _state.ClusterTime ? DateOf(removal.End) : null,
         };

@@ -156,6 +156,10 @@ internal sealed class SnapshotLoader
                 var (removalKey, removal) = RecordFormat.ReadRemoval(ref r);
                 _draft.PutRemoval(removalKey, removal);
                 break;
+            case RecordKind.KeptExpiry:
+                var (machine, expiry) = RecordFormat.ReadKeptExpiry(ref r);
+                _draft.PutKeptExpiry(machine, expiry);
+                break;
             case RecordKind.Suspension:
                 _draft.TrySetSuspension(PeerRecordFormat.ReadSuspension(ref r), isSuspended: true);
                 break;

@@ -38,7 +38,7 @@ public static class SnapshotWriter
             + t.Nodes.Count + t.FormerKeys.Count + t.Members.Count + t.Invites.Count + t.Sessions.Count + t.Audit.Count
             + t.Values.Declarations.Count + t.Values.Rows.Count + t.Values.Events.Count + t.KeyedOutcomes.Count
             + t.Ends.Nodes.Count + t.Ends.Members.Count + t.Joins.Keys.Count + t.Joins.Requests.Count + t.Readers.Length + t.Joins.RemovedPairs.Count
-            + t.Joins.Removals.Count + t.Renewals.Count + t.Suspensions.Count + t.Values.Pools.Count;
+            + t.Joins.Removals.Count + t.Renewals.Count + t.Suspensions.Count + t.Values.Pools.Count + t.Joins.KeptExpiries.Count;
         foreach (var (_, session) in t.Sessions) records += session.Outcomes.Count;
         return new(
             state.ClusterId,
@@ -113,6 +113,13 @@ public static class SnapshotWriter
             {
                 w = blocks.Begin(RecordKind.Pool);
                 PeerRecordFormat.Write(ref w, pool, history);
+                blocks.End(ref w);
+            }
+
+            foreach (var (key, expiry) in t.Joins.KeptExpiries)
+            {
+                w = blocks.Begin(RecordKind.KeptExpiry);
+                RecordFormat.Write(ref w, key, expiry);
                 blocks.End(ref w);
             }
         }

@@ -82,6 +82,7 @@ internal static class ClusterClock
         if (c.StateVersion < StateVersions.Transactions && version >= StateVersions.Transactions) c.ChangesKnownSince = c.Revision;
         if (c.StateVersion < StateVersions.Dates && version >= StateVersions.Dates) ConvertToDates(state);
         if (c.StateVersion < StateVersions.Guests && version >= StateVersions.Guests) RemovalMigration.Run(state);
+        if (c.StateVersion < StateVersions.KeptExpiries && version >= StateVersions.KeptExpiries) Version13Migration.Run(state);
 
         // Subscriptions need transactions. So a new cluster, which rises from version 1 in one step, has delivered nothing.
         if (c.StateVersion is >= StateVersions.Transactions and < StateVersions.ReadModels && version >= StateVersions.ReadModels)

@@ -60,6 +60,35 @@ internal sealed partial class Draft
         return removal;
     }
 
+    /// <summary>Stores an expiry if a caller has set it and it is in the future. At the limit, the network drops its earliest one.</summary>
+    public void KeepExpiry(in PairAndNetwork key, KeptExpiry expiry)
+    {
+        if (expiry.End == EndTables.Never || expiry.End <= Now || expiry.Setter.YieldsToKey) return;
+        PutKeptExpiry(key, expiry);
+        var range = KeptExpiryKey.RangeOf(key.Network);
+        if (Tables.Joins.KeptExpiriesByEnd.CountBetween(range.From, range.To) <= Limits.RemovedKeyPairsMax) return;
+        var earliest = Tables.Joins.KeptExpiriesByEnd.CopyRange(range, 1)[0].Key;
+        RemoveKeptExpiry(new(earliest.Pair, key.Network));
+    }
+
+    public void PutKeptExpiry(in PairAndNetwork key, KeptExpiry expiry)
+    {
+        RemoveKeptExpiry(key);
+        ref var joins = ref Tables.Joins;
+        Add(_hasher.Hash(key, expiry));
+        joins.KeptExpiries = joins.KeptExpiries.Set(key, expiry, _mark);
+        joins.KeptExpiriesByEnd = joins.KeptExpiriesByEnd.Set(new(key.NetworkNumber, expiry.End, key.Pair), default, _mark);
+    }
+
+    public void RemoveKeptExpiry(in PairAndNetwork key)
+    {
+        ref var joins = ref Tables.Joins;
+        if (!joins.KeptExpiries.TryGetValue(key, out var expiry)) return;
+        Subtract(_hasher.Hash(key, expiry));
+        joins.KeptExpiries = joins.KeptExpiries.Remove(key, _mark);
+        joins.KeptExpiriesByEnd = joins.KeptExpiriesByEnd.Remove(new(key.NetworkNumber, expiry.End, key.Pair), _mark);
+    }
+
     /// <summary>Replaces what a join key remembers of a key pair. A pair without an end needs no record.</summary>
     public void PutRemovedPair(KeyAndPair pair, RemovedPair removed)
     {

@@ -41,6 +41,9 @@ public static partial class Invariants
                 Require(_t.Networks.ContainsKey(key.Network), $"I15: a removal belongs to network {key.Network}, which does not exist");
                 Require(removal.Keys.All(used => used.Name.Network == key.Network), $"I15: a removal from network {key.Network} names a key of another one");
             }
+
+            foreach (var (key, _) in _t.Joins.KeptExpiries)
+                Require(key.Network.IsBackbone || _t.Networks.ContainsKey(key.Network), $"I15: a kept expiry belongs to the unknown network {key.Network}");
         }
 
         private void CheckJoinRequests()
@@ -65,6 +68,7 @@ public static partial class Invariants
             Require(_t.Ends.LeasedMembers == rebuilt.Ends.LeasedMembers, "I9: the number of members with deferred leases does not match the records");
             RequireSame(_t.Joins.KeysByEnd, rebuilt.Joins.KeysByEnd, "join keys by their end");
             RequireSame(_t.Joins.RemovalsByAge, rebuilt.Joins.RemovalsByAge, "removals by age");
+            RequireSame(_t.Joins.KeptExpiriesByEnd, rebuilt.Joins.KeptExpiriesByEnd, "kept expiries by date");
             RequireSame(_t.Joins.SuspendedPairs, rebuilt.Joins.SuspendedPairs, "suspended key pairs");
             RequireSame(_t.Joins.RequestsByNetwork, rebuilt.Joins.RequestsByNetwork, "join requests by network");
             RequireSame(_t.Joins.RequestsByAge, rebuilt.Joins.RequestsByAge, "join requests by age");
@@ -84,6 +88,7 @@ public static partial class Invariants
             foreach (var (name, key) in _t.Joins.Keys) draft.PutJoinKey(name, key);
             foreach (var (pair, removed) in _t.Joins.RemovedPairs) draft.PutRemovedPair(pair, removed);
             foreach (var (key, removal) in _t.Joins.Removals) draft.PutRemoval(key, removal);
+            foreach (var (key, expiry) in _t.Joins.KeptExpiries) draft.PutKeptExpiry(key, expiry);
             foreach (var (key, _) in _t.Suspensions) draft.TrySetSuspension(key, isSuspended: true);
             foreach (var ((node, network), createdAt) in _t.Joins.Requests) draft.AddJoinRequest(network, node, createdAt);
         }

@@ -13,6 +13,9 @@ internal struct JoinTables
 
     public OrderedMap<RemovalKey, Removal> Removals;
 
+    /// <summary>Empty before state version 13.</summary>
+    public OrderedMap<PairAndNetwork, KeptExpiry> KeptExpiries;
+
     /// <summary>In state version 11, the key pairs of removed nodes, for each join key that they have used.</summary>
     public OrderedMap<KeyAndPair, RemovedPair> RemovedPairs;
 
@@ -26,6 +29,8 @@ internal struct JoinTables
     public OrderedMap<TimeKey, Present> RequestsByAge;
 
     public OrderedMap<RemovalAgeKey, Present> RemovalsByAge;
+
+    public OrderedMap<KeptExpiryKey, Present> KeptExpiriesByEnd;
 
     /// <summary>The removals with the cause <see cref="RemovalCause.Suspended"/>. Such a node need not have used a join key that names the network.</summary>
     public OrderedMap<PairAndNetwork, Present> SuspendedPairs;

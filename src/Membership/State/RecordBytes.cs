@@ -11,6 +11,7 @@ internal static class RecordBytes
     public const int Invite = 320;
     public const int JoinRequest = 120;
     public const int RemovedPair = 120;
+    public const int KeptExpiry = 180;
     public const int Session = 700;
     public const int Signature = 16;
     public const int Renewal = 120;

@@ -131,6 +131,21 @@ internal static partial class RecordFormat
         });
     }
 
+    public static void Write(ref FieldWriter w, in PairAndNetwork key, KeptExpiry expiry)
+    {
+        w.WriteArrayHeader(4);
+        w.Write(key.Pair);
+        w.Write(key.Network);
+        WriteEnd(ref w, expiry.End);
+        Write(ref w, expiry.Setter);
+    }
+
+    public static (PairAndNetwork Key, KeptExpiry Expiry) ReadKeptExpiry(ref FieldReader r)
+    {
+        r.ReadArrayHeaderOf(4);
+        return (new(r.ReadPublicKey(), r.ReadNetworkId()), new(ReadEnd(ref r), ReadSetter(ref r)));
+    }
+
     // The kind has the lowest three bits, so a setter without a node takes one byte.
     private static void Write(ref FieldWriter w, Setter setter) => w.Write(((ulong)setter.Node.Value << 3) | (byte)setter.Kind);
 

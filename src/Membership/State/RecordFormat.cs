@@ -325,4 +325,5 @@ internal enum RecordKind : byte
     Renewal = 24,
     Suspension = 25,
     Pool = 26,
+    KeptExpiry = 27,
 }

@@ -169,6 +169,13 @@ internal sealed class RecordHasher
         return new(End(ref writer), RecordBytes.Of(removal));
     }
 
+    public RecordMeasure Hash(in PairAndNetwork key, KeptExpiry expiry)
+    {
+        var writer = Begin(RecordKind.KeptExpiry);
+        RecordFormat.Write(ref writer, key, expiry);
+        return new(End(ref writer), RecordBytes.KeptExpiry);
+    }
+
     public RecordMeasure Hash(ListedReader reader)
     {
         var writer = Begin(RecordKind.Reader);

@@ -3,7 +3,10 @@ using System.Collections.Immutable;
 namespace Membership.State;
 
 /// <summary>The record of a key pair that is no longer in a network, with the join keys that have admitted it.</summary>
-/// <remarks>A record with <see cref="RemovalCause.None"/> is not a removal. It only keeps the keys for a later one, and no query shows it.</remarks>
+/// <remarks>
+/// A record with <see cref="RemovalCause.None"/> is not a removal. It only keeps the keys for a later one, and no query shows it. Since state version 13, a
+/// lifted record can still have an expiry, at which it becomes a removal again.
+/// </remarks>
 /// <param name="Cause">The reason why the keys refuse the pair.</param>
 /// <param name="Node">The node that had the pair; node 0 when a migrated record does not show it.</param>
 /// <param name="At">The cluster time of the departure; 0 for a migrated record.</param>
@@ -27,7 +30,15 @@ internal sealed record Removal(RemovalCause Cause, NodeId Node, long At, ulong R
     public long End => IsByCaller ? 0 : Math.Min(MemberEnd, NodeEnd);
 
     /// <summary>The group in which the record counts towards a limit.</summary>
-    public RemovalGroup Group => Cause == RemovalCause.None ? RemovalGroup.OnlyKeys : IsByCaller ? RemovalGroup.ByCaller : RemovalGroup.Other;
+    public RemovalGroup Group => this switch
+    {
+        { IsByCaller: true } => RemovalGroup.ByCaller,
+        { Cause: RemovalCause.None, End: EndTables.Never } => RemovalGroup.OnlyKeys,
+        _ => RemovalGroup.Other,
+    };
+
+    /// <summary>Returns the cause that callers see at a given time.</summary>
+    public RemovalCause CauseAt(long now) => Cause == RemovalCause.None && End <= now ? RemovalCause.Expired : Cause;
 
     /// <summary>Returns the time from which a key of the record refuses the pair.</summary>
     public long RefusesFrom(UsedJoinKey key) => Cause == RemovalCause.Left && key.Enrols ? 0 : End;
@@ -56,9 +67,14 @@ internal readonly record struct RemovalKey(int NetworkNumber, PublicKey Pair) : 
     public int CompareTo(RemovalKey other) => NetworkNumber != other.NetworkNumber ? NetworkNumber.CompareTo(other.NetworkNumber) : Pair.CompareTo(other.Pair);
 }
 
-/// <summary>Orders removals by key pair, and then by network.</summary>
+/// <summary>Orders records by key pair, and then by network.</summary>
 internal readonly record struct PairAndNetwork(PublicKey Pair, int NetworkNumber) : IComparable<PairAndNetwork>
 {
+    public PairAndNetwork(PublicKey pair, NetworkId network)
+        : this(pair, network.Value)
+    {
+    }
+
     public NetworkId Network => new((ushort)NetworkNumber);
 
     public static PairAndNetwork Of(in RemovalKey key) => new(key.Pair, key.NetworkNumber);

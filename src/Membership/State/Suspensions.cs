@@ -12,7 +12,7 @@ internal static class Suspensions
 
     /// <summary>Returns true when a node is suspended in a network, or would be after its admission.</summary>
     public static bool IsOrWillBeSuspended(this in Tables t, NetworkId network, NodeId node, PublicKey pair) =>
-        t.IsSuspended(network, node) || (!t.Members.Contains(network, node) && t.Joins.SuspendedPairs.ContainsKey(new(pair, network.Value)));
+        t.IsSuspended(network, node) || (!t.Members.Contains(network, node) && t.Joins.SuspendedPairs.ContainsKey(new(pair, network)));
 
     /// <summary>Returns true when any node, member or key pair is suspended. It reads no record, so the state need not be borrowed.</summary>
     public static bool HasSuspensions(this in Tables t) => !t.Suspensions.IsEmpty || !t.Joins.SuspendedPairs.IsEmpty;

@@ -47,6 +47,7 @@ internal static class StateFillers
         [RecordKind.KeyedOutcome] = Count(int.MaxValue).Select(i => OfNode(RequestId.ForKey($"{i}"))),
         [RecordKind.Renewal] = Count(Nodes).Select(i => RenewalOf(new(i))),
         [RecordKind.Suspension] = InSteps(Networks(1_000, id => Others(id).SelectMany(node => AddAndSuspend(id, node)))),
+        [RecordKind.KeptExpiry] = InSteps(Networks(1_000, id => Others(id).SelectMany(node => AddGuestAndKick(id, node)))),
         [RecordKind.Pool] = InSteps(Count(PoolNames).Select(i => (Mutation)new DeclareValue(new(LongName(i)) { Unique = true }))
             .Concat(Networks(1_000, id => Count(PoolNames).SelectMany(i => AllocateAndRelease(Scope.Of(id, new(id.Value)), LongName(i)))))),
     };
@@ -80,6 +81,9 @@ internal static class StateFillers
 
     private static Mutation[] AddAndSuspend(NetworkId network, NodeId node) =>
         [new SetMember(network, node, Role.Member), new SetMemberSuspended(network, node, Suspended: true)];
+
+    private static Mutation[] AddGuestAndKick(NetworkId network, NodeId node) =>
+        [new SetMember(network, node, Role.Member), new SetMemberExpiry(network, node, Day), new KickMember(network, node)];
 
     private static Mutation[] AllocateAndRelease(Scope member, string name) => [new AllocateValue(member, name, 1, 254), new RemoveValue(member, name)];
 

@@ -36,6 +36,11 @@ public sealed class GoldenTests
             .. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals,
             GoldenStory.PeersAndNumbers,
         ],
+        ["story.version13"] =
+        [
+            .. GoldenStory.LogOfVersion8, Founding, .. GoldenStory.Enrolment, .. GoldenStory.RememberedMachines, .. GoldenStory.Removals,
+            .. GoldenStory.KeptExpiries,
+        ],
     };
 
     public static TheoryData<string> StoryNames => [.. Stories.Keys];
@@ -298,6 +303,9 @@ public sealed class GoldenTests
         Assert.True(t.Values.Pools.TryGetValue(new(new(1), "address"), out var pool));
         Assert.Equal((6u, 5u), (pool.Last, Assert.Single(pool.Released)));
     }
+
+    [Fact]
+    public void The_story_of_version_13_has_kept_expiries() => Assert.Equal(3, Play(Stories["story.version13"]).Tables.Joins.KeptExpiries.Count);
 
     [Fact]
     public void The_first_founding_id_stays_until_the_state_goes_to_another_cluster()

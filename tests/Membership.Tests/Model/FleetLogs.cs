@@ -42,8 +42,10 @@ internal static class FleetLogs
         from first in Gen.Elements<uint>(10, 10, 11, 11, 11, MembershipState.NewestVersion)
         from second in Gen.Elements(first, Math.Max(first, 11), Math.Max(first, 11))
         from early in Continue(History.Of(Small, [new Upgrade(first), .. Opening]), 20)
-        from late in Continue(second > first ? early.Then(new Upgrade(second)) : early, 20)
-        from history in Continue(late.State.Version < MembershipState.NewestVersion ? late.Then(new Upgrade(MembershipState.NewestVersion)) : late, 60)
+        from late in Continue(Raise(early, second), 20)
+        from skipsVersion12 in Chance(30)
+        from released in skipsVersion12 ? Gen.Constant(late) : Continue(Raise(late, 12), 30)
+        from history in Continue(Raise(released, MembershipState.NewestVersion), 60)
         select history,
         Shrink.Smaller).Convert(history => new Log(history), log => log.History);
 
@@ -59,6 +61,7 @@ internal static class FleetLogs
         Case("a key replaces some terms, but not all", step => IsNewest(step) && step.Emitted<MemberTagsChanged>().Any()
             && step.Sent<EnrolNode>().Any(sent => sent.Outcome.Results is { Flag: true, Network.IsBackbone: false })),
         Case("a node returns with its fixed expiry", step => step.Emitted<NodeRegistered>().Any() && step.Emitted<NodeExpirySet>().Any()),
+        Case("the upgrade keeps an expiry", step => step.Command is Upgrade && !step.After.Tables.Joins.KeptExpiries.IsEmpty),
         Case("a guest is refused", step => step.Outcomes is [{ Code: Code.RoleRequired, Results.Number: > 0 }]),
         Case("a token ends with its setter", step => IsNewest(step) && step.Emitted<NetworkLeft>().Any() && step.Emitted<NetworkAdminTokenChanged>().Any()),
     ];
@@ -72,6 +75,8 @@ internal static class FleetLogs
 
     private static List<RemovalAnswer> RemovalsOf(MembershipState state) =>
         [.. state.Networks().SelectMany(network => state.AsAdmin().ListRemovals(network.Id).Answer!.Items)];
+
+    private static History Raise(History history, uint version) => history.State.Version < version ? history.Then(new Upgrade(version)) : history;
 
     private static Gen<History> Continue(History history, int length) => new Subject(length, Commands).After(history);
 

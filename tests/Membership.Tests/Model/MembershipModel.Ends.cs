@@ -73,6 +73,7 @@ internal sealed partial class MembershipModel
         _results = new(Number: DateOf(EndIn(left)));
         member.HasChosenEnd = HasDates && _actor.Is(m.Target) && (member.End is null || member.HasChosenEnd);
         member.ExpirySetter = Caller;
+        Kept.Forget(Node(m.Target)!.Key, network.Id);
         if (member.End != EndIn(left)) GiveEnd(network, member, EndIn(left));
         RevokeTokensOf(member.Node);
         return Code.Ok;
@@ -94,6 +95,7 @@ internal sealed partial class MembershipModel
         _results = new(Node: m.Node, Number: DateOf(EndIn(left)));
         if (node.FixedEnd != EndIn(left)) Own("node.expiry_set", ("node_id", node.Id), ("expires_at", _results.Number));
         node.FixedEnd = EndIn(left);
+        Kept.Forget(node.Key, 0);
         RevokeTokensOf(node.Id);
         return Code.Ok;
     }

@@ -17,6 +17,7 @@ internal sealed partial class MembershipModel
         if (old is null && network.IsFull) return Code.NetworkFull;
         if (old is null && IsAtItsLimit(m.Target)) return Code.TooManyMemberships;
 
+        if (old is null) Kept.Forget(node.Key, 0);
         var member = old ?? Admit(network, node, Role.Member);
         if (member.Role != Role.Owner && m.Role == Role.Owner) HandOver(network, member);
         else if (member.Role != Role.Owner && member.Role != m.Role) ChangeRole(network, member, m.Role);
@@ -97,12 +98,14 @@ internal sealed partial class MembershipModel
             if (Register(new(m.PublicKey)) is not Code.Ok and var refusal) return refusal;
             node = Nodes[^1];
             if (key.Made.NodeLifetimeS > 0) ReplaceLifetime(key, node);
-            node.FixedEnd = ModelRemovals.Find(network, m.PublicKey, m.KeyId)?.NodeEnd;
+            node.FixedEnd = new[] { ModelRemovals.Find(network, m.PublicKey, m.KeyId)?.NodeEnd, Kept.Find(node.Key, 0)?.End }.Min();
+            Kept.Forget(node.Key, 0);
             if (node.FixedEnd is not null) Own("node.expiry_set", ("node_id", node.Id), ("expires_at", DateOf(node.FixedEnd)));
         }
 
+        var isLimited = Kept.LimitOf(network, node)?.End < (EndByKey(network, key, node).End ?? long.MaxValue);
         Spend(network, key, node);
-        var isApplied = OfferLifetime(network, key, node) is not false;
+        var isApplied = OfferLifetime(network, key, node) is not false && !isLimited;
         Remember(network, key, node, isApplied);
         return Enrolled(network, node, wasMember: false, isApplied);
     }
@@ -123,8 +126,9 @@ internal sealed partial class MembershipModel
         {
             bool?[] terms = [OfferLifetime(network, key, node), OfferTags(network, key, member), OfferExpiry(network, key, member)];
             if (terms.Contains(true) || !terms.Contains(false)) CountUse(network, key, node);
-            Remember(network, key, node, isApplied: !terms.Contains(false));
-            return Enrolled(network, node, wasMember: true, isApplied: !terms.Contains(false));
+            var isApplied = !terms.Contains(false) && HasExpiryOf(key, member);
+            Remember(network, key, node, isApplied);
+            return Enrolled(network, node, wasMember: true, isApplied);
         }
 
         if (!used.Exists(held => held.Enrols)) return Code.JoinTokenInvalid;
@@ -176,7 +180,8 @@ internal sealed partial class MembershipModel
     {
         if (HasExpiryOf(key, member)) return null;
         if (!MayReplaceExpiry(member)) return false;
-        GiveEnd(network, member, EndIn(key.Made.MemberLifetimeS * 1000L));
+        (var end, member.ExpirySetter) = WithinKept(network, member, (EndIn(key.Made.MemberLifetimeS * 1000L), member.ExpirySetter));
+        if (end != member.End) GiveEnd(network, member, end);
         return true;
     }
 
@@ -258,29 +263,37 @@ internal sealed partial class MembershipModel
     private void Spend(ModelNetwork network, ModelJoinKey key, ModelNode node)
     {
         var id = key.Made.KeyId;
-        var former = ModelRemovals.Find(network, node.Key, id);
+        var byKey = EndByKey(network, key, node);
         var member = Admit(network, node, key: id);
         member.TagsSetter = member.ExpirySetter = Recorded(SetterKind.JoinKey);
         if (key.Tags.Count > 0) GiveTags(network, member, key.Tags);
-        if (HasGuests) LimitByKey(network, key, member, former);
+        if (HasGuests) LimitByKey(network, key, member, byKey);
         else Inherit(network, member, key.Creator, EndIn(key.Made.MemberLifetimeS * 1000L), RefusesFrom(network.Id, key, node.Key, node));
         _results = new(Role: member.Role, Number: DateOf(member.End));
         if (network.Keys.ContainsKey(id)) CountUse(network, key, node);
     }
 
     /// <summary>Gives a new member the earliest of the key's expiry, its own former ones, and that of the guest behind the key.</summary>
-    private void LimitByKey(ModelNetwork network, ModelJoinKey key, ModelMember member, ModelRemoval? former)
+    private void LimitByKey(ModelNetwork network, ModelJoinKey key, ModelMember member, (long? End, Setter Setter) byKey)
     {
+        (var end, member.ExpirySetter) = WithinKept(network, member, byKey);
+        Inherit(network, member, key.Creator == 0 ? key.TokenSetter : key.Creator, [end]);
+    }
+
+    private (long? End, Setter Setter) EndByKey(ModelNetwork network, ModelJoinKey key, ModelNode node)
+    {
+        var former = ModelRemovals.Find(network, node.Key, key.Made.KeyId);
         (long? End, Setter Setter)[] ends =
         [
             (EndIn(key.Made.MemberLifetimeS * 1000L), new(SetterKind.JoinKey)),
             (former?.MemberEnd, former?.MemberEndSetter ?? default),
-            (Node(new(member.Node))!.FixedEnd is null ? former?.NodeEnd : null, new(SetterKind.Admin)),
+            (node.FixedEnd is null ? former?.NodeEnd : null, new(SetterKind.Admin)),
         ];
-        var earliest = ends.MinBy(one => one.End ?? long.MaxValue);
-        member.ExpirySetter = earliest.Setter;
-        Inherit(network, member, key.Creator == 0 ? key.TokenSetter : key.Creator, [earliest.End]);
+        return ends.MinBy(one => one.End ?? long.MaxValue);
     }
+
+    private (long? End, Setter Setter) WithinKept(ModelNetwork network, ModelMember member, (long? End, Setter Setter) offered) =>
+        Kept.LimitOf(network, Node(new(member.Node))!) is { } kept && !(offered.End <= kept.End) ? (kept.End, kept.Setter) : offered;
 
     private void CountUse(ModelNetwork network, ModelJoinKey key, ModelNode node)
     {

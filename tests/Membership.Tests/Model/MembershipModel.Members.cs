@@ -29,6 +29,7 @@ internal sealed partial class MembershipModel
         network.Members.Add(NewMember(node.Id, role));
         var wasSuspended = ModelRemovals.IsSuspended(network, node);
         ModelRemovals.Admit(network, node);
+        if (key is null) Kept.Forget(node.Key, network.Id);
         _results = new(Role: role);
 
         List<(string, object)> attributes = [("node_id", node.Id), ("network_id", network.Id), ("role", role)];
@@ -82,6 +83,8 @@ internal sealed partial class MembershipModel
         if (IsSuspended(network, node)) Removals.DepartSuspended(network, Node(new(node))!);
         else if (HasGuests) Removals.Depart(network, Node(new(node))!, departure);
         else RememberEnd(network, Node(new(node))!, departure.IsByCaller);
+        var pair = Node(new(node))!.Key;
+        if (Version >= 13 && Kept.Find(pair, network.Id) is null) Kept.Keep(pair, network.Id, member.ImposedEnd, member.ExpirySetter);
         if (IsSuspended(network, node) || DoTokensEndWith(network, member)) EndTokens(network, node);
         network.Members.Remove(member);
         EndValuesWithoutScope();

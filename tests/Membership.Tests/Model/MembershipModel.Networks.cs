@@ -76,6 +76,7 @@ internal sealed partial class MembershipModel
         DropAll(network, "network_deleted");
         DropRequests(network, "network_deleted");
         Networks.Remove(network);
+        KeptRecords = KeptRecords.RemoveAll(kept => kept.Network == network.Id);
         if (Version >= 3) Leftovers.AddRange(network.Members.Select(member => new ModelLeftover(network.Id, member.Node, member.End)));
         FreedNetworkIds.Add(network.Id);
         return Code.Ok;

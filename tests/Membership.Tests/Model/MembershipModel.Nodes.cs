@@ -53,6 +53,7 @@ internal sealed partial class MembershipModel
         foreach (var network in Networks.OrderBy(network => network.Id)) DropRequest(network, node.Id, "node_deregistered");
         if (HasGuests) Removals.EndNode(node, departure);
         else RememberPairs(node, departure.IsByCaller);
+        if (Version >= 13) Kept.EndNode(node);
         Nodes.Remove(node);
         Leftovers.RemoveAll(member => member.Node == node.Id);
         EndValuesWithoutScope();
@@ -68,6 +69,7 @@ internal sealed partial class MembershipModel
         if (Nodes.Any(held => held.Key == m.PublicKey || held.FormerKeys.Contains(m.PublicKey))) return Code.KeyInUse;
 
         Removals.Rotate(node, m.PublicKey);
+        Kept.Rotate(node, m.PublicKey);
         node.FormerKeys.Add(node.Key);
         while (Version >= 4 && node.FormerKeys.Count > Limits.FormerKeysMax) node.FormerKeys.RemoveAt(0);
         node.Key = m.PublicKey;

@@ -21,6 +21,7 @@ internal sealed partial class MembershipModel
         if (Version == 1) _lastSigned = _hasSigned || Time - FoundedAt > Limits.SessionTtlMs ? (Time, SessionTime) : null;
         if (Version < 9 && version >= 9) ConvertEndsToDates();
         if (Version < 12 && version >= 12) new ModelMigration(this).Run();
+        if (Version < 13 && version >= 13) Kept.CopyFromRemovals();
         Version = version;
         NoteChanges();
     }

@@ -18,10 +18,10 @@ internal sealed partial class MembershipModel
     {
         var saved = (
             Revision, LastNodeId, LastNetworkId, Nodes.ConvertAll(node => node.Copy()), Networks.ConvertAll(network => network.Copy()), Invites.ToList(),
-            FreedNetworkIds.ToList(), Declarations.ToList(), Values.ToList(), Leftovers.ToList(), _changes, SigningKey, RenewalWait, Pools);
+            FreedNetworkIds.ToList(), Declarations.ToList(), Values.ToList(), Leftovers.ToList(), _changes, SigningKey, RenewalWait, Pools, KeptRecords);
         return () => (
             Revision, LastNodeId, LastNetworkId, Nodes, Networks, Invites,
-            FreedNetworkIds, Declarations, Values, Leftovers, _changes, SigningKey, RenewalWait, Pools) = saved;
+            FreedNetworkIds, Declarations, Values, Leftovers, _changes, SigningKey, RenewalWait, Pools, KeptRecords) = saved;
     }
 
     private Outcome Transact(RunTransaction m, List<(string Role, string Text)> events)

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Membership.Tests.Model;
 
 /// <summary>
@@ -50,6 +52,10 @@ internal sealed partial class MembershipModel(Limits limits)
     public HitTable Hits { get; init; } = new();
 
     public ModelRemovals Removals => new(this);
+
+    public ImmutableList<ModelKeptExpiry> KeptRecords { get; set; } = [];
+
+    public ModelKeptExpiries Kept => new(this);
 
     private bool HasGuests => Version >= 12;
 

@@ -39,6 +39,10 @@ public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties
         () => EquivalenceRun.Compare(log, new()),
         () => FleetLogs.HardCases.Select(hard => (hard.Name, log.History.Steps.Count(hard.Occurs)))));
 
+    [SeededProperty(100)]
+    public Property The_state_machine_matches_the_model_for_returning_machines() =>
+        Prop.ForAll(Fleet.Histories, history => EquivalenceRun.Compare(new(History.Of(history.Commands)), new()));
+
     // The shrinker creates logs that the generators rarely do. If the model differed on such a log, a real fault would shrink to this unrelated difference.
     [SeededProperty(10)]
     public Property The_model_also_matches_the_logs_that_the_shrinker_tries() => Prop.ForAll(Logs.Of(60), log =>

@@ -37,6 +37,7 @@ internal sealed class ModelRemovals(MembershipModel model)
             var member = network.Member(node.Id)!;
             var isDropped = !departure.IsChosen && member.ExpirySetter.Kind == SetterKind.JoinKey && member.End > model.Time;
             if (member.ImposedEnd is { } end && !isDropped) removal = removal with { MemberEnd = end, MemberEndSetter = member.ExpirySetter };
+            if (isDropped && model.Kept.LimitOf(network, node) is { } kept) removal = removal with { MemberEnd = kept.End, MemberEndSetter = kept.Setter };
             removal = ByDates(removal, departure.EndsNode ? node.FixedEnd : null);
             var hasLeft = !departure.EndsNode && !(removal.End <= model.Time) && removal.Keys.Exists(used => used.Enrols);
             if (hasLeft) removal = removal with { Cause = RemovalCause.Left };
@@ -67,8 +68,18 @@ internal sealed class ModelRemovals(MembershipModel model)
 
     public bool Lift(ModelNetwork network, PublicKey pair)
     {
-        if (network.Removals.GetValueOrDefault(pair) is not { Cause: not RemovalCause.None } removal) return false;
-        Store(network, pair, new(RemovalCause.None, removal.Node, model.Time, model.Revision, removal.Keys));
+        if (network.Removals.GetValueOrDefault(pair) is not { } removal) return false;
+        if (removal.Cause == RemovalCause.None && !(removal.End <= model.Time)) return false;
+        if (removal.Cause is RemovalCause.Expired or RemovalCause.None)
+        {
+            model.Kept.Forget(pair, network.Id);
+            model.Kept.Forget(pair, 0);
+        }
+
+        var lifted = new ModelRemoval(RemovalCause.None, removal.Node, model.Time, model.Revision, removal.Keys);
+        var (ofMember, ofNode) = (model.Kept.Find(pair, network.Id), model.Kept.Find(pair, 0));
+        if (!removal.Keys.IsEmpty) lifted = lifted with { MemberEnd = ofMember?.End, MemberEndSetter = ofMember?.Setter ?? default, NodeEnd = ofNode?.End };
+        Store(network, pair, lifted);
         return true;
     }
 
@@ -76,11 +87,11 @@ internal sealed class ModelRemovals(MembershipModel model)
     public void Store(ModelNetwork network, PublicKey pair, ModelRemoval removal)
     {
         network.Removals = network.Removals.SetItem(pair, removal);
-        var max = (int)Math.Ceiling(model.Limits.RemovedKeyPairsMax / (removal.Cause == RemovalCause.None ? 10.0 : 1));
+        var max = (int)Math.Ceiling(model.Limits.RemovedKeyPairsMax / (GroupOf(removal).HasOnlyKeys ? 10.0 : 1));
         var group = network.Removals.Where(held => GroupOf(held.Value) == GroupOf(removal)).OrderBy(held => held.Value.Revision);
         network.Removals = network.Removals.RemoveRange(group.SkipLast(max).Select(held => held.Key));
 
-        static (bool, bool) GroupOf(ModelRemoval held) => (held.IsByCaller, held.Cause == RemovalCause.None);
+        static (bool IsByCaller, bool HasOnlyKeys) GroupOf(ModelRemoval held) => (held.IsByCaller, held is { Cause: RemovalCause.None, End: null });
     }
 
     private static ModelRemoval ByDates(ModelRemoval removal, long? nodeEnd) =>

@@ -71,6 +71,7 @@ internal static class StateView
         }
 
         foreach (var (owner, (content, outcome), lastUse) in model.Keys) view.AddKey(owner, lastUse, content, outcome);
+        view.Lines.AddRange(model.KeptRecords.OrderBy(kept => kept.Pair).ThenBy(kept => kept.Network));
         view.Lines.AddRange(model.Declarations.OrderBy(declaration => declaration.Name, StringComparer.Ordinal));
         view.Lines.AddRange(
             model.Values.OrderBy(value => (value.Scope.Network?.Value, value.Scope.Node?.Value)).ThenBy(value => value.Name, StringComparer.Ordinal));
@@ -126,6 +127,7 @@ internal static class StateView
             view.AddKey(OwnerOf(key), keyed.LastUse, keyed.Outcome.Content, keyed.Outcome.ToRepeated());
         }
 
+        foreach (var (key, kept) in t.Joins.KeptExpiries) view.Add(new ModelKeptExpiry(key.Pair, key.Network.Value, kept.End, kept.Setter));
         view.Lines.AddRange(Values(t.Values.Declarations));
         foreach (var (key, row) in t.Values.Rows) view.Add(new StoredValue(key.Scope, key.Name, row.Content, row.Revision));
         foreach (var (key, pool) in t.Values.Pools) view.Add(("pool", key.Network.Value, key.Name, pool.Last, string.Join(',', pool.Released)));

@@ -108,7 +108,7 @@ public sealed class RoomProperties(ITestOutputHelper output) : HistoryProperties
             + Sum(t.Nodes, RecordBytes.Of) + Sum(t.Joins.Keys, RecordBytes.Of) + Sum(t.Values.Declarations, RecordBytes.Of)
             + Sum(t.Values.Rows, row => RecordBytes.Of(row)) + Sum(t.Values.Names, use => RecordBytes.ValueName + RecordBytes.Of(use.Name))
             + RecountOutcomes(t) + (t.Joins.RemovedPairs.Count * RecordBytes.RemovedPair) + Sum(t.Joins.Removals, RecordBytes.Of)
-            + (t.Renewals.Count * RecordBytes.Renewal) + (t.Suspensions.Count * RecordBytes.Suspension)
+            + (t.Renewals.Count * RecordBytes.Renewal) + (t.Suspensions.Count * RecordBytes.Suspension) + (t.Joins.KeptExpiries.Count * RecordBytes.KeptExpiry)
             + (t.FreedIds.Count * RecordBytes.FreedId) + (t.FormerKeys.Count * RecordBytes.FormerKey) + (t.Invites.Count * RecordBytes.Invite)
             + (t.Joins.Requests.Count * RecordBytes.JoinRequest) + (((2 * t.Ends.Nodes.Count) + t.Ends.Members.Count) * RecordBytes.Expiry);
         foreach (var ((node, network), member) in t.Members)

@@ -14,6 +14,7 @@ internal static class JoinKeyCatalogue
         - The member gets the tags of the key, and expires after the key's `member_lifetime_s`, if it has one.
         - If a [guest](../admission.md#guests) or its admin token has created the key, the member expires with that guest at the latest. A machine that returns
           with one of its keys before its former expiry keeps that date.
+        - With any key, a returning machine [keeps](../admission.md#kept-expiries) a future expiry that a caller had set, unless the key gives less time.
         - The key counts a use. The last use removes it.
         - A wrong key counts as a wrong join token for the [limits](../limits.md#the-gate) of guesses.
         """;
@@ -207,6 +208,8 @@ internal static class JoinKeyCatalogue
             Effects = """
                 - The removal ends. The machine must then join or enrol again. Each admission of the key pair ends its removal, too.
                 - After a removal with the cause `suspended` was lifted, the machine returns as an active member.
+                - Lifting a removal with the cause `expired` drops the machine's [kept expiries](../admission.md#kept-expiries). After any other lift, a future
+                  expiry that a caller had set still applies.
                 """,
             Events = [new("removal.lifted", "The key pair had a removal.")],
             MayYieldNoEvent = true,

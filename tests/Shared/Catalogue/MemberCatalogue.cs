@@ -180,13 +180,13 @@ internal static class MemberCatalogue
                 UnknownNetwork,
                 UnknownNode,
                 new(CannotChangeOwner, "The node is the owner, and the request has another role. Make another member the owner instead."),
-                new(Suspended, "The node would become the owner, but it is suspended, or has a removal with the cause `suspended`."),
+                new(Suspended, "`role` is `owner`, and the node is not the owner yet. It is suspended, or has a removal with the cause `suspended`."),
                 .. Room("This check applies only to a new member."),
             ],
             WhenFull = $"{FullState.Growth} For a node that is a member already, the command may also use the reserve above the limit.",
             Effects = $"""
                 - A node that is not a member first joins as a plain member. Pre-assigned roles do not apply. The first member of an empty network becomes
-                  its owner, regardless of `role`.
+                  its owner, regardless of `role`, and even if it is suspended.
                 {Admitted}
                 - The member then gets the role. If it becomes the owner, the former owner gets the role `admin`.
                 - A demoted member loses the invites that it has sent to the network, and the join keys that it has created.

@@ -128,7 +128,7 @@ internal static class NetworkCatalogue
             Effects = """
                 - The network gets the rule. With the rule `token`, a token in the request replaces the join token. All other rules remove the token.
                 - The rules `open` and `token` remove the invites. All rules but `approval` remove the join requests.
-                - A node that sets a token becomes its setter. The token ends if that node expires as a [guest](../admission.md#guests), or by its fixed expiry.
+                - A node that sets a token becomes its setter. The token ends if that node departs as a [guest](../admission.md#guests), or by its fixed expiry.
                 """,
             Events =
             [
@@ -149,8 +149,9 @@ internal static class NetworkCatalogue
             WhenFull = $"{FullState.Reserve} A request that removes the token still passes.",
             Effects = """
                 - The new token replaces the old one, which stops working at once.
-                - The token acts for the node that has set it. It ends if that node expires as a [guest](../admission.md#guests), or by its fixed expiry.
-                - While that node is [suspended](set_member_suspended.md), the token's changes get `suspended`, and its queries count as anonymous.
+                - The token acts for the node that has set it. It ends if that node departs as a [guest](../admission.md#guests), or by its fixed expiry.
+                - While that node is a [suspended](set_member_suspended.md) member, the token's writes get `suspended`, and it sees only what an outsider sees.
+                  Kicking the suspended member revokes the token. Suspending a node that has already left the network does not affect the token.
                 """,
             Events = [new("network.admin_token_changed", "The request sets a token, even the present one, or removes a token.")],
             MayYieldNoEvent = true,

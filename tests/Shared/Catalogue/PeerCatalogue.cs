@@ -116,7 +116,7 @@ internal static class PeerCatalogue
                 - A cursor from an unrelated registry, as after a [new founding](../../embed/peers.md#a-registry-that-was-founded-anew), gets `wrong_cluster`,
                   whether or not the credential is valid here. Keep your list, and try again later with the same cursor.
                 """,
-            Answer = new(PeerFields)
+            Answer = new(PeerFields.Concat(ValueCatalogue.ValueFields("self.values[].")))
             {
                 ["peers"] = "The peers to add or replace, ordered by id.",
                 ["self"] = "With `include_self` and `reset`: the node itself in the form of a peer. Absent if the node has no selected network.",

@@ -10,11 +10,12 @@ internal static class SharedEffects
 
     public const string Admitted = """
         - The new member loses its invite and its join request to the network. The admission also ends a [removal](../admission.md#removals) of its key pair.
-        - If that removal has the cause `suspended`, the new member is [suspended](set_member_suspended.md) again.
+        - If that removal has the cause `suspended`, the new member is [suspended](set_member_suspended.md) again, and the response has `suspended`.
         """;
 
     public const string Departed = """
         - The member loses its tags, its expiry and its values. The invites that it has sent to the network, and the join keys that it has created, are removed.
+        - A future expiry that another caller has set is [kept](../admission.md#kept-expiries), in case the machine returns with a join key.
         - A [suspended](set_member_suspended.md) member gets a [removal](../admission.md#removals) with the cause `suspended`.
         - In a network with [peer rules](set_peer_rules.md), the event of the departure has the member's tags in `old_tags`.
         """;
@@ -26,9 +27,8 @@ internal static class SharedEffects
         """;
 
     public const string GuestTokens = """
-        - If the member is suspended, or a guest ends the membership of a guest, even its own, the tokens that the departing member has set end. The admin
-          token is removed, the join token is replaced by one that admits nobody, and the join keys that the admin token has created are revoked. In all
-          other cases, the tokens stay.
+        - If the member is suspended or a guest, the tokens that it has set are revoked. The admin token is removed, the join token is replaced by one that
+          admits nobody, and the join keys that the admin token has created are revoked. In all other cases, the tokens stay.
         """;
 
     /// <summary>The events that any mutation can yield, in place of another event or beside its own. The pages describe them in one sentence.</summary>

@@ -34,6 +34,7 @@ internal static class Admission
         if (empty) c.EmitOwnerChanged(new(network.Id, NodeId.Nobody, id, OwnerChangeCause.FirstJoiner));
         if (c.HasFormerRules) ImposedEnd.RevokeTokens(c, network.Id, id);
         else if (Removals.NoteAdmission(c.State, network.Id, id, node.PublicKey)) Suspension.Set(c, network.Id, id, isSuspended: true);
+        if (keyId is null) KeptExpiries.Forget(c.State, network.Id, id);
         if (!network.JoinRule.HasInvites()) return;
         InviteRemoval.Remove(c, id, network.Id, InviteRevokeCause.Joined);
         JoinRequestRemoval.Remove(c, network.Id, id, JoinRequestCause.Joined);

@@ -13,7 +13,14 @@ internal static class Departure
     {
         if (c.HasFormerRules) JoinKeyMemory.NoteDeparture(c, network, node);
         else Removals.NoteDeparture(c, network, node, member, ending);
-        if (!c.HasFormerRules && MemberTokens.EndWithDeparture(c, network, node)) MemberTokens.Revoke(c, network, node);
+        if (c.State.Header.StateVersion >= StateVersions.KeptExpiries) KeptExpiries.NoteDeparture(c.State, network, node, member);
+        var revokesTokens = c.State.Header.StateVersion switch
+        {
+            >= StateVersions.KeptExpiries => MemberTokens.EndWithDeparture(c, network, node),
+            StateVersions.Guests => MemberTokens.EndWithDepartureInVersion12(c, network, node),
+            _ => false,
+        };
+        if (revokesTokens) MemberTokens.Revoke(c, network, node);
         c.State.RemoveMember(network, node, member);
         InviteRemoval.SentBy(c, node, network, inviteCause);
         if (member.Role >= Role.Admin) JoinKeyRemoval.CreatedBy(c, node, network, JoinKeyCause.CreatorLeft);
@@ -59,6 +66,7 @@ internal static class Departure
         c.State.TryGetNode(id, out var node);
         if (c.HasFormerRules) JoinKeyMemory.NoteDeregistration(c, id, node);
         else Removals.NoteDeregistration(c, id, node, ending);
+        if (c.State.Header.StateVersion >= StateVersions.KeptExpiries) KeptExpiries.NoteDeregistration(c.State, id, node.PublicKey);
         c.State.RemoveNode(id, node);
     }
 }

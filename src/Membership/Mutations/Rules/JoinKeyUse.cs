@@ -19,13 +19,16 @@ internal static class JoinKeyUse
         FindValid(c, name, proof) is { } key && !Removals.Refuses(c.State, name, pair) ? key : null;
 
     /// <summary>Adds a registered node to the network of the key, and spends a use.</summary>
-    /// <returns>The expiry of the membership in Unix seconds; 0 for none.</returns>
-    public static uint Admit(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
+    /// <returns>The expiry of the membership in Unix seconds; 0 for none. Also whether a kept expiry has overridden the key.</returns>
+    public static (uint ExpiresAt, bool KeepsExpiry) Admit(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
         // The network of a key exists (I15).
         c.State.TryGetNetwork(name.Network, out var network);
         c.State.TryGetNode(id, out var node);
         var (end, setter) = EndOfMember(c, key, id, Removals.Find(c.State, name, node.PublicKey));
+        var kept = KeptExpiries.LimitOf(c.State, name.Network, id);
+        var keepsExpiry = kept.End < end;
+        if (keepsExpiry) (end, setter) = kept;
         Admission.Admit(c, network, id, node, keyId: name.Id);
 
         c.State.TryGetMember(name.Network, id, out var member);
@@ -34,7 +37,7 @@ internal static class JoinKeyUse
         var expiresAt = Admission.Limit(c, name.Network, id, key.Sponsor, end);
         Spend(c, name, key);
         UsedKeys.Note(c.State, id, name, key.Enrols);
-        return expiresAt;
+        return (expiresAt, keepsExpiry);
     }
 
     /// <summary>Counts a use of a key. The last use removes the key.</summary>

@@ -15,8 +15,12 @@ internal static class MemberTokens
     };
 
     /// <summary>Returns true when the tokens of a member end with its present departure.</summary>
-    /// <remarks>A guest must not save its tokens by leaving early, or by a kick from another guest. Paused tokens must not resume, either.</remarks>
-    public static bool EndWithDeparture(MutationContext c, NetworkId network, NodeId node)
+    /// <remarks>After a guest has gone, nothing would revoke its tokens at its expiry. Paused tokens must not resume, either.</remarks>
+    public static bool EndWithDeparture(MutationContext c, NetworkId network, NodeId node) =>
+        Guest.EndOf(c, network, node) != EndTables.Never || c.State.Tables.HaveTokensExpired(network, node) || c.State.Tables.IsSuspended(network, node);
+
+    /// <summary>The rule of state version 12, in which a guest's tokens survive if a caller that is not a guest removes it.</summary>
+    public static bool EndWithDepartureInVersion12(MutationContext c, NetworkId network, NodeId node)
     {
         if (c.State.Tables.HaveTokensExpired(network, node) || c.State.Tables.IsSuspended(network, node)) return true;
         if (Guest.EndOf(c, network, node) == EndTables.Never) return false;

@@ -40,7 +40,8 @@ internal static class Removals
         // A guest cannot restart the lifetime of its key by leaving. But the machines whose leases lapse must leave no removals behind.
         var end = c.State.Tables.Ends.ImposedEndOf(network, id);
         var isCutShort = end > c.Now && member.ExpirySetter.Kind == SetterKind.JoinKey && !c.Actor.Is(id);
-        if (end != EndTables.Never && !isCutShort) removal = removal with { MemberEnd = end, MemberEndSetter = member.ExpirySetter };
+        var expiry = isCutShort ? KeptExpiries.LimitOf(c.State, network, id) : new(end, member.ExpirySetter);
+        if (expiry.End != EndTables.Never) removal = removal with { MemberEnd = expiry.End, MemberEndSetter = expiry.Setter };
 
         var staysRegistered = ending == Ending.Membership && !c.State.Tables.Ends.IsExpired(id);
         if (!staysRegistered) removal = removal with { NodeEnd = c.State.EndOfNode(id).Fixed };
@@ -94,10 +95,26 @@ internal static class Removals
     }
 
     /// <summary>Lifts a removal. Returns false when there is none.</summary>
+    /// <remarks>Only the lift of an expiry drops the kept expiries. After any other lift, the keys admit the machine until these pass.</remarks>
     public static bool TryLift(Draft state, RemovalKey key)
     {
-        if (state.FindRemoval(key) is not { Cause: not RemovalCause.None } removal) return false;
-        state.StoreRemoval(key, new(RemovalCause.None, removal.Node, state.Now, state.Header.Revision, removal.Keys));
+        if (state.FindRemoval(key) is not { } removal) return false;
+        var cause = removal.CauseAt(state.Now);
+        if (cause == RemovalCause.None) return false;
+
+        var lifted = new Removal(RemovalCause.None, removal.Node, state.Now, state.Header.Revision, removal.Keys);
+        if (cause == RemovalCause.Expired)
+        {
+            state.RemoveKeptExpiry(new(key.Pair, key.Network));
+            state.RemoveKeptExpiry(new(key.Pair, NetworkId.Backbone));
+        }
+        else if (!removal.Keys.IsEmpty)
+        {
+            var (end, setter) = KeptExpiries.Find(state, key.Network, key.Pair);
+            lifted = lifted with { MemberEnd = end, MemberEndSetter = setter, NodeEnd = KeptExpiries.Find(state, NetworkId.Backbone, key.Pair).End };
+        }
+
+        state.StoreRemoval(key, lifted);
         return true;
     }
 

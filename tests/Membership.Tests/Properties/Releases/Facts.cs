@@ -7,10 +7,11 @@ namespace Membership.Tests.Properties.Releases;
 internal enum Aspect
 {
     Outcome, Node, NodeExpiry, Lifetime, Network, JoinToken, AdminToken, Role, Tags, MemberExpiry, JoinKey, UsesLeft, Invite, JoinRequest, Values,
+    Suspension, Peer,
 }
 
 /// <summary>Names one aspect of a record. So an intended difference in the tags of a member cannot hide one in its role.</summary>
-internal sealed record Fact(Aspect Aspect, NetworkId Network = default, NodeId Node = default, uint Key = 0);
+internal sealed record Fact(Aspect Aspect, NetworkId Network = default, NodeId Node = default, uint Key = 0, NodeId Peer = default, bool IgnoresLease = false);
 
 /// <summary>Reads the facts of a state with the public queries. An absent fact equals null.</summary>
 internal static class Facts
@@ -18,19 +19,25 @@ internal static class Facts
     public static IEnumerable<(Fact Fact, object? Value)> Of(MembershipState state)
     {
         var values = state.Values().Select(value => $"{value.Scope} {value.Name}={value.Content}");
-        return state.Nodes().SelectMany(node => Of(state.AsAdmin().GetNode(node).Answer!))
+        return state.Nodes().SelectMany(node => Of(state, state.AsAdmin().GetNode(node).Answer!))
             .Concat(state.Networks().SelectMany(network => Of(state, network)))
             .Append((new(Aspect.Values), string.Join(", ", values)));
     }
 
     public static string Text(IEnumerable<string> tags) => $"[{string.Join(',', tags)}]";
 
-    private static IEnumerable<(Fact, object?)> Of(NodeAnswer node) =>
+    private static IEnumerable<(Fact, object?)> Of(MembershipState state, NodeAnswer node) =>
     [
         (new(Aspect.Node, Node: node.Id), (node.PublicKey, node.KeyVersion, node.ExternalId)),
         (new(Aspect.NodeExpiry, Node: node.Id), node.ExpiresAt),
+        (new(Aspect.NodeExpiry, Node: node.Id, IgnoresLease: true), FixedExpiryOf(state, node.Id)),
         (new(Aspect.Lifetime, Node: node.Id), node.LifetimeS),
+        (new(Aspect.Suspension, Node: node.Id), node.IsSuspended ? true : null),
     ];
+
+    // Queries hide a fixed expiry behind a shorter lease. State version 8 stores it in running time.
+    private static long? FixedExpiryOf(MembershipState state, NodeId node) =>
+        ImposedExpiries.OfNodeIn(state, node).Fixed is var end and not EndTables.Never ? end - state.Tables.Ends.Now + state.ClusterTime : null;
 
     private static IEnumerable<(Fact, object?)> Of(MembershipState state, NetworkAnswer network)
     {
@@ -45,6 +52,12 @@ internal static class Facts
             yield return (new(Aspect.Role, id, member.Address.Node), member.Role);
             yield return (new(Aspect.Tags, id, member.Address.Node), Text(member.Tags));
             yield return (new(Aspect.MemberExpiry, id, member.Address.Node), member.OwnExpiresAt);
+            if (member.IsSuspended) yield return (new(Aspect.Suspension, id, member.Address.Node), true);
+
+            // Without rules, the peers follow from the other facts.
+            if (!Peering.HasRules(state.Tables, id)) continue;
+            foreach (var peer in admin.ListPeers(new(member.Address.Node) { Network = id }).Answer!.Items)
+                yield return (new(Aspect.Peer, id, member.Address.Node, Peer: peer.Node), true);
         }
 
         foreach (var key in admin.ListJoinKeys(id).Answer!)

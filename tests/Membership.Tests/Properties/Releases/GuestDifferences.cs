@@ -20,15 +20,13 @@ internal static class GuestDifferences
 
     public static bool TokensEnd(Difference d)
     {
-        var network = d.Fact.Network;
-        var setter = Sponsors.OfToken(d);
-        if (d.Newest.Before.Member(network, setter) is null || d.Newest.After.Member(network, setter) is not null) return false;
-        if (d.Fact.Aspect == Aspect.JoinToken ? d.IsKept : d.New is not null) return false;
-
-        var expiries = ImposedExpiries.Of(d.Newest.Before, network, setter);
+        if (OfDepartedSetter(d) is not { } expiries) return false;
         if (d.Mutation is null) return expiries.IsGuest || expiries.OfNode <= d.Newest.After.ClusterTime;
-        return expiries.IsGuest && ImposedExpiries.Of(d.Newest.Before, network, Sponsors.OfRequest(d.Newest)).IsGuest;
+        return expiries.IsGuest && ImposedExpiries.Of(d.Newest.Before, d.Fact.Network, Sponsors.OfRequest(d.Newest)).IsGuest;
     }
+
+    public static bool RemovalRevokesTokens(Difference d) =>
+        d.Mutation is KickMember or LeaveNetwork or DeregisterNode && OfDepartedSetter(d) is { IsGuest: true };
 
     /// <summary>Returns the expiries of the member for which a request about a network acts.</summary>
     public static ImposedExpiries OfSender(Step step) =>
@@ -42,6 +40,16 @@ internal static class GuestDifferences
         SetMemberExpiry request => ExpiryOfTarget(Accepted(d).After, request) > Math.Max(ExpiryOfTarget(d.Newest.Before, request), limit),
         _ => false,
     };
+
+    // Returns null unless the fact is a token or key that was revoked at the departure of its setter.
+    private static ImposedExpiries? OfDepartedSetter(Difference d)
+    {
+        var network = d.Fact.Network;
+        var setter = Sponsors.OfToken(d);
+        if (d.Newest.Before.Member(network, setter) is null || d.Newest.After.Member(network, setter) is not null) return null;
+        if (d.Fact.Aspect == Aspect.JoinToken ? d.IsKept : d.New is not null) return null;
+        return ImposedExpiries.Of(d.Newest.Before, network, setter);
+    }
 
     private static bool IsRefused(Difference d) => d.New is Code.RoleRequired && GivesAccessBeyond(d, OfSender(d.Newest).OfMembership);
 

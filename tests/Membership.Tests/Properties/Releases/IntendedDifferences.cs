@@ -25,6 +25,7 @@ internal static class IntendedDifferences
         new(7, 10, "A guest cannot give lasting roles", GuestDifferences.CannotPromote),
         new(7, 10, "A new member inherits a guest's expiry", GuestDifferences.IsInherited),
         new(7, 10, "Tokens end with their setter", GuestDifferences.TokensEnd),
+        new(7, 12, "Removing a guest revokes its tokens", GuestDifferences.RemovalRevokesTokens),
         new(11, 11, "Setting an expiry revokes no token", NodeExpiryDifferences.KeepsTokens),
         new(11, 11, "A node's expiry forbids nothing", NodeExpiryDifferences.ForbidsNothing),
         new(11, 11, "A node's expiry is not inherited", NodeExpiryDifferences.IsNotInherited),
@@ -45,6 +46,7 @@ internal static class IntendedDifferences
         new(11, 11, "A removal covers all keys of a machine", RemovalDifferences.CoversEarlierKey),
         new(11, 11, "A cleanup or a lapsed lease makes no removal", RemovalDifferences.ForgetsLapse),
         new(11, 11, "A node's expiry stays with the node", RemovalDifferences.KeepsExpiryOfNode),
+        new(7, 12, "An admin's expiry holds with every key", KeptExpiryDifferences.Holds),
     ];
 
     /// <summary>Returns the entry that explains a difference; null when none does.</summary>

@@ -29,7 +29,7 @@ internal sealed class Routines(Staff staff)
         [
             (3, Hire), (2, AddMachine), (2, ReplaceFleetKey), (7, RestartMachine), (5, ReplaceToken), (3, ChangeTags), (3, ChangeRole), (4, ChangeExpiry),
             (3, ChangeLease), (3, CleanUp), (2, Maintain), (3, LendMachine), (2, WorkWithExpiry), (3, RetireOwner), (1, InstallAgent),
-            (2, AdjustMachine), (2, ReturnMachine), (1, ReinstallMachine), (3, EndContract),
+            (2, AdjustMachine), (2, ReturnMachine), (1, ReinstallMachine), (3, EndContract), (2, InterruptContract), (1, RestrictPeers),
         ];
         return Gen.Frequency(routines.Select(row => (row.Weight, Gen.Constant(row.Generate)))).SelectMany(generate => generate());
     }
@@ -112,7 +112,7 @@ internal sealed class Routines(Staff staff)
         from member in staff.PlainMember
         from key in NewKey()
         let extension = SetMemberExpiry(Net, member, TimeSpan.FromDays(365))
-        from farewell in OneOf([], [Leave(Net, node)])
+        from farewell in OneOf([], [Leave(Net, node)], [Kick(Net, node)])
         select (Request[])
         [
             Register(node), SetMember(Net, node, Role.Owner), .. token.Select(request => By(node, request)), limit,
@@ -120,6 +120,23 @@ internal sealed class Routines(Staff staff)
             By(node, key), Register(helper), JoinWithKey(Net, helper, staff.Serial),
             By(node, Transfer(Net, staff.Owner)), .. farewell,
         ];
+
+    /// <summary>A machine with an expiry is away for a while, and returns with its own key or the next one.</summary>
+    private Gen<Request[]> InterruptContract() =>
+        from first in NewFleetKey()
+        from next in NewFleetKey(staff.SecondSerial)
+        let node = staff.NewNode
+        from limit in Expire(node, TimeSpan.FromDays(20))
+        let cleanup = By(Admin, Deregister(node).With(Field.AllowReturn))
+        from absence in OneOf([cleanup], [Kick(Net, node), LiftRemoval(Net, node)], [SuspendMember(Net, node), cleanup, LiftRemoval(Net, node)])
+        from key in Gen.Elements(staff.Serial, staff.SecondSerial)
+        select (Request[])[first, Enrol(Net, node, staff.Serial), limit, .. absence, next, Enrol(Net, node, key)];
+
+    private Gen<Request[]> RestrictPeers() =>
+        from node in staff.PlainMember
+        let suspend = SuspendMember(Net, node)
+        from requests in OneOf([SetPeerRules(Net, ("staff", "ci"))], [suspend], [suspend, SuspendMember(Net, node, @on: false)])
+        select requests;
 
     /// <summary>An existing member begins to enrol at each start, and its key is revoked after the installation.</summary>
     private Gen<Request[]> InstallAgent() =>
