@@ -62,8 +62,7 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
     {
         try
         {
-            var state = replica.Value.State;
-            var (present, names) = (state.Revision, new Names(new(state, Actor.Admin())));
+            var present = replica.Value.Revision;
             var first = present >= BehindMax + from ? present - EventsMax + 1 : from;
             var page = replica.Value.ReadEvents(first, EventsMax, static _ => true);
             if (page.OldestRevision is { } oldest) first = oldest;
@@ -75,9 +74,12 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
             }
 
             from = page.NextRevision;
-            return page.Events.IsEmpty
-                ? null
-                : Item(PageJson.Default.NewEvents, new(page.Events.Select(EventView.Of).Select(view => view.With(names))), "events", from - 1);
+            if (page.Events.IsEmpty) return null;
+            return replica.Value.Read(page, static (state, read) =>
+            {
+                var names = new Names(new(state, Actor.Admin()));
+                return Item(PageJson.Default.NewEvents, new(read.Events.Select(EventView.Of).Select(view => view.With(names))), "events", read.NextRevision - 1);
+            });
         }
         catch (ReplicaUnavailableException)
         {

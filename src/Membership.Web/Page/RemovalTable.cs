@@ -19,7 +19,7 @@ internal static class RemovalTable
         foreach (var (network, _) in state.Tables.Networks)
         {
             if (!state.Tables.Joins.Removals.TryGetValue(new(network, key), out var removal)) continue;
-            if (removal.Cause != RemovalCause.None) yield return Describe(state, viewer, network, key);
+            if (removal.CauseAt(state.ClusterTime) != RemovalCause.None) yield return Describe(state, viewer, network, key);
         }
     }
 
@@ -28,13 +28,13 @@ internal static class RemovalTable
         var (from, to) = RemovalKey.RangeOf(network);
         foreach (var (key, removal) in state.Tables.Joins.Removals.Between(from, to))
         {
-            if (removal.Cause != RemovalCause.None) yield return new(key.Pair, removal);
+            if (removal.CauseAt(state.ClusterTime) != RemovalCause.None) yield return new(key.Pair, removal);
         }
     }
 
     private static bool Matches(MembershipState state, Row row, TableSearch search)
     {
-        if (search.Key == row.Key || search.Matches(row.Removal.Node) || search.Matches(row.Removal.Cause.ToText())) return true;
+        if (search.Key == row.Key || search.Matches(row.Removal.Node) || search.Matches(row.Removal.CauseAt(state.ClusterTime).ToText())) return true;
         return state.Tables.TryGetNode(row.Removal.Node, out var node) && search.Matches(node.ExternalId);
     }
 
