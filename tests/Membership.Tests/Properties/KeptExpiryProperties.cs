@@ -3,7 +3,7 @@ using FsCheck.Fluent;
 using Membership.State;
 using Xunit;
 using Xunit.Abstractions;
-using static Membership.Tests.Properties.Contractor.Act;
+using Act = Membership.Tests.Properties.Contractor.Act;
 
 namespace Membership.Tests.Properties;
 
@@ -22,7 +22,10 @@ public sealed class KeptExpiryProperties(ITestOutputHelper output) : SeededPrope
 
     [Fact]
     public void The_earlier_date_of_a_former_node_does_not_replace_that_of_the_membership() => Assert.Empty(new Contractor(MembershipState.NewestVersion).Play(
-        [(Enrol, 5), (MemberDate, 4), (NodeDate, 1), (SignOff, 1), (Register, 1), (Join, 2), (Leave, 1), (Wait, 1), (Wait, 1), (Enrol, 7)]));
+    [
+        (Act.Enrol, 5), (Act.MemberDate, 4), (Act.NodeDate, 1), (Act.SignOff, 1), (Act.Register, 1), (Act.Join, 2), (Act.Leave, 1), (Act.Wait, 1),
+        (Act.Wait, 1), (Act.Enrol, 7),
+    ]));
 
     [Theory]
     [InlineData(Contractor.LostExpiry)]
