@@ -27,6 +27,9 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
     // True when an admin has set the tags or the expiry of the present membership.
     private bool _isAdjusted;
 
+    // The last expiry that an admin has set. Since state version 13, it also applies to later memberships.
+    private long _adminDate;
+
     public enum Act { Show, Wait, Kick, Leave, Promote, JoinOther, LeaveOther, MemberDate, Tag, Snapshot, KickAndLift }
 
     public static Gen<Setting> Settings { get; } = (
@@ -70,7 +73,8 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
             if (act == Act.Promote) _local.Send(new PromoteMember(Net, Node));
             if (act == Act.JoinOther) _local.Send(new JoinNetwork(Node, Other));
             if (act == Act.LeaveOther) _local.Send(new LeaveNetwork(Node, Other));
-            if (act == Act.MemberDate) _isAdjusted |= _local.Send(new SetMemberExpiry(Net, Node, TimeSpan.FromSeconds(70))).IsOk;
+            if (act == Act.MemberDate && _local.Send(new SetMemberExpiry(Net, Node, TimeSpan.FromSeconds(70))).IsOk)
+                (_isAdjusted, _adminDate) = (true, Present!.End);
             if (act == Act.Tag) _isAdjusted |= _local.Send(new AddMemberTags(Net, Node, ["db"])).IsOk;
             if (act == Act.Snapshot) _local.Restart();
             if (act == Act.KickAndLift && !HasFormerRules) KickAndLift(_declined.FirstOrDefault(key));
@@ -91,6 +95,7 @@ internal sealed class MachineWithKeys(MachineWithKeys.Setting setting)
         if (_barred.Contains(id) && !outcome.IsOk) _reached[KeptOut]++;
         if (!outcome.IsOk) return;
         if (before is null) NoteAdmission();
+        if (setting.Version >= StateVersions.KeptExpiries && Present!.End == _adminDate) _isAdjusted = true;
         if (hasOther) Assert.Equal(lease, Lease);
         if (isManager) Assert.Equal((before!.End, lease), (Present!.End, Lease));
         if (!isSpent) Assert.Equal(before!.End, Present!.End);
