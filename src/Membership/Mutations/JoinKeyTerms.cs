@@ -62,12 +62,13 @@ internal static class JoinKeyTerms
     private static Term SetExpiry(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
     {
         var end = EndOfMember(c, key);
-        if (end == c.State.Tables.Ends.OwnEndOf(network, id)) return Term.Equal;
+        var current = c.State.Tables.Ends.OwnEndOf(network, id);
+        if (end == current) return Term.Equal;
         if (!MayReplaceExpiry(c, network, id)) return Term.Kept;
         if (KeptExpiries.LimitOf(c.State, network, id) is var kept && kept.End < end)
         {
             SetMemberExpiry.Set(c, network, id, new(kept.End), kept.Setter);
-            return Term.Limited;
+            return kept.End == current ? Term.Kept : Term.Limited;
         }
 
         SetMemberExpiry.Set(c, network, id, new(end), new(SetterKind.JoinKey));

@@ -181,7 +181,8 @@ internal sealed partial class MembershipModel
         if (HasExpiryOf(key, member)) return null;
         if (!MayReplaceExpiry(member)) return false;
         (var end, member.ExpirySetter) = WithinKept(network, member, (EndIn(key.Made.MemberLifetimeS * 1000L), member.ExpirySetter));
-        if (end != member.End) GiveEnd(network, member, end);
+        if (end == member.End) return false;
+        GiveEnd(network, member, end);
         return true;
     }
 

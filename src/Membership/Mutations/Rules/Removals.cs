@@ -40,7 +40,7 @@ internal static class Removals
         // A guest cannot restart the lifetime of its key by leaving. But the machines whose leases lapse must leave no removals behind.
         var end = c.State.Tables.Ends.ImposedEndOf(network, id);
         var isCutShort = end > c.Now && member.ExpirySetter.Kind == SetterKind.JoinKey && !c.Actor.Is(id);
-        var expiry = isCutShort ? KeptExpiries.LimitOf(c.State, network, id) : new(end, member.ExpirySetter);
+        var expiry = !isCutShort ? new(end, member.ExpirySetter) : KeptExpiries.LimitOf(c.State, network, id);
         if (expiry.End != EndTables.Never) removal = removal with { MemberEnd = expiry.End, MemberEndSetter = expiry.Setter };
 
         var staysRegistered = ending == Ending.Membership && !c.State.Tables.Ends.IsExpired(id);
