@@ -74,7 +74,7 @@ public sealed partial class MemberChangeProperties(ITestOutputHelper output) : H
 
     private static string[] ReadListedActions()
     {
-        var page = File.ReadLines(Path.Combine(SourceTree.Root, "src", "docs", "embed", "porting.md"));
+        var page = File.ReadLines(Path.Combine(SourceTree.Root, "src", "docs", "embed", "subscriptions.md"));
         var rows = page.SkipWhile(line => line != "| Action | Change |").TakeWhile(line => line.Length > 0);
         return [.. rows.SelectMany(row => Quoted().Matches(row.Split('|')[1])).Select(match => match.Groups[1].Value)];
     }
