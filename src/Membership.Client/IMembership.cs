@@ -5,18 +5,18 @@ using Membership.Queries;
 
 namespace Membership.Client;
 
-/// <summary>The commands and queries of a registry. The same code works on a replica in the process and on remote replicas.</summary>
+/// <summary>The registry's commands and queries, with one API for both in-process and remote replicas.</summary>
 /// <remarks>
 /// <para>
-/// <c>AddMembership</c> provides an instance for the replica in the process. It has the rights of a registry admin, and <see cref="As"/> returns an instance
-/// with the rights of one node. Concurrent calls of these instances take effect in any order. <see cref="MembershipClient"/> is the instance for remote
-/// replicas, and describes the exceptions of both. Thread-safe.
+/// <c>AddMembership</c> registers an instance that calls the in-process replica as a registry admin. Use <see cref="As"/> to act with a node's permissions
+/// instead. Concurrent in-process calls can be applied in any order. For remote replicas, use <see cref="MembershipClient"/>, which documents the exceptions
+/// for both implementations. All methods are thread-safe.
 /// </para>
 /// <para>
-/// A call returns <see cref="Done{T}"/>, <see cref="Rejected{T}"/> or <see cref="Unknown{T}"/>, and does not throw for a rejection.
-/// <see cref="ClientOutcome{T}.Require"/> returns the answer or throws. Methods without an outcome, such as those that enumerate, throw a
-/// <see cref="MembershipRequestException"/> instead. Queries are linearizable, unless their <see cref="QueryOptions"/> allow a stale read.
-/// <see cref="ClientOutcome"/> creates the outcomes of a fake.
+/// A rejected request does not throw. Each call returns an outcome: <see cref="Done{T}"/>, <see cref="Rejected{T}"/> or <see cref="Unknown{T}"/>. Use
+/// <see cref="ClientOutcome{T}.Require"/> to get the result or throw on failure. Methods that return no outcome, such as enumerations, throw
+/// <see cref="MembershipRequestException"/> instead. Queries are linearizable unless their <see cref="QueryOptions"/> allow stale reads. To create outcomes in
+/// a test double, use <see cref="ClientOutcome"/>.
 /// </para>
 /// </remarks>
 public partial interface IMembership

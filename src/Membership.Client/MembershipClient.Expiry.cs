@@ -5,34 +5,36 @@ namespace Membership.Client;
 
 public sealed partial class MembershipClient
 {
-    /// <summary>Sets, moves or removes the expiry of a membership.</summary>
+    /// <summary>Sets, changes or clears a membership's expiry.</summary>
     /// <remarks>
-    /// The network's admins may do so for plain members. A member whose expiry another caller has set is a guest. It cannot give access beyond that time, and
-    /// the tokens that it has set end when it expires. The join keys that have admitted the guest then refuse it, but the join rule may still admit it.
+    /// Network admins can call this for plain members. An expiry set by another caller makes the member a guest, which cannot grant access that outlasts its
+    /// own. When a guest expires, the tokens it set are revoked and the join keys that admitted it reject it, but it may still be able to rejoin under the
+    /// network's join rule.
     /// </remarks>
     /// <returns><include file="Commands.xml" path="commands/set_member_expiry/*"/></returns>
     public Task<ClientOutcome<MemberExpiry>> SetMemberExpiryAsync(NetworkId network, NodeId target, Expiry expiry, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.SetMemberExpiry.With((network, target, expiry)), cancel);
 
-    /// <summary>Sets, moves or removes the fixed expiry of a node. A renewal does not move this expiry.</summary>
-    /// <remarks>Until the expiry passes, the node keeps all its rights. The tokens that it has set then end, and its join keys refuse the machine.</remarks>
+    /// <summary>Sets, changes or clears a node's fixed expiry, which lease renewals do not extend.</summary>
+    /// <remarks>The node keeps all its permissions until it expires. After that, the tokens it set are revoked and its join keys reject the machine.</remarks>
     /// <returns><include file="Commands.xml" path="commands/set_node_expiry/*"/></returns>
     public Task<ClientOutcome<NodeExpiry>> SetNodeExpiryAsync(NodeId node, Expiry expiry, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.SetNodeExpiry.With((node, expiry)), cancel);
 
-    /// <summary>Makes a node ephemeral: it gets a lease, and expires unless it renews the lease in time.</summary>
+    /// <summary>Makes a node ephemeral, so that it expires unless it keeps renewing its lease.</summary>
     /// <remarks>
-    /// The lifetime is the TTL of the lease, 30 s or more. Null removes the lease. A node cannot remove or lengthen a lifetime that an admin or a join key
-    /// has set. A lease restricts nothing else, and a machine whose lease has lapsed can enrol again. An ephemeral node has at most 100 memberships.
+    /// The lifetime is the lease TTL, and must be at least 30 seconds. Pass null to remove the lease. A node cannot remove or increase a lifetime set by an
+    /// admin or a join key. An ephemeral node can have at most 100 memberships but is otherwise unrestricted, and its machine can re-enrol after the lease
+    /// lapses.
     /// </remarks>
     /// <returns><include file="Commands.xml" path="commands/set_node_ephemeral/*"/></returns>
     public Task<ClientOutcome<NodeExpiry>> SetNodeEphemeralAsync(NodeId node, TimeSpan? lifetime, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.SetNodeEphemeral.With((node, Seconds(lifetime))), cancel);
 
-    /// <summary>Extends the lease of an ephemeral node to one lifetime from now.</summary>
+    /// <summary>Extends an ephemeral node's lease to one lifetime from now.</summary>
     /// <remarks>
-    /// Renew three times in each lifetime, so that one lost renewal does no harm. A renewal yields no event. For a node without a lease, the call succeeds and
-    /// changes nothing.
+    /// Renew three times per lifetime so that one lost renewal is harmless. A renewal emits no event of its own. If the node has no lease, the call succeeds
+    /// with no effect.
     /// </remarks>
     /// <returns><include file="Commands.xml" path="commands/renew_node/*"/></returns>
     public Task<ClientOutcome<NodeExpiry>> RenewNodeAsync(NodeId node, CancellationToken cancel = default) =>

@@ -12,30 +12,30 @@ public sealed partial class MembershipClient
     /// <summary>Adds a node to a network.</summary>
     /// <param name="node">The node.</param>
     /// <param name="network">The network.</param>
-    /// <param name="token">The join token, if the join rule of the network is <see cref="JoinRule.Token"/>. Admins need it, too.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="token">The join token. Required under <see cref="JoinRule.Token"/>, even for admins.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns><include file="Commands.xml" path="commands/join_network/*"/></returns>
     public Task<ClientOutcome<Admission>> JoinNetworkAsync(NodeId node, NetworkId network, string? token = null, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.JoinNetwork.With((node, network, token)), cancel);
 
-    /// <summary>Ends a node's membership of a network.</summary>
+    /// <summary>Removes a node from a network.</summary>
     /// <returns><include file="Commands.xml" path="commands/leave_network/*"/></returns>
     public Task<ClientOutcome<NetworkId>> LeaveNetworkAsync(NodeId node, NetworkId network, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.LeaveNetwork.With((node, network)), cancel);
 
     /// <summary>Removes a member from an enterprise network.</summary>
     /// <remarks>
-    /// The join keys that have admitted the machine then refuse it: see <see cref="ListRemovalsAsync"/>. The tokens that the member has set stay valid, unless
-    /// a guest kicks a guest. <see cref="NetworkInfo"/> shows who has set them.
+    /// The machine can no longer use the join keys that admitted it (see <see cref="ListRemovalsAsync"/>). Tokens that the member set stay valid unless it is
+    /// suspended or, from state version 13, a guest. <see cref="NetworkInfo"/> shows who set each token.
     /// </remarks>
     /// <returns><include file="Commands.xml" path="commands/kick_member/*"/></returns>
     public Task<ClientOutcome<TargetOfNetwork>> KickMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.KickMember.With((network, target)), cancel);
 
-    /// <summary>Suspends a member of an enterprise network, or resumes it.</summary>
+    /// <summary>Suspends or resumes a member of an enterprise network.</summary>
     /// <remarks>
-    /// A suspended member keeps its role, tags and values, but has no peers and no rights. Its join keys, tokens and invites pause. Certificates that were
-    /// issued before stay valid until they expire.
+    /// A suspended member keeps its role, tags and values, but has no peers or permissions. Its join keys, tokens and invites are disabled until it is resumed.
+    /// Previously issued certificates stay valid until they expire.
     /// </remarks>
     /// <returns><include file="Commands.xml" path="commands/set_member_suspended/*"/></returns>
     public Task<ClientOutcome<MemberSuspension>> SetMemberSuspendedAsync(
@@ -43,7 +43,7 @@ public sealed partial class MembershipClient
         MutateAsync(MemberCommands.SetMemberSuspended.With((network, target, suspended)), cancel);
 
     /// <summary>Promotes a member of an enterprise network to admin.</summary>
-    /// <remarks>An owner that is a guest can promote only a member that cannot outlast it. See <see cref="Rejected{T}.ExpiresAt"/>.</remarks>
+    /// <remarks>A guest owner can promote only members that cannot outlast it. See <see cref="Rejected{T}.ExpiresAt"/>.</remarks>
     /// <returns><include file="Commands.xml" path="commands/promote_member/*"/></returns>
     public Task<ClientOutcome<MemberRole>> PromoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.PromoteMember.With((network, target)), cancel);
@@ -53,42 +53,42 @@ public sealed partial class MembershipClient
     public Task<ClientOutcome<MemberRole>> DemoteMemberAsync(NetworkId network, NodeId target, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.DemoteMember.With((network, target)), cancel);
 
-    /// <summary>Makes another member the owner of an enterprise network. The old owner becomes an admin.</summary>
-    /// <remarks>Ownership can pass to any member, even if the old owner is a guest.</remarks>
+    /// <summary>Transfers ownership of an enterprise network to another member. The previous owner becomes an admin.</summary>
+    /// <remarks>The new owner can be any member that is not suspended, even if the current owner is a guest.</remarks>
     /// <returns><include file="Commands.xml" path="commands/transfer_ownership/*"/></returns>
     public Task<ClientOutcome<OwnershipTransfer>> TransferOwnershipAsync(NetworkId network, NodeId newOwner, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.TransferOwnership.With((network, newOwner)), cancel);
 
-    /// <summary>Makes a node a member with a role, under any join rule. A former owner becomes an admin.</summary>
-    /// <remarks>The request succeeds if the member has this role already, so a script can send it again. An admission lifts a removal.</remarks>
+    /// <summary>Adds a member or changes its role, regardless of the join rule. If ownership changes, the previous owner becomes an admin.</summary>
+    /// <remarks>Succeeds if the member already has the role, so scripts can safely call it again. Adding a member clears its removal, if any.</remarks>
     /// <returns><include file="Commands.xml" path="commands/set_member/*"/></returns>
     public Task<ClientOutcome<MemberRole>> SetMemberAsync(NetworkId network, NodeId target, Role role, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.SetMember.With((network, target, role)), cancel);
 
     /// <summary>Replaces a member's tags. An empty list removes them.</summary>
     /// <remarks>
-    /// A member has up to 10 tags. Each has 1 to 32 characters of <c>a-z 0-9 -</c>, and neither starts nor ends with <c>-</c>. After any command for tags, a
-    /// new join key no longer replaces the member's tags.
+    /// A member can have up to 10 tags. Each is 1 to 32 characters from <c>a-z 0-9 -</c>, and cannot start or end with <c>-</c>. Once you set, add or remove a
+    /// member's tags, enrolling with a new join key no longer overwrites them.
     /// </remarks>
     /// <returns><include file="Commands.xml" path="commands/set_member_tags/*"/></returns>
     public Task<ClientOutcome<MemberTags>> SetMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.SetMemberTags.With((network, target, Copy(tags))), cancel);
 
-    /// <summary>Adds tags to a member, and keeps its other tags.</summary>
-    /// <remarks><see cref="SetMemberTagsAsync"/> has the rules for tags.</remarks>
+    /// <summary>Adds tags to a member, keeping its existing ones.</summary>
+    /// <remarks>See <see cref="SetMemberTagsAsync"/> for the tag format and limits.</remarks>
     /// <returns><include file="Commands.xml" path="commands/add_member_tags/*"/></returns>
     public Task<ClientOutcome<TargetOfNetwork>> AddMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.AddMemberTags.With((network, target, Copy(tags))), cancel);
 
-    /// <summary>Removes tags from a member, if it has them.</summary>
+    /// <summary>Removes tags from a member, ignoring any that it does not have.</summary>
     /// <returns><include file="Commands.xml" path="commands/remove_member_tags/*"/></returns>
     public Task<ClientOutcome<TargetOfNetwork>> RemoveMemberTagsAsync(
         NetworkId network, NodeId target, IReadOnlyList<string> tags, CancellationToken cancel = default) =>
         MutateAsync(MemberCommands.RemoveMemberTags.With((network, target, Copy(tags))), cancel);
 
-    /// <summary>Lists the members of a network in the order in which they joined. For the backbone (network 0), the method lists all nodes.</summary>
+    /// <summary>Lists a network's members in join order. For the backbone (network 0), lists all nodes.</summary>
     /// <returns><include file="Commands.xml" path="commands/list_nodes/*"/></returns>
     public Task<ClientOutcome<ListPage<MemberInfo>>> ListNodesAsync(
         NetworkId network, ListOptions? options = null, CancellationToken cancel = default) =>
@@ -100,12 +100,12 @@ public sealed partial class MembershipClient
         NetworkId network, QueryOptions? options = null, CancellationToken cancel = default) =>
         EnumerateAsync(async (page, stop) => (await ListNodesAsync(network, page, stop).ConfigureAwait(false)).Require(), options, cancel);
 
-    /// <summary>Enumerates nodes of the registry with their keys and external ids. Registry admins only.</summary>
-    /// <param name="selection">Selects the nodes.</param>
-    /// <param name="options">The required consistency.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Enumerates registered nodes with their public keys and external ids. Requires a registry admin.</summary>
+    /// <param name="selection">The node filter.</param>
+    /// <param name="options">Read consistency options.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
-    /// <exception cref="NotSupportedException">The replica has an older release that cannot select nodes.</exception>
+    /// <exception cref="NotSupportedException">The replica runs an older release that does not support node filters.</exception>
     public IAsyncEnumerable<MemberInfo> EnumerateNodesAsync(NodeSelection selection, QueryOptions? options = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(selection);
@@ -115,19 +115,19 @@ public sealed partial class MembershipClient
     private Task<ClientOutcome<ListPage<MemberInfo>>> ListNodesAsync(NodeSelection selection, ListOptions options, CancellationToken cancel) =>
         AskAsync(MemberCommands.ListNodes.With((NetworkId.Backbone, selection)).Select(page => Selected(page, selection)), options, cancel);
 
-    /// <summary>Reads the role of a member, in a network that the caller can see.</summary>
+    /// <summary>Gets a member's role. The network must be visible to the caller.</summary>
     /// <returns><include file="Commands.xml" path="commands/get_member_role/*"/></returns>
     public Task<ClientOutcome<MemberRole>> GetMemberRoleAsync(
         NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(MemberCommands.GetMemberRole.With((network, target)), options, cancel);
 
-    /// <summary>Reads the tags of a member, in a network that the caller can see. A node that is not a member has no tags.</summary>
+    /// <summary>Gets a member's tags, or no tags if the node is not a member. The network must be visible to the caller.</summary>
     /// <param name="network">The network.</param>
-    /// <param name="target">The node, not 0.</param>
-    /// <param name="options">The required consistency.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="target">The node id, which must not be 0.</param>
+    /// <param name="options">Read consistency options.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns><include file="Commands.xml" path="commands/get_member_tags/*"/></returns>
-    /// <exception cref="ArgumentException">The node is 0. In a request, 0 would mean all members.</exception>
+    /// <exception cref="ArgumentException">The node id is 0, which means all members in the wire protocol.</exception>
     public Task<ClientOutcome<MemberTags>> GetMemberTagsAsync(
         NetworkId network, NodeId target, QueryOptions? options = null, CancellationToken cancel = default)
     {
@@ -135,7 +135,7 @@ public sealed partial class MembershipClient
         return AskAsync(MemberCommands.GetMemberTags.With((network, target)).Select(TagsOfOne), options, cancel);
     }
 
-    /// <summary>Lists the tags of all members of a network, in the order in which the members joined.</summary>
+    /// <summary>Lists the tags of every member of a network, in join order.</summary>
     /// <returns><include file="Commands.xml" path="commands/get_member_tags/*"/></returns>
     public Task<ClientOutcome<ListPage<MemberTags>>> ListMemberTagsAsync(
         NetworkId network, ListOptions? options = null, CancellationToken cancel = default) =>

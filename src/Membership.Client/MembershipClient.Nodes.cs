@@ -6,10 +6,10 @@ namespace Membership.Client;
 
 public sealed partial class MembershipClient
 {
-    /// <summary>Registers a node by its public key. A client that registers its own key has the identity <see cref="ClientIdentity.NewKey"/>.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="externalId">Up to 256 UTF-8 bytes, for registry admins only; null for none.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Registers a node by its public key. To self-register, use a client with the <see cref="ClientIdentity.NewKey"/> identity.</summary>
+    /// <param name="key">The node's public key.</param>
+    /// <param name="externalId">An optional external id of up to 256 UTF-8 bytes. Only registry admins can set it.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
     /// The new node, or the existing node with this key.
     /// <include file="Commands.xml" path="commands/register_node/*"/>
@@ -19,57 +19,55 @@ public sealed partial class MembershipClient
 
     /// <summary>Deletes a node and removes it from every network. Another member takes over each network that it owned.</summary>
     /// <remarks>
-    /// After a registry admin's request, the join keys that have admitted the machine refuse it, until <see cref="LiftRemovalAsync"/> or an admission lifts the
-    /// removal. The tokens that the node has set stay valid.
+    /// If a registry admin makes the call, the join keys that admitted the machine reject it until <see cref="LiftRemovalAsync"/> or another admission clears
+    /// the removal. Tokens that the node set stay valid, except in networks where it is suspended or, from state version 13, a guest.
     /// </remarks>
     /// <returns>
-    /// The request succeeds even if the node does not exist. If the node itself repeats a successful request, the outcome is unknown, because its key is no
-    /// longer valid.
+    /// Succeeds even if the node does not exist. If a node deregisters itself and then retries, the outcome is unknown because its key is no longer valid.
     /// <include file="Commands.xml" path="commands/deregister_node/*"/>
     /// </returns>
     public Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, CancellationToken cancel = default) =>
         DeregisterNodeAsync(node, allowReturn: false, cancel);
 
-    /// <summary>Deletes a node, and chooses whether its machine may return.</summary>
+    /// <summary>Deletes a node, optionally allowing its machine to re-enrol.</summary>
     /// <param name="node">The node.</param>
     /// <param name="allowReturn">
-    /// True for a cleanup: the node ends as if its lease had lapsed, so its join keys admit the machine again. An earlier kick, and an expiry that a caller has
-    /// set, still count. It needs state version 12.
+    /// True to treat the deletion like a lapsed lease, so that the machine can reuse its join keys. Use this for cleanup jobs. An earlier kick, a suspension or
+    /// an expiry set by a caller still applies. Requires state version 12.
     /// </param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
-    /// The request succeeds even if the node does not exist. If the node itself repeats a successful request, the outcome is unknown, because its key is no
-    /// longer valid.
+    /// Succeeds even if the node does not exist. If a node deregisters itself and then retries, the outcome is unknown because its key is no longer valid.
     /// <include file="Commands.xml" path="commands/deregister_node/*"/>
     /// </returns>
     public Task<ClientOutcome<NodeRegistration>> DeregisterNodeAsync(NodeId node, bool allowReturn, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.DeregisterNode.With((node, allowReturn)), cancel);
 
-    /// <summary>Replaces a node's key.</summary>
+    /// <summary>Rotates a node's key.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="newKey">The new key. The request also contains a signature by this key. Use the new key for all later requests of the node.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="newKey">The new key pair, which also signs this request. The node must use it for all later requests.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns><include file="Commands.xml" path="commands/rotate_node_key/*"/></returns>
     public Task<ClientOutcome<RotatedKey>> RotateNodeKeyAsync(NodeId node, NodeKey newKey, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.RotateNodeKey.With(NodeCommands.NewKey(node, Required(newKey), _options.Cluster)), cancel);
 
-    /// <summary>Sets a node's external id, and gives the node the roles that are pre-assigned to this id.</summary>
+    /// <summary>Sets a node's external id and applies any roles pre-assigned to that id.</summary>
     /// <returns><include file="Commands.xml" path="commands/set_external_id/*"/></returns>
     public Task<ClientOutcome<NodeExternalId>> SetExternalIdAsync(NodeId node, string externalId, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.SetExternalId.With((node, Required(externalId))), cancel);
 
-    /// <summary>Sets a node's task-exec flag, which tells whether the node executes tasks.</summary>
+    /// <summary>Sets a node's task-exec flag, which indicates whether it executes tasks.</summary>
     /// <returns><include file="Commands.xml" path="commands/set_task_exec/*"/></returns>
     public Task<ClientOutcome<NodeTaskExec>> SetTaskExecAsync(NodeId node, bool enabled, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.SetTaskExec.With((node, enabled)), cancel);
 
-    /// <summary>Suspends a node in all its networks, or resumes it. A suspended node can only renew its lease.</summary>
-    /// <remarks>The suspensions of single memberships stay as they are. See <see cref="SetMemberSuspendedAsync"/>.</remarks>
+    /// <summary>Suspends or resumes a node in all its networks. A suspended node can only renew its lease.</summary>
+    /// <remarks>Does not affect per-membership suspensions made with <see cref="SetMemberSuspendedAsync"/>.</remarks>
     /// <returns><include file="Commands.xml" path="commands/set_node_suspended/*"/></returns>
     public Task<ClientOutcome<NodeSuspension>> SetNodeSuspendedAsync(NodeId node, bool suspended, CancellationToken cancel = default) =>
         MutateAsync(NodeCommands.SetNodeSuspended.With((node, suspended)), cancel);
 
-    /// <summary>Reads a node.</summary>
+    /// <summary>Gets a node by id.</summary>
     /// <returns><include file="Commands.xml" path="commands/get_node/*"/></returns>
     public Task<ClientOutcome<NodeInfo>> GetNodeAsync(NodeId node, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(NodeCommands.GetNode.With(node), options, cancel);

@@ -12,39 +12,38 @@ public sealed partial class MembershipClient
     // A replica completes or abandons a change of the cluster within two minutes. The client waits a little longer.
     private static readonly TimeSpan ClusterChangeLimit = TimeSpan.FromSeconds(150);
 
-    /// <summary>Reads the status of one replica.</summary>
-    /// <remarks>For the status of a certain replica, use a client with only this replica in its options.</remarks>
+    /// <summary>Gets one replica's status.</summary>
+    /// <remarks>To query a specific replica, use a client configured with only that replica.</remarks>
     /// <returns><include file="Commands.xml" path="commands/status/*"/></returns>
     public Task<ClientOutcome<StatusAnswer>> GetStatusAsync(CancellationToken cancel = default) =>
         AskAsync(ClusterCommands.Status.With(default), options: null, cancel);
 
-    /// <summary>Lists all replicas with their status: voters, readers, replicas that wait for a vote, and removed ones.</summary>
-    /// <remarks><see cref="ReplicaAnswer.ToleranceOf"/> computes from the answer how many more failures the cluster survives.</remarks>
+    /// <summary>Lists the status of every replica, including voters, readers, pending voters and removed replicas.</summary>
+    /// <remarks>Pass the result to <see cref="ReplicaAnswer.ToleranceOf"/> to find how many more failures the cluster can tolerate.</remarks>
     /// <returns><include file="Commands.xml" path="commands/cluster_status/*"/></returns>
     public Task<ClientOutcome<ImmutableArray<ReplicaAnswer>>> GetClusterStatusAsync(CancellationToken cancel = default) =>
         AskAsync(ClusterCommands.ClusterStatus.With(default), options: null, cancel);
 
-    /// <summary>Makes a running replica a voter.</summary>
+    /// <summary>Adds a running replica to the cluster as a voter.</summary>
     /// <param name="replica">The replica's id.</param>
     /// <param name="raftAddress">The replica's Raft address, as <c>host:port</c>.</param>
-    /// <param name="peerAddress">The replica's address for the peer channel. A replica with one address has its Raft address here, too.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="peerAddress">The replica's peer channel address. For a single-address replica, pass its Raft address again.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
-    /// The current revision of the registry. After <c>outcome_unknown</c> (the replica is still catching up) or <c>unavailable</c> (the answer may have been
-    /// lost), send the request again. The change then continues where it stopped.
+    /// The registry's current revision. Retry on <c>outcome_unknown</c> (the replica is still catching up) or <c>unavailable</c> (the response may have been
+    /// lost), and the operation resumes where it left off.
     /// <include file="Commands.xml" path="commands/cluster_add/*"/>
     /// </returns>
     public Task<ClientOutcome<ulong>> AddReplicaAsync(
         string replica, string raftAddress, string peerAddress, CancellationToken cancel = default) =>
         ChangeClusterAsync(ClusterCommands.Add.With(new(replica, raftAddress, peerAddress)), cancel);
 
-    /// <summary>Lists a replica as a reader, or stores the new address of a reader. The reader can start before or after.</summary>
+    /// <summary>Adds a replica as a reader, or updates a reader's address. You can start the reader before or after this call.</summary>
     /// <param name="replica">The reader's id.</param>
-    /// <param name="address">The reader's address for other replicas, as <c>host:port</c>.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="address">The address at which other replicas reach the reader, as <c>host:port</c>.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
-    /// The current revision of the registry. The code is <c>unknown_command</c> until every voter has a release with readers. After <c>unavailable</c>, send
-    /// the request again.
+    /// The registry's current revision. Fails with <c>unknown_command</c> until every voter runs a release that supports readers. Retry on <c>unavailable</c>.
     /// <include file="Commands.xml" path="commands/cluster_add_reader/*"/>
     /// </returns>
     public Task<ClientOutcome<ulong>> AddReaderAsync(string replica, string address, CancellationToken cancel = default) =>
@@ -52,8 +51,7 @@ public sealed partial class MembershipClient
 
     /// <summary>Removes a voter or a reader from the cluster.</summary>
     /// <returns>
-    /// The current revision of the registry. After <c>unavailable</c> (the answer may have been lost), send the request again. The change then continues where
-    /// it stopped.
+    /// The registry's current revision. Retry on <c>unavailable</c> (the response may have been lost), and the operation resumes where it left off.
     /// <include file="Commands.xml" path="commands/cluster_remove/*"/>
     /// </returns>
     public async Task<ClientOutcome<ulong>> RemoveReplicaAsync(string replica, CancellationToken cancel = default)
@@ -71,69 +69,68 @@ public sealed partial class MembershipClient
     }
 
     /// <summary>Transfers leadership to another replica.</summary>
-    /// <param name="replica">The new leader. If null, any replica other than the current leader can become the leader.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="replica">The new leader, or null for any replica other than the current leader.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
-    /// The current revision of the registry. After <c>unavailable</c>, check which replica leads, because the transfer may have succeeded although no answer
-    /// arrived.
+    /// The registry's current revision. On <c>unavailable</c>, check which replica is the leader, because the transfer may have succeeded and only the response
+    /// been lost.
     /// <include file="Commands.xml" path="commands/cluster_transfer/*"/>
     /// </returns>
     public Task<ClientOutcome<ulong>> TransferLeadershipAsync(string? replica = null, CancellationToken cancel = default) =>
         ChangeClusterAsync(ClusterCommands.Transfer.With(new(replica)), cancel);
 
     /// <summary>
-    /// Sets cluster time, the time on which all replicas agree, back to the leader's clock after cluster time ran ahead. This command is necessary only if the
-    /// registry accepted signed changes while cluster time was ahead. Without such changes, cluster time goes back by itself. After the command, a recorded
-    /// copy of such a change can take effect a second time.
+    /// Resets cluster time (the clock shared by all replicas) to the leader's clock after it has run ahead. Cluster time corrects itself unless the registry
+    /// accepted signed writes while it was ahead, so you need this only in that case. After the reset, a captured copy of such a write can be replayed.
     /// </summary>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
-    /// The time by which cluster time was set back. Zero if cluster time was less than a minute ahead. The code is <c>unknown_command</c> until every voter has
-    /// a release with this command.
+    /// How far cluster time was set back, or zero if it was less than a minute ahead. Fails with <c>unknown_command</c> until every voter runs a release that
+    /// supports this command.
     /// <include file="Commands.xml" path="commands/correct_cluster_time/*"/>
     /// </returns>
     public Task<ClientOutcome<TimeSpan>> CorrectClusterTimeAsync(CancellationToken cancel = default) =>
         MutateAsync(ClusterCommands.CorrectClusterTime.With(false), cancel);
 
     /// <summary>
-    /// Confirms that the replicas' clocks are right. After a long outage, the cluster holds expired records, because a clock may be wrong. This call ends the
-    /// hold, so the cluster removes them for good.
+    /// Confirms that the replicas' clocks are correct. After a long outage, the cluster holds expired records in case a clock is wrong. This call releases the
+    /// hold, and the records are permanently deleted.
     /// </summary>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
     /// The same as <see cref="CorrectClusterTimeAsync"/>.
     /// <include file="Commands.xml" path="commands/correct_cluster_time/*"/>
     /// </returns>
     public Task<ClientOutcome<TimeSpan>> ConfirmClusterTimeAsync(CancellationToken cancel = default) => MutateAsync(ClusterCommands.CorrectClusterTime.With(true), cancel);
 
-    /// <summary>Reads a piece of a snapshot.</summary>
+    /// <summary>Reads one chunk of a snapshot.</summary>
     /// <param name="index">
-    /// The log index of the snapshot. For the first piece, use null: the replica then takes a snapshot of its current state. For the other pieces, use the
-    /// <see cref="SnapshotPieceAnswer.Index"/> of the first piece, with at most half a minute between two requests. At the end, compare
-    /// <see cref="SnapshotPieceAnswer.Sha256"/> with the hash of all bytes.
+    /// The snapshot's log index. Pass null for the first chunk, which makes the replica snapshot its current state. For later chunks, pass the first chunk's
+    /// <see cref="SnapshotPieceAnswer.Index"/>, with at most 30 seconds between requests. When you have all chunks, verify them against
+    /// <see cref="SnapshotPieceAnswer.Sha256"/>.
     /// </param>
-    /// <param name="offset">The position of the first byte.</param>
-    /// <param name="length">The number of bytes, 1 to 1 MiB.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="offset">The byte offset to read from.</param>
+    /// <param name="length">The chunk size, from 1 byte to 1 MiB.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
-    /// After <c>invalid_argument</c>, the snapshot was deleted: start again with the first piece.
+    /// If the snapshot has been deleted, the call fails with <c>invalid_argument</c>. Restart from the first chunk.
     /// <include file="Commands.xml" path="commands/snapshot_read/*"/>
     /// </returns>
-    /// <remarks>Every replica has its own snapshots, so use a client with only one replica in its options.</remarks>
+    /// <remarks>Snapshots are local to each replica, so use a client configured with only one replica.</remarks>
     public Task<ClientOutcome<SnapshotPieceAnswer>> ReadSnapshotAsync(
         ulong? index, ulong offset, int length, CancellationToken cancel = default) =>
         AskAsync(ClusterCommands.SnapshotRead.With(new(index, offset, length)), options: null, cancel);
 
     /// <summary>Reads the audit trail.</summary>
-    /// <param name="filter">Selects the records; null for all.</param>
-    /// <param name="options">The page, and the required consistency.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="filter">The record filter, or null for all records.</param>
+    /// <param name="options">Pagination and read consistency options.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns><include file="Commands.xml" path="commands/get_audit/*"/></returns>
     public Task<ClientOutcome<AuditPage>> GetAuditAsync(
         AuditFilter? filter = null, ListOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(HistoryCommands.GetAudit.With(filter), options, cancel);
 
-    /// <summary>Enumerates the audit trail. Registry admins only.</summary>
+    /// <summary>Enumerates the audit trail. Requires a registry admin.</summary>
     /// <exception cref="MembershipRequestException">A request was rejected.</exception>
     public IAsyncEnumerable<AuditEntry> EnumerateAuditAsync(
         AuditFilter? filter = null, QueryOptions? options = null, CancellationToken cancel = default) => EnumerateAsync(

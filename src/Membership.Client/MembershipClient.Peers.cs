@@ -11,13 +11,13 @@ public sealed partial class MembershipClient
 {
     private const int ListAttemptsMax = 3;
 
-    /// <summary>Replaces the pairs of tags that decide which members of a network are peers. Open streams follow the change.</summary>
-    /// <remarks>The rules hide keys and values. The ids, roles and tags of all members stay visible, and certificates do not enforce the rules.</remarks>
+    /// <summary>Replaces a network's peer rules, the tag pairs that determine which members are peers. Open streams pick up the change.</summary>
+    /// <remarks>Peer rules hide public keys and peer-readable values, but not member ids, roles or tags. Certificates do not enforce them.</remarks>
     /// <returns><include file="Commands.xml" path="commands/set_peer_rules/*"/></returns>
     public Task<ClientOutcome<NetworkPeerRules>> SetPeerRulesAsync(NetworkId network, PeerRules rules, CancellationToken cancel = default) =>
         MutateAsync(PeerCommands.SetPeerRules.With((network, Required(rules))), cancel);
 
-    /// <summary>Returns all peers of a node at one revision, ordered by id.</summary>
+    /// <summary>Gets all of a node's peers from a single revision, ordered by id.</summary>
     /// <returns><include file="Commands.xml" path="commands/list_peers/*"/></returns>
     public async Task<ClientOutcome<ImmutableArray<Peer>>> GetPeersAsync(PeerSelection selection, QueryOptions? options = null, CancellationToken cancel = default)
     {
@@ -35,29 +35,29 @@ public sealed partial class MembershipClient
             : streamed;
     }
 
-    /// <summary>Lists one page of the peers of a node, ordered by id. A page can be short although more pages follow. Each page has its own revision.</summary>
+    /// <summary>Lists one page of a node's peers, ordered by id. A short page is not necessarily the last, and each page has its own revision.</summary>
     /// <returns><include file="Commands.xml" path="commands/list_peers/*"/></returns>
     public Task<ClientOutcome<ListPage<Peer>>> ListPeersAsync(PeerSelection selection, ListOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(PeerCommands.ListPeers.With(Required(selection)), options, cancel);
 
-    /// <summary>Returns true when two different nodes are peers in one of their networks.</summary>
+    /// <summary>Checks whether two distinct nodes are peers in at least one network.</summary>
     /// <returns><include file="Commands.xml" path="commands/are_peers/*"/></returns>
     public Task<ClientOutcome<bool>> ArePeersAsync(NodeId node, NodeId other, QueryOptions? options = null, CancellationToken cancel = default) =>
         AskAsync(PeerCommands.ArePeers.With((node, other)), options, cancel);
 
     /// <summary>
-    /// Returns the peers of a node, and then their changes. The first item comes at once. A slow caller gets merged changes, or a new list. To keep the list,
-    /// use <see cref="PeerList"/>.
+    /// Streams a node's current peers immediately, followed by changes. A slow consumer receives coalesced changes or a new full list. Use
+    /// <see cref="PeerList"/> to have the list maintained for you.
     /// </summary>
-    /// <remarks>A remote stream has its own connection. If its replica fails, the stream continues at another one.</remarks>
-    /// <param name="selection">The node, and the values to include. They must not be <see cref="ValueDeclaration.Quiet"/>.</param>
-    /// <param name="cursor">The <see cref="PeerUpdate.Cursor"/> of the last item of an earlier stream; null to begin with the list.</param>
-    /// <param name="cancel">Ends the stream with an <see cref="OperationCanceledException"/>.</param>
+    /// <remarks>A remote stream uses a dedicated connection, and fails over to another replica automatically.</remarks>
+    /// <param name="selection">The node and the values to include. <see cref="ValueDeclaration.Quiet"/> values are not allowed.</param>
+    /// <param name="cursor">The last <see cref="PeerUpdate.Cursor"/> received, to resume a stream, or null to start with the full list.</param>
+    /// <param name="cancel">Cancels the stream, which then throws <see cref="OperationCanceledException"/>.</param>
     /// <returns><include file="Commands.xml" path="commands/watch_peers/*"/></returns>
     /// <exception cref="MembershipRequestException">
-    /// The node is gone, has left the selected network, or has replaced the caller's key. With <see cref="MembershipRequestException.MayRetry"/>, no replica
-    /// answered in time: continue with the last cursor. With <see cref="Code.WrongCluster"/>, another registry answers, such as one that was started on an
-    /// empty folder: keep the list, and try again later with the last cursor.
+    /// The node no longer exists, left the selected network, or rotated the key that the caller uses. If <see cref="MembershipRequestException.MayRetry"/> is
+    /// true, the request timed out instead, and you can resume from the last cursor. <see cref="Code.WrongCluster"/> means that a different registry responded,
+    /// such as one bootstrapped from an empty data folder. In that case, keep your list and retry later with the last cursor.
     /// </exception>
     public async IAsyncEnumerable<PeerUpdate> WatchPeersAsync(
         PeerSelection selection, string? cursor = null, [EnumeratorCancellation] CancellationToken cancel = default)

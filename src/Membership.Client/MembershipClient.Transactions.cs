@@ -7,10 +7,10 @@ namespace Membership.Client;
 
 public sealed partial class MembershipClient
 {
-    /// <summary>Makes all changes of a transaction, or none. Each step requires the same rights as the single command.</summary>
+    /// <summary>Applies a transaction atomically. Each step requires the same permissions as the standalone command.</summary>
     /// <returns>
-    /// A rejection names its cause in <see cref="Rejected{T}.Condition"/> or <see cref="Rejected{T}.Step"/>. The code is <c>unknown_command</c> until all
-    /// replicas have version 0.3.0.
+    /// On rejection, <see cref="Rejected{T}.Condition"/> or <see cref="Rejected{T}.Step"/> identifies what failed. Fails with <c>unknown_command</c> until all
+    /// replicas run version 0.3.0 or later.
     /// <include file="Commands.xml" path="commands/run_transaction/*"/>
     /// </returns>
     public Task<ClientOutcome<TransactionResult>> RunTransactionAsync(Transaction transaction, CancellationToken cancel = default) =>
@@ -19,9 +19,9 @@ public sealed partial class MembershipClient
                 TransactionCommands.RunTransaction, _options.Cluster, (steps, _) => new TransactionResult(steps) { Tag = transaction.Tag }),
             cancel);
 
-    /// <summary>Returns the outcome and the events that a transaction would have now. The call changes nothing.</summary>
+    /// <summary>Previews a transaction's outcome and events against the current state, without applying it.</summary>
     /// <returns>
-    /// The revision is that of the state before the steps, so a condition can use it.
+    /// The returned revision is from before the steps ran, so you can use it in a condition.
     /// <include file="Commands.xml" path="commands/dry_run/*"/>
     /// </returns>
     public Task<ClientOutcome<DryRunResult>> DryRunAsync(Transaction transaction, CancellationToken cancel = default) =>

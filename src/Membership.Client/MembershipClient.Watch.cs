@@ -7,25 +7,22 @@ namespace Membership.Client;
 public sealed partial class MembershipClient
 {
     /// <summary>
-    /// Returns all events that the client can see, and then waits for new events. The method returns each event once, in order. If the replicas no longer
-    /// have some of the events, the method returns one <see cref="PresentState"/> instead of them, followed by the later events. So the caller always knows
-    /// the current state. The same happens when the registry is restored from a backup.
+    /// Streams past and future events visible to the client, each once and in order. If the replicas have discarded some of the events, or the registry is
+    /// restored from a backup, the stream yields one <see cref="PresentState"/> so that you can resynchronize, and continues with later events.
     /// </summary>
     /// <remarks>
-    /// A watch has its own connection, because it would delay other requests on a shared one. If its replica fails, the watch continues at another replica
-    /// from the same revision.
+    /// A watch uses a dedicated connection so that it does not block other requests. If its replica fails, it resumes from the same revision on another one.
     /// </remarks>
     /// <param name="fromRevision">
-    /// The revision of the first event to return. To continue a watch, use the <see cref="WatchItem.NextRevision"/> of its last item. For all events, use 0.
+    /// The first revision to return, or 0 for all events. To resume a watch, pass the last item's <see cref="WatchItem.NextRevision"/>.
     /// </param>
-    /// <param name="filter">Selects the events; null for all.</param>
-    /// <param name="cancel">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="filter">The event filter, or null for all events.</param>
+    /// <param name="cancel">Cancels the watch, which then throws <see cref="OperationCanceledException"/>.</param>
     /// <returns><include file="Commands.xml" path="commands/watch/*"/></returns>
     /// <exception cref="MembershipRequestException">
-    /// The registry refused the watch (<c>network_not_found</c> after the watched network was deleted or hidden), or no replica answered within the time
-    /// limit of a request. In the second case, start a new watch that continues after the last item. The time limit can also pass while the client reads a
-    /// <see cref="PresentState"/>, because the networks change faster than the client can read them. To avoid this, watch fewer networks, or let the replicas
-    /// keep more events.
+    /// The registry rejected the watch (with <c>network_not_found</c> if the watched network was deleted or hidden), or no replica responded within the request
+    /// timeout. After a timeout, resume from the last item. Loading a <see cref="PresentState"/> can also time out if the networks change faster than the
+    /// client can read them. To avoid that, watch fewer networks or configure the replicas to retain more events.
     /// </exception>
     public async IAsyncEnumerable<WatchItem> WatchAsync(
         ulong fromRevision, WatchFilter? filter = null, [EnumeratorCancellation] CancellationToken cancel = default)

@@ -11,31 +11,29 @@ using static Membership.Protocol.Commands.Arguments;
 namespace Membership.Client;
 
 /// <summary>
-/// A client of a registry. Each method is one command. A mutation is a request that can change the registry. The client repeats a mutation, with the same
-/// bytes and request id, until a replica returns the outcome or the <see cref="MembershipClientOptions.RequestLimit"/> has passed.
+/// A registry client with a method for each command. It retries a write (mutation) with the same bytes and request id until a replica returns the outcome or
+/// the <see cref="MembershipClientOptions.RequestLimit"/> timeout elapses.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Thread-safe. Mutations take effect in the order of their calls, even without waiting for answers. A mutation that must be sent again, after a broken
-/// connection or a refusal such as <c>rate_limited</c>, may take effect after later ones. Queries may overtake mutations. Connections are opened when they
-/// are needed.
+/// The client is thread-safe and connects on demand. Writes are applied in call order even if you do not await each one. The exception is a write that is
+/// retried after a connection failure or an error such as <c>rate_limited</c>, which may be applied after later writes. Queries may overtake writes.
 /// </para>
 /// <para>
-/// May I retry? After <see cref="Done{T}"/>, a retry is not necessary. After <see cref="Rejected{T}"/>, you may retry, because the request changed nothing.
-/// If <see cref="Rejected{T}.MayRetry"/> is false, correct the cause first. After <see cref="Unknown{T}"/>, retry only by <see cref="RepeatAsync"/>, or read
-/// the state first. An <see cref="OperationCanceledException"/> also leaves the outcome of a mutation unknown.
+/// <see cref="Done{T}"/> needs no retry. <see cref="Rejected{T}"/> means that nothing changed, so retrying is safe, but fix the cause first if
+/// <see cref="Rejected{T}.MayRetry"/> is false. After <see cref="Unknown{T}"/>, either retry with <see cref="RepeatAsync"/> or check the state first. An
+/// <see cref="OperationCanceledException"/> also leaves a write's outcome unknown.
 /// </para>
 /// <para>
-/// The documentation of each method lists the codes with which the registry can reject the request. In addition, the registry rejects every request with an
-/// invalid field (<c>invalid_argument</c>) or an invalid credential. The codes for credentials are <c>signature_required</c>, <c>signature_invalid</c>,
-/// <c>unknown_signer</c>, <c>wrong_cluster</c>, <c>stale_credential</c>, <c>admin_token_invalid</c>, <c>admin_disabled</c> and <c>tls_required</c>. A
-/// mutation of network 0, the backbone, is always rejected with <c>backbone</c>. A mutation can also get <c>state_full</c> when the state has no room for it,
-/// and <c>read_only</c> with a read-only token.
+/// Each method documents its own error codes. Any request can also fail with <c>invalid_argument</c> for an invalid field, or with a credential error:
+/// <c>signature_required</c>, <c>signature_invalid</c>, <c>unknown_signer</c>, <c>wrong_cluster</c>, <c>stale_credential</c>, <c>admin_token_invalid</c>,
+/// <c>admin_disabled</c> or <c>tls_required</c>. Writes to network 0, the backbone, always fail with <c>backbone</c>. A write can also fail with
+/// <c>state_full</c> if it would exceed the state's capacity, or with <c>read_only</c> if the token is read-only.
 /// </para>
 /// <para>
-/// Every method throws an <see cref="ArgumentException"/> for a request of more than 4 MiB, and an <see cref="InvalidDataException"/> for an invalid
-/// answer. It throws a <see cref="PlaintextTokenException"/> when it would send a token to another machine in plain text. After the client was disposed,
-/// it throws an <see cref="ObjectDisposedException"/>.
+/// Every method throws <see cref="ArgumentException"/> if the request exceeds 4 MiB, <see cref="InvalidDataException"/> if the response is invalid,
+/// <see cref="PlaintextTokenException"/> if it would send a token to another machine unencrypted, and <see cref="ObjectDisposedException"/> if the client has
+/// been disposed.
 /// </para>
 /// </remarks>
 public sealed partial class MembershipClient : IMembership, IAsyncDisposable
@@ -47,7 +45,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     private readonly bool _ownsConnections;
 
     /// <summary>Creates a client with its own connections and session.</summary>
-    /// <param name="options">The replicas and the time limits.</param>
+    /// <param name="options">The replica addresses and timeouts.</param>
     /// <param name="identity">The credential.</param>
     /// <exception cref="ArgumentException">An option is missing or out of range.</exception>
     public MembershipClient(MembershipClientOptions options, ClientIdentity identity)
@@ -74,10 +72,10 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         ReportDryRun = of.ReportDryRun;
     }
 
-    /// <summary>The credential with which this client sends requests.</summary>
+    /// <summary>The credential that authenticates this client's requests.</summary>
     public ClientIdentity Identity { get; private init; }
 
-    /// <summary>The number of repeated attempts, by this client and all clients that share its connections.</summary>
+    /// <summary>The total number of retries by this client and all clients that share its connections.</summary>
     public long RetryCount => _channel.RetryCount;
 
     /// <summary>The id of the cluster for which the client signs.</summary>
@@ -96,8 +94,8 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     private Action<ImmutableArray<WatchedEvent>>? ReportDryRun { get; init; }
 
     /// <summary>
-    /// Returns a client with another credential. The new client shares the connections and the session of this client. Disposing the new client has no
-    /// effect. Within the process of a replica, the identity can be an <see cref="Actor"/>.
+    /// Returns a client that uses a different credential. It shares this client's connections and session, so disposing it has no effect. For in-process calls,
+    /// the identity can be an <see cref="Actor"/>.
     /// </summary>
     /// <exception cref="ArgumentException">The identity is an actor, and the client is remote.</exception>
     public MembershipClient As(ClientIdentity identity)
@@ -106,10 +104,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         return new(this) { Identity = Admit(identity) };
     }
 
-    /// <summary>
-    /// Returns a client with another time limit for each request. The limit must be above 0. The new client shares the connections and the session of this
-    /// client.
-    /// </summary>
+    /// <summary>Returns a client with a different request timeout, which must be positive. It shares this client's connections and session.</summary>
     public MembershipClient Within(TimeSpan limit)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero);
@@ -117,22 +112,22 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     }
 
     /// <summary>
-    /// Returns a client for one change that must not happen twice. The same change under the same key returns the first outcome, from any process and any
-    /// replica. Another change under the key is rejected with <c>request_id_reused</c>. The cluster remembers a key for 24 hours if it has room, and always for
-    /// four minutes.
+    /// Returns a client that deduplicates one write by an idempotency key. Sending the same write with the same key, from any process to any replica, returns
+    /// the original outcome. Reusing the key for a different write fails with <c>request_id_reused</c>. The cluster retains keys for 24 hours if deduplication
+    /// memory allows, and always for at least four minutes.
     /// </summary>
-    /// <param name="key">Any text of 1 to 256 UTF-8 bytes, such as a UUID. All registry admins share their keys. Other callers have their own.</param>
+    /// <param name="key">A string of 1 to 256 UTF-8 bytes, such as a UUID. Keys are scoped to the caller, and all registry admins share one scope.</param>
     /// <exception cref="ArgumentException">The key is empty or too long.</exception>
     public MembershipClient WithIdempotencyKey(string key) => new(this) { KeyedId = RequestId.ForKey(key) };
 
-    /// <summary>Returns a client whose changes carry a reason. The audit trail keeps it as the attribute <c>audit_reason</c>.</summary>
+    /// <summary>Returns a client that attaches a reason to its writes, recorded as <c>audit_reason</c> in the audit trail.</summary>
     /// <param name="reason">Up to 256 UTF-8 bytes without control characters.</param>
     public MembershipClient WithAuditReason(string reason) => new(this) { Notes = Notes with { Reason = Required(reason) } };
 
     /// <summary>
-    /// Returns a client whose changes name the person that the host acts for. Audit records, events and deliveries keep the name as <c>on_behalf_of</c>.
+    /// Returns a client that attributes its writes to a person. The name appears as <c>on_behalf_of</c> in audit records, events and subscription deliveries.
     /// </summary>
-    /// <remarks>The name gives no rights and limits none. With a node's key or a network's token, changes are rejected with <c>admin_required</c>.</remarks>
+    /// <remarks>The name does not affect permissions. If the client uses a node key or network token, its writes fail with <c>admin_required</c>.</remarks>
     /// <param name="person">1 to 256 UTF-8 bytes without control characters, such as the subject of a login.</param>
     /// <exception cref="ArgumentException">The name is empty.</exception>
     public MembershipClient OnBehalfOf(string person)
@@ -152,15 +147,15 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
     IMembership IMembership.WithIdempotencyKey(string key) => WithIdempotencyKey(key);
 
     /// <summary>
-    /// Sends a mutation of this client again under the same request id. If the replicas have already processed the mutation, they return its first outcome.
-    /// Otherwise they process the mutation now. A mutation never takes effect twice.
+    /// Retries one of this client's writes with its original request id, so that it is never applied twice. The cluster returns the original outcome if it has
+    /// already processed the write, and processes it now otherwise.
     /// </summary>
     /// <param name="outcome">The outcome of one of the last <see cref="MembershipClientOptions.OutcomesKept"/> mutations.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="cancel">Cancels waiting for the response.</param>
     /// <returns>
-    /// The outcome, or <see cref="Unknown{T}"/> when the replicas no longer have it. Replicas of version 0.1.0 cannot reject a mutation with a token
-    /// as too old. When such a mutation is older than <see cref="MembershipClientOptions.RepeatLimit"/>, the method therefore sends nothing and returns
-    /// <see cref="Unknown{T}"/>.
+    /// The outcome, or <see cref="Unknown{T}"/> if the replicas no longer retain it. A token-authenticated write older than
+    /// <see cref="MembershipClientOptions.RepeatLimit"/> also returns <see cref="Unknown{T}"/> and is not sent, because version 0.1.0 replicas cannot reject it
+    /// as too old.
     /// </returns>
     /// <exception cref="ArgumentException">The outcome belongs to a query, or to a mutation of another client.</exception>
     public async Task<ClientOutcome<T>> RepeatAsync<T>(ClientOutcome<T> outcome, CancellationToken cancel = default)
@@ -184,7 +179,7 @@ public sealed partial class MembershipClient : IMembership, IAsyncDisposable
         }
     }
 
-    /// <summary>Closes the connections. Open requests end with an unknown outcome, or are rejected as unavailable.</summary>
+    /// <summary>Closes the connections. In-flight requests complete with an unknown outcome or are rejected as unavailable.</summary>
     public ValueTask DisposeAsync()
     {
         if (_ownsConnections) _channel.Dispose();
