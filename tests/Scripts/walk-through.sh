@@ -11,7 +11,7 @@ enter_namespaces "$@"
 
 cd "$(dirname "$0")/../.."
 root=$PWD
-manual=("$root"/src/docs/operate/{install,secure,back-up,repair,upgrade,monitor}.md "$root/src/docs/call/http.md")
+manual=("$root"/src/docs/operate/{install,tls,secure,back-up,repair,upgrade,monitor}.md "$root/src/docs/call/http.md")
 former=${1:-}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
