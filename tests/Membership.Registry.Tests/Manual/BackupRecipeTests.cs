@@ -8,7 +8,7 @@ namespace Membership.Registry.Tests.Manual;
 public sealed class BackupRecipeTests
 {
     private static readonly Action<MembershipState?, string> Save = typeof(BackupRecipeTests).Assembly
-        .GetType("Examples.Of_backups.Program+Backup", throwOnError: true)!.GetMethod("Save")!.CreateDelegate<Action<MembershipState?, string>>();
+        .GetType("Examples.Of_back_up.Program+Backup", throwOnError: true)!.GetMethod("Save")!.CreateDelegate<Action<MembershipState?, string>>();
 
     [Fact]
     public async Task A_failed_backup_leaves_no_file_and_keeps_the_earlier_backup()

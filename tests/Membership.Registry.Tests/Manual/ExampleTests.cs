@@ -15,9 +15,10 @@ public sealed partial class ExampleTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Pages))]
+    [InlineData("../operate/back-up")]
     public async Task An_example_prints_what_its_comments_say(string page)
     {
-        var program = typeof(ExampleTests).Assembly.GetType($"Examples.Of_{page}.Program", throwOnError: true)!;
+        var program = typeof(ExampleTests).Assembly.GetType($"Examples.Of_{Path.GetFileName(page).Replace('-', '_')}.Program", throwOnError: true)!;
         var output = (StringWriter)program.GetField("Output")!.GetValue(null)!;
         string[] expected = [.. new[] { "start", page }.Distinct().SelectMany(name => Printed().Matches(Read(name))).Select(match => match.Groups[1].Value.Trim())];
 
