@@ -50,7 +50,7 @@ public sealed class ReleaseProperties(ITestOutputHelper output) : SeededProperti
     [Fact]
     public void The_manual_lists_the_intended_differences()
     {
-        var rows = File.ReadLines(Path.Combine(SourceTree.Root, "src/docs/operate/upgrade.md"))
+        var rows = File.ReadLines(Path.Combine(SourceTree.Root, "src/docs/reference/earlier-versions.md"))
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
             .Where(cells => cells is ["", [>= '0' and <= '9', ..], _, _, _, ""]);
 

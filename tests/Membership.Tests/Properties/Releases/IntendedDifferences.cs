@@ -10,7 +10,7 @@ internal sealed record IntendedDifference(uint First, uint Last, string Name, Fu
     public string Versions => First == Last ? $"{First}" : $"{First} to {Last}";
 }
 
-/// <summary>The only ways in which ordinary use may differ from an earlier release. <c>upgrade.md</c> has the same list.</summary>
+/// <summary>The only ways in which ordinary use may differ from an earlier release. <c>earlier-versions.md</c> has the same list.</summary>
 internal static class IntendedDifferences
 {
     public static IReadOnlyList<IntendedDifference> All { get; } =
@@ -24,7 +24,7 @@ internal static class IntendedDifferences
         new(7, 10, "A guest cannot open its network", GuestDifferences.CannotOpen),
         new(7, 10, "A guest cannot give lasting roles", GuestDifferences.CannotPromote),
         new(7, 10, "A new member inherits a guest's expiry", GuestDifferences.IsInherited),
-        new(7, 10, "Tokens end with their setter", GuestDifferences.TokensEnd),
+        new(7, 10, "Tokens expire with their setter", GuestDifferences.TokensEnd),
         new(7, 12, "Removing a guest revokes its tokens", GuestDifferences.RemovalRevokesTokens),
         new(11, 11, "Setting an expiry revokes no token", NodeExpiryDifferences.KeepsTokens),
         new(11, 11, "A node's expiry forbids nothing", NodeExpiryDifferences.ForbidsNothing),
@@ -38,8 +38,8 @@ internal static class IntendedDifferences
         new(11, 11, "A key keeps what a caller has set", KeyDifferences.KeepsSetting),
         new(11, 11, "A key applies each term that it can", KeyDifferences.AppliesSomeTerms),
 
-        new(7, 10, "A key refuses a removed machine", RemovalDifferences.RefusesRemoved),
-        new(7, 10, "A key refuses an expired machine", RemovalDifferences.RefusesExpired),
+        new(7, 10, "A key rejects a removed machine", RemovalDifferences.RefusesRemoved),
+        new(7, 10, "A key rejects an expired machine", RemovalDifferences.RefusesExpired),
         new(7, 10, "A returning machine keeps its expiry", RemovalDifferences.KeepsExpiry),
         new(10, 11, "A lift lets a machine return", RemovalDifferences.IsLifted),
         new(10, 11, "A readmitted machine can enrol", RemovalDifferences.IsReadmitted),
