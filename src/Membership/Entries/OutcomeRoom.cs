@@ -5,7 +5,7 @@ using Membership.State;
 namespace Membership.Entries;
 
 /// <summary>Divides the room of sessions, outcomes and idempotency keys. Since state version 11, this room lies beside that of lasting records.</summary>
-/// <remarks>Source: reference/limits.md and reference/shares.md.</remarks>
+/// <remarks>Source: reference/limits.md.</remarks>
 internal static class OutcomeRoom
 {
     // The load of others shrinks each share. A caller that holds less than this part of the limit must not lose its keys to it.

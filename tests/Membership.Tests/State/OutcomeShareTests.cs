@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Membership.Tests.State;
 
-/// <summary>Each caller has a share of the stored outcomes, and cannot take that of another (reference/shares.md).</summary>
+/// <summary>Each caller has a share of the stored outcomes, and cannot take that of another (reference/limits.md).</summary>
 public sealed class OutcomeShareTests
 {
     private const long Minute = 60_000;

@@ -3,7 +3,7 @@ using Membership.State;
 namespace Membership.Mutations;
 
 /// <summary>The shares of lasting records. They shrink when a limit is more than half used, so that a few callers cannot take the rest.</summary>
-/// <remarks>Source: reference/limits.md and reference/shares.md. Admins have no share, and the last eighth of a limit is left to them.</remarks>
+/// <remarks>Source: reference/limits.md. Admins have no share, and the last eighth of a limit is left to them.</remarks>
 internal static class RecordShares
 {
     /// <summary>The size with which each join key counts towards its network's share. It is enough for the longest label and tags.</summary>
