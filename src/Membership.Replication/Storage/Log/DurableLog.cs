@@ -13,7 +13,7 @@ namespace Membership.Replication.Storage;
 /// <remarks>
 /// <para>The class derives from the Raft package's <see cref="WriteAheadLog"/>, because the package can store cluster configurations only through that class.
 /// The package calls this log through <see cref="IAuditTrail{TEntry}"/>. This class implements that whole interface and uses its own files, so the package's
-/// log stays empty. <c>DESIGN.md</c> in this folder explains the reasons.</para>
+/// log stays empty. <c>Storage/DESIGN.md</c> explains the reasons.</para>
 /// <para>Thread-safe for any number of readers and one append at a time. The Raft package ensures that only one append runs at a time.</para>
 /// </remarks>
 internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>
