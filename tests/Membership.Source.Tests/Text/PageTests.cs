@@ -48,6 +48,7 @@ public sealed partial class PageTests
     [InlineData("src/docs/internals/architecture.md")]
     [InlineData("src/docs/internals/consensus.md")]
     [InlineData("src/docs/internals/contributing.md")]
+    [InlineData("src/docs/internals/tests.md")]
     public void A_guide_names_only_types_and_files_that_exist(string page)
     {
         var sources = string.Join('\n', SourceFiles.Read("src", "*.cs").Concat(SourceFiles.Read("tests", "*.cs")).Select(file => file.Text));

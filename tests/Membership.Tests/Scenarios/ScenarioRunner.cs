@@ -6,7 +6,7 @@ using Membership.State;
 namespace Membership.Tests.Scenarios;
 
 /// <summary>
-/// Runs the blocks of a scenario in order. DESIGN.md of this project describes the language. The methods below implement the commands that are not
+/// Runs the blocks of a scenario in order. DESIGN.md in this folder describes the language. The methods below implement the commands that are not
 /// requests.
 /// </summary>
 internal sealed class ScenarioRunner
