@@ -25,7 +25,12 @@ find . -name '*.md' ! -path './artifacts/*' ! -path '*/node_modules/*' ! -path '
 done
 cp src/site/{docfx.json,filter.yml,toc.yml} "$source"
 cp src/site/api.md "$source/api/index.md"
-printf -- '---\nredirect_url: README.html\n---\n' >"$source/index.md"
+
+# Each line has the old path of a page, and its new address.
+while read -r old new; do
+  mkdir -p "$source/$(dirname "$old")"
+  printf -- '---\nredirect_url: %s\n---\n' "$(realpath -m --relative-to="$(dirname "$old")" "${new/.md/.html}")" >"$source/$old"
+done < <(echo index.md README.md; cat src/site/redirects.txt)
 
 # The manual's index is also its table of contents, and the index of the commands is a part of it.
 sed -nE 's/^## (.*)/    - name: \1\n      items:/p; s/^\| \[`([a-z_]*)`\]\(([^)]*)\).*/      - name: \1\n        href: reference\/\2/p' \

@@ -51,7 +51,7 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
         yield return Markdown.Paragraph(Mutation is null
             ? "Like every query, it also takes the [options for consistency](../queries.md#consistency): "
                 + "`consistency`, `max_lag_ms`, `min_revision` and `at_revision`."
-            : "Like every mutation, it also takes `audit_reason` and `on_behalf_of` for the [audit trail](../mutations.md#reasons-and-people), "
+            : "Like every mutation, it also takes `audit_reason` and `on_behalf_of` for the [audit trail](../mutations.md#audit-annotations), "
                 + "and `idempotency_key` or `request_id` for [retries](../retries.md).");
     }
 

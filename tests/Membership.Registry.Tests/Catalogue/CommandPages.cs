@@ -43,7 +43,7 @@ internal static partial class CommandPages
             over HTTP. The pages describe the newest state version.
 
             The methods belong to `IMembership`. Only `MembershipClient` has those for `cluster_…`, `correct_cluster_time` and `snapshot_read`. The
-            [specification](specification.md) has the rules that several commands share.
+            [specification](../README.md#exact-behaviour) has the rules that several commands share.
 
             """);
         foreach (var (title, entries) in CommandCatalogue.Subjects)

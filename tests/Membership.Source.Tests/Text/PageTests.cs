@@ -38,9 +38,6 @@ public sealed partial class PageTests
 
         // The pages of the commands have their own index, which is made together with them.
         pages = pages.Where(page => !page.StartsWith("reference/commands/", StringComparison.Ordinal));
-
-        // This page only forwards links from earlier releases.
-        pages = pages.Where(page => page != "reference/specification.md");
         Assert.All(pages, page => Assert.Contains($"]({page})", index, StringComparison.Ordinal));
     }
 

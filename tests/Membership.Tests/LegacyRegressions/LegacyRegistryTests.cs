@@ -8,8 +8,7 @@ using Xunit;
 namespace Membership.Tests.LegacyRegressions;
 
 /// <summary>
-/// Faults of an earlier registry that this state machine must not repeat: the rows of reference/pilot.md. DESIGN.md names the tests
-/// of the rows that concern the protocol and authentication.
+/// Faults of an earlier registry that this state machine must not repeat: the rows of reference/pilot.md.
 /// </summary>
 public sealed class LegacyRegistryTests
 {

@@ -55,17 +55,17 @@ internal static class ClusterCatalogue
             Answer = new()
             {
                 ["failures_tolerated"] = "The number of further failures that the cluster "
-                    + "[survives](../../operate/monitor.md#failures-that-the-cluster-survives). Absent while no voters are known.",
+                    + "[survives](../../operate/monitor.md#fault-tolerance). Absent while no voters are known.",
                 ["replicas"] = "The replicas, ordered by id.",
                 ["replicas[].role"] = "`leader`, `follower`, `reader`, `standby`, `stopped`, `removed` or `unreachable`.",
                 ["replicas[].age_ms"] = "The age of a reader's state, in ms.",
                 ["replicas[].revision"] = "The revision of the replica's state.",
                 ["replicas[].held_version"] = "The state version at which the replica [holds](../../operate/upgrade.md) the cluster.",
-                ["replicas[].state_bytes"] = "The [size of the state](../memory.md).",
-                ["replicas[].fullest_room"] = "The fullest [shared room](../memory.md#shared-rooms) of the state.",
+                ["replicas[].state_bytes"] = "The [size of the state](../limits.md#state-size-limit).",
+                ["replicas[].fullest_room"] = "The fullest [shared room](../limits.md#shared-quotas) of the state.",
                 ["replicas[].certificate_until"] = "The time at which the first of the replica's TLS certificates expires, in Unix ms.",
                 ["replicas[].renewal"] = "`soon` or `urgent`, when that certificate must be renewed.",
-                ["replicas[].health"] = "The [problems](../../call/wire.md#commands-for-operators) of the replica. The list is empty for a healthy one.",
+                ["replicas[].health"] = "The [problems](../protocol.md#replica-status-fields) of the replica. The list is empty for a healthy one.",
             },
         },
         new("cluster_add")

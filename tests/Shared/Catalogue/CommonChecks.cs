@@ -28,7 +28,7 @@ internal static class CommonChecks
         foreach (var check in OfCredentials) yield return check;
         yield return new([ReadOnly], "The caller has a read-only token. Such a token may only send a dry run without a join token or a join key.");
         yield return new([AdminRequired], "The request has `on_behalf_of`, and comes neither from a registry admin nor from the host's own code.");
-        yield return new([RateLimited], "The caller has used up a [budget](../limits.md#the-gate). Wait for `retry_after_ms`.");
+        yield return new([RateLimited], "The caller has used up a [budget](../limits.md#rate-limits). Wait for `retry_after_ms`.");
         foreach (var check in OfStateMachine(entry)) yield return check;
         yield return new([NotLeader, Unavailable], "The replica cannot serve the request now. Try again.");
         yield return new([OutcomeUnknown], "The change may have taken effect. [Repeat the request](../retries.md) with the same id to learn its outcome.");
@@ -64,7 +64,7 @@ internal sealed record CommonCheck(Code[] Codes, string When);
 internal static class FullState
 {
     public const string Growth =
-        "The state has reached its [limit](../memory.md#the-limit-of-the-state). For callers other than registry admins, seven eighths of the limit count.";
+        "The state has reached its [limit](../limits.md#state-size-limit). For callers other than registry admins, seven eighths of the limit count.";
 
-    public const string Reserve = "The state has reached its [limit](../memory.md#the-limit-of-the-state), and has used up the reserve above it, too.";
+    public const string Reserve = "The state has reached its [limit](../limits.md#state-size-limit), and has used up the reserve above it, too.";
 }

@@ -40,7 +40,7 @@ internal static class InviteCatalogue
                 new(
                     TooManyInvites,
                     "The invite is new, and the inviter has 10 000 invites in this network, expired ones included. Or the network's invites exceed its "
-                    + "[share](../shares.md), and the caller is not a registry admin."),
+                    + "[share](../limits.md#per-caller-shares), and the caller is not a registry admin."),
             ],
             Effects = """
                 - The target gets an invite, which expires when it is more than 30 days old.

@@ -16,7 +16,7 @@ internal static class JoinKeyCatalogue
           with one of its keys before its former expiry keeps that date.
         - With any key, a returning machine [keeps](../admission.md#kept-expiries) a future expiry that a caller had set, unless the key gives less time.
         - The key counts a use. The last use removes it.
-        - A wrong key counts as a wrong join token for the [limits](../limits.md#the-gate) of guesses.
+        - A wrong key counts as a wrong join token for the [limits](../limits.md#rate-limits) of guesses.
         """;
 
     private static RejectionRow KeyOfBackbone { get; } = new(Backbone, "The text of the key names network 0, the backbone.");
@@ -49,7 +49,7 @@ internal static class JoinKeyCatalogue
                 .. TagChecks,
                 new(
                     TooManyJoinKeys,
-                    "The network has 1 000 live keys. Or its keys exceed its [share](../shares.md), and the caller is not a registry admin."),
+                    "The network has 1 000 live keys. Or its keys exceed its [share](../limits.md#per-caller-shares), and the caller is not a registry admin."),
             ],
             Effects = """
                 - The network gets a key with a random id. The state holds only a verifier of the secret, so store the text of the key.
@@ -61,7 +61,7 @@ internal static class JoinKeyCatalogue
             Events = [new("join_key.created", "Always.")],
             Answer = new()
             {
-                ["key"] = "The text of the key: `mjk_NETWORK_ID_SECRET`. Only this answer and its [repetition](../retries.md#repetitions) have it. "
+                ["key"] = "The text of the key: `mjk_NETWORK_ID_SECRET`. Only this answer and its [repetition](../retries.md#duplicate-requests) have it. "
                     + "The answer to a dry run does not.",
                 ["expires_in_s"] = "As in the request.",
                 ["expires_at"] = "The expiry of the key, in Unix seconds. For a request with `expires_in_s`, it is present only if the answer has `key` "
@@ -170,7 +170,7 @@ internal static class JoinKeyCatalogue
                 - It first tries the enrolment as a dry run, so that a wrong join key adds nothing to the log. It proposes the enrolment if the dry run
                   succeeds, or fails with `network_full`, `too_many_memberships` or `too_many_nodes`. It also proposes a repetition whose outcome is stored.
                   Otherwise it answers with the error of the dry run.
-                - The [budgets](../limits.md#the-gate) limit the rate of enrolments and of wrong join keys.
+                - The [budgets](../limits.md#rate-limits) limit the rate of enrolments and of wrong join keys.
                 - A proof in the form of release 0.6 has no time, and never expires. It is only the signature of `enrol_node:<cluster>:<public_key>:<key>`.
                 """,
             Events =

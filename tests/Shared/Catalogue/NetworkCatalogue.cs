@@ -178,7 +178,7 @@ internal static class NetworkCatalogue
             Effects = """
                 - The network gets the given settings, and keeps the others.
                 - The answer has all three settings. They are absent in the answer of a transaction's step, and can be absent in a
-                  [repetition](../retries.md#repetitions).
+                  [repetition](../retries.md#duplicate-requests).
                 """,
             Events = [new("network.policy_changed", "A setting changes.")],
             MayYieldNoEvent = true,

@@ -113,7 +113,7 @@ internal static class PeerCatalogue
                 - Then add or replace `peers`, and remove the nodes in `removed`.
                 - With `partial`, the list continues on the next page. After any other page, your list equals [`list_peers`](list_peers.md) at `revision`.
                 - The checks are made for each page. So a stream ends with an error when its node is gone or has left the selected network.
-                - A cursor from an unrelated registry, as after a [new founding](../../embed/peers.md#a-registry-that-was-founded-anew), gets `wrong_cluster`,
+                - A cursor from an unrelated registry, as after a [new founding](../../embed/peers.md#if-the-registry-is-bootstrapped-again), gets `wrong_cluster`,
                   whether or not the credential is valid here. Keep your list, and try again later with the same cursor.
                 """,
             Answer = new(PeerFields.Concat(ValueCatalogue.ValueFields("self.values[].")))

@@ -47,7 +47,7 @@ internal static class SharedRejections
         ShownBy = "AnswerFormTests",
     };
 
-    public static RejectionRow StreamsAtLimit { get; } = new(RateLimited, "The caller has its [share](../shares.md) of the replica's streams.")
+    public static RejectionRow StreamsAtLimit { get; } = new(RateLimited, "The caller has its [share](../limits.md#per-caller-shares) of the replica's streams.")
     {
         ShownBy = "LimitTableTests",
     };

@@ -64,7 +64,7 @@ internal static class TransactionCatalogue
                   chooses between `not_a_member` and `network_not_found`.
                 - The time in the `key_proof` of an [enrolment](enrol_node.md) is checked before the conditions. An admin's transaction with a wrong key for an
                   enrolment does not reach the log, so it takes no revision. Other rejected transactions take one.
-                - Each step counts towards the [budgets](../limits.md#the-gate) of the caller.
+                - Each step counts towards the [budgets](../limits.md#rate-limits) of the caller.
                 """,
             HasSteps = true,
             MayYieldNoEvent = true,
@@ -83,7 +83,7 @@ internal static class TransactionCatalogue
             Effects = """
                 - The replica applies the transaction to a private copy of a state that includes every acknowledged change. It adds no log entry.
                 - The answer has the revision of that state, so a condition of the real transaction can use it.
-                - A dry run counts towards all [budgets](../limits.md#the-gate) as the transaction would.
+                - A dry run counts towards all [budgets](../limits.md#rate-limits) as the transaction would.
                 """,
             Answer = new()
             {

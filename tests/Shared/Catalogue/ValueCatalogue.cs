@@ -105,7 +105,7 @@ internal static class ValueCatalogue
                 new(
                     ValuesFull,
                     "All values together would exceed 256 MiB. A node or a network's admin token also gets this code beyond seven eighths of that size, or "
-                    + "if the values that it has set last would exceed its [share](../shares.md) of `CallerBytesMax`. A replacement that is not larger "
+                    + "if the values that it has set last would exceed its [share](../limits.md#per-caller-shares) of `CallerBytesMax`. A replacement that is not larger "
                     + "always passes."),
             ],
             WhenFull = $"{FullState.Growth} A replacement that is not larger still passes.",
