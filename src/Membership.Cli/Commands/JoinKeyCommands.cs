@@ -91,11 +91,12 @@ internal static class JoinKeyCommands
                 { "existing", enrolled.Existing },
                 { "expires_at", Timestamp.OfEnd(enrolled.ExpiresAt) },
                 { "key_not_applied", enrolled.KeyNotApplied },
+                { "suspended", enrolled.IsSuspended },
             });
         if ((await enrolling).Require() is not { KeyNotApplied: true, Existing: var wasMember }) return;
         context.Terminal.WriteError(wasMember
             ? "warning: the join key has not taken effect wholly, see the replica's log for the reason"
-            : "warning: the node keeps its own lifetime, because a caller has set it, or the node is an owner or an admin, or has other networks");
+            : "warning: the node keeps its lifetime or expiry, because a caller has set it, or it is an owner or an admin, or has other networks");
     }
 
     private static NodeKey KeyToEnrol(CommandContext context, RegistryConnection registry) => context.Get(CommonOptions.DryRun)

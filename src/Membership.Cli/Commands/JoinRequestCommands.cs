@@ -47,6 +47,7 @@ internal static class JoinRequestCommands
             { "target_node_id", member.Target },
             { "role", approve ? member.Role.ToText() : null },
             { "expires_at", Timestamp.OfEnd(member.ExpiresAt) },
+            { "suspended", member.IsSuspended },
         });
 
     private static Task ShowAsync(CommandContext context, IEnumerable<Client.JoinRequest> requests) => context.ShowAsync(new(

@@ -59,7 +59,7 @@ internal static class MemberCommands
         new ChangeCommand(
             "member set", "Makes a node a member with a role, under any join rule. Registry admins only.", [Network, Node, NewRole],
             (context, registry) => context.ShowAsync(
-                registry.Client.SetMemberAsync(context.Get(Network), context.Get(Node), context.Get(NewRole), context.Cancel), ToFields)),
+                registry.Client.SetMemberAsync(context.Get(Network), context.Get(Node), context.Get(NewRole), context.Cancel), WithSuspension)),
 
         new ChangeCommand(
             "member leave", "Ends a node's membership of a network. For the node itself and registry admins.", [Network, Node, CommonOptions.Yes],
@@ -71,7 +71,7 @@ internal static class MemberCommands
             "member role", "Shows a member's role.", [Network, Node, ConnectionOptions.Consistency],
             (context, registry) => context.ShowAsync(
                 registry.Client.GetMemberRoleAsync(context.Get(Network), context.Get(Node), registry.ReadOptions, context.Cancel),
-                member => ToFields(member).With(new() { { "suspended", member.IsSuspended } }))),
+                WithSuspension)),
 
         new ChangeCommand(
             "member promote", "Makes a member of an enterprise network an admin.", [Network, Node],
@@ -173,6 +173,8 @@ internal static class MemberCommands
                 throw Errors.ToolException.WrongArgument($"{given[0].Name} changes one member, add its node");
         }
     }
+
+    private static Fields WithSuspension(MemberRole member) => ToFields(member).With(new() { { "suspended", member.IsSuspended } });
 
     private static Fields ToFields(MemberRole member) =>
         new() { { "network_id", member.Network }, { "target_node_id", member.Target }, { "role", member.Role.ToText() } };

@@ -37,6 +37,7 @@ internal static class NetworkFields
         { "rules", ToJson(admission.Rules) },
         { "expr_policy", RawJson.Of(admission.ExprPolicy) },
         { "expires_at", Timestamp.OfEnd(admission.ExpiresAt) },
+        { "suspended", admission.IsSuspended },
     };
 
     public static Fields Of(TargetOfNetwork target) => new() { { "network_id", target.Network }, { "target_node_id", target.Target } };
