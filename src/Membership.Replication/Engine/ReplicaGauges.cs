@@ -67,11 +67,11 @@ internal static class ReplicaGauges
     private static void AddState(Meter meter, ReplicaEngine engine)
     {
         meter.CreateObservableGauge("membership.revision", () => (long)engine.Store.Revision, "{revision}", "The last applied revision.");
-        meter.CreateObservableGauge("membership.networks", () => engine.Store.Counts.Networks, "{network}", "Networks, without the backbone.");
-        meter.CreateObservableGauge("membership.nodes", () => engine.Store.Counts.Nodes, "{node}", "Registered nodes.");
+        meter.CreateObservableGauge("membership.networks", () => engine.Store.CheapCounts.Networks, "{network}", "Networks, without the backbone.");
+        meter.CreateObservableGauge("membership.nodes", () => engine.Store.CheapCounts.Nodes, "{node}", "Registered nodes.");
         meter.CreateObservableGauge(
             "membership.members", () => engine.Store.Counts.Members, "{member}", "Memberships of all networks, without those of the backbone.");
-        meter.CreateObservableGauge("membership.invites", () => engine.Store.Counts.Invites, "{invite}", "Open invites.");
+        meter.CreateObservableGauge("membership.invites", () => engine.Store.CheapCounts.Invites, "{invite}", "Open invites.");
         meter.CreateObservableGauge("membership.state.size", () => engine.Store.Summary.Bytes, "By", "The size of the state that counts towards its limit.");
         meter.CreateObservableGauge(
             "membership.outcomes.size", () => engine.Store.Summary.OutcomeBytes, "By", "The size of all sessions, outcomes and idempotency keys.");
@@ -84,10 +84,11 @@ internal static class ReplicaGauges
             "membership.lease.grace", () => engine.Store.Summary.LeaseGraceMs / 1000d, "s", "The remaining grace period of ephemeral nodes after an outage.");
         meter.CreateObservableGauge(
             "membership.expiry.hold", () => engine.Store.Summary.ExpiryHoldMs / 1000d, "s", "The remaining time for which expired records are held.");
-        meter.CreateObservableGauge("membership.values", () => engine.Store.Counts.Values, "{value}", "Values of the application.");
-        meter.CreateObservableGauge("membership.values.size", () => engine.Store.Counts.ValueBytes, "By", "The size of all values. Its limit is 256 MiB.");
+        meter.CreateObservableGauge("membership.values", () => engine.Store.CheapCounts.Values, "{value}", "Values of the application.");
         meter.CreateObservableGauge(
-            "membership.sessions", () => engine.Store.Counts.Sessions, "{session}", "Sessions of clients, which detect repeated requests.");
+            "membership.values.size", () => engine.Store.CheapCounts.ValueBytes, "By", "The size of all values. Its limit is 256 MiB.");
+        meter.CreateObservableGauge(
+            "membership.sessions", () => engine.Store.CheapCounts.Sessions, "{session}", "Sessions of clients, which detect repeated requests.");
 
         IEnumerable<Measurement<double>> MeasureWindow() =>
             engine.Store.Read(0, static (state, _) => state.AuditWindow) is { } window ? [new(window.TotalSeconds)] : [];

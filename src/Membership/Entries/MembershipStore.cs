@@ -68,12 +68,16 @@ public sealed class MembershipStore
     public StateSummary Summary => StateSummary.Of(Volatile.Read(ref _current));
 
     /// <summary>
-    /// The number of records of each kind. Reading them never delays an entry. While an entry is being applied, the numbers can belong to different moments.
+    /// The number of records of each kind. While an entry is being applied, the numbers can belong to different moments. Reading them is cheap, except right
+    /// after thousands of leases have expired, when it counts their memberships as a <see cref="Read"/>.
     /// </summary>
     public StateCounts Counts => Volatile.Read(ref _current) is { HasUnindexedExpiries: false } state ? state.Counts : Read(0, static (read, _) => read.Counts);
 
     /// <summary>The readers of the cluster, ordered by id. Reading them never delays an entry.</summary>
     public ImmutableArray<ListedReader> Readers => Volatile.Read(ref _current).Readers;
+
+    /// <summary>The <see cref="Counts"/> that are always cheap. The number of members is 0.</summary>
+    internal StateCounts CheapCounts => StateCounts.Of(Volatile.Read(ref _current), members: 0);
 
     /// <summary>True when any node, member or key pair is suspended. Reading it never delays an entry.</summary>
     internal bool HasSuspensions => Volatile.Read(ref _current).Tables.HasSuspensions();

@@ -135,7 +135,7 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     private void IndexAhead(long after, int batch, Func<long> until)
     {
         var hasMore = !c.State.IsPreview && Ends.FirstDeferred <= Ends.Now;
-        while (hasMore) hasMore = c.State.IndexLeases(after, until(), batch);
+        for (long size = batch; hasMore; size *= 2) hasMore = c.State.IndexLeases(after, until(), size);
     }
 
     private void RemoveNamed(Mutation mutation, NodeId actor, RunTransaction? transaction)

@@ -111,7 +111,7 @@ public sealed class MembershipState
     public int MemberCount => Math.Max(0, Tables.Members.Count - Tables.MembersOfDeleted - _expiredMembers - (HasUnindexedExpiries ? Tables.CountUnindexed() : 0));
 
     /// <summary>The number of records of each kind.</summary>
-    public StateCounts Counts => StateCounts.Of(this);
+    public StateCounts Counts => StateCounts.Of(this, MemberCount);
 
     /// <summary>The readers of the cluster, ordered by id.</summary>
     public ImmutableArray<ListedReader> Readers => Tables.Readers;

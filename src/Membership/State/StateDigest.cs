@@ -103,8 +103,8 @@ public readonly record struct StateCounts(int Networks, int Nodes, int Members, 
     /// <summary>The size of all values, as it counts towards <see cref="Limits.ValuesBytesMax"/>.</summary>
     public long ValueBytes { get; init; }
 
-    internal static StateCounts Of(MembershipState state) => new(
-        state.NetworkCount, state.NodeCount, state.MemberCount, state.Tables.Invites.Count, state.Tables.Sessions.Count)
+    internal static StateCounts Of(MembershipState state, int members) => new(
+        state.NetworkCount, state.NodeCount, members, state.Tables.Invites.Count, state.Tables.Sessions.Count)
     {
         Values = state.Tables.Values.Rows.Count,
         ValueBytes = state.Tables.Values.Bytes,

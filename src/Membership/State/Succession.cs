@@ -10,13 +10,16 @@ internal static class Succession
     /// <summary>Returns node 0 for a network without members.</summary>
     public static NodeId Find(in Tables t, NetworkId network)
     {
-        if (t.CountMembers(network) == 0) return default;
+        var first = FindUnexpired(t, network);
+        if (first.IsNobody) return default;
         if (!t.Ends.HasGuests) return FormerSuccession.Find(t, network);
+
+        // A network with members needs an owner (I1). If all of them are suspended, the first one gets the role, and stays without rights.
         return FindNonGuest(t, network, t.AdminsByJoin)
             ?? FindNonGuest(t, network, t.MembersByJoin)
             ?? FindLive(t, network, t.AdminsByJoin)
             ?? FindLive(t, network, t.MembersByJoin)
-            ?? FindSuspended(t, network);
+            ?? first;
     }
 
     /// <summary>Returns true when a network has a member that expires neither itself nor with its node.</summary>
@@ -38,10 +41,11 @@ internal static class Succession
         return null;
     }
 
-    // A network with members needs an owner (I1). If all of them are suspended, the first one gets the role, and stays without rights.
-    private static NodeId FindSuspended(in Tables t, NetworkId network)
+    // Queries call this for each member, so it avoids the exact count, which may scan the whole network.
+    private static NodeId FindUnexpired(in Tables t, NetworkId network)
     {
         var (from, to) = Ranges.ByJoin(network);
+        if (t.MembersByJoin.CountBetween(from, to) == t.Ends.CountIndexedExpired(network)) return default;
         foreach (var (_, node) in t.MembersByJoin.Between(from, to))
         {
             if (!t.Ends.IsExpired(network, node)) return node;

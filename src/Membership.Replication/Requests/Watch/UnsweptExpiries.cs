@@ -10,7 +10,14 @@ internal sealed class UnsweptExpiries(MembershipStore store)
 
     /// <summary>Returns the networks with new expiries since the previous call.</summary>
     /// <param name="nextRevision">The first revision whose events are not available yet.</param>
-    public IEnumerable<NetworkId> FindNew(ulong nextRevision) => store.Summary.TimeToNextEnd == 0 ? store.Read(nextRevision, Find) : [];
+    public IEnumerable<NetworkId> FindNew(ulong nextRevision)
+    {
+        if (store.Summary.TimeToNextEnd == 0) return store.Read(nextRevision, Find);
+
+        // Cluster time may be set back before the sweep falls behind again.
+        _reportedUntil = 0;
+        return [];
+    }
 
     private SortedSet<NetworkId> Find(MembershipState state, ulong nextRevision)
     {
