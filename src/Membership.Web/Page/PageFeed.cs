@@ -78,7 +78,8 @@ internal sealed class PageFeed(Lazy<MembershipReplica> replica, ClusterPoller pu
             return replica.Value.Read(page, static (state, read) =>
             {
                 var names = new Names(new(state, Actor.Admin()));
-                return Item(PageJson.Default.NewEvents, new(read.Events.Select(EventView.Of).Select(view => view.With(names))), "events", read.NextRevision - 1);
+                var events = read.Events.Select(EventView.Of).Select(view => view.With(names));
+                return Item(PageJson.Default.NewEvents, new(events), "events", read.NextRevision - 1);
             });
         }
         catch (ReplicaUnavailableException)

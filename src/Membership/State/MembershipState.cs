@@ -108,7 +108,8 @@ public sealed class MembershipState
     public int NetworkCount => Tables.Networks.Count;
 
     /// <summary>The number of memberships in all networks.</summary>
-    public int MemberCount => Math.Max(0, Tables.Members.Count - Tables.MembersOfDeleted - _expiredMembers - (HasUnindexedExpiries ? Tables.CountUnindexed() : 0));
+    public int MemberCount =>
+        Math.Max(0, Tables.Members.Count - Tables.MembersOfDeleted - _expiredMembers - (HasUnindexedExpiries ? Tables.CountUnindexed() : 0));
 
     /// <summary>The number of records of each kind.</summary>
     public StateCounts Counts => StateCounts.Of(this, MemberCount);

@@ -2,7 +2,7 @@ using Membership.State;
 
 namespace Membership.Replication.Watch;
 
-/// <summary>Finds the networks whose members have expired without an event, because the sweep is behind. Their peer streams must not wait for the sweep.</summary>
+/// <summary>Finds the networks whose members have expired without an event, because the sweep is behind. Their peer streams must not wait.</summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class UnsweptExpiries(MembershipStore store)
 {

@@ -5,7 +5,7 @@ namespace Membership.Replication.Storage;
 /// <summary>Reads a state for the duration of a task.</summary>
 internal static class BorrowedReads
 {
-    /// <summary>Entries copy what they change only until the task completes. After <see cref="MembershipStore.Current"/>, they would copy the whole state.</summary>
+    /// <summary>Entries copy what they change only until the task completes. After <see cref="MembershipStore.Current"/>, they would keep copying.</summary>
     public static async Task<T> ReadAsync<T>(this MembershipStore store, Func<MembershipState, Task<T>> read)
     {
         var state = store.Borrow();

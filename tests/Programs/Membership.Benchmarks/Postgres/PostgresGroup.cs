@@ -120,7 +120,8 @@ internal sealed class PostgresGroup : IAsyncDisposable
         await File.WriteAllTextAsync($"{_folder}/schema.sql", await schema.ReadToEndAsync() + $"""
             set session_replication_role = replica;
             insert into nodes values (1, null);
-            insert into nodes select n + 1, now() + lease, lease from generate_series(1, {fleet.Nodes}) n, make_interval(secs => {Fleet.Lease.TotalSeconds}) lease;
+            insert into nodes select n + 1, now() + lease, lease
+            from generate_series(1, {fleet.Nodes}) n, make_interval(secs => {Fleet.Lease.TotalSeconds}) lease;
             insert into networks select generate_series(1, {fleet.Networks}), 'open', true, 0;
             insert into members (network, node, role) select id, 1, 'owner' from networks;
             insert into members (network, node, role) select 1 + (n + i * {fleet.Stride}) % {fleet.Networks}, n + 1, 'member'

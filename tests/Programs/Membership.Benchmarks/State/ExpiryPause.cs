@@ -5,7 +5,7 @@ using Membership.Benchmarks.Reporting;
 
 namespace Membership.Benchmarks.State;
 
-/// <summary>Measures the longest entry of a mass expiry. A leader has one entry in flight, so this is the longest delay that the sweep adds to a write.</summary>
+/// <summary>Measures the longest entry of a mass expiry. A leader has one entry in flight, so the sweep builds no queue.</summary>
 internal static class ExpiryPause
 {
     private const int MutationsPerEntry = 20;
