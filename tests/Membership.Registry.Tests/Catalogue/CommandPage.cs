@@ -39,7 +39,7 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
                 + "also has `signer`, `cluster`, `request_id` and `issued_at`."
             : $"A registry admin sends this request with its [token](../credentials.md), over TCP or as `POST /v1/{entry.Name}`:");
         yield return Markdown.Block("json", example.Request);
-        yield return "The replica answers:";
+        yield return "The replica responds:";
         yield return Markdown.Block("json", example.Answer);
     }
 
@@ -49,8 +49,8 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
         yield return "## Fields";
         yield return rows.Count == 0 ? "The command has no fields of its own." : Markdown.Table(["Field", "Type", "Required", "Meaning"], rows);
         yield return Markdown.Paragraph(Mutation is null
-            ? "Like every query, it also takes the [options for consistency](../queries.md#consistency): "
-                + "`consistency`, `max_lag_ms`, `min_revision` and `at_revision`."
+            ? "Like every query, it also takes the [consistency options](../queries.md#consistency): `consistency`, `max_lag_ms`, `min_revision` and "
+                + "`at_revision`."
             : "Like every mutation, it also takes `audit_reason` and `on_behalf_of` for the [audit trail](../mutations.md#audit-annotations), "
                 + "and `idempotency_key` or `request_id` for [retries](../retries.md).");
     }
@@ -61,7 +61,7 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
             ? [$"{index + 1}", $"`{code.ToName()}`", StatusOf([code]), row.When]
             : new[] { $"{index + 1}", RejectionRow.StepKey, "", row.When });
         yield return "## Rejections";
-        yield return "The checks are made in this order. The first one that fails gives the [code](../codes.md), and a rejected command has no effect.";
+        yield return "The checks run in this order, and the first failure determines the [error code](../codes.md). A rejected command has no effect.";
         yield return Markdown.Table(["", "Code", "HTTP", "Condition"], own);
 
         var common = Mutation is null ? CommonChecks.OfQuery() : CommonChecks.OfMutation(entry);
@@ -72,7 +72,7 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
             ["Code", "HTTP", "Condition"],
             common.Select(check => new[] { Markdown.Codes(check.Codes.Select(code => code.ToName())), StatusOf(check.Codes), check.When }));
         if (Mutation?.SinceVersion() is not (> 1 and var version)) yield break;
-        yield return $"A cluster with a [state version](../earlier-versions.md) below {version} answers `unknown_command`.";
+        yield return $"A cluster with a [state version](../earlier-versions.md) below {version} returns `unknown_command`.";
     }
 
     private IEnumerable<string> Effects() => entry.Effects.Length == 0 ? [] : [Mutation is null ? "## Behaviour" : "## Effects", entry.Effects];
@@ -83,30 +83,30 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
         yield return "## Events";
         if (entry.HasSteps)
         {
-            yield return "The steps yield the [events](../events.md) of their commands, in order. All these events have the last revision.";
+            yield return "The steps emit their commands' [events](../events.md) in order. All of them carry the transaction's last revision.";
         }
         else if (entry.Events.Length == 0)
         {
-            yield return "The command yields no [event](../events.md) of its own.";
+            yield return "The command emits no [events](../events.md) of its own.";
         }
         else
         {
-            yield return "A success yields these [events](../events.md), in this order:";
+            yield return "On success, the command emits these [events](../events.md) in order:";
             yield return Markdown.Table(
                 ["Event", "Condition"], entry.Events.Select(row => new[] { $"`{row.Action}`{(row.Cause is null ? "" : $" (`{row.Cause}`)")}", row.When }));
         }
 
         if (entry.Events.Any(row => row.Cause is not null)) yield return Markdown.Paragraph(
-            "The word in parentheses is the attribute `cause`. A removed invite that had expired yields `invite.expired` instead, and such a join key or "
-            + "join request has the cause `expired`.");
-        if (entry.MayYieldNoEvent) yield return "A success without any event yields `request.recorded` if the request has `audit_reason` or `on_behalf_of`.";
+            "The value in parentheses is the `cause` attribute. Deleting an invite that had already expired emits `invite.expired` instead, and an already "
+            + "expired join key or join request has the cause `expired`.");
+        if (entry.MayYieldNoEvent) yield return "With `audit_reason` or `on_behalf_of`, a successful request with no other event emits `request.recorded`.";
     }
 
     private IEnumerable<string> Answer()
     {
         var rows = FieldTable.OfAnswer(entry, _definition);
-        var frame = $"A successful answer has the `type` `{_definition.AnswerType}` and the `revision` of the state";
-        yield return "## Answer";
+        var frame = $"A successful response has the `type` `{_definition.AnswerType}` and the state's `revision`";
+        yield return "## Response";
         yield return rows.Count == 0 ? $"{frame}." : $"{frame}, and these fields:";
         if (rows.Count > 0) yield return Markdown.Table(["Field", "Type", "Present", "Meaning"], rows);
     }
@@ -114,10 +114,10 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
     private IEnumerable<string> Calls()
     {
         var declarations = entry.Methods.SelectMany(ClientMethod.Named).Select(method => method.Declaration);
-        yield return "## C# and the tool";
+        yield return "## C# and CLI";
         yield return Markdown.Block("csharp", string.Join("\n", declarations));
         if (Mutation is { } mutation) yield return $"The type of the mutation is `{mutation.GetType().Name}`.";
-        yield return "The [tool](../../call/command-line.md) shows its options with `--help`:";
+        yield return "The [CLI](../../call/command-line.md) lists its options with `--help`:";
         yield return Markdown.Block("sh", string.Join('\n', CommandPages.UsagesOfTool(entry)));
     }
 }

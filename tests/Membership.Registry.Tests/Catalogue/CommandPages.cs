@@ -39,11 +39,11 @@ internal static partial class CommandPages
 
             # Commands
 
-            Each command has a page with its fields, an example, its rejections in their order, and its effects. The name on the wire is also the route
-            over HTTP. The pages describe the newest state version.
+            Each command's page gives an example, its fields, its checks in order, and its effects, as of the newest state version. A command's wire name
+            is also its HTTP route.
 
-            The methods belong to `IMembership`. Only `MembershipClient` has those for `cluster_…`, `correct_cluster_time` and `snapshot_read`. The
-            [specification](../README.md#exact-behaviour) has the rules that several commands share.
+            The methods belong to `IMembership`. Those for `cluster_…`, `correct_cluster_time` and `snapshot_read` exist only on `MembershipClient`.
+            For rules that several commands share, see the [specification](../README.md#exact-behaviour).
 
             """);
         foreach (var (title, entries) in CommandCatalogue.Subjects)
@@ -52,7 +52,7 @@ internal static partial class CommandPages
             {
                 $"[`{entry.Name}`](commands/{entry.Name}.md)", DefinitionOf(entry).Summary, Markdown.Codes(entry.Methods), Markdown.Codes(entry.Tool),
             });
-            page.Append($"\n## {title}\n\n" + Markdown.Table(["Command", "Purpose", "Method", "Tool"], rows) + "\n");
+            page.Append($"\n## {title}\n\n" + Markdown.Table(["Command", "Purpose", "Method", "CLI"], rows) + "\n");
         }
 
         return page.ToString();

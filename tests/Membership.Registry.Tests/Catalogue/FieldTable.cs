@@ -17,8 +17,8 @@ internal sealed class FieldTable(bool isRequest)
         ["network_id"] = "The network.",
         ["node_id"] = "The node.",
         ["target_node_id"] = "The member.",
-        ["name"] = "The name of the network.",
-        ["key_id"] = "The id of the join key.",
+        ["name"] = "The network name.",
+        ["key_id"] = "The join key's id.",
         ["join_rule"] = "`open`, `token`, `invite` or `approval`.",
         ["role"] = "`owner`, `admin` or `member`.",
         ["rules"] = "The [rules](../data.md) of a managed network.",
@@ -26,20 +26,20 @@ internal sealed class FieldTable(bool isRequest)
         ["after"] = "The `next` of the previous page.",
         ["next"] = "Present when another page follows. Send it as `after`.",
         ["revision"] = "The revision of the change.",
-        ["request_id"] = "The id of the request that has made the change.",
-        ["on_behalf_of"] = "The person that the caller has acted for. Only registry admins get it.",
+        ["request_id"] = "The id of the request that made the change.",
+        ["on_behalf_of"] = "The person that the caller acted for. Visible only to registry admins.",
     };
 
     private static readonly Dictionary<string, string> UsualInRequests = new()
     {
-        ["requester_id"] = "The caller's own id, which only a legacy signature needs.",
-        ["token"] = "The join token, up to 256 bytes. With the rule `open`, it is `invalid_argument`, except from stock clients. The rules `invite` and "
-            + "`approval` ignore it.",
-        ["key"] = "The whole text of the join key. A text of another form is `invalid_argument`.",
-        ["tags"] = $"Up to 10 tags, duplicates included. Each has {SharedRejections.TagRule}.",
-        ["expires_in_s"] = "The seconds from the change to the expiry, up to 3 653 days. The value 0 means no expiry.",
-        ["expires_at"] = "The expiry in Unix seconds, instead of `expires_in_s`. The value 0 means no expiry.",
-        ["limit"] = "The largest number of items on a page. Without it, the answer has the whole list.",
+        ["requester_id"] = "The caller's own id, needed only with a legacy signature.",
+        ["token"] = "The join token, up to 256 bytes. Sending it with the `open` rule gets `invalid_argument`, except from stock clients. The `invite` and "
+            + "`approval` rules ignore it.",
+        ["key"] = "The full join key string. A malformed one gets `invalid_argument`.",
+        ["tags"] = $"Up to 10 tags, counting duplicates. Each is {SharedRejections.TagRule}.",
+        ["expires_in_s"] = "The expiry in seconds from the time of the write, up to 3 653 days, or 0 for no expiry.",
+        ["expires_at"] = "The expiry in Unix seconds, or 0 for no expiry. An alternative to `expires_in_s`.",
+        ["limit"] = "The maximum number of items per page. If omitted, the whole list is returned.",
     };
 
     private readonly SchemaCatalog _shapes = new();
@@ -49,7 +49,7 @@ internal sealed class FieldTable(bool isRequest)
     {
         var meanings = new Dictionary<string, string>(entry.Fields);
         if (entry.Rejections.Contains(SharedRejections.ActsForOther))
-            meanings["node_id"] = "The caller's own id, which only a legacy signature needs. The value 0 counts as absent.";
+            meanings["node_id"] = "The caller's own id, needed only with a legacy signature. 0 is treated as omitted.";
         return new FieldTable(isRequest: true).RowsOf(entry, message => definition.Receive(message), meanings);
     }
 

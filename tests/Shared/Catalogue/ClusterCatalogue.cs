@@ -7,23 +7,23 @@ namespace Membership.TestSupport.Catalogue;
 internal static class ClusterCatalogue
 {
     private const string Change = """
-        - Any replica accepts the request, even the one that is being added, and passes it to the leader.
-        - After a rejection, the cluster is unchanged. The change ends with `outcome_unknown` after two minutes without a result. After this code or
-          `unavailable`, the change may have taken effect, and you can repeat it safely.
+        - Any replica, even one that is being added, accepts the request and forwards it to the leader.
+        - A rejected request leaves the cluster unchanged. If there is no result within two minutes, the request times out with `outcome_unknown`. After that
+          code or `unavailable`, the change may have been applied, and it is safe to retry.
         """;
 
-    private const string ReplicaId = "The id of the replica: 1 to 64 bytes of `a-z 0-9 -`.";
+    private const string ReplicaId = "The replica id: 1 to 64 bytes of `a-z 0-9 -`.";
 
     private static RejectionRow[] ChangeGate { get; } =
     [
         BadField,
         new(ReadOnly, "The caller has a read-only token."),
         NotAdmin,
-        new(ChangeInProgress, "Another change of the cluster is running.") { ShownBy = "ChangeTurnTests" },
+        new(ChangeInProgress, "Another cluster configuration change is in progress.") { ShownBy = "ChangeTurnTests" },
     ];
 
     private static RejectionRow NoMajority { get; } = new(
-        NotCaughtUp, "Too few voters are up to date for the change. Start the replicas that the error names, and try again.")
+        NotCaughtUp, "Too few voters are up to date for the change. Start the replicas listed in the error, then retry.")
     {
         ShownBy = "WipedReplicaTests",
     };
@@ -32,89 +32,89 @@ internal static class ClusterCatalogue
     [
         new("status")
         {
-            Purpose = "The replica also answers without a leader, unless the request names a `consistency`.",
+            Purpose = "The replica responds even when there is no leader, unless the request specifies a `consistency`.",
             Callers = Allowed.Everyone,
             Methods = ["GetStatusAsync"],
             Tool = ["status"],
             Rejections = [BadField],
             Answer = new()
             {
-                ["cluster"] = "The id of the cluster.",
-                ["leader"] = "The id of the leader, if the replica knows it.",
-                ["lag_ms"] = "The time by which the replica's state may be behind the leader's. It is 0 if the leader has confirmed the state.",
+                ["cluster"] = "The cluster id.",
+                ["leader"] = "The leader's id, if the replica knows it.",
+                ["lag_ms"] = "How far the replica's state may lag behind the leader's, or 0 if the leader has confirmed the state.",
             },
         },
         new("cluster_status")
         {
-            Purpose = "The list has voters, readers, replicas that wait for a vote, and removed ones.",
+            Purpose = "The list includes voters, readers, replicas waiting to become voters, and removed replicas.",
             Callers = Allowed.Admins,
             Methods = ["GetClusterStatusAsync"],
             Tool = ["cluster status", "peers"],
             Rejections = [BadField, NotAdmin],
-            Effects = "- The fields from `term` to `renewal` are present only for a replica that answers.",
+            Effects = "- The fields from `term` to `renewal` are present only for replicas that respond.",
             Answer = new()
             {
-                ["failures_tolerated"] = "The number of further failures that the cluster "
-                    + "[survives](../../operate/monitor.md#fault-tolerance). Absent while no voters are known.",
+                ["failures_tolerated"] = "How many more failures the cluster can [tolerate](../../operate/monitor.md#fault-tolerance). Absent while no "
+                    + "voters are known.",
                 ["replicas"] = "The replicas, ordered by id.",
                 ["replicas[].role"] = "`leader`, `follower`, `reader`, `standby`, `stopped`, `removed` or `unreachable`.",
                 ["replicas[].age_ms"] = "The age of a reader's state, in ms.",
                 ["replicas[].revision"] = "The revision of the replica's state.",
                 ["replicas[].held_version"] = "The state version at which the replica [holds](../../operate/upgrade.md) the cluster.",
-                ["replicas[].state_bytes"] = "The [size of the state](../limits.md#state-size-limit).",
-                ["replicas[].fullest_room"] = "The fullest [shared room](../limits.md#shared-quotas) of the state.",
-                ["replicas[].certificate_until"] = "The time at which the first of the replica's TLS certificates expires, in Unix ms.",
+                ["replicas[].state_bytes"] = "The [state size](../limits.md#state-size-limit).",
+                ["replicas[].fullest_room"] = "The [shared quota](../limits.md#shared-quotas) with the highest utilization.",
+                ["replicas[].certificate_until"] = "The earliest expiry among the replica's TLS certificates, in Unix ms.",
                 ["replicas[].renewal"] = "`soon` or `urgent`, when that certificate must be renewed.",
-                ["replicas[].health"] = "The [problems](../protocol.md#replica-status-fields) of the replica. The list is empty for a healthy one.",
+                ["replicas[].health"] = "The replica's [health problems](../protocol.md#replica-status-fields). Empty if it is healthy.",
             },
         },
         new("cluster_add")
         {
-            Purpose = "A cluster has one to five voters. The example repeats the request for a replica that has its vote already.",
+            Purpose = "A cluster has one to five voters. The example sends the request for a replica that is already a voter.",
             Callers = Allowed.Admins,
             Methods = ["AddReplicaAsync"],
             Tool = ["cluster add"],
-            Fields = new() { ["replica"] = ReplicaId, ["raft_address"] = "The address of the replica for other replicas, as `host:port`." },
+            Fields = new() { ["replica"] = ReplicaId, ["raft_address"] = "The `host:port` at which other replicas reach this one." },
             Rejections =
             [
                 .. ChangeGate,
-                new(ReplicaInUse, "Another voter or a reader has the id or an address. Or the replica is listed as a voter, but has lost its vote."),
-                new(TooManyVoters, "The cluster has five voters.") { ShownBy = "VoterCountTests" },
+                new(ReplicaInUse, "Another voter or a reader uses the id or an address, or the replica is listed as a voter but has lost its vote."),
+                new(TooManyVoters, "The cluster already has five voters.") { ShownBy = "VoterCountTests" },
                 NoMajority,
                 new(
                     ReplicaNotReady,
-                    "The replica does not answer, is stopped, is not empty, runs as a reader, has another secret or another address, or runs a release "
+                    "The replica is unreachable, is stopped, is not empty, runs as a reader, has a different cluster secret or address, or runs a release "
                     + "that is too old for a fourth or fifth voter.")
                 {
                     ShownBy = "ClusterChangeTests",
                 },
             ],
             Effects = $"""
-                - The replica receives the state, and then its vote. The command also succeeds if the replica is a voter at this address already.
+                - The replica receives the state and then becomes a voter. The command also succeeds if it is already a voter at this address.
                 {Change}
                 """,
         },
         new("cluster_add_reader")
         {
-            Purpose = "The [reader](../../operate/readers.md) can start before or after the command.",
+            Purpose = "You can start the [reader](../../operate/readers.md) before or after sending the command.",
             Callers = Allowed.Admins,
             Methods = ["AddReaderAsync"],
             Tool = ["cluster add-reader"],
-            Fields = new() { ["replica"] = ReplicaId, ["peer_address"] = "The address of the reader for other replicas, as `host:port`." },
+            Fields = new() { ["replica"] = ReplicaId, ["peer_address"] = "The `host:port` at which other replicas reach the reader." },
             Rejections =
             [
                 .. ChangeGate,
-                new(ReplicaInUse, "A voter has the id or the address, or another reader has the address."),
+                new(ReplicaInUse, "A voter uses the id or address, or another reader uses the address."),
                 new(TooManyReaders, "The cluster has 100 other readers.") { ShownBy = "ReaderListTests" },
             ],
             Effects = $"""
-                - The state lists the reader. A reader that is listed already gets the new address.
+                - The reader is added to the replicated reader list. If it is already listed, its address is updated.
                 {Change}
                 """,
         },
         new("cluster_remove")
         {
-            Purpose = "The replica is a voter or a reader.",
+            Purpose = "This works for both voters and readers.",
             Callers = Allowed.Admins,
             Methods = ["RemoveReplicaAsync"],
             Tool = ["cluster remove"],
@@ -124,10 +124,10 @@ internal static class ClusterCatalogue
                 new(ReplicaNotFound, "The cluster has no such replica."),
                 new(LastVoter, "The replica is the only voter."),
                 NoMajority,
-                new(ReplicaNotReady, "The replica leads, and no other voter can take over.") { ShownBy = "LeadershipTransferTests" },
+                new(ReplicaNotReady, "The replica is the leader, and no other voter can take over.") { ShownBy = "LeadershipTransferTests" },
             ],
             Effects = $"""
-                - A voter loses its vote, and a reader is no longer listed. A leader first hands over its leadership.
+                - A voter loses its vote, and a reader is dropped from the reader list. A leader transfers leadership first.
                 {Change}
                 """,
         },
@@ -137,67 +137,68 @@ internal static class ClusterCatalogue
             Callers = Allowed.Admins,
             Methods = ["TransferLeadershipAsync"],
             Tool = ["cluster transfer-leader"],
-            Fields = new() { ["replica"] = "The new leader. Without this field, the leader chooses another voter." },
+            Fields = new() { ["replica"] = "The new leader. If omitted, the leader chooses another voter." },
             Rejections =
             [
                 .. ChangeGate,
                 new(ReplicaNotFound, "The replica is not a voter."),
-                new(ReplicaNotReady, "No successor can lead, or too few voters answer to elect it."),
+                new(ReplicaNotReady, "No successor is able to lead, or too few voters are reachable to elect it."),
                 new(NotCaughtUp, "The successor is too far behind to lead.") { ShownBy = "WipedReplicaTests" },
             ],
             Effects = $"""
-                - The successor catches up, and becomes the leader. The command also succeeds if the named replica leads already.
+                - The successor catches up and becomes the leader. The command also succeeds if the specified replica is already the leader.
                 {Change}
                 """,
         },
         new("correct_cluster_time")
         {
-            Purpose = "[Cluster time](../time.md#setting-the-time-back) that ran ahead usually goes back by itself. You need the command only if "
-                + "the registry has accepted signed changes in that time.",
+            Purpose = "If [cluster time](../time.md#setting-the-time-back) has run ahead, it usually corrects itself. You need this command only if the "
+                + "registry accepted signed writes in the meantime.",
             Callers = Allowed.Admins,
             Methods = ["CorrectClusterTimeAsync", "ConfirmClusterTimeAsync"],
             Tool = ["cluster correct-time", "cluster confirm-time"],
             Rejections = [BadFieldInParser, NotAdmin],
             WhenFull = null,
             Effects = """
-                - If cluster time is more than a minute ahead of the leader's clock, the command first removes the expired invites, join keys and join
-                  requests that are not held. It then sets cluster time back to that clock, which also ends a hold.
-                - Held records become live again, as far as the limits of inboxes and members allow. The others are removed.
-                - Afterwards, a recorded copy of a change that was signed for the wrong time can take effect a second time.
-                - If cluster time is not that far ahead, `confirm` ends the hold, so that the sweep removes the expired records. Without `confirm`, the
-                  command then changes nothing.
+                - If cluster time is more than a minute ahead of the leader's clock, the command first deletes the expired invites, join keys and join requests
+                  that are not [held](../time.md#holds), emitting the join key and join request events before its own. It then sets cluster time back to the
+                  leader's clock, which also releases any hold.
+                - Held records become live again, up to the inbox and member limits. The rest are deleted.
+                - Afterwards, a captured write that was signed with the wrong time can be replayed and applied a second time.
+                - If cluster time is not that far ahead, `confirm` releases the hold so that the sweep deletes the expired records. Without `confirm`, the
+                  command does nothing in this case.
                 """,
             Events =
             [
-                new("network.left", "For each held member that its network has no room for. The further events of its departure follow.", "expired"),
-                new("cluster.time_corrected", "Cluster time goes back."),
+                new("network.left", "For each held member that exceeds its network's capacity, followed by its other departure events.", "expired"),
+                new("cluster.time_corrected", "Cluster time is set back."),
                 new("network.owner_changed", "For each network without an owner whose members become live again.", "succession"),
             ],
             MayYieldNoEvent = true,
         },
         new("snapshot_read")
         {
-            Purpose = "Each replica has its own snapshots, so send all requests of one [backup](../../operate/back-up.md) to the same replica.",
+            Purpose = "Snapshots are local to each replica, so send all requests for one [backup](../../operate/back-up.md) to the same replica.",
             Callers = Allowed.Admins,
             Methods = ["ReadSnapshotAsync"],
             Tool = ["snapshot save"],
             Fields = new()
             {
-                ["index"] = "The `index` of the first piece. Without it, the replica takes a snapshot of its current state.",
-                ["offset"] = "The position of the first byte.",
+                ["index"] = "The `index` returned with the first chunk. If omitted, the replica takes a snapshot of its current state.",
+                ["offset"] = "The byte offset to read from.",
                 ["length"] = "The number of bytes to read, up to 1 MiB.",
             },
             Rejections =
             [
                 BadField,
                 NotAdmin,
-                new(InvalidArgument, "The snapshot with this `index` no longer exists. The error's `index` names the current one. Start again."),
+                new(InvalidArgument, "The snapshot with this `index` no longer exists. Start over. The error gives the current `index`."),
             ],
             Effects = """
-                - Leave at most half a minute between two requests, or the replica may delete the snapshot.
-                - At the end, compare `sha256` with the hash of all bytes.
+                - Wait no more than 30 seconds between requests, or the replica may delete the snapshot.
+                - After the last chunk, check the hash of the whole download against `sha256`.
                 """,
-            Answer = new() { ["more"] = "True when further bytes follow this piece." },
+            Answer = new() { ["more"] = "True if more data follows this chunk." },
         },
     ];
 }

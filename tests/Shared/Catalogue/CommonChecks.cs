@@ -7,7 +7,7 @@ internal static class CommonChecks
 {
     private static CommonCheck[] OfSessions { get; } =
     [
-        new([RequestIdReused], "The request id or the idempotency key was used for other content."),
+        new([RequestIdReused], "The request id or idempotency key was already used for a request with different content."),
         new([RequestSettled], "The client has settled this request id, or its outcome has expired."),
         new([RequestExpired, RequestFromFuture], "`issued_at` is more than 120 s behind cluster time, or more than 60 s ahead of it."),
         new([StaleCredential], "The caller's key or token was replaced."),
@@ -16,9 +16,9 @@ internal static class CommonChecks
 
     private static CommonCheck[] OfCredentials { get; } =
     [
-        new([WrongCluster], "The field `cluster` names another cluster."),
-        new([TlsRequired], "A credential or a token comes from another machine without TLS."),
-        new([SignatureRequired], "The command needs a credential, and the request has none. A command for registry admins gets `admin_required` instead."),
+        new([WrongCluster], "The `cluster` field specifies a different cluster."),
+        new([TlsRequired], "A credential or token was sent from another machine without TLS."),
+        new([SignatureRequired], "A required credential is missing. Commands for registry admins return `admin_required` instead."),
         new([SignatureInvalid, UnknownSigner, LegacyDisabled, AdminTokenInvalid, AdminDisabled], "The [credential](../credentials.md) is not valid."),
     ];
 
@@ -26,12 +26,12 @@ internal static class CommonChecks
     public static IEnumerable<CommonCheck> OfMutation(CommandEntry entry)
     {
         foreach (var check in OfCredentials) yield return check;
-        yield return new([ReadOnly], "The caller has a read-only token. Such a token may only send a dry run without a join token or a join key.");
+        yield return new([ReadOnly], "The caller has a read-only token, which permits only dry runs without a join token or join key.");
         yield return new([AdminRequired], "The request has `on_behalf_of`, and comes neither from a registry admin nor from the host's own code.");
-        yield return new([RateLimited], "The caller has used up a [budget](../limits.md#rate-limits). Wait for `retry_after_ms`.");
+        yield return new([RateLimited], "The caller has hit a [rate limit](../limits.md#rate-limits). Retry after `retry_after_ms`.");
         foreach (var check in OfStateMachine(entry)) yield return check;
-        yield return new([NotLeader, Unavailable], "The replica cannot serve the request now. Try again.");
-        yield return new([OutcomeUnknown], "The change may have taken effect. [Repeat the request](../retries.md) with the same id to learn its outcome.");
+        yield return new([NotLeader, Unavailable], "The replica cannot serve the request right now. Retry it.");
+        yield return new([OutcomeUnknown], "The write may have been applied. [Retry](../retries.md) with the same id to learn its outcome.");
     }
 
     /// <summary>Returns those checks of a mutation that the state machine makes.</summary>
@@ -39,12 +39,12 @@ internal static class CommonChecks
     {
         foreach (var check in OfSessions) yield return check;
         if (entry.WhenFull is { } condition) yield return new([StateFull], condition);
-        yield return new([Overloaded], "The replica has no room for the request or for its outcome now. Try again.");
+        yield return new([Overloaded], "The replica has no capacity for the request or its outcome right now. Retry it.");
         if (entry.IsOpenToSuspended) yield break;
         yield return new(
             [Suspended],
-            "The caller is a [suspended node](set_node_suspended.md). Or the request names a network in which the caller, or the setter of its admin token, "
-            + "is [suspended](set_member_suspended.md).");
+            "The caller is a [suspended node](set_node_suspended.md), or the request refers to a network in which the caller or its admin token's setter is "
+            + "[suspended](set_member_suspended.md).");
     }
 
     /// <summary>Returns the checks of a query or of a command for operators.</summary>
@@ -53,7 +53,7 @@ internal static class CommonChecks
         .. OfCredentials,
         new([RequestExpired, RequestFromFuture], "The signature is more than 120 s old, or more than 60 s ahead."),
         new([StaleCredential], "The caller's key or token was replaced."),
-        new([NotLeader, Unavailable, Overloaded], "The replica cannot serve the request now. Try again."),
+        new([NotLeader, Unavailable, Overloaded], "The replica cannot serve the request right now. Retry it."),
     ];
 }
 
@@ -64,7 +64,7 @@ internal sealed record CommonCheck(Code[] Codes, string When);
 internal static class FullState
 {
     public const string Growth =
-        "The state has reached its [limit](../limits.md#state-size-limit). For callers other than registry admins, seven eighths of the limit count.";
+        "The state has reached its [size limit](../limits.md#state-size-limit), or seven eighths of it for callers other than registry admins.";
 
-    public const string Reserve = "The state has reached its [limit](../limits.md#state-size-limit), and has used up the reserve above it, too.";
+    public const string Reserve = "The state has reached its [size limit](../limits.md#state-size-limit) and used up the reserve above it.";
 }

@@ -10,52 +10,52 @@ internal static class HistoryCatalogue
     [
         new("watch")
         {
-            Purpose = "Each caller gets the [events](../events.md) that it [may see](../queries.md#visible-events), in the order of their revisions.",
+            Purpose = "Callers receive the [events](../events.md) that they [may see](../queries.md#visible-events), in revision order.",
             Callers = $"{Allowed.Everyone}. With `network_id`, the caller must be able to see that network",
             Methods = ["WatchAsync"],
             Tool = ["watch"],
             Fields = new()
             {
-                ["network_id"] = "Selects the events of this network, `node.suspension_set` of its members, and `cluster.time_corrected`.",
-                ["node_id"] = "Selects the events about this node.",
-                ["actions"] = "Selects the events with these actions.",
-                ["wait_ms"] = "The longest wait for an event, in ms.",
-                ["history_of"] = "The cluster that `from_revision` comes from. If the replica has another cluster id, as after a restore, the answer has "
-                    + "`gone`. With an empty text, the first answer comes at once.",
-                ["follow"] = "True to receive further pages without a request. Over HTTP, they are server-sent events. It is ignored unless the query is "
-                    + "`linearizable`.",
+                ["network_id"] = "Returns only this network's events, `node.suspension_set` for its members, and `cluster.time_corrected`.",
+                ["node_id"] = "Returns only events about this node.",
+                ["actions"] = "Returns only events with these actions.",
+                ["wait_ms"] = "The maximum time to wait for an event, in ms.",
+                ["history_of"] = "The cluster that `from_revision` came from. If the replica's cluster id differs, as it does after a restore, the response "
+                    + "has `gone`. With an empty string, the first response is sent immediately.",
+                ["follow"] = "True to stream subsequent pages, as server-sent events over HTTP. Ignored unless the query is `linearizable`.",
             },
             Rejections =
             [
                 BadField,
                 StreamsAtLimit,
                 new(NodeNotFound, "`node_id` is 0."),
-                new(NetworkNotFound, "The network is the backbone. Or the caller is not a registry admin, and the network does not exist or is hidden."),
+                new(NetworkNotFound, "The network is the backbone or, for callers other than registry admins, does not exist or is hidden."),
             ],
             Effects = """
-                - The answer is sent as soon as there are events, or after `wait_ms` without events. A replica with thousands of watchers answers them in
-                  turn, so events may arrive a second late.
-                - If this replica no longer holds the requested events, the answer has `gone` and `oldest` instead. Another replica may still hold them.
-                - The checks are made for each page. So a watch ends with `network_not_found` when its caller can no longer see the network.
+                - The replica responds as soon as there are events, or with none after `wait_ms`. A replica with thousands of watchers serves them one after
+                  another, so events may arrive a second late.
+                - If this replica no longer retains the requested events, the response has `gone` and `oldest` instead. Another replica may still have them.
+                - The checks run for every page, so a watch closes with `network_not_found` once the caller can no longer see the network.
+                - Network ids can be reused. Events that predate a network's creation belong to an earlier network with the same id.
                 """,
             Answer = new()
             {
-                ["cluster"] = "The id of the cluster, for `history_of`.",
-                ["oldest"] = "With `gone`: the oldest revision whose events the replica holds.",
-                ["more"] = "True when another page follows without a request.",
+                ["cluster"] = "The cluster id, to send as `history_of`.",
+                ["oldest"] = "With `gone`: the oldest revision whose events the replica retains.",
+                ["more"] = "True if the stream continues with another page.",
             },
         },
         new("get_audit")
         {
-            Purpose = "The state holds the last 65 536 [records](../events.md#audit-trail) at most.",
+            Purpose = "The cluster retains at most the last 65 536 [records](../events.md#audit-trail).",
             Callers = Allowed.Admins,
             Methods = ["GetAuditAsync"],
             Tool = ["audit"],
             Fields = new()
             {
-                ["network_id"] = "Selects the records of this network.",
-                ["node_id"] = "Selects the records that name this node in an attribute.",
-                ["action"] = "Selects the records with this action.",
+                ["network_id"] = "Returns only this network's records.",
+                ["node_id"] = "Returns only records with an attribute that refers to this node.",
+                ["action"] = "Returns only records with this action.",
             },
             Rejections =
             [
@@ -63,14 +63,14 @@ internal static class HistoryCatalogue
                 NotAdmin,
                 new(NetworkNotFound, "`network_id` is 0."),
                 new(NodeNotFound, "`node_id` is 0."),
-                new(AuditTruncated, "`from_revision` or `after` asks for records that the state has dropped. The error has `oldest`."),
+                new(AuditTruncated, "`from_revision` or `after` asks for records that are no longer retained. The error includes `oldest`."),
                 ListTooLarge,
             ],
             Answer = new()
             {
-                ["records"] = "The records, the oldest first.",
-                ["oldest"] = "The oldest revision of which the state holds all records.",
-                ["truncated"] = "True on the first page of a request without `from_revision`, if the state has dropped records.",
+                ["records"] = "The records, oldest first.",
+                ["oldest"] = "The oldest revision whose records are all retained.",
+                ["truncated"] = "True on the first page of a request without `from_revision`, if older records have been dropped.",
             },
         },
     ];

@@ -11,13 +11,14 @@ internal static class InviteCatalogue
     [
         new("invite_to_network")
         {
-            Purpose = "The node finds the invite with [`poll_invites`](poll_invites.md), and answers it with [`respond_invite`](respond_invite.md).",
-            Callers = "the inviter if it is the network's owner or has the role `admin`, the network's admin token, and registry admins",
+            Purpose = "The node finds the invite with [`poll_invites`](poll_invites.md), and accepts or declines it with "
+                + "[`respond_invite`](respond_invite.md).",
+            Callers = "the inviter if it is the network's owner or has the `admin` role, the network's admin token, and registry admins",
             Methods = ["InviteToNetworkAsync"],
             Tool = ["invite send"],
             Fields = new()
             {
-                ["inviter_id"] = "The node in whose name the invite is sent. A token can name any registered node.",
+                ["inviter_id"] = "The node on whose behalf the invite is sent. A caller with a token can specify any registered node.",
                 ["target_node_id"] = "The invited node.",
             },
             Rejections =
@@ -30,23 +31,25 @@ internal static class InviteCatalogue
                 new(NetworkNotFound, "The network does not exist. A caller that may not see the network also gets this code in place of the next three."),
                 NotEnterprise,
                 new(NotInviteNetwork, "The join rule is neither `invite` nor `approval`."),
-                new(ActorNotAMember, "The inviter sends the request itself, and is not a member."),
-                new(RoleRequired, "The inviter sends the request itself, and is a plain member."),
+                new(ActorNotAMember, "The caller is the inviter, and is not a member."),
+                new(RoleRequired, "The caller is the inviter, and is a plain member."),
                 new(Suspended, "The inviter is suspended."),
                 AsGuest("the inviter is not this guest"),
                 new(NodeNotFound, "The target is not registered."),
-                new(AlreadyMember, "The target is a member of the network already."),
+                new(AlreadyMember, "The target is already a member of the network."),
                 new(InboxFull, "The invite is new, and the target has 100 live invites."),
                 new(
                     TooManyInvites,
-                    "The invite is new, and the inviter has 10 000 invites in this network, expired ones included. Or the network's invites exceed its "
-                    + "[share](../limits.md#per-caller-shares), and the caller is not a registry admin."),
+                    "The invite is new, and the inviter has 10 000 invites in this network, including expired ones. Also returned to callers other than "
+                    + "registry admins if the network's invites exceed its [share](../limits.md#per-caller-shares)."),
             ],
             Effects = """
                 - The target gets an invite, which expires when it is more than 30 days old.
-                - If the target has a live invite to the network, from any inviter, the command succeeds and changes nothing.
-                - The invite ends when its inviter leaves the network or is demoted.
-                - The invite pauses while its inviter is [suspended](set_member_suspended.md). A new invite then replaces it.
+                - If the target already has a live invite to the network from any inviter, the command succeeds and changes nothing.
+                - Replacing an expired invite emits `invite.expired` before `invite.created`, so that watchers do not mistake the new invite for the expired
+                  one.
+                - The invite is revoked when the inviter leaves the network or is demoted.
+                - While the inviter is [suspended](set_member_suspended.md), the invite is disabled, and a new invite replaces it.
                 - If a [guest](../admission.md#guests) or its admin token sends the invite, the new member inherits the guest's expiry.
                 """,
             Events =
@@ -72,12 +75,12 @@ internal static class InviteCatalogue
                 new(InviteNotFound, "The node has no live invite to the network, the inviter is suspended, or the network does not exist."),
                 .. Room("This check applies only if `accept` is true. The invite is kept."),
             ],
-            WhenFull = $"{FullState.Growth} A request that declines still passes.",
+            WhenFull = $"{FullState.Growth} Declining is exempt.",
             Effects = $"""
-                - The invite is removed. If `accept` is true, the node becomes a member.
+                - The invite is deleted. If `accept` is true, the node becomes a member.
                 {NewRole}
                 {Admitted}
-                - If the inviter is a [guest](../admission.md#guests), and it or its admin token has sent the invite, the new member inherits its expiry.
+                - If the inviter is a [guest](../admission.md#guests) and sent the invite itself or with its admin token, the new member inherits its expiry.
                 """,
             Events =
             [
@@ -90,9 +93,9 @@ internal static class InviteCatalogue
             ],
             Answer = new()
             {
-                ["address"] = "The address of the node in the network. Absent if the node declines.",
+                ["address"] = "The node's address in the network. Absent if it declines.",
                 ["role"] = "The role of the new member. Absent if the node declines.",
-                ["expires_at"] = "The expiry that the member has inherited from a guest, in Unix seconds.",
+                ["expires_at"] = "The expiry inherited from a guest, in Unix seconds.",
             },
         },
         new("revoke_invite")
@@ -104,26 +107,26 @@ internal static class InviteCatalogue
             Fields = new() { ["target_node_id"] = "The invited node." },
             Rejections = [.. ManagerGate, new(InviteNotFound, "The target has no live invite to the network.")],
             WhenFull = null,
-            Effects = "- The invite is removed.",
+            Effects = "- The invite is deleted.",
             Events = [new("invite.revoked", "Always.", "revoked")],
             Answer = new() { ["target_node_id"] = "The invited node." },
         },
         new("poll_invites")
         {
-            Purpose = "The query does not remove them.",
+            Purpose = "Polling does not consume them.",
             Callers = Allowed.NodeOrAdmins,
             Methods = ["PollInvitesAsync"],
             Tool = ["invite inbox"],
             Rejections = [BadField, NotNodeOrAdmin, UnknownNode],
             Answer = new()
             {
-                ["invites"] = "The live invites, in the order of their arrival, without those of suspended inviters.",
-                ["invites[].timestamp"] = "The time of the invite, in Unix seconds.",
+                ["invites"] = "The live invites in arrival order, excluding those from suspended inviters.",
+                ["invites[].timestamp"] = "When the invite was sent, in Unix seconds.",
             },
         },
         new("list_invites")
         {
-            Purpose = "These invites wait for an answer.",
+            Purpose = "These invites have not yet been accepted or declined.",
             Callers = Allowed.Managers,
             Methods = ["ListInvitesAsync"],
             Tool = ["invite list"],
@@ -132,7 +135,7 @@ internal static class InviteCatalogue
             {
                 ["invites"] = "The live invites, ordered by target.",
                 ["invites[].target_node_id"] = "The invited node.",
-                ["invites[].timestamp"] = "The time of the invite, in Unix seconds.",
+                ["invites[].timestamp"] = "When the invite was sent, in Unix seconds.",
             },
         },
     ];

@@ -11,7 +11,7 @@ internal static class JoinRequestCatalogue
     [
         new("request_join")
         {
-            Purpose = "The network's owner or one of its admins answers with [`decide_join_request`](decide_join_request.md).",
+            Purpose = "The network's owner or one of its admins approves or declines with [`decide_join_request`](decide_join_request.md).",
             Callers = Allowed.NodeOrAdmins,
             Methods = ["RequestJoinAsync"],
             Tool = ["join-request send"],
@@ -27,32 +27,32 @@ internal static class JoinRequestCatalogue
                 new(TooManyJoinRequests, "The join request is new, and the node has 100 live ones, or the network has 1 000."),
             ],
             Effects = """
-                - The network gets a join request, which expires when it is more than 30 days old.
-                - If the node has a live join request to the network, the command succeeds and changes nothing.
+                - A join request is created, which expires when it is more than 30 days old.
+                - If the node already has a live join request for the network, the command succeeds and changes nothing.
                 """,
             Events = [new("join_request.created", "The node had no live join request to the network.")],
             MayYieldNoEvent = true,
-            Answer = new() { ["existing"] = "True when the node had a live join request to the network." },
+            Answer = new() { ["existing"] = "True if the node had a live join request to the network." },
         },
         new("decide_join_request")
         {
-            Purpose = "[`list_join_requests`](list_join_requests.md) shows the requests that wait.",
+            Purpose = "Use [`list_join_requests`](list_join_requests.md) to find pending requests.",
             Callers = Allowed.Managers,
             Methods = ["DecideJoinRequestAsync"],
             Tool = ["join-request approve", "join-request decline"],
-            Fields = new() { ["target_node_id"] = "The node that has asked to join." },
+            Fields = new() { ["target_node_id"] = "The node that asked to join." },
             Rejections =
             [
                 .. ManagerGate,
                 new(JoinRequestNotFound, "The target has no live join request to the network."),
                 .. Room("This check applies only if `approve` is true. The join request is kept."),
             ],
-            WhenFull = $"{FullState.Growth} A request that declines still passes.",
+            WhenFull = $"{FullState.Growth} Declining is exempt.",
             Effects = $"""
-                - The join request is removed. If `approve` is true, the node becomes a member.
+                - The join request is deleted. If `approve` is true, the node becomes a member.
                 {NewRole}
                 {Admitted}
-                - If the caller is a [guest](../admission.md#guests) or an admin token that a guest has set, the new member inherits the guest's expiry.
+                - If the caller is a [guest](../admission.md#guests) or an admin token set by a guest, the new member inherits the guest's expiry.
                 """,
             Events =
             [
@@ -66,9 +66,9 @@ internal static class JoinRequestCatalogue
             ],
             Answer = new()
             {
-                ["target_node_id"] = "The node that has asked to join.",
+                ["target_node_id"] = "The node that asked to join.",
                 ["role"] = "The role of the new member. Absent if the caller declines.",
-                ["expires_at"] = "The expiry that the member has inherited from a guest, in Unix seconds.",
+                ["expires_at"] = "The expiry inherited from a guest, in Unix seconds.",
             },
         },
         new("withdraw_join_request")
@@ -82,15 +82,15 @@ internal static class JoinRequestCatalogue
                 BadField,
                 NamesBackbone,
                 NotNodeOrAdmin,
-                new(JoinRequestNotFound, "The node has no live join request to the network, or one of the two does not exist."),
+                new(JoinRequestNotFound, "The node has no live join request to the network, or the node or network does not exist."),
             ],
             WhenFull = null,
-            Effects = "- The join request is removed.",
+            Effects = "- The join request is deleted.",
             Events = [new("join_request.removed", "Always.", "withdrawn")],
         },
         new("list_join_requests")
         {
-            Purpose = "The request needs either `network_id` or `node_id`. The list has no pages.",
+            Purpose = "Specify either `network_id` or `node_id`. The list is not paginated.",
             Callers = $"{Allowed.Managers}. With `node_id`, it is allowed for {Allowed.NodeOrAdmins}",
             Methods = ["ListJoinRequestsAsync", "ListSentJoinRequestsAsync"],
             Tool = ["join-request list", "join-request sent"],
@@ -104,8 +104,8 @@ internal static class JoinRequestCatalogue
             ],
             Answer = new()
             {
-                ["requests"] = "The live join requests, the oldest first. Requests of the same millisecond are ordered by id.",
-                ["requests[].timestamp"] = "The time of the request, in Unix seconds.",
+                ["requests"] = "The live join requests, oldest first. Ties within a millisecond are ordered by id.",
+                ["requests[].timestamp"] = "When the request was made, in Unix seconds.",
             },
         },
     ];

@@ -15,7 +15,7 @@ internal static class MemberCatalogue
             Callers = Allowed.NodeOrAdmins,
             Methods = ["JoinNetworkAsync"],
             Tool = ["member join"],
-            Fields = new() { ["token"] = "The join token, up to 256 bytes. The join rule `token` needs it, and the other rules ignore it." },
+            Fields = new() { ["token"] = "The join token, up to 256 bytes. Required by the `token` join rule, and ignored by the others." },
             Rejections =
             [
                 BadField,
@@ -30,15 +30,17 @@ internal static class MemberCatalogue
                 IsMember,
                 .. Room(),
             ],
-            WhenFull = $"{FullState.Growth} A request of a member still passes.",
+            WhenFull = $"{FullState.Growth} Requests for an existing member are exempt.",
             Effects = $"""
                 - The node becomes a member.
                 {NewRole}
                 {Admitted}
-                - If the setter of the join token is a [guest](../admission.md#guests), the new member inherits its expiry.
+                - If the join token's setter is a [guest](../admission.md#guests), the new member inherits its expiry.
+                - If the join token is replaced after the replica has verified it, the proposal gets `stale_credential` so that the replica can
+                  [retry it](../retries.md#order-of-checks). A `join_token_invalid` would instead be stored as the request's outcome.
                 """,
             Events = [new("network.joined", "Always."), SuspendedAgain, InheritedExpiry, FirstJoiner],
-            Answer = new() { ["expires_at"] = "The expiry that the member has inherited from a guest, in Unix seconds." },
+            Answer = new() { ["expires_at"] = "The expiry inherited from a guest, in Unix seconds." },
         },
         new("leave_network")
         {
@@ -54,22 +56,22 @@ internal static class MemberCatalogue
                 UnknownNode,
                 UnknownNetwork,
                 new(NotAMember, "The node is not a member of the network."),
-                new(CannotLeave, "The node owns the network, which has the enterprise flag. Transfer or delete the network first."),
+                new(CannotLeave, "The node owns this enterprise network. Transfer ownership or delete the network first."),
             ],
             WhenFull = null,
             Effects = $"""
-                - The membership ends.
+                - The membership is deleted.
                 {Departed}
                 {Succession}
                 {GuestTokens}
-                - A member that has used a join key can get a [removal](../admission.md#removals). A registry admin's request counts as a kick, so all its join
-                  keys refuse the machine. After the node's own request, only those with `enrols` refuse it at once.
+                - A member that has used a join key can get a [removal](../admission.md#removals). A registry admin's request counts as a kick, so all of the
+                  machine's join keys reject it. If the node leaves voluntarily, only keys with `enrols` reject it immediately.
                 """,
             Events =
             [
                 new("network.left", "Always."),
                 .. SecretsOfDeparture,
-                new("invite.revoked", "For each invite that the member has sent.", "inviter_left"),
+                new("invite.revoked", "For each invite sent by the member.", "inviter_left"),
                 Successor,
             ],
         },
@@ -85,20 +87,20 @@ internal static class MemberCatalogue
                 NotEnterprise,
                 TargetNotMember,
                 new(CannotKickOwner, "The target is the owner."),
-                new(CannotKickAdmin, "The target has the role `admin`, and so has the caller or its token. So such a member cannot kick itself."),
+                new(CannotKickAdmin, "Both the target and the caller (or its token) have the `admin` role. An admin therefore cannot kick itself."),
             ],
             WhenFull = null,
             Effects = $"""
-                - The membership ends.
+                - The membership is deleted.
                 {Departed}
                 {GuestTokens}
-                - A member that has used a join key gets a [removal](../admission.md#removals), so the join keys that have admitted the machine refuse it.
+                - A member that has used a join key gets a [removal](../admission.md#removals), so it cannot rejoin with the keys that admitted it.
                 """,
             Events =
             [
-                new("member.kicked", "Always. The member gets no `network.left`."),
+                new("member.kicked", "Always. No `network.left` is emitted."),
                 .. SecretsOfDeparture,
-                new("invite.revoked", "For each invite that the member has sent.", "inviter_kicked"),
+                new("invite.revoked", "For each invite sent by the member.", "inviter_kicked"),
             ],
         },
         new("promote_member")
@@ -113,11 +115,11 @@ internal static class MemberCatalogue
                 NotEnterprise,
                 TargetNotMember,
                 new(CannotChangeOwner, "The target is the owner."),
-                new(AlreadyAdmin, "The target has the role `admin` already."),
-                AsGuest("the target can outlast this guest. The target needs an imposed expiry, or its node a fixed one, that is not later than the guest's"),
+                new(AlreadyAdmin, "The target already has the `admin` role."),
+                AsGuest("the target could outlast the guest. The target needs an imposed expiry or a fixed node expiry no later than the guest's"),
             ],
             WhenFull = FullState.Reserve,
-            Effects = "- The target gets the role `admin`.",
+            Effects = "- The target gets the `admin` role.",
             Events = [new("member.promoted", "Always.")],
             Answer = new() { ["role"] = "Always `admin`." },
         },
@@ -133,12 +135,12 @@ internal static class MemberCatalogue
                 NotEnterprise,
                 TargetNotMember,
                 new(CannotChangeOwner, "The target is the owner."),
-                new(AlreadyPlainMember, "The target has the role `member` already."),
+                new(AlreadyPlainMember, "The target already has the `member` role."),
             ],
             WhenFull = FullState.Reserve,
             Effects = """
-                - The target gets the role `member`.
-                - The invites that it has sent to the network, and the join keys that it has created, are removed.
+                - The target gets the `member` role.
+                - The invites and join keys that it issued for the network are revoked.
                 """,
             Events = [new("member.demoted", "Always."), KeyEndsByDemotion, InviteEndsByDemotion],
             Answer = new() { ["role"] = "Always `member`." },
@@ -154,19 +156,20 @@ internal static class MemberCatalogue
                 .. OwnerGate,
                 NotEnterprise,
                 new(NotAMember, "The new owner is not a member of the network."),
-                new(AlreadyOwner, "The new owner is the owner already."),
+                new(AlreadyOwner, "The new owner already owns the network."),
                 new(Suspended, "The new owner is suspended."),
             ],
             WhenFull = FullState.Reserve,
             Effects = """
-                - The member becomes the owner. The former owner gets the role `admin`, and keeps its invites and join keys.
-                - Ownership can pass to any member, even if the former owner is a [guest](../admission.md#guests), because its departure would pass it on, too.
+                - The member becomes the owner. The previous owner becomes an admin, and keeps its invites and join keys.
+                - Ownership can pass to any member even if the previous owner is a [guest](../admission.md#guests), since its departure would pass ownership on
+                  anyway.
                 """,
             Events = [new("network.ownership_transferred", "Always.")],
         },
         new("set_member")
         {
-            Purpose = "The command also succeeds if the member has the role already, so a script can send it again. It needs no enterprise flag.",
+            Purpose = "The command also succeeds if the member already has the role, so scripts can rerun it. It does not require the enterprise flag.",
             Callers = Allowed.Admins,
             Methods = ["SetMemberAsync"],
             Tool = ["member set"],
@@ -176,20 +179,20 @@ internal static class MemberCatalogue
                 BadField,
                 NamesBackbone,
                 NotAdmin,
-                new(InvalidRole, "The host proposes a `Mutation` with an unknown role itself. In a request, such a role is `invalid_argument`."),
+                new(InvalidRole, "The host directly proposes a `Mutation` with an unknown role. In a request, that role gets `invalid_argument`."),
                 UnknownNetwork,
                 UnknownNode,
-                new(CannotChangeOwner, "The node is the owner, and the request has another role. Make another member the owner instead."),
-                new(Suspended, "`role` is `owner`, and the node is not the owner yet. It is suspended, or has a removal with the cause `suspended`."),
+                new(CannotChangeOwner, "The node is the owner, and the request specifies a different role. Make another member the owner instead."),
+                new(Suspended, "`role` is `owner`, and the node is not yet the owner and is either suspended or has a `suspended` removal."),
                 .. Room("This check applies only to a new member."),
             ],
-            WhenFull = $"{FullState.Growth} For a node that is a member already, the command may also use the reserve above the limit.",
+            WhenFull = $"{FullState.Growth} For an existing member, the command may also use the reserve above the limit.",
             Effects = $"""
                 - A node that is not a member first joins as a plain member. Pre-assigned roles do not apply. The first member of an empty network becomes
                   its owner, regardless of `role`, and even if it is suspended.
                 {Admitted}
-                - The member then gets the role. If it becomes the owner, the former owner gets the role `admin`.
-                - A demoted member loses the invites that it has sent to the network, and the join keys that it has created.
+                - The member then gets the requested role. If it becomes the owner, the previous owner becomes an admin.
+                - If the member is demoted, the invites and join keys that it issued for the network are revoked.
                 """,
             Events =
             [
@@ -205,21 +208,21 @@ internal static class MemberCatalogue
                 FirstJoiner,
             ],
             MayYieldNoEvent = true,
-            Answer = new() { ["role"] = "The role that the member has now.", ["existing"] = "True when the node was a member before." },
+            Answer = new() { ["role"] = "The member's resulting role.", ["existing"] = "True if the node was already a member." },
         },
         new("list_nodes")
         {
-            Purpose = "For network 0, the backbone, the query lists or finds the nodes of the whole registry.",
+            Purpose = "Use network 0, the backbone, to list or search all nodes in the registry.",
             Callers = $"{Allowed.Viewers}. Only registry admins may list the backbone",
             Methods = ["ListNodesAsync"],
             Tool = ["member list", "node list"],
             Fields = new()
             {
                 ["node_id"] = "The same as `requester_id`.",
-                ["details"] = "For the backbone: true to add the key and the external id of each node. Other networks ignore it.",
-                ["public_key"] = "For the backbone: selects the node that has or had this key.",
-                ["external_id"] = "For the backbone: selects the nodes with this external id. The comparison ignores the case of ASCII letters.",
-                ["exact"] = "True to compare `external_id` with the case of its letters.",
+                ["details"] = "For the backbone: true to include each node's key and external id. Ignored for other networks.",
+                ["public_key"] = "For the backbone: finds the node with this current or former key.",
+                ["external_id"] = "For the backbone: finds the nodes with this external id, ignoring ASCII case.",
+                ["exact"] = "True to match `external_id` case-sensitively.",
             },
             Rejections =
             [
@@ -231,19 +234,19 @@ internal static class MemberCatalogue
             ],
             Answer = new()
             {
-                ["nodes"] = "The members in the order of joining. For the backbone: all nodes, ordered by id.",
+                ["nodes"] = "The members in join order. For the backbone: all nodes, ordered by id.",
                 ["nodes[].role"] = "`owner`, `admin` or `member`. Absent for the backbone.",
                 ["nodes[].member_tags"] = "The tags of the member. Absent for the backbone.",
-                ["nodes[].joined_at"] = "The time of joining, in Unix seconds. For the backbone: the time of registration.",
-                ["nodes[].expires_at"] = "The expiry of the membership or of its node, the earlier one, in Unix seconds.",
-                ["nodes[].temporary"] = "True when the membership has an expiry of its own.",
-                ["nodes[].suspended"] = "True when the member is suspended, in this network or with its node.",
-                ["nodes[].node_suspended"] = "True when the node is suspended in all its networks.",
+                ["nodes[].joined_at"] = "The join time, in Unix seconds. For the backbone: the registration time.",
+                ["nodes[].expires_at"] = "The membership or node expiry, whichever is earlier, in Unix seconds.",
+                ["nodes[].temporary"] = "True if the membership has an expiry of its own.",
+                ["nodes[].suspended"] = "True if the membership or its node is suspended.",
+                ["nodes[].node_suspended"] = "True if the node is suspended in all its networks.",
                 ["nodes[].public_key"] = "The key of the node. Present for the backbone if the request has `details`, `public_key` or `external_id`.",
                 ["nodes[].external_id"] = "The external id of the node. Present together with `public_key`.",
-                ["nodes[].tags_set_by"] = "The setter of the tags, if it is known: `admin`, `network_token`, `join_key`, or a node such as `node:7`. "
-                    + $"It is shown to {Allowed.Managers}.",
-                ["nodes[].expiry_set_by"] = "The setter of the membership's expiry, in the same form and for the same callers.",
+                ["nodes[].tags_set_by"] = "Who set the tags, if known: `admin`, `network_token`, `join_key`, or a node such as `node:7`. Visible to "
+                    + $"{Allowed.Managers}.",
+                ["nodes[].expiry_set_by"] = "Who set the membership's expiry, with the same format and visibility.",
             },
         },
         new("get_member_role")
@@ -253,7 +256,7 @@ internal static class MemberCatalogue
             Methods = ["GetMemberRoleAsync"],
             Tool = ["member role"],
             Rejections = [BadField, HiddenNetworkOrBackbone, new(NodeNotFound, "`target_node_id` is 0."), TargetNotMember],
-            Answer = new() { ["suspended"] = "True when the member is suspended, in this network or with its node. Its role then gives it no rights." },
+            Answer = new() { ["suspended"] = "True if the membership or its node is suspended, in which case the role grants no permissions." },
         },
     ];
 }

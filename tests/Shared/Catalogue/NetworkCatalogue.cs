@@ -6,7 +6,7 @@ namespace Membership.TestSupport.Catalogue;
 /// <summary>The commands for networks and their policies.</summary>
 internal static class NetworkCatalogue
 {
-    private const string PolicyDocument = "a JSON object of at most 64 KiB and 31 levels whose `version` is 1";
+    private const string PolicyDocument = "a JSON object with `version` 1, of at most 64 KiB and 31 nesting levels";
 
     private static RejectionRow BadJoinRule { get; } = new(JoinRuleInvalid, "The join rule is not `open`, `token`, `invite` or `approval`.");
 
@@ -17,7 +17,7 @@ internal static class NetworkCatalogue
     [
         new("create_network")
         {
-            Purpose = "With the defaults, every registered node can see and join the network.",
+            Purpose = "By default, every registered node can see and join the network.",
             Callers = Allowed.Admins,
             Methods = ["CreateNetworkAsync"],
             Tool = ["network create"],
@@ -26,8 +26,8 @@ internal static class NetworkCatalogue
                 ["node_id"] = "The node that becomes the owner.",
                 ["name"] = "The name: 1 to 63 bytes of `a-z 0-9 -`, without `-` at either end.",
                 ["join_rule"] = "`open` (default), `token`, `invite` or `approval`. The last two need `enterprise`.",
-                ["network_admin_token"] = "A token of up to 256 bytes that manages only this network, with the role `admin`.",
-                ["enterprise"] = "True to allow invites, approval, kicks, changes of roles and a policy. The default is false.",
+                ["network_admin_token"] = "A token of up to 256 bytes that manages only this network, with the `admin` role.",
+                ["enterprise"] = "True to enable invites, approval, kicks, role changes and a policy. The default is false.",
                 ["rules"] = "The [rules](../data.md) of a managed network: a JSON object of at most 16 KiB, or a string that contains it.",
                 ["expr_policy"] = $"The expression policy: {PolicyDocument}, or a string that contains it.",
             },
@@ -35,7 +35,7 @@ internal static class NetworkCatalogue
             [
                 BadField,
                 NotAdmin,
-                new(RulesInvalid, "`rules` breaks the [limits of rules](../data.md). For example, it lacks `links`, or its `cycle` is below one minute."),
+                new(RulesInvalid, "`rules` violates its [constraints](../data.md). For example, `links` is missing, or `cycle` is under a minute."),
                 new(ExprPolicyInvalid, $"`expr_policy` is not {PolicyDocument}."),
                 .. NameChecks,
                 BadJoinRule,
@@ -44,15 +44,15 @@ internal static class NetworkCatalogue
                 UnknownNode,
                 new(Suspended, "The node is suspended."),
                 new(TooManyMemberships, "The node is ephemeral, and has 100 memberships."),
-                new(NameTaken, "Another network has the name."),
+                new(NameTaken, "Another network already has this name."),
                 new(IdSpaceExhausted, "All 65 535 network ids are in use."),
             ],
             Effects = """
-                - The registry adds a network, whose only member is its owner.
-                - The network gets the next id. After id 65 535, new networks get the ids of deleted ones.
-                - An optional text that is empty counts as absent.
+                - The network is created with its owner as the only member.
+                - Network ids are assigned in order. After id 65 535, the ids of deleted networks are reused.
+                - An empty string in an optional field is treated as omitted.
                 """,
-            Events = [new("network.created", "Always. The owner gets no `network.joined`.")],
+            Events = [new("network.created", "Always. No `network.joined` is emitted for the owner.")],
         },
         new("delete_network")
         {
@@ -63,13 +63,14 @@ internal static class NetworkCatalogue
             Rejections = OwnerGate,
             WhenFull = null,
             Effects = """
-                - The network is removed with all that belongs to it: members, tags, invites, join requests, join keys, removals, pre-assigned roles,
-                  policies, peer rules, tokens and values.
-                - Its name is free at once. Its id is used again only after all 65 535 ids have been used.
+                - The network is deleted along with its members, tags, invites, join requests, join keys, removals, pre-assigned roles, policies, peer rules,
+                  tokens and values.
+                - Its members' values become invisible immediately, but count towards the limits until those members are [swept](../time.md#the-sweep).
+                - Its name can be reused immediately. Its id is reused only after all 65 535 ids have been assigned.
                 """,
             Events =
             [
-                new("network.deleted", "Always. The members and the join keys get no events of their own."),
+                new("network.deleted", "Always. No separate events are emitted for members or join keys."),
                 new("join_request.removed", "For each join request to the network.", "network_deleted"),
                 new("invite.revoked", "For each invite to the network.", "network_deleted"),
             ],
@@ -81,14 +82,14 @@ internal static class NetworkCatalogue
             Methods = ["RenameNetworkAsync"],
             Tool = ["network rename"],
             Fields = new() { ["name"] = "The new name: 1 to 63 bytes of `a-z 0-9 -`, without `-` at either end." },
-            Rejections = [.. ManagerGate, .. NameChecks, new(NameTaken, "Another network has the name.")],
-            Effects = "- The network gets the name. The command also succeeds if the network has this name already.",
+            Rejections = [.. ManagerGate, .. NameChecks, new(NameTaken, "Another network already has this name.")],
+            Effects = "- The network is renamed. The command also succeeds if it already has this name.",
             Events = [new("network.renamed", "The name changes.")],
             MayYieldNoEvent = true,
         },
         new("set_network_enterprise")
         {
-            Purpose = "Invites, approval, kicks, changes of roles, pre-assigned roles and the policy need this flag.",
+            Purpose = "Invites, approval, kicks, role changes, pre-assigned roles and the policy require this flag.",
             Callers = Allowed.Admins,
             Methods = ["SetNetworkEnterpriseAsync"],
             Tool = ["network enterprise"],
@@ -103,15 +104,15 @@ internal static class NetworkCatalogue
             ],
             WhenFull = null,
             Effects = """
-                - The network gets the flag.
-                - Without the flag, members keep their roles, and the policy stays in force. Pre-assigned roles stay, but have no effect.
+                - The flag is updated.
+                - If it is turned off, members keep their roles and the policy is still enforced. Pre-assigned roles are kept, but have no effect.
                 """,
             Events = [new("network.enterprise_changed", "The flag changes.")],
             MayYieldNoEvent = true,
         },
         new("set_join_rule")
         {
-            Purpose = "The command also replaces the join token. The present members stay.",
+            Purpose = "The command also replaces the join token. Existing members are unaffected.",
             Callers = Allowed.Owner,
             Methods = ["SetJoinRuleAsync"],
             Tool = ["network join-rule"],
@@ -126,13 +127,15 @@ internal static class NetworkCatalogue
             ],
             WhenFull = FullState.Reserve,
             Effects = """
-                - The network gets the rule. With the rule `token`, a token in the request replaces the join token. All other rules remove the token.
-                - The rules `open` and `token` remove the invites. All rules but `approval` remove the join requests.
-                - A node that sets a token becomes its setter. The token ends if that node departs as a [guest](../admission.md#guests), or by its fixed expiry.
+                - The join rule is updated. With `token`, a token in the request replaces the join token. Any other rule deletes the join token, which also sets
+                  `token_changed` in the event.
+                - `open` and `token` delete pending invites. Every rule except `approval` deletes pending join requests.
+                - A node that sets a token is recorded as its setter. The token is [revoked](../admission.md#token-revocation) if that node departs as a
+                  [guest](../admission.md#guests) or reaches its fixed expiry.
                 """,
             Events =
             [
-                new("network.join_rule_changed", "The rule changes, or the request sets a token. Even the present token counts as a new one."),
+                new("network.join_rule_changed", "The rule changes, or the request sets a token, even the current one."),
                 new("join_request.removed", "For each join request that the rule removes.", "join_rule_changed"),
                 new("invite.revoked", "For each invite that the rule removes.", "join_rule_changed"),
             ],
@@ -140,33 +143,34 @@ internal static class NetworkCatalogue
         },
         new("set_network_admin_token")
         {
-            Purpose = "A caller with this token has the rights of a member with the role `admin`, in this network only.",
+            Purpose = "The token grants the permissions of the `admin` role, in this network only.",
             Callers = Allowed.Owner,
             Methods = ["SetNetworkAdminTokenAsync"],
             Tool = ["network admin-token"],
-            Fields = new() { ["network_admin_token"] = "The new token, up to 256 bytes. An empty text removes the token." },
+            Fields = new() { ["network_admin_token"] = "The new token, up to 256 bytes. An empty string removes the token." },
             Rejections = [.. OwnerGate, AsGuest("the request sets a token")],
-            WhenFull = $"{FullState.Reserve} A request that removes the token still passes.",
+            WhenFull = $"{FullState.Reserve} Removing the token is exempt.",
             Effects = """
-                - The new token replaces the old one, which stops working at once.
-                - The token acts for the node that has set it. It ends if that node departs as a [guest](../admission.md#guests), or by its fixed expiry.
+                - The new token replaces the old one, which stops working immediately.
+                - The token acts for the node that set it. It is [revoked](../admission.md#token-revocation) if that node departs as a
+                  [guest](../admission.md#guests) or reaches its fixed expiry.
                 - While that node is a [suspended](set_member_suspended.md) member, the token's writes get `suspended`, and it sees only what an outsider sees.
                   Kicking the suspended member revokes the token. Suspending a node that has already left the network does not affect the token.
                 """,
-            Events = [new("network.admin_token_changed", "The request sets a token, even the present one, or removes a token.")],
+            Events = [new("network.admin_token_changed", "The request sets a token, even the current one, or removes a token.")],
             MayYieldNoEvent = true,
         },
         new("set_network_policy")
         {
-            Purpose = "The registry enforces only the member limit. The request needs at least one of the three settings.",
+            Purpose = "The registry enforces only the member limit. Specify at least one of the three settings.",
             Callers = Allowed.Managers,
             Methods = ["SetNetworkPolicyAsync"],
             Tool = ["network policy"],
             Fields = new()
             {
-                ["max_members"] = "The limit of members, up to 10 000. The value 0 means no limit.",
-                ["allowed_ports"] = "Up to 100 ports from 1 to 65535, duplicates included. Duplicates are dropped. An empty list allows all ports.",
-                ["description"] = "A text of up to 256 bytes without control characters.",
+                ["max_members"] = "The member limit, up to 10 000, or 0 for no limit.",
+                ["allowed_ports"] = "Up to 100 ports from 1 to 65535. Duplicates count towards the limit, but are dropped. An empty list allows all ports.",
+                ["description"] = "A string of up to 256 bytes without control characters.",
             },
             Rejections =
             [
@@ -176,37 +180,37 @@ internal static class NetworkCatalogue
                 new(MaxMembersBelowCount, "`max_members` is not 0, and is less than the number of members."),
             ],
             Effects = """
-                - The network gets the given settings, and keeps the others.
-                - The answer has all three settings. They are absent in the answer of a transaction's step, and can be absent in a
-                  [repetition](../retries.md#duplicate-requests).
+                - The specified settings are updated, and the others are unchanged.
+                - The response includes all three settings. They are omitted for a transaction step, and may be omitted for a
+                  [retry](../retries.md#duplicate-requests).
                 """,
             Events = [new("network.policy_changed", "A setting changes.")],
             MayYieldNoEvent = true,
         },
         new("set_expr_policy")
         {
-            Purpose = "The registry stores this document byte for byte, and gives it to new members. It does not evaluate the document.",
+            Purpose = "The registry stores the document byte for byte and returns it to new members, but does not evaluate it.",
             Callers = Allowed.Managers,
             Methods = ["SetExprPolicyAsync"],
             Tool = ["network expr-policy"],
             Fields = new() { ["expr_policy"] = "The document, or a string that contains it. Null, an empty string or the string `null` removes the policy." },
-            Rejections = [.. ManagerGate, new(ExprPolicyInvalid, $"The document is not {PolicyDocument}, or its `rules` is not a list with an item.")],
-            WhenFull = $"{FullState.Growth} A request that removes the policy still passes.",
-            Effects = "- The document replaces the former one. If it comes in a string, white space around it is dropped.",
+            Rejections = [.. ManagerGate, new(ExprPolicyInvalid, $"The document is not {PolicyDocument}, or its `rules` is not a non-empty list.")],
+            WhenFull = $"{FullState.Growth} Removing the policy is exempt.",
+            Effects = "- The document replaces the previous one. If it is sent as a string, surrounding whitespace is trimmed.",
             Events = [new("network.expr_policy_set", "The document changes."), new("network.expr_policy_cleared", "The request removes a document.")],
             MayYieldNoEvent = true,
-            Answer = new() { ["cleared"] = "True when the request has no document." },
+            Answer = new() { ["cleared"] = "True if the request has no document." },
         },
         new("set_rbac_preassignments")
         {
-            Purpose = "A node gets the role of its external id when it joins, or when [`set_external_id`](set_external_id.md) gives it this id.",
+            Purpose = "A node gets the role assigned to its external id when it joins, or when [`set_external_id`](set_external_id.md) gives it that id.",
             Callers = Allowed.Admins,
             Methods = ["SetRbacPreassignmentsAsync"],
             Tool = ["network rbac"],
             Fields = new()
             {
                 ["roles"] = "Up to 10 000 pre-assigned roles.",
-                ["roles[].external_id"] = "An external id of 1 to 256 bytes. Comparisons ignore the case of ASCII letters.",
+                ["roles[].external_id"] = "An external id of 1 to 256 bytes. Matching ignores ASCII case.",
                 ["roles[].role"] = "`admin` or `member`.",
             },
             Rejections =
@@ -216,36 +220,36 @@ internal static class NetworkCatalogue
                 NotAdmin,
                 UnknownNetwork,
                 NotEnterprise,
-                new(ExternalIdInvalid, "An external id is empty, too long or repeated. This check and the next one are made for each item in turn."),
+                new(ExternalIdInvalid, "An external id is empty, too long or a duplicate. This check and the next run item by item."),
                 new(InvalidRole, "A role is neither `admin` nor `member`."),
                 new(TooManyPreassignments, "The list has more than 10 000 items."),
             ],
-            WhenFull = $"{FullState.Growth} A request with an empty list still passes.",
-            Effects = "- The list replaces the whole former list. The present members keep their roles.",
-            Events = [new("rbac.preassignments_set", "The list changes. The order of its items does not count.")],
+            WhenFull = $"{FullState.Growth} Setting an empty list is exempt.",
+            Effects = "- The whole list is replaced, and existing members keep their roles. Sending the same items in a different order changes nothing.",
+            Events = [new("rbac.preassignments_set", "The list changes, ignoring order.")],
             MayYieldNoEvent = true,
         },
         new("list_networks")
         {
-            Purpose = "With `name`, the query finds one network by its name.",
+            Purpose = "Use `name` to look up a single network.",
             Callers = $"{Allowed.Everyone}. A network's admin token is accepted only together with the `name` of its network",
             Methods = ["ListNetworksAsync"],
             Tool = ["network list"],
             Fields = new()
             {
                 ["node_id"] = "The same as `requester_id`.",
-                ["name"] = "Selects the network with this name. The list is empty if it does not exist, or if the caller may not see it.",
+                ["name"] = "Returns only the network with this name. The list is empty if it does not exist or the caller may not see it.",
             },
             Rejections = [BadField, ListTooLarge],
             Effects = """
-                - A caller sees the networks with the join rule `open`, and those of which it is a member that is not suspended.
-                - Registry admins see all networks, and so does every caller if the option `DirectoryAccess` is `open`.
+                - A caller sees networks with the `open` join rule, and those in which it is a member and not suspended.
+                - Registry admins see all networks, and so does every caller if the `DirectoryAccess` option is `open`.
                 """,
             Answer = new(NetworkFields("networks[].")) { ["networks"] = "The networks, ordered by id. The backbone comes first." },
         },
         new("get_network")
         {
-            Purpose = "The query also accepts the backbone.",
+            Purpose = "The query also accepts the backbone, whose `created` is the cluster time of the first log entry.",
             Callers = Allowed.Viewers,
             Methods = ["GetNetworkAsync"],
             Tool = ["network get"],
@@ -271,7 +275,7 @@ internal static class NetworkCatalogue
         },
         new("get_rbac_preassignments")
         {
-            Purpose = "[`set_rbac_preassignments`](set_rbac_preassignments.md) sets them.",
+            Purpose = "Set them with [`set_rbac_preassignments`](set_rbac_preassignments.md).",
             Callers = Allowed.Admins,
             Methods = ["GetRbacPreassignmentsAsync"],
             Tool = ["network rbac"],
@@ -282,12 +286,12 @@ internal static class NetworkCatalogue
 
     private static Dictionary<string, string> NetworkFields(string path) => new()
     {
-        [path + "join_rule"] = "`open`, `token` or `invite`. The rule `approval` appears as `invite`, because earlier clients refuse other rules.",
-        [path + "approval"] = "True when the join rule is `approval`.",
-        [path + "members"] = "The number of members. For the backbone, only registry admins get it, unless the option `DirectoryAccess` is `open`.",
-        [path + "max_members"] = "The limit of members, if there is one.",
-        [path + "peer_rules"] = "The [pairs of tags](set_peer_rules.md) that decide which members are peers. Absent for the default, `*:*`.",
-        [path + "join_token_set_by"] = $"The node that has set the join token. It is shown to {Allowed.Managers}.",
-        [path + "admin_token_set_by"] = "The node that has set the admin token. It is shown to the same callers.",
+        [path + "join_rule"] = "`open`, `token` or `invite`. `approval` is reported as `invite`, because older clients reject other values.",
+        [path + "approval"] = "True if the join rule is `approval`.",
+        [path + "members"] = "The member count. For the backbone, it is visible only to registry admins, unless `DirectoryAccess` is `open`.",
+        [path + "max_members"] = "The member limit, if any.",
+        [path + "peer_rules"] = "The [tag pairs](set_peer_rules.md) that determine which members are peers. Absent for the default, `*:*`.",
+        [path + "join_token_set_by"] = $"The node that set the join token. Visible to {Allowed.Managers}.",
+        [path + "admin_token_set_by"] = "The node that set the admin token. Visible to the same callers.",
     };
 }

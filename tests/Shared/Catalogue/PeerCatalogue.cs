@@ -8,29 +8,29 @@ internal static class PeerCatalogue
 {
     private static Dictionary<string, string> Selection { get; } = new()
     {
-        ["network_id"] = "Selects the peers in this network. Without it, all networks of the node count, except the backbone.",
-        ["value_names"] = "Up to 16 names of values to include.",
+        ["network_id"] = "Returns only peers in this network. If omitted, all of the node's networks except the backbone are selected.",
+        ["value_names"] = "The names of up to 16 values to include.",
     };
 
     private static RejectionRow[] SelectionChecks { get; } =
     [
         NotNodeOrAdmin,
         UnknownNode,
-        new(NotAMember, "The request has `network_id`, and the node is not a member of such a network."),
+        new(NotAMember, "`network_id` is set, and the node is not a member of a network with that id."),
     ];
 
     private static Dictionary<string, string> PeerFields { get; } = new(ValueCatalogue.ValueFields("peers[].values[]."))
     {
-        ["peers[].networks"] = "The peer's memberships in those selected networks in which it is a peer of the node.",
-        ["peers[].values"] = "The values of the peer and of these memberships that `value_names` names, and that the node may read.",
-        ["peers[].values_truncated"] = "True when the peer has more than 160 KiB of such values. The further ones are missing.",
+        ["peers[].networks"] = "The peer's memberships in the selected networks where the two nodes are peers.",
+        ["peers[].values"] = "The values of the peer and these memberships that are listed in `value_names` and readable by the node.",
+        ["peers[].values_truncated"] = "True if these values exceed 160 KiB for the peer. The rest are omitted.",
     };
 
     public static CommandEntry[] Entries { get; } =
     [
         new("set_peer_rules")
         {
-            Purpose = "Two members are peers if one pair matches their tags, in either order. The network needs no enterprise flag.",
+            Purpose = "Two members are peers if any pair matches their tags, in either order. The enterprise flag is not required.",
             Callers = Allowed.Managers,
             Methods = ["SetPeerRulesAsync"],
             Tool = ["network peer-rules"],
@@ -41,12 +41,12 @@ internal static class PeerCatalogue
             Rejections = [.. ManagerGate, new(TagInvalid, $"A side is neither `*` nor {TagRule}.")],
             WhenFull = FullState.Reserve,
             Effects = """
-                - The pairs replace all former ones. They are stored in order, and without duplicates. A new network has the single pair `*:*`.
-                - The rules decide [`list_peers`](list_peers.md), [`watch_peers`](watch_peers.md), [`are_peers`](are_peers.md), and the values whose readers
-                  are `peers`. Owners and admins have no more peers than other members.
-                - With other rules than `*:*`, a plain member gets the keys of its peers only, also from [`get_node`](get_node.md) and in events.
-                - The ids, roles, tags and events of all members stay visible, and so do the rules and the values whose readers are `viewers`. The key of a node
-                  is public before the node joins, and after it has left.
+                - The pairs replace all existing ones, and are stored sorted and deduplicated. A new network has the single pair `*:*`.
+                - The rules govern [`list_peers`](list_peers.md), [`watch_peers`](watch_peers.md), [`are_peers`](are_peers.md), and access to values whose
+                  readers are `peers`. Owners and admins get no additional peers.
+                - Under any rules other than `*:*`, a plain member can see only its peers' keys, including through [`get_node`](get_node.md) and events.
+                - All members' ids, roles, tags and events stay visible, as do the rules and any values whose readers are `viewers`. A node's key is public
+                  before it joins and after it leaves.
                 """,
             Events = [new("network.peer_rules_changed", "The rules change.")],
             MayYieldNoEvent = true,
@@ -54,11 +54,11 @@ internal static class PeerCatalogue
         },
         new("list_peers")
         {
-            Purpose = "The list always comes in pages, which end after 256 KiB. [`watch_peers`](watch_peers.md) also sends the changes.",
+            Purpose = "The list is always paginated, with a new page after 256 KiB. To follow changes as well, use [`watch_peers`](watch_peers.md).",
             Callers = Allowed.NodeOrAdmins,
             Methods = ["ListPeersAsync", "GetPeersAsync"],
             Tool = ["node peers"],
-            Fields = new(Selection) { ["limit"] = "The largest number of items on a page. The default is 1 000." },
+            Fields = new(Selection) { ["limit"] = "The maximum number of items per page. The default is 1 000." },
             Rejections = [BadField, .. SelectionChecks],
             Effects = """
                 - A peer is another member of one of the node's networks, if the [peer rules](set_peer_rules.md) of that network connect the two.
@@ -69,7 +69,7 @@ internal static class PeerCatalogue
         new("are_peers")
         {
             Purpose = "The backbone does not count.",
-            Callers = "each of the two nodes, and registry admins",
+            Callers = "either of the two nodes, and registry admins",
             Methods = ["ArePeersAsync"],
             Tool = ["node are-peers"],
             Fields = new() { ["node_id"] = "One node.", ["target_node_id"] = "The other node." },
@@ -78,50 +78,51 @@ internal static class PeerCatalogue
             {
                 ["node_id"] = "One node.",
                 ["target_node_id"] = "The other node.",
-                ["are_peers"] = "True when the nodes differ and are [peers](list_peers.md) in some network. False if one of them is not registered.",
+                ["are_peers"] = "True if the nodes differ and are [peers](list_peers.md) in some network. False if one of them is not registered.",
             },
         },
         new("watch_peers")
         {
-            Purpose = "Use it to keep a [list of peers](../../embed/peers.md) current.",
+            Purpose = "Use it to keep a [peer list](../../embed/peers.md) up to date.",
             Callers = Allowed.NodeOrAdmins,
             Methods = ["WatchPeersAsync"],
             Tool = ["node watch-peers"],
             Fields = new(Selection)
             {
-                ["cursor"] = "The `cursor` of the last page, from any replica. Without it, the answer begins a new list.",
-                ["include_self"] = "True to get the node itself in `self`, so that a machine learns its own address.",
-                ["wait_ms"] = "The longest wait for a change, in ms. The default is 10 000.",
-                ["follow"] = "True to receive further pages without a request. Over HTTP, they are server-sent events.",
+                ["cursor"] = "The `cursor` from the previous page, issued by any replica. If omitted, the response starts a new list.",
+                ["include_self"] = "True to return the node itself in `self`, so that a machine can learn its own address.",
+                ["wait_ms"] = "The maximum time to wait for a change, in ms. The default is 10 000.",
+                ["follow"] = "True to stream subsequent pages, as server-sent events over HTTP.",
             },
             Rejections =
             [
                 BadField,
                 new(
                     InvalidArgument,
-                    "The request has `at_revision`, or a cursor that is not valid. Or its consistency is not `linearizable`, and it has `follow` or a "
-                    + "`wait_ms` other than 0."),
+                    "The request has `at_revision` or an invalid cursor. Also returned for `follow` or a nonzero `wait_ms` if the consistency is not "
+                    + "`linearizable`."),
                 StreamsAtLimit,
                 .. SelectionChecks,
-                new(InvalidArgument, "`value_names` names a `quiet` value, whose changes yield no events."),
+                new(InvalidArgument, "`value_names` includes a `quiet` value, whose changes emit no events."),
             ],
             Effects = """
-                - The answer is sent as soon as the peers differ from the cursor, or after `wait_ms`. With `follow`, the first page comes at once.
-                - With `reset`, discard your list first. This happens without a cursor, and when the changes are unknown, large, or about the node's own
-                  memberships. It also happens when other rules, tags or a suspension change what the node may see.
-                - With `include_self`, each page with `reset` has `self`, and a change of the node's own key, roles, tags or selected values begins a new list.
-                - Then add or replace `peers`, and remove the nodes in `removed`.
+                - The replica responds as soon as the peers have changed since the cursor, or after `wait_ms`. With `follow`, it sends the first page
+                  immediately.
+                - If a page has `reset`, discard your list first. A reset happens when there is no cursor, or when the changes are unknown, are large, or
+                  concern the node's own memberships. It also happens when new rules, tags or a suspension change what the node may see.
+                - With `include_self`, every `reset` page includes `self`, and a change to the node's own key, roles, tags or selected values causes a reset.
+                - To apply a page, add or replace the nodes in `peers`, and delete those in `removed`.
                 - With `partial`, the list continues on the next page. After any other page, your list equals [`list_peers`](list_peers.md) at `revision`.
-                - The checks are made for each page. So a stream ends with an error when its node is gone or has left the selected network.
-                - A cursor from an unrelated registry, as after a [new founding](../../embed/peers.md#if-the-registry-is-bootstrapped-again), gets `wrong_cluster`,
-                  whether or not the credential is valid here. Keep your list, and try again later with the same cursor.
+                - The checks run for every page, so a stream closes with an error once its node is gone or has left the selected network.
+                - A cursor from an unrelated registry, as after a [new bootstrap](../../embed/peers.md#if-the-registry-is-bootstrapped-again), gets
+                  `wrong_cluster` whether or not the credential is valid here. Keep your list, and retry later with the same cursor.
                 """,
             Answer = new(PeerFields.Concat(ValueCatalogue.ValueFields("self.values[].")))
             {
                 ["peers"] = "The peers to add or replace, ordered by id.",
-                ["self"] = "With `include_self` and `reset`: the node itself in the form of a peer. Absent if the node has no selected network.",
-                ["cursor"] = "The position for the next request, at any replica.",
-                ["more"] = "True when another page follows without a request.",
+                ["self"] = "With `include_self` and `reset`: the node itself, in the same format as a peer. Absent if the node has no selected network.",
+                ["cursor"] = "The position to resume from, valid on any replica.",
+                ["more"] = "True if the stream continues with another page.",
             },
         },
     ];

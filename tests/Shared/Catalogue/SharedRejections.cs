@@ -9,12 +9,12 @@ internal static class SharedRejections
 
     /// <summary>The first check of every command.</summary>
     public static RejectionRow BadField { get; } = new(
-        InvalidArgument, "A field is missing or misspelt, or has a value that its type does not allow. The error names it in `field`.");
+        InvalidArgument, "A field is missing, misspelt, or has a value that is invalid for its type. The error's `field` identifies it.");
 
     /// <summary>The first check of a mutation whose fields only the parser can find invalid.</summary>
     public static RejectionRow BadFieldInParser { get; } = BadField with { ShownBy = "CommandFieldTests" };
 
-    public static RejectionRow NamesBackbone { get; } = new(Backbone, "The request names network 0, the backbone.");
+    public static RejectionRow NamesBackbone { get; } = new(Backbone, "The request specifies network 0, the backbone.");
 
     public static RejectionRow NotAdmin { get; } = new(AdminRequired, "The caller is not a registry admin.");
 
@@ -33,28 +33,28 @@ internal static class SharedRejections
 
     public static RejectionRow TargetNotMember { get; } = new(NotAMember, "The target is not a member of the network.");
 
-    public static RejectionRow IsMember { get; } = new(AlreadyMember, "The node is a member of the network already.");
+    public static RejectionRow IsMember { get; } = new(AlreadyMember, "The node is already a member of the network.");
 
-    public static RejectionRow BadExpiry { get; } = new(ExpiryInvalid, "The expiry has passed, or is more than 3 653 days ahead.");
+    public static RejectionRow BadExpiry { get; } = new(ExpiryInvalid, "The expiry is in the past, or more than 3 653 days ahead.");
 
     public static RejectionRow BadPublicKey { get; } = new(
-        KeyInvalid, "`public_key` is not 32 bytes in base64, is not a canonical point of the curve, or has a small order.");
+        KeyInvalid, "`public_key` is not 32 bytes in base64, is not a canonical curve point, or is a small-order point.");
 
     public static RejectionRow NodesAtLimit { get; } = new(TooManyNodes, "The command would add a node, and the registry has 10 000 000 nodes.");
 
-    public static RejectionRow ListTooLarge { get; } = new(AnswerTooLarge, "The answer does not fit into 4 MiB. Read the list in pages, with `limit`.")
+    public static RejectionRow ListTooLarge { get; } = new(AnswerTooLarge, "The response would exceed 4 MiB. Use `limit` to paginate.")
     {
         ShownBy = "AnswerFormTests",
     };
 
-    public static RejectionRow StreamsAtLimit { get; } = new(RateLimited, "The caller has its [share](../limits.md#per-caller-shares) of the replica's streams.")
+    public static RejectionRow StreamsAtLimit { get; } = new(RateLimited, "The caller has used up its stream [share](../limits.md#per-caller-shares) on this replica.")
     {
         ShownBy = "LimitTableTests",
     };
 
     /// <summary>The last check of the role gate.</summary>
     public static RejectionRow ActsForOther { get; } = new(
-        NotAuthorized, "A node has sent another node's id in `node_id`. Or the caller is the admin token of another network, or a key without a node.");
+        NotAuthorized, "A node sent another node's id in `node_id`, or the caller is another network's admin token or an unregistered key.");
 
     /// <summary>The first checks of a mutation that needs the role <c>owner</c>.</summary>
     public static RejectionRow[] OwnerGate { get; } = RoleGate(
@@ -67,7 +67,7 @@ internal static class SharedRejections
     public static RejectionRow[] ManagerQuery { get; } =
     [
         HiddenNetworkOrBackbone,
-        new(NotAuthorized, "The host's own code calls as the admin token of another network, or as a key without a node."),
+        new(NotAuthorized, "The host's own code calls as another network's admin token or as an unregistered key."),
         new(NotAMember, "The caller is a node that is not a member of the network."),
         new(Suspended, "The caller is a suspended member of a network that every caller may see."),
         new(RoleRequired, "The caller is a plain member."),
@@ -75,13 +75,13 @@ internal static class SharedRejections
 
     public static RejectionRow[] NameChecks { get; } =
     [
-        new(NameInvalid, "The name is not 1 to 63 bytes of `a-z 0-9 -`, or has `-` at one of its ends."),
+        new(NameInvalid, "The name is not 1 to 63 bytes of `a-z 0-9 -`, or starts or ends with `-`."),
         new(NameReserved, "The name is `backbone`."),
     ];
 
     public static RejectionRow[] TagChecks { get; } =
     [
-        new(TooManyTags, "The request has more than 10 tags, duplicates included."),
+        new(TooManyTags, "The request has more than 10 tags, counting duplicates."),
         new(TagInvalid, $"A tag is not {TagRule}."),
     ];
 
@@ -89,7 +89,7 @@ internal static class SharedRejections
     /// <param name="condition">A sentence that restricts or explains both checks.</param>
     public static RejectionRow[] Room(string condition = "") =>
     [
-        new(NetworkFull, $"The network has as many members as its `max_members` allows. {condition}".TrimEnd()),
+        new(NetworkFull, $"The network has reached `max_members`. {condition}".TrimEnd()),
         new(TooManyMemberships, $"The node is ephemeral, and has 100 memberships. {condition}".TrimEnd()),
     ];
 
@@ -97,8 +97,8 @@ internal static class SharedRejections
     /// <param name="condition">The end of a sentence that begins with the caller.</param>
     public static RejectionRow AsGuest(string condition) => new(
         RoleRequired,
-        $"The caller is a [guest](../admission.md#guests) or an admin token that a guest has set, and {condition}. "
-        + "The error has the guest's expiry in `expires_at`.")
+        $"The caller is a [guest](../admission.md#guests) or an admin token set by a guest, and {condition}. The error gives the guest's expiry in "
+        + "`expires_at`.")
     {
         RefusesGuest = true,
     };

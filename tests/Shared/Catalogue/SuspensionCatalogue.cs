@@ -10,7 +10,7 @@ internal static class SuspensionCatalogue
     [
         new("set_member_suspended")
         {
-            Purpose = "A suspended member keeps its role, its tags and its values, but has no peers and no rights in the network.",
+            Purpose = "A suspended member keeps its role, tags and values, but has no peers or permissions in the network.",
             Callers = Allowed.Managers,
             Methods = ["SetMemberSuspendedAsync"],
             Tool = ["member suspend", "member resume"],
@@ -21,28 +21,28 @@ internal static class SuspensionCatalogue
                 new(EnterpriseRequired, "`suspended` is true, and the network lacks the enterprise flag."),
                 TargetNotMember,
                 new(CannotKickOwner, "`suspended` is true, and the target is the owner."),
-                new(CannotKickAdmin, "The target is the owner or has the role `admin`, and the caller or its token has the role `admin`."),
+                new(CannotKickAdmin, "The target is the owner or has the `admin` role, and the caller or its token has the `admin` role."),
             ],
             WhenFull = FullState.Reserve,
             Effects = """
-                - A suspended member is nobody's [peer](list_peers.md), and its own list of peers is empty. It gets no [certificate](get_certificate.md), and
-                  sees the network only as a stranger does.
-                - Each of its changes that names the network gets `suspended`, and so does its request to deregister itself. It can still renew its lease,
-                  enrol again, replace its key, set the values of its node, and use its other networks.
-                - Its join keys, its invites and the tokens that it has set pause until it is resumed. If it departs before, they end.
+                - A suspended member is nobody's [peer](list_peers.md), and its own peer list is empty. It cannot get a [certificate](get_certificate.md), and
+                  sees only what an outsider sees of the network.
+                - It gets `suspended` for any write that refers to the network, and for deregistering itself. It can still renew its lease, re-enrol, rotate its
+                  key, set its node values and use its other networks.
+                - Its join keys, its invites and the tokens that it set are disabled until it is resumed. If it departs while suspended, they are revoked.
                 - It cannot be made the owner, and succession skips it. If only suspended members remain, the first one becomes the owner and stays suspended.
-                - If it departs in any way, it gets a [removal](../admission.md#removals) with the cause `suspended`. Its join keys then refuse the machine,
-                  and any other admission makes it a suspended member again. [`lift_removal`](lift_removal.md) ends this.
-                - A suspension does not stop the certificates that were issued before, or a new key pair that enrols with a reusable join key.
-                - The [suspension of a node](set_node_suspended.md) is independent. A member is active only without both.
+                - If it departs for any reason, it gets a [removal](../admission.md#removals) with the cause `suspended`. Until you call
+                  [`lift_removal`](lift_removal.md), its join keys reject the machine, and any other admission makes it a suspended member again.
+                - Suspension does not invalidate existing certificates, or stop a new key pair from enrolling with a reusable join key.
+                - [Node suspension](set_node_suspended.md) is independent. A member is active only if neither its membership nor its node is suspended.
                 """,
             Events = [new("member.suspension_set", "The suspension changes.")],
             MayYieldNoEvent = true,
-            Answer = new() { ["suspended"] = "As in the request." },
+            Answer = new() { ["suspended"] = "Echoed from the request." },
         },
         new("set_node_suspended")
         {
-            Purpose = "The node is then a [suspended member](set_member_suspended.md) of each of its networks, even of those that it owns.",
+            Purpose = "The node becomes a [suspended member](set_member_suspended.md) of all its networks, including those that it owns.",
             Callers = Allowed.Admins,
             Methods = ["SetNodeSuspendedAsync"],
             Tool = ["node suspend", "node resume"],
@@ -50,16 +50,16 @@ internal static class SuspensionCatalogue
             Rejections = [BadField, NotAdmin, UnknownNode],
             WhenFull = FullState.Reserve,
             Effects = """
-                - A suspended node can only renew its lease, by [`renew_node`](renew_node.md) or by [enrolling again](enrol_node.md). All its other changes get
+                - A suspended node can only renew its lease, with [`renew_node`](renew_node.md) or by [re-enrolling](enrol_node.md). All its other writes get
                   `suspended`.
-                - An owner stays the owner, without rights.
-                - Each of its memberships that ends leaves a [removal](../admission.md#removals) with the cause `suspended`. So if the node ends, its key pair
-                  stays suspended in these networks, but not in others.
-                - Resuming the node does not end the suspensions of its single memberships.
+                - An owner remains the owner, but has no permissions.
+                - Each membership that the node loses leaves a [removal](../admission.md#removals) with the cause `suspended`. If the node expires or is
+                  deregistered, its key pair therefore stays suspended in those networks, but not in others.
+                - Resuming the node does not resume memberships that were suspended individually.
                 """,
             Events = [new("node.suspension_set", "The suspension changes.")],
             MayYieldNoEvent = true,
-            Answer = new() { ["suspended"] = "As in the request." },
+            Answer = new() { ["suspended"] = "Echoed from the request." },
         },
     ];
 }

@@ -7,25 +7,25 @@ namespace Membership.TestSupport.Catalogue;
 internal static class TagCatalogue
 {
     private const string Setter = """
-        - The caller becomes the setter of the member's whole list, even if nothing changes. A new join key then no longer
-          [replaces the tags](../admission.md#enrolling-again).
+        - The caller is recorded as the setter of the member's whole tag list even if nothing changes, so a new join key will not
+          [replace the tags](../admission.md#enrolling-again).
         """;
 
     private static EventRow TagsChanged { get; } = new(
-        "member_tags.changed", "The tags change. In a network with peer rules, the event has the former tags in `old_tags`.");
+        "member_tags.changed", "The tags change. In a network with peer rules, `old_tags` lists the previous tags.");
 
     public static CommandEntry[] Entries { get; } =
     [
         new("set_member_tags")
         {
-            Purpose = "An empty list removes all tags. The network needs no enterprise flag.",
+            Purpose = "An empty list removes all tags. The enterprise flag is not required.",
             Callers = Allowed.Managers,
             Methods = ["SetMemberTagsAsync"],
             Tool = ["member tags --set"],
             Rejections = [.. ManagerGate, .. TagChecks, TargetNotMember],
-            WhenFull = $"{FullState.Growth} A request with an empty list still passes.",
+            WhenFull = $"{FullState.Growth} Setting an empty list is exempt.",
             Effects = $"""
-                - The member gets the tags in the order of the request, without duplicates.
+                - The member's tags are replaced with those in the request, keeping their order and dropping duplicates.
                 {Setter}
                 """,
             Events = [TagsChanged],
@@ -39,7 +39,7 @@ internal static class TagCatalogue
             Tool = ["member tags --add"],
             Rejections = [.. ManagerGate, .. TagChecks, TargetNotMember, new(TooManyTags, "The member would have more than 10 tags.")],
             Effects = $"""
-                - The tags that the member lacks are appended to its list.
+                - Tags that the member does not already have are appended to its list.
                 {Setter}
                 """,
             Events = [TagsChanged],
@@ -54,7 +54,7 @@ internal static class TagCatalogue
             Rejections = [.. ManagerGate, .. TagChecks, TargetNotMember],
             WhenFull = null,
             Effects = $"""
-                - The member loses the tags. A tag that it lacks is ignored.
+                - The tags are removed from the member. Any that it does not have are ignored.
                 {Setter}
                 """,
             Events = [TagsChanged],
@@ -66,18 +66,18 @@ internal static class TagCatalogue
             Callers = Allowed.Viewers,
             Methods = ["GetMemberTagsAsync", "ListMemberTagsAsync"],
             Tool = ["member tags"],
-            Fields = new() { ["target_node_id"] = "The member. Without this field, or with 0, the query lists all members." },
+            Fields = new() { ["target_node_id"] = "The member. If omitted or 0, the query lists all members." },
             Rejections =
             [
                 BadField,
-                new(NetworkNotFound, "The network does not exist, or the caller may not see it. Or the request names the backbone, and has no target."),
+                new(NetworkNotFound, "The network does not exist, the caller may not see it, or the request specifies the backbone without a target."),
                 ListTooLarge,
             ],
             Answer = new()
             {
                 ["target_node_id"] = "The target of the request, if it has one.",
                 ["tags"] = "With a target: its tags. The list is empty if the target is not a member, and for the backbone.",
-                ["members"] = "Without a target: an object that maps each member's id to its tags, in the order of joining.",
+                ["members"] = "Without a target: an object that maps each member's id to its tags, in join order.",
             },
         },
     ];

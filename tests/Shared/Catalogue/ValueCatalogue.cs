@@ -8,16 +8,15 @@ internal static class ValueCatalogue
 {
     private const string NameRule = "1 to 128 bytes of `a-z 0-9 . _ - / :`";
 
-    private const string Writers = "registry admins. If the name is declared with the writers `holder`, the holder of the scope is allowed, too. This is the "
-        + "node for its own values and those of its memberships. For the values of a network and its members, it is also the network's owner, its members "
-        + "with the role `admin`, and its admin token";
+    private const string Writers = "registry admins and, if the name's declared `writers` is `holder`, the scope's holders. A node holds its own values and "
+        + "those of its memberships. A network's owner, its members with the `admin` role and its admin token hold the values of the network and its members";
 
-    private const string Readers = "registry admins, and for the `readers` that the declaration of the name gives";
+    private const string Readers = "registry admins and the `readers` declared for the name";
 
     private static Dictionary<string, string> ScopeFields { get; } = new()
     {
-        ["network_id"] = "The network of the scope. Without this field and `node_id`, the scope is the cluster.",
-        ["node_id"] = "The node of the scope. Together with `network_id`, the scope is a member.",
+        ["network_id"] = "The scope's network. If both this and `node_id` are omitted, the scope is the cluster.",
+        ["node_id"] = "The scope's node. Combine with `network_id` for a member scope.",
         ["name"] = $"The name of the value: {NameRule}.",
     };
 
@@ -34,8 +33,8 @@ internal static class ValueCatalogue
         BadField,
         NamesBackbone,
         BadName,
-        new(NotAuthorized, "The caller is not one of the writers of the name in this scope."),
-        new(NetworkNotFound, "The network of the scope does not exist."),
+        new(NotAuthorized, "The caller may not write this name in this scope."),
+        new(NetworkNotFound, "The scope's network does not exist."),
         .. UnknownScope,
     ];
 
@@ -43,19 +42,19 @@ internal static class ValueCatalogue
     [
         new("declare_value")
         {
-            Purpose = "Without a declaration, only registry admins read and write the values of a name. A host can send its declarations at each start.",
+            Purpose = "Only registry admins can read or write values with an undeclared name. A host can resend its declarations every time it starts.",
             Callers = Allowed.Admins,
             Methods = ["DeclareValueAsync"],
             Tool = ["value declare"],
             Fields = new()
             {
                 ["name"] = $"The name of the values: {NameRule}.",
-                ["unique"] = "True when no two values may have the same bytes. The values of members are compared within their network, and all other "
-                    + "values with each other.",
-                ["readers"] = "The level of the callers that may read: `admins` (default), `holder`, `peers` or `viewers`.",
-                ["writers"] = "The level of the callers that may set and remove: `admins` (default) or `holder`.",
-                ["max_bytes"] = "The size limit of a content, up to 64 KiB. The default, 0, means 64 KiB.",
-                ["quiet"] = "True when changes yield neither `value.set` nor `value.removed`.",
+                ["unique"] = "True to forbid two values with the same bytes. Member values are compared within their network, and all other values with each "
+                    + "other.",
+                ["readers"] = "Who may read the values: `admins` (default), `holder`, `peers` or `viewers`.",
+                ["writers"] = "Who may set and remove the values: `admins` (default) or `holder`.",
+                ["max_bytes"] = "The maximum content size, up to 64 KiB. The default, 0, means 64 KiB.",
+                ["quiet"] = "True to suppress `value.set` and `value.removed` events.",
                 ["scopes"] = "The kinds of scope in which the value can be set: `cluster`, `node`, `network` and `member`. An empty list allows all.",
             },
             Rejections =
@@ -64,12 +63,12 @@ internal static class ValueCatalogue
                 NotAdmin,
                 BadName,
                 new(ValueTooLarge, "`max_bytes` is above 64 KiB."),
-                new(ValueNameInUse, "`unique` changes while a value has the name."),
+                new(ValueNameInUse, "The request changes `unique` while a value with this name exists."),
                 new(TooManyValues, "The declaration is new, and the registry has 10 000 declarations."),
             ],
-            WhenFull = $"{FullState.Growth} A request that replaces or removes a declaration still passes.",
+            WhenFull = $"{FullState.Growth} Replacing or removing a declaration is exempt.",
             Effects = """
-                - The request replaces all rules of the name. Existing values stay, even if the new rules would refuse them.
+                - The request replaces all rules for the name. Existing values are kept even if they violate the new rules.
                 - A request with only default rules removes the declaration.
 
                 Each level of `readers` and `writers` includes the earlier ones:
@@ -77,11 +76,11 @@ internal static class ValueCatalogue
                 | Level | For a node's value | For a network's value | For a member's value |
                 | --- | --- | --- | --- |
                 | `admins` | registry admins | registry admins | registry admins |
-                | `holder` | the node | the owner, the members with the role `admin`, and the admin token | all holders of the node and of the network |
+                | `holder` | the node | the owner, the members with the `admin` role, and the admin token | all holders of the node and of the network |
                 | `peers` | the node's [peers](list_peers.md) | the members that are not suspended | the member's peers in this network |
                 | `viewers` | all callers | the [viewers](../queries.md#viewers) of the network | the viewers of the network |
 
-                A value of the cluster has neither a holder nor peers. With `viewers`, all callers may read it.
+                A cluster value has no holder or peers. With `viewers`, all callers may read it.
                 """,
             Events = [new("value.declared", "The rules change.")],
             MayYieldNoEvent = true,
@@ -89,47 +88,47 @@ internal static class ValueCatalogue
         },
         new("set_value")
         {
-            Purpose = "A value belongs to a scope: the cluster, a node, a network or a member. The request needs exactly one of `text`, `json` and `bytes`.",
+            Purpose = "A value belongs to a scope: the cluster, a node, a network or a member. Specify exactly one of `text`, `json` and `bytes`.",
             Callers = Writers,
             Methods = ["SetValueAsync"],
             Tool = ["value set"],
-            Fields = new(ScopeFields) { ["json"] = "The content as any JSON value of at most 28 levels. It is stored byte for byte." },
+            Fields = new(ScopeFields) { ["json"] = "The content as any JSON value with at most 28 nesting levels. It is stored byte for byte." },
             Rejections =
             [
                 .. WriterGate,
                 new(NotAuthorized, "The `scopes` of the declaration do not allow this kind of scope."),
-                new(ValueTooLarge, "The content has more bytes than the declared `max_bytes`, than 64 KiB, or than 256 under a unique name."),
+                new(ValueTooLarge, "The content exceeds the declared `max_bytes`, 64 KiB, or 256 bytes for a unique name."),
                 new(ValueInvalid, "The text is not UTF-8, the JSON is not valid, or the content is JSON under a unique name."),
                 new(ValueTaken, "The name is unique, and another value has these bytes."),
                 new(TooManyValues, "The value is new, and its node, network or member has 64 values."),
                 new(
                     ValuesFull,
-                    "All values together would exceed 256 MiB. A node or a network's admin token also gets this code beyond seven eighths of that size, or "
-                    + "if the values that it has set last would exceed its [share](../limits.md#per-caller-shares) of `CallerBytesMax`. A replacement that is not larger "
-                    + "always passes."),
+                    "The total size of all values would exceed 256 MiB. A node or network admin token also gets this code above seven eighths of that size, "
+                    + "or if the values that it was the last to set would exceed its [share](../limits.md#per-caller-shares) of `CallerBytesMax`. A "
+                    + "replacement of equal or smaller size is always exempt."),
             ],
-            WhenFull = $"{FullState.Growth} A replacement that is not larger still passes.",
+            WhenFull = $"{FullState.Growth} A replacement of equal or smaller size is exempt.",
             Effects = """
-                - The value is created or replaced. It ends with its node, network or member, without an event of its own.
-                - If the value has this kind of content and these bytes already, the command succeeds before the check for `value_taken`, and changes nothing.
-                - The value gets the revision of the command. In a transaction, this is the revision of its step, although its event has the last one.
-                - The value counts towards the share of its writer, with its name, its content and 128 further bytes. If the caller has no room for a
-                  replacement that is not larger, the value still counts for the previous writer.
+                - The value is created or replaced. It is deleted along with its node, network or member, without a separate event.
+                - If the value already has the same content type and bytes, the command succeeds before the `value_taken` check and changes nothing.
+                - The value gets the command's revision. In a transaction, that is its step's revision, although its event carries the transaction's last.
+                - The name, the content and 128 bytes of overhead are charged to the writer's share. If a replacement of equal or smaller size does not fit the
+                  caller's share, it stays charged to the previous writer.
                 """,
             Events = [new("value.set", "The value changes, and its name is not `quiet`.")],
             MayYieldNoEvent = true,
-            Answer = new() { ["name"] = "The name of the value.", ["existing"] = "True when the scope had a value with this name before." },
+            Answer = new() { ["name"] = "The name of the value.", ["existing"] = "True if the scope had a value with this name before." },
         },
         new("allocate_value")
         {
-            Purpose = "Use it to give each machine an address. The value is the number in decimal digits, so [`set_value`](set_value.md) chooses or moves a "
-                + "number, and [`find_value`](find_value.md) finds its holder.",
+            Purpose = "Use it to give each machine an address. The number is stored as a decimal string, so you can assign or move one with "
+                + "[`set_value`](set_value.md), and look up its holder with [`find_value`](find_value.md).",
             Callers = Writers,
             Methods = ["AllocateValueAsync"],
             Tool = ["value allocate"],
             Fields = new()
             {
-                ["network_id"] = "The network of the member. Without this field, the holder is the node.",
+                ["network_id"] = "The member's network. If omitted, the holder is the node.",
                 ["node_id"] = "The node that gets the number.",
                 ["name"] = "A name that is declared as unique.",
                 ["first"] = "The lowest number of the range, from 0 to 4 294 967 295.",
@@ -140,27 +139,28 @@ internal static class ValueCatalogue
                 .. WriterGate,
                 new(ValueNotUnique, "The name is not declared as unique."),
                 new(ValueInvalid, "The holder has a value with this name that is not a number."),
-                new(RangeFull, "The holder has no number, and each number of the range is taken."),
+                new(RangeFull, "The holder has no number, and every number in the range is taken."),
                 new(NotAuthorized, "The number is new, and the `scopes` of the declaration do not allow this kind of scope."),
                 new(ValueTooLarge, "The number is new, and has more digits than the declared `max_bytes`."),
                 new(TooManyValues, "The number is new, and its node or member has 64 values."),
-                new(ValuesFull, "The number is new, and there is no room for it, as for [`set_value`](set_value.md)."),
+                new(ValuesFull, "The number is new, and would exceed the capacity limits described for [`set_value`](set_value.md)."),
             ],
-            WhenFull = $"{FullState.Growth} A request for a holder that has a value with this name still passes.",
+            WhenFull = $"{FullState.Growth} Requests for a holder that already has a value with this name are exempt.",
             Effects = """
-                - A holder that has a number keeps it, even outside the range. To give it another number, remove its value first.
-                - Otherwise the holder gets a free number as a text. The numbers of members are unique within their network, and those of nodes among all nodes.
-                - The search continues after the number that was allocated last for this name and network, and wraps at the end of the range. If that number
-                  was from another range, the search can start anywhere. It takes one of the 16 numbers that were released last only when no other is free.
-                - The number ends with its holder. A suspended holder keeps it. The number of an expired holder is free once that holder has been removed.
-                - In a [transaction](run_transaction.md), the step can follow an enrolment and name its node, so that both take one commit.
+                - A holder that already has a number keeps it, even if it is outside the range. To allocate a different one, remove the value first.
+                - Otherwise, the holder gets a free number, stored as a string. Member numbers are unique within their network, and node numbers across all
+                  nodes.
+                - The search starts after the number last allocated for this name and network, and wraps around at the end of the range. If that number came
+                  from another range, the search can start anywhere. The 16 most recently released numbers are reused only when no other is free.
+                - The number is released when its holder is deleted. A suspended holder keeps it, and so does an expired holder until it is deleted.
+                - In a [transaction](run_transaction.md), this step can refer to the node of an earlier enrolment, so that both take a single commit.
                 """,
             Events = [new("value.set", "The number is new, and its name is not `quiet`.")],
             MayYieldNoEvent = true,
             Answer = new()
             {
                 ["number"] = "The number of the holder.",
-                ["existing"] = "True when the holder had this number before.",
+                ["existing"] = "True if the holder already had this number.",
             },
         },
         new("remove_value")
@@ -175,11 +175,11 @@ internal static class ValueCatalogue
             Effects = "- The value is removed, even if the `scopes` of its declaration no longer allow this kind of scope.",
             Events = [new("value.removed", "The value existed, and its name is not `quiet`.")],
             MayYieldNoEvent = true,
-            Answer = new() { ["name"] = "The name of the value.", ["existing"] = "True when the scope had a value with this name." },
+            Answer = new() { ["name"] = "The name of the value.", ["existing"] = "True if the scope had a value with this name." },
         },
         new("get_value")
         {
-            Purpose = "[`declare_value`](declare_value.md) describes the levels of readers.",
+            Purpose = "See [`declare_value`](declare_value.md) for the access levels.",
             Callers = Readers,
             Methods = ["GetValueAsync"],
             Tool = ["value get"],
@@ -190,21 +190,21 @@ internal static class ValueCatalogue
                 NamesBackbone,
                 HiddenNetwork,
                 .. UnknownScope,
-                new(NotAuthorized, "The caller is not one of the readers of the name in this scope."),
+                new(NotAuthorized, "The caller may not read this name in this scope."),
                 new(ValueNotFound, "The scope has no value with this name."),
             ],
             Answer = ValueFields("value."),
         },
         new("find_value")
         {
-            Purpose = "For example, it finds the node with a given host name. The request needs exactly one of `text` and `bytes`.",
+            Purpose = "For example, use it to find a node by hostname. Specify exactly one of `text` and `bytes`.",
             Callers = Readers,
             Methods = ["FindValueAsync"],
             Tool = ["value find"],
             Fields = new()
             {
                 ["name"] = "A name that is declared as unique.",
-                ["network_id"] = "Searches the values of this network's members. Without it, the query searches those of nodes, networks and the cluster.",
+                ["network_id"] = "Searches this network's member values. If omitted, the query searches node, network and cluster values.",
             },
             Rejections =
             [
@@ -217,15 +217,15 @@ internal static class ValueCatalogue
         },
         new("list_values")
         {
-            Purpose = "The list always comes in pages. A page can be short or empty although it has `next`.",
+            Purpose = "The list is always paginated. A page can be short or empty even though it has `next`.",
             Callers = "every caller that may see the scope. The list has only the values that the caller may read",
             Methods = ["ListValuesAsync"],
             Tool = ["value list"],
             Fields = new(ScopeFields)
             {
-                ["limit"] = "The largest number of items on a page. The default is 1 000.",
-                ["name"] = "Selects the values with this name.",
-                ["nested"] = "For a network: true to add the values of its members. For the cluster: true to add all values.",
+                ["limit"] = "The maximum number of items per page. The default is 1 000.",
+                ["name"] = "Returns only values with this name.",
+                ["nested"] = "For a network: true to include its members' values. For the cluster: true to include all values.",
             },
             Rejections =
             [
@@ -239,7 +239,7 @@ internal static class ValueCatalogue
         },
         new("list_value_declarations")
         {
-            Purpose = "The list has no pages.",
+            Purpose = "The list is not paginated.",
             Callers = Allowed.Admins,
             Methods = ["ListValueDeclarationsAsync"],
             Tool = ["value declarations"],
@@ -248,10 +248,10 @@ internal static class ValueCatalogue
             {
                 ["declarations"] = "The [declarations](declare_value.md), ordered by name.",
                 ["declarations[].name"] = "The name of the values.",
-                ["declarations[].readers"] = "`admins`, `holder` or `viewers`. The level `peers` appears as `holder`, because earlier clients refuse it.",
-                ["declarations[].peers_read"] = "True when the level of the readers is `peers`.",
+                ["declarations[].readers"] = "`admins`, `holder` or `viewers`. `peers` is reported as `holder`, because older clients reject it.",
+                ["declarations[].peers_read"] = "True if the declared `readers` is `peers`.",
                 ["declarations[].writers"] = "`admins` or `holder`.",
-                ["declarations[].max_bytes"] = "The size limit of a content. It is 0 for the default, 64 KiB.",
+                ["declarations[].max_bytes"] = "The maximum content size, or 0 for the default of 64 KiB.",
             },
         },
     ];
@@ -259,10 +259,10 @@ internal static class ValueCatalogue
     /// <summary>Returns the meanings of the fields of a value in an answer.</summary>
     public static Dictionary<string, string> ValueFields(string path) => new()
     {
-        [path + "network_id"] = "The network of the scope, if it has one.",
-        [path + "node_id"] = "The node of the scope, if it has one.",
+        [path + "network_id"] = "The scope's network, if any.",
+        [path + "node_id"] = "The scope's node, if any.",
         [path + "name"] = "The name of the value.",
-        [path + "text"] = "The content as a text. A value has exactly one of `text`, `bytes` and `json`.",
-        [path + "revision"] = "The revision that has set the value.",
+        [path + "text"] = "The content as a string. A value has exactly one of `text`, `bytes` and `json`.",
+        [path + "revision"] = "The revision at which the value was set.",
     };
 }
