@@ -15,6 +15,10 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
     // The form makes a mutation with blank fields while it describes itself.
     private Mutation? Mutation => (_definition.Receive(Message.Describing(new(isRequest: true))) as MutationCommand)?.Mutation;
 
+    public static string TableOf(IEnumerable<CommonCheck> checks) => Markdown.Table(
+        ["Code", "HTTP", "Condition"],
+        checks.Select(check => new[] { Markdown.Codes(check.Codes.Select(code => code.ToName())), StatusOf(check.Codes), check.When }));
+
     public override string ToString()
     {
         string[] parts =
@@ -64,13 +68,17 @@ internal sealed class CommandPage(CommandEntry entry, Example example)
         yield return "The checks run in this order, and the first failure determines the [error code](../codes.md). A rejected command has no effect.";
         yield return Markdown.Table(["", "Code", "HTTP", "Condition"], own);
 
-        var common = Mutation is null ? CommonChecks.OfQuery() : CommonChecks.OfMutation(entry);
+        var section = Mutation is null ? "queries-and-operator-commands" : "mutations";
         var checksOfFields = entry.Rejections.ElementAtOrDefault(1)?.Code == Code.Backbone ? "checks 1 and 2" : "check 1";
+        var specific = CommonChecks.SpecificTo(entry).ToList();
         yield return "### Common checks";
-        yield return $"The replica makes these checks for every {(Mutation is null ? "such request" : "mutation")}, after {checksOfFields}:";
-        yield return Markdown.Table(
-            ["Code", "HTTP", "Condition"],
-            common.Select(check => new[] { Markdown.Codes(check.Codes.Select(code => code.ToName())), StatusOf(check.Codes), check.When }));
+        yield return $"The [common checks](common-checks.md#{section}) run after {checksOfFields}.";
+        if (Mutation is not null && specific.Count > 0)
+        {
+            yield return "For this command, they include:";
+            yield return TableOf(specific);
+        }
+
         if (Mutation?.SinceVersion() is not (> 1 and var version)) yield break;
         yield return $"A cluster with a [state version](../earlier-versions.md) below {version} returns `unknown_command`.";
     }

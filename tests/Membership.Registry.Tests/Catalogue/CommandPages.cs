@@ -19,7 +19,12 @@ internal static partial class CommandPages
     public static async Task<Dictionary<string, string>> MakeAsync()
     {
         var examples = await ExampleStory.RunAsync();
-        var files = new Dictionary<string, string> { [$"{Folder}.md"] = Index(), ["src/Membership.Client/Commands.xml"] = XmlLists() };
+        var files = new Dictionary<string, string>
+        {
+            [$"{Folder}.md"] = Index(),
+            [$"{Folder}/common-checks.md"] = CommonChecksPage(),
+            ["src/Membership.Client/Commands.xml"] = XmlLists(),
+        };
         foreach (var entry in CommandCatalogue.All)
         {
             Assert.True(examples.TryGetValue(entry.Name, out var example), $"{entry.Name} has no example in {nameof(ExampleStory)}.");
@@ -43,7 +48,7 @@ internal static partial class CommandPages
             is also its HTTP route.
 
             The methods belong to `IMembership`. Those for `cluster_…`, `correct_cluster_time` and `snapshot_read` exist only on `MembershipClient`.
-            For rules that several commands share, see the [specification](../README.md#exact-behaviour).
+            For rules that several commands share, see the [common checks](commands/common-checks.md) and the [specification](../README.md#exact-behaviour).
 
             """);
         foreach (var (title, entries) in CommandCatalogue.Subjects)
@@ -57,6 +62,24 @@ internal static partial class CommandPages
 
         return page.ToString();
     }
+
+    private static string CommonChecksPage() => $"""
+        {Origin}
+
+        # Common checks
+
+        The replica runs these checks after validating a request's fields, and before the remaining checks on the [command's page](../commands.md).
+        The first failure determines the [error code](../codes.md).
+
+        ## Mutations
+
+        {CommandPage.TableOf(CommonChecks.OfMutation())}
+
+        ## Queries and operator commands
+
+        {CommandPage.TableOf(CommonChecks.OfQuery())}
+
+        """;
 
     private static string XmlLists()
     {

@@ -5,6 +5,8 @@ namespace Membership.TestSupport.Catalogue;
 /// <summary>The checks that the replica makes for every command, after those of the fields and before the command's own.</summary>
 internal static class CommonChecks
 {
+    private static CommonCheck NoCapacity { get; } = new([Overloaded], "The replica has no capacity for the request or its outcome right now. Retry it.");
+
     private static CommonCheck[] OfSessions { get; } =
     [
         new([RequestIdReused], "The request id or idempotency key was already used for a request with different content."),
@@ -22,24 +24,28 @@ internal static class CommonChecks
         new([SignatureInvalid, UnknownSigner, LegacyDisabled, AdminTokenInvalid, AdminDisabled], "The [credential](../credentials.md) is not valid."),
     ];
 
-    /// <summary>Returns the checks of a mutation.</summary>
-    public static IEnumerable<CommonCheck> OfMutation(CommandEntry entry)
+    /// <summary>Returns the checks of all mutations, with a pointer to the command's page for those that vary.</summary>
+    public static IEnumerable<CommonCheck> OfMutation()
     {
         foreach (var check in OfCredentials) yield return check;
         yield return new([ReadOnly], "The caller has a read-only token, which permits only dry runs without a join token or join key.");
         yield return new([AdminRequired], "The request has `on_behalf_of`, and comes neither from a registry admin nor from the host's own code.");
         yield return new([RateLimited], "The caller has hit a [rate limit](../limits.md#rate-limits). Retry after `retry_after_ms`.");
-        foreach (var check in OfStateMachine(entry)) yield return check;
+        foreach (var check in OfSessions) yield return check;
+        yield return new([StateFull], "The state is full. Applies only if the command's page lists this code, under the condition given there.");
+        yield return NoCapacity;
+        yield return new([Suspended], "The caller is suspended. Applies only if the command's page lists this code, under the condition given there.");
         yield return new([NotLeader, Unavailable], "The replica cannot serve the request right now. Retry it.");
         yield return new([OutcomeUnknown], "The write may have been applied. [Retry](../retries.md) with the same id to learn its outcome.");
     }
 
-    /// <summary>Returns those checks of a mutation that the state machine makes.</summary>
-    public static IEnumerable<CommonCheck> OfStateMachine(CommandEntry entry)
+    /// <summary>Returns those checks of a mutation that the state machine makes, in no particular order.</summary>
+    public static IEnumerable<CommonCheck> OfStateMachine(CommandEntry entry) => [.. OfSessions, NoCapacity, .. SpecificTo(entry)];
+
+    /// <summary>Returns the checks that vary between mutations.</summary>
+    public static IEnumerable<CommonCheck> SpecificTo(CommandEntry entry)
     {
-        foreach (var check in OfSessions) yield return check;
         if (entry.WhenFull is { } condition) yield return new([StateFull], condition);
-        yield return new([Overloaded], "The replica has no capacity for the request or its outcome right now. Retry it.");
         if (entry.IsOpenToSuspended) yield break;
         yield return new(
             [Suspended],

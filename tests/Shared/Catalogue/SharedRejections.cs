@@ -47,7 +47,8 @@ internal static class SharedRejections
         ShownBy = "AnswerFormTests",
     };
 
-    public static RejectionRow StreamsAtLimit { get; } = new(RateLimited, "The caller has used up its stream [share](../limits.md#per-caller-shares) on this replica.")
+    public static RejectionRow StreamsAtLimit { get; } = new(
+        RateLimited, "The caller has used up its stream [share](../limits.md#per-caller-shares) on this replica.")
     {
         ShownBy = "LimitTableTests",
     };
