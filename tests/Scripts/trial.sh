@@ -20,6 +20,8 @@ export DOTNET_ROOT
 block() { awk -v number="$1" '/^## / { here = $0 == "## Run a registry" } here && /^```/ { fences++; next } here && fences == 2 * number - 1' "$readme"; }
 
 start() {
+  # The background job may truncate the log too late, and the wait would then find the line of the previous start.
+  : >log
   $(block 1 | grep '^membership-server') >log 2>&1 &
   timeout 60 bash -c "until grep -q '^membership health' log; do kill -0 $! || exit 1; sleep 0.1; done" || { cat log; exit 1; }
   eval "$(grep '^export \|^membership ' log)"
