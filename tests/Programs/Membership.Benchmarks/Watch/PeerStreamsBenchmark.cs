@@ -48,14 +48,16 @@ internal static class PeerStreamsBenchmark
             var (with, lists) = (await RunAsync(Round), crowd.NewLists);
             crowd.Close();
             var after = await RunAsync(Round);
-            Console.WriteLine($"changes a second: {before:N0} before, {with:N0} with streams, {after:N0} after; {lists} new lists");
-            shares.Add(2 * with / (before + after));
+            Console.WriteLine($"writes per second: {Describe(before)} before, {Describe(with)} with streams, {Describe(after)} after; {lists} new lists");
+            shares.Add(2 * with.PerSecond / (before.PerSecond + after.PerSecond));
             before = after;
         }
 
         new Figure("peer_streams_share", "x", "0.9").Print(new Spread(shares));
 
-        async Task<double> RunAsync(TimeSpan length) => (await cluster.RunAsync(Callers, length)).Load.PerSecond;
+        async Task<LoadResult> RunAsync(TimeSpan length) => (await cluster.RunAsync(Callers, length)).Load;
+
+        static string Describe(LoadResult run) => $"{run.PerSecond:N0} (p99 {run.P99Ms:N0} ms)";
     }
 
     private static async Task MeasureRelatedAsync(Options options)

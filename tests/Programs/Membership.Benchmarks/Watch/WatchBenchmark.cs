@@ -66,6 +66,7 @@ internal static class WatchBenchmark
     private static string Describe(IReadOnlyCollection<ClusterRun> turns)
     {
         var cpu = turns.Sum(run => run.CpuSeconds) / turns.Sum(run => run.Load.Done);
-        return $"{new Spread(turns.Select(PerSecond)).ToText()} mutations per second; the replicas need {1e6 * cpu:0} µs of CPU for each";
+        var p99 = new Spread(turns.Select(run => run.Load.P99Ms));
+        return $"{new Spread(turns.Select(PerSecond)).ToText()} writes per second, p99 {p99.ToText()} ms; the replicas need {1e6 * cpu:0} µs of CPU for each";
     }
 }
