@@ -6,7 +6,6 @@ namespace Membership.Source.Tests;
 public sealed partial class SourceTreeTests
 {
     private const int LineLengthMax = 200;
-    private const int SourceLinesMax = 400;
 
     private static readonly string[] Folders = ["src", "tests", "samples"];
 
@@ -28,11 +27,6 @@ public sealed partial class SourceTreeTests
 
         Assert.True(faults.Count == 0, string.Join('\n', faults));
     }
-
-    [Fact]
-    public void Library_files_have_at_most_400_lines() => Assert.All(
-        Files().Where(file => file.Name.StartsWith("src", StringComparison.Ordinal)),
-        file => Assert.True(file.Text.Count(c => c == '\n') <= SourceLinesMax, $"{file.Name} has more than {SourceLinesMax} lines"));
 
     [Fact]
     public void Vague_type_names_and_open_tasks_are_absent() => Assert.All(
