@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Membership.Audit;
 using Membership.Collections;
 using Membership.Events;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.State;
 
@@ -33,7 +34,7 @@ internal sealed class EntryRun(Draft state)
     public AppliedEntry Run(in EntryFrame entry, long term)
     {
         state.Term = term;
-        if (entry.StateVersion > state.Header.StateVersion) ClusterClock.RaiseVersion(state, entry.StateVersion.Value);
+        if (entry.StateVersion > state.StateVersion) Migrations.Upgrade(state, entry.StateVersion.Value);
         if (entry.Settings is var (founding, limit))
         {
             if (state.Header.FoundingId == 0) state.Header.FoundingId = founding;
@@ -56,7 +57,7 @@ internal sealed class EntryRun(Draft state)
         for (var start = 0; start < outcomes.Length; start += _decoded.Length)
         {
             var count = Math.Min(_decoded.Length, outcomes.Length - start);
-            for (var i = 0; i < count; i++) _decoded[i] = ProposalFormat.Read(mutations[start + i], state.Header.StateVersion);
+            for (var i = 0; i < count; i++) _decoded[i] = ProposalFormat.Read(mutations[start + i], state.StateVersion);
             _lookahead.FetchRecords(_decoded.AsSpan(0, count));
             for (var i = 0; i < count; i++)
             {
@@ -108,7 +109,7 @@ internal sealed class EntryRun(Draft state)
         if (state.Header.Hold.IsActive)
         {
             if (mutation is null || !Sweep.NamesExpired(header.Actor, mutation)) return null;
-            if (mutation is RunTransaction transaction && !_context.HasFormerRules)
+            if (mutation is RunTransaction transaction && _context.StateVersion >= StateVersions.Guests)
                 _context.ChangesBeforeRemoval = ConditionRules.FindLastChanges(state, transaction.Conditions);
             var saved = state.Save();
             Sweep.RemoveThoseOf(header.Actor, mutation);
@@ -211,7 +212,7 @@ internal sealed class EntryRun(Draft state)
         state.Edits = default;
         if (proposal.Mutation is not { } mutation) return new(proposal.Fault, _context.Revision);
         if (Proposal.CheckShape(mutation) is { } fault) return fault.ToOutcome(_context.Revision);
-        _context.IsAudited = mutation.IsAnnotated && state.Header.StateVersion >= StateVersions.People;
+        _context.IsAudited = mutation.IsAnnotated && state.StateVersion >= StateVersions.People;
         var code = SuspensionGate.Apply(_context, mutation);
         if (code == Code.Ok && _context is { IsAudited: true, HasEvents: false, Results.Node: var node })
             _context.Emit(new RequestRecorded(mutation.Kind.ToText(), new(mutation.Subject.Network, node.IsNobody ? null : node)));
@@ -220,7 +221,7 @@ internal sealed class EntryRun(Draft state)
 
     // The key version 0 stands for the node's current key.
     private Actor WithKeyVersion(Actor actor) =>
-        actor is { Kind: ActorKind.Node, Version: 0 } && state.Header.StateVersion >= StateVersions.Transactions && state.TryGetNode(actor.Node, out var node)
+        actor is { Kind: ActorKind.Node, Version: 0 } && state.StateVersion >= StateVersions.Transactions && state.TryGetNode(actor.Node, out var node)
             ? Actor.ForNode(actor.Node, node.KeyVersion)
             : actor;
 

@@ -1,5 +1,4 @@
 using Membership.Collections;
-using Membership.Former;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -102,7 +101,7 @@ internal static class ExactlyOnce
     /// <summary>Returns the request id that the events of a mutation show.</summary>
     /// <remarks>A repetition gets the text of a join key, so the id of such a request must stay as secret as the key.</remarks>
     public static RequestId ShownId(MutationContext c, RequestId id, Mutation mutation) =>
-        CreatesJoinKey(mutation) && c.State.Header.StateVersion >= StateVersions.Repetitions ? new(Client: 0, c.Revision) : id;
+        CreatesJoinKey(mutation) && c.StateVersion >= StateVersions.Repetitions ? new(Client: 0, c.Revision) : id;
 
     private static bool CreatesJoinKey(Mutation mutation) =>
         mutation is CreateJoinKey || (mutation is RunTransaction { Steps: var steps } && steps.Any(static step => step.Mutation is CreateJoinKey));
@@ -110,7 +109,8 @@ internal static class ExactlyOnce
     private static void StoreInSession(MutationContext c, in SessionKey key, in ProposalHeader header, Session? admitted, StoredOutcome stored)
     {
         // Only its age refuses the copy of a request whose outcome is gone. So the outcome of a request without a time stays as long as its session.
-        if (header.IssuedAtMs is { } issuedAt && !FormerOutcomes.ApplyTo(c.State)) stored = stored with { ExpiresAfter = ExpiryOfOutcome(c, issuedAt) };
+        if (header.IssuedAtMs is { } issuedAt && c.StateVersion >= StateVersions.RecentOutcomes)
+            stored = stored with { ExpiresAfter = ExpiryOfOutcome(c, issuedAt) };
         var session = c.State.UseSession(key, admitted);
         c.State.RaiseFloor(session, header.Settled + 1 ?? 0);
         c.State.AddOutcome(key, session, header.RequestId.Sequence, stored);
@@ -181,7 +181,7 @@ internal static class ExactlyOnce
     // Step (4): checks the outcomes in all sessions of the actor. The outcomes that this request settles do not count.
     private static bool HasRoomInShare(MutationContext c, in SessionKey key, Session? session, ulong? settled)
     {
-        if (!key.HasShare || c.State.Header.StateVersion < StateVersions.Repetitions) return true;
+        if (!key.HasShare || c.StateVersion < StateVersions.Repetitions) return true;
         var held = OutcomeShares.AmountOf(c.State.Tables.Shares.InSessions, key.Caller);
         if (held >= c.Limits.ActorOutcomesMax && session is not null && settled is { } last)
         {

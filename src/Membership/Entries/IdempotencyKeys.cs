@@ -1,3 +1,4 @@
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.State;
 
@@ -14,7 +15,7 @@ internal static class IdempotencyKeys
     private static SessionKey Admins => SessionKey.First(ActorKind.Admin);
 
     /// <summary>Returns true when the request has a key. Before state version 5, such a request uses an ordinary session.</summary>
-    public static bool AreUsedBy(Draft state, in ProposalHeader header) => header.RequestId.IsOfKey && state.Header.StateVersion >= StateVersions.Transactions;
+    public static bool AreUsedBy(Draft state, in ProposalHeader header) => header.RequestId.IsOfKey && state.StateVersion >= StateVersions.Transactions;
 
     /// <summary>Returns the outcome of an earlier request with this key; null when there is none.</summary>
     public static Outcome? Find(MutationContext c, in SessionKey key, in ProposalHeader header)
@@ -23,7 +24,7 @@ internal static class IdempotencyKeys
         if (keyed.Outcome.Content != header.Fingerprint) return new(Code.RequestIdReused, c.Revision);
 
         // A repetition has its own time of issue, and the key must outlive that time, too. A recorded request or a former credential must not keep a key.
-        if (c.State.Header.StateVersion < StateVersions.Repetitions || ExactlyOnce.IsFreshAndCurrent(c, header)) Store(c, key, header, keyed.Outcome);
+        if (c.StateVersion < StateVersions.Repetitions || ExactlyOnce.IsFreshAndCurrent(c, header)) Store(c, key, header, keyed.Outcome);
         return keyed.Outcome.ToRepeated();
     }
 
@@ -31,10 +32,8 @@ internal static class IdempotencyKeys
     public static Code MakeRoom(MutationContext c, in SessionKey key)
     {
         RemoveOld(c.State, max: 2);
-        if (c.State.Header.StateVersion >= StateVersions.Repetitions) return MakeRoomInShare(c.State, key);
-        var keyed = c.State.Tables.KeyedOutcomes;
-        if (key.Kind != ActorKind.Admin && ExactlyOnce.CountOfActor(keyed, key) >= ExactlyOnce.LimitOf(c.Limits, key.Kind)) return Code.TooManySessions;
-        return keyed.Count < c.Limits.SessionsMax ? Code.Ok : Code.Overloaded;
+        if (c.StateVersion <= 8) return Version8IdempotencyKeys.CheckCapacity(c.State, key);
+        return MakeRoomInShare(c.State, key);
     }
 
     public static void Store(MutationContext c, in SessionKey key, in ProposalHeader header, in StoredOutcome outcome)
@@ -57,6 +56,9 @@ internal static class IdempotencyKeys
         return true;
     }
 
+    /// <summary>Returns the age up to which every key is kept, because a copy of its request could still be fresh.</summary>
+    public static long AgeMin(Limits limits) => limits.SessionTtlMs + limits.FreshnessAheadMs;
+
     // A caller at its limit gives up its own oldest keys. No caller needs the room of admins, and admins do not need the room of others.
     private static Code MakeRoomInShare(Draft state, in SessionKey key)
     {
@@ -75,8 +77,9 @@ internal static class IdempotencyKeys
         if (!state.Tables.KeyedByUse.TryGetFirst(out var oldest)) return null;
         var (limits, age) = (state.Limits, AgeOf(state, oldest.Value));
         var isCrowded = state.Tables.KeyedWeight > StateRoom.KeysKept(state);
-        if (state.Header.StateVersion < StateVersions.Repetitions) return age > (isCrowded ? AgeMin(limits) : limits.IdempotencyKeyTtlMs) ? oldest.Value : null;
-        return age > limits.IdempotencyKeyTtlMs ? oldest.Value : isCrowded && age > AgeMin(limits) ? FindSurplus(state) : null;
+        if (state.StateVersion <= 8) return Version8IdempotencyKeys.HasExpired(limits, age, isCrowded) ? oldest.Value : null;
+        if (age > limits.IdempotencyKeyTtlMs) return oldest.Value;
+        return isCrowded && age > AgeMin(limits) ? FindSurplus(state) : null;
     }
 
     // Among nodes and tokens, the callers with the most keys lose theirs first. A caller with no more than an equal part loses none.
@@ -102,9 +105,6 @@ internal static class IdempotencyKeys
         var keys = state.Tables.Shares.KeysByUse.Between((caller, 0), (caller + 1, 0)).GetEnumerator();
         return keys.MoveNext() && state.Tables.KeyedByUse.TryGetValue(keys.Current.Key.Revision, out var key) && AgeOf(state, key) > AgeMin(state.Limits) ? key : null;
     }
-
-    // A key stays at least until no copy of its request is fresh.
-    private static long AgeMin(Limits limits) => limits.SessionTtlMs + limits.FreshnessAheadMs;
 
     private static long AgeOf(Draft state, in SessionKey key) => state.Tables.KeyedOutcomes.TryGetValue(key, out var keyed) ? state.SessionNow - keyed.LastUse : 0;
 

@@ -1,4 +1,4 @@
-using Membership.Former;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.State;
 
@@ -51,7 +51,7 @@ internal static class OutcomeRoom
         if (Share.Allows(state.Tables.Shares.Bytes, (max / 2) - state.Tables.Shares.Bytes)) return true;
         var held = HeldBy(state, key);
         var free = reserve + state.Tables.Shares.FreeFor(key.Kind, max);
-        if (FormerOutcomes.ApplyTo(state)) return FormerOutcomes.IsWithinShare(key.Kind, held, free);
+        if (state.StateVersion <= 11) return Version11Outcomes.IsWithinShare(key.Kind, held, free);
         return key.Kind switch
         {
             ActorKind.Admin => free > 0,

@@ -1,4 +1,3 @@
-using Membership.Former;
 using Membership.Mutations;
 using Membership.State;
 
@@ -15,7 +14,7 @@ internal static class Renewals
     public static bool Keep(Draft state, in ProposalHeader header, Mutation? mutation)
     {
         if (mutation is not RenewNode { IsAnnotated: false, Node: var node } || header.Actor.Kind != ActorKind.Node || header.Actor.Node != node) return false;
-        if (header.IssuedAt is not { } issuedAt || FormerOutcomes.ApplyTo(state)) return false;
+        if (header.IssuedAt is not { } issuedAt || state.StateVersion < StateVersions.RecentOutcomes) return false;
         if (!state.Tables.Renewals.TryGetValue(node, out var latest)) return HasRoom(state);
         if (latest.ExpiresAfter < state.SessionNow) return true;
 

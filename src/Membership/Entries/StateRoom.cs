@@ -1,3 +1,4 @@
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.State;
 
@@ -30,8 +31,8 @@ internal static class StateRoom
     {
         if (c.State.Header.Limit.BytesMax == 0) return default;
         var (code, key) = (CheckSize(c, header, mutation, session), SessionKey.Of(header.Actor, header.RequestId.Client));
-        if (code != Code.Ok || c.State.Header.StateVersion < StateVersions.Shares) return (code, Exemption.None);
-        if (FreesItsRoom(header, mutation, session) || OutcomeRoom.TryMake(c, key)) return default;
+        if (code != Code.Ok || c.StateVersion < StateVersions.Shares) return (code, Exemption.None);
+        if (ReplacesOutcome(header, mutation, session) || OutcomeRoom.TryMake(c, key)) return default;
         var mayRemove = IsRemoval(c.State, mutation) && OutcomeRoom.HasReserve(c.State, key);
         var exemption = mutation is RenewNode { IsAnnotated: false } ? Exemption.Renewal : mayRemove ? Exemption.Removal : Exemption.None;
         return (OutcomeRoom.RefusalOf(c.State, key), exemption);
@@ -43,6 +44,13 @@ internal static class StateRoom
         ? Math.Min(state.Limits.IdempotencyKeysKept, max / (state.Tables.LimitedBytes(state.Header) < max ? 8 : 64) / RecordBytes.IdempotencyKey)
         : state.Limits.IdempotencyKeysKept;
 
+    /// <summary>Returns true when a request needs no extra deduplication memory, because it settles an earlier outcome.</summary>
+    public static bool ReplacesOutcome(in ProposalHeader header, Mutation? mutation, Session? session)
+    {
+        if (mutation is RunTransaction { Steps.Length: > 1 } || header.RequestId.IsOfKey) return false;
+        return session is not null && session.Outcomes.TryGetFirst(out var oldest) && oldest.Key <= header.Settled;
+    }
+
     private static Code CheckSize(MutationContext c, in ProposalHeader header, Mutation? mutation, Session? session)
     {
         var (max, bytes) = (c.State.Header.Limit.BytesMax, c.State.Tables.LimitedBytes(c.State.Header));
@@ -50,23 +58,17 @@ internal static class StateRoom
 
         var (need, part) = (NeedOf(c.State, mutation), max / 16);
         if (need == Need.Growth && bytes >= (c.Actor.IsAdmin ? max : max - 2 * part)) return Code.StateFull;
-
-        // Before outcomes had their own room, keys could have taken the room of records for minutes.
-        var countsOutcomes = c.State.Header.StateVersion < StateVersions.Shares;
-        if (countsOutcomes && need > Need.Removal && header.RequestId.IsOfKey && c.State.Tables.KeyedBytes >= (c.Actor.IsAdmin ? 8 : 6) * part)
-            return Code.Overloaded;
+        if (c.StateVersion <= 10 && need > Need.Removal && Version10Capacity.RejectsKey(c, header.RequestId)) return Code.Overloaded;
 
         // The reserve lies above the size that the state had when it got its limit, which can be more than the limit.
         var parts = (need == Need.Removal ? 3 : 1) + (c.Actor.IsAdmin ? 1 : 0);
         if (bytes < Math.Max(max, c.State.Header.BytesAtLimit) + parts * part) return Code.Ok;
-        return need > Need.Outcome ? Code.StateFull : !countsOutcomes || FreesItsRoom(header, mutation, session) ? Code.Ok : Code.Overloaded;
+        if (need > Need.Outcome) return Code.StateFull;
+        if (c.StateVersion <= 10) return Version10Capacity.CheckOutcomeInFullState(header, mutation, session);
+        return Code.Ok;
     }
 
     private static bool IsRemoval(Draft state, Mutation? mutation) => NeedOf(state, mutation) == Need.Removal;
-
-    private static bool FreesItsRoom(in ProposalHeader header, Mutation? mutation, Session? session) =>
-        mutation is not RunTransaction { Steps.Length: > 1 } && !header.RequestId.IsOfKey
-        && session is not null && session.Outcomes.TryGetFirst(out var oldest) && oldest.Key <= header.Settled;
 
     // A mutation that is not listed counts as growth.
     private static Need NeedOf(Draft state, Mutation? mutation) => mutation switch

@@ -19,7 +19,7 @@ internal static class UsedSignatures
     {
         if (header is not { Kind: MutationKind.RenewNode, Actor.Kind: ActorKind.Node, IssuedAt: { } created }) return false;
         if (header.RequestId.SignedAt != created) return false;
-        return state.Header.StateVersion >= StateVersions.Signatures;
+        return state.StateVersion >= StateVersions.Signatures;
     }
 
     /// <summary>Returns the key of the session that has the signatures of a node.</summary>

@@ -1,8 +1,20 @@
 namespace Membership;
 
-/// <summary>The state versions with which several parts of the state machine changed together.</summary>
+/// <summary>The state version that introduced each feature. Rules that have since been replaced are in the <c>Legacy</c> folder.</summary>
 internal static class StateVersions
 {
+    /// <summary>Separates session time from cluster time, and lets cluster time go back.</summary>
+    public const uint SessionTime = 2;
+
+    /// <summary>Spreads the removal of a deleted network's members over several entries.</summary>
+    public const uint DeferredRemoval = 3;
+
+    /// <summary>Limits the number of former keys per node.</summary>
+    public const uint BoundedFormerKeys = 4;
+
+    /// <summary>Reuses the network ids that a restore has skipped.</summary>
+    public const uint SkippedIds = 4;
+
     /// <summary>Adds transactions, conditions, values, single tags, idempotency keys, and actors that stand for a node's current key.</summary>
     public const uint Transactions = 5;
 
@@ -54,11 +66,8 @@ internal static class StateVersions
     /// <summary>Puts the founding id into the ids of deliveries, and lets a subscription restart.</summary>
     public const uint ReadModels = 11;
 
-    /// <summary>Lets an imposed end bind all that its member gives, and lets join keys remember removed key pairs.</summary>
+    /// <summary>Records which member set a token, and whether the inviter sent an invite itself.</summary>
     public const uint ImposedEnds = 11;
-
-    /// <summary>Lets a new join key take effect for a registered node that enrols with it.</summary>
-    public const uint EnrollingAgain = 11;
 
     /// <summary>Restricts only guests, records who has set tags, expiries and leases, and replaces the memory of join keys by removals.</summary>
     public const uint Guests = 12;

@@ -43,7 +43,7 @@ public sealed record DeclareValue(ValueDeclaration Declaration) : Mutation
 
         // To build or drop the index of existing values, one entry would have to read all values.
         var held = old.Unique != Declaration.Unique && values.Names.TryGetValue(new(Declaration.Name), out var use) ? use.Count : 0;
-        var leftovers = held > 0 && c.State.Header.StateVersion >= StateVersions.LeftoverValues ? c.State.LeftoverValues(Declaration.Name) : [];
+        var leftovers = held > 0 && c.StateVersion >= StateVersions.LeftoverValues ? c.State.LeftoverValues(Declaration.Name) : [];
         if (held > leftovers.Count) return Code.ValueNameInUse;
         if (old.IsDefault && values.Declarations.Count >= c.Limits.DeclarationsMax) return Code.TooManyValues;
 

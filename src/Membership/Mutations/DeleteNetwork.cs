@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Membership.Events;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -47,6 +48,7 @@ public sealed record DeleteNetwork(NetworkId Network, NodeId? Node = null) : Mut
         c.State.RemoveNetwork(network);
         c.State.AddFreedId(c.Revision, Network);
         c.State.RemoveMembersLater(Network);
+        if (c.StateVersion <= 2) Version2Deletion.RemoveMembersNow(c.State, Network);
         return Code.Ok;
     }
 }

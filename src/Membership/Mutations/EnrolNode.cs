@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using Membership.Events;
-using Membership.Former;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -58,7 +58,7 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         if (c.State.TryGetKeyHolder(PublicKey, out var holder)) c.State.TryGetNode(holder.Node, out node);
         if (node is not null && node.KeyVersion != holder.Version) return Code.KeyInUse;
         var id = holder.Node;
-        if (c.HasFormerRules) return FormerJoinKeys.Enrol(c, this, id, node);
+        if (c.StateVersion <= 11) return Version11JoinKeys.Enrol(c, this, id, node);
 
         // 3. A member enrols again.
         if (c.State.TryGetNetwork(Network, out var network) && c.State.IsMember(Network, id)) return EnrolAgain(c, id, node!);

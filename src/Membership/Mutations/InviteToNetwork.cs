@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using Membership.Events;
-using Membership.Former;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -72,7 +72,8 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
             c.Emit(isLive ? new InviteRevoked(Network, Target, InviteRevokeCause.Revoked) : new InviteExpired(Network, Target));
         }
 
-        c.State.AddInvite(Target, Network, new(Inviter, c.Now, c.Revision) { IsByInviter = isOfGuest || (!byToken && ImposedEnd.RecordsSetters(c)) });
+        var isByInviter = isOfGuest || (!byToken && c.StateVersion >= StateVersions.ImposedEnds);
+        c.State.AddInvite(Target, Network, new(Inviter, c.Now, c.Revision) { IsByInviter = isByInviter });
         c.Emit(new InviteCreated(Network, Inviter, Target));
         return Code.Ok;
     }
@@ -80,7 +81,7 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
     // A token can name any inviter, so the invites of one network must not count in another one.
     private bool IsAtLimit(MutationContext c)
     {
-        if (c.State.Header.StateVersion < StateVersions.Shares) return c.State.CountLiveSent(Inviter) >= c.Limits.InvitesByInviterMax;
+        if (c.StateVersion <= 10) return Version10Invites.IsAtLimit(c.State, Inviter);
         var (sent, all) = (Ranges.SentBy(Inviter, Network), Ranges.Members(Network));
         return c.State.Tables.InvitesSent.CountBetween(sent.From, sent.To) >= c.Limits.InvitesByInviterMax
             || !RecordShares.HasRoomInNetwork(c, c.State.Tables.InvitesByNetwork.CountBetween(all.From, all.To), RecordBytes.Invite);

@@ -61,7 +61,7 @@ public sealed record JoinNetwork(NodeId Node, NetworkId Network, TokenProof? Pro
         if (Admission.CheckRoom(c, network, Node) is var room and not Code.Ok) return room;
 
         Admission.Admit(c, network, Node, node);
-        if (network.JoinToken is { } token && !c.HasFormerRules) Admission.Inherit(c, Network, Node, sponsor: token.Setter);
+        if (network.JoinToken is { } token && c.StateVersion >= StateVersions.Guests) Admission.Inherit(c, Network, Node, sponsor: token.Setter);
         return Code.Ok;
     }
 

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Membership.Former;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -40,7 +40,7 @@ public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, Tok
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;
         if (!c.State.TryGetNode(Node, out var node)) return Code.NodeNotFound;
-        if (c.HasFormerRules) return FormerJoinKeys.Join(c, this, node);
+        if (c.StateVersion <= 11) return Version11JoinKeys.Join(c, this, node);
 
         // A member that repeats its used key learns that it has joined. The answer is the same for every key, so it reveals nothing about the key.
         if (c.State.TryGetNetwork(Network, out var network) && c.State.IsMember(Network, Node)) return Code.AlreadyMember;

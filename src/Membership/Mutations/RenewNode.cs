@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -43,11 +44,10 @@ public sealed record RenewNode(NodeId Node) : Mutation
     {
         end = end with { Renewed = c.State.EndIn(end.LifetimeS * 1000L) };
         c.Results = new(Node: node, Number: c.State.DateOf(end.Earlier));
-        if (end.LifetimeS > 0 && c.State.Header.RenewalWait is > 0 and var grace)
+        if (end.LifetimeS > 0 && c.State.Header.RenewalWait > 0)
         {
-            // After this mutation, all leases lose the rest of the grace period.
-            if (c.State.Tables.Ends.AreDates) (end, c.State.Tables.Ends.IsRenewedInGrace) = (end with { Renewed = EndTables.Move(end.Renewed, grace) }, true);
-            else c.State.Header.RenewalWait = 0;
+            if (c.StateVersion <= 8) Version8Clock.EndGrace(c.State);
+            else end = Leases.RenewInGrace(c.State, end);
         }
 
         c.State.PutNodeEnd(node, end);

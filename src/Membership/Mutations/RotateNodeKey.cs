@@ -18,9 +18,6 @@ namespace Membership;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RotateNodeKey(NodeId Node, PublicKey PublicKey, Code Verdict = Code.Ok) : Mutation
 {
-    // Earlier state versions keep every former key.
-    private const uint BoundedSinceVersion = 4;
-
     /// <inheritdoc/>
     public override MutationKind Kind => MutationKind.RotateNodeKey;
 
@@ -54,7 +51,7 @@ public sealed record RotateNodeKey(NodeId Node, PublicKey PublicKey, Code Verdic
         if (c.State.TryGetKeyHolder(PublicKey, out _)) return Code.KeyInUse;
 
         c.State.AddFormerKey(Node, node.KeyVersion, node.PublicKey);
-        if (c.State.Header.StateVersion >= BoundedSinceVersion) c.State.RemoveFormerKeys(Node, before: node.KeyVersion + 1L - c.Limits.FormerKeysMax);
+        if (c.StateVersion >= StateVersions.BoundedFormerKeys) c.State.RemoveFormerKeys(Node, before: node.KeyVersion + 1L - c.Limits.FormerKeysMax);
         Removals.NoteRotation(c.State, node, PublicKey);
         KeptExpiries.NoteRotation(c.State, node.PublicKey, PublicKey);
         var rotated = node with { PublicKey = PublicKey, KeyVersion = node.KeyVersion + 1 };

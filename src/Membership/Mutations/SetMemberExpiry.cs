@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using Membership.Events;
-using Membership.Former;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -72,6 +72,6 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
             c.State.PutMember(network, id, member with { ExpirySetter = setter });
         }
 
-        ImposedEnd.RevokeTokens(c, network, id);
+        if (c.StateVersion == 11) Version11Expiry.RevokeTokens(c, network, id);
     }
 }

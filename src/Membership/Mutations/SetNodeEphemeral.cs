@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using Membership.Events;
-using Membership.Former;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -68,6 +68,6 @@ public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
             c.State.PutNode(id, node with { LifetimeSetter = setter });
         }
 
-        if (maxS != old.LifetimeMaxS) ImposedEnd.RevokeTokens(c, id);
+        if (c.StateVersion == 11 && maxS != old.LifetimeMaxS) Version11Expiry.RevokeTokens(c, id);
     }
 }

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using Membership.Events;
-using Membership.Former;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
 
@@ -54,6 +54,6 @@ public sealed record SetNodeExpiry(NodeId Node, Expiry Expiry) : Mutation
         c.State.ChangeNode(id, node);
         c.State.PutNodeEnd(id, old with { Fixed = end });
         c.Emit(new NodeExpirySet(id, c.State.DateOf(end)));
-        ImposedEnd.RevokeTokens(c, id);
+        if (c.StateVersion == 11) Version11Expiry.RevokeTokens(c, id);
     }
 }

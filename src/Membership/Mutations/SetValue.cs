@@ -65,7 +65,7 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         {
             // A replacement that is not larger always passes. Without room in its writer's share, it stays in the share of the former writer.
             if (!exists || bytes.Length > old.Bytes.Length) return Code.ValuesFull;
-            if (c.State.Header.StateVersion >= StateVersions.Shares && row.Writer != 0) row = row with { Writer = old.Writer };
+            if (c.StateVersion >= StateVersions.Shares && row.Writer != 0) row = row with { Writer = old.Writer };
         }
 
         c.State.PutValue(key, row);
@@ -76,7 +76,7 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
 
     private static ulong WriterOf(MutationContext c) => c.Actor.Kind switch
     {
-        _ when c.State.Header.StateVersion < StateVersions.Room => 0,
+        _ when c.StateVersion < StateVersions.Room => 0,
         ActorKind.Node => new ValueKey(c.Actor.Node, "").Place,
         ActorKind.NetworkAdmin => new ValueKey(c.Actor.Network, "").Place,
         _ => 0,

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Membership.Former;
+using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
 using Membership.State;
@@ -35,7 +35,7 @@ public sealed record TransferOwnership(NetworkId Network, NodeId NewOwner, NodeI
         if (!c.State.TryGetMember(Network, NewOwner, out var successor)) return Code.NotAMember;
         if (successor.Role == Role.Owner) return Code.AlreadyOwner;
         if (c.State.Tables.IsSuspended(Network, NewOwner)) return Code.Suspended;
-        if (ImposedEnd.ForbidsTransfer(c, Network, NewOwner)) return Code.RoleRequired;
+        if (c.StateVersion == 11 && Version11Expiry.ForbidsTransfer(c, Network, NewOwner)) return Code.RoleRequired;
 
         c.Results = new(Node: RoleChange.Transfer(c, Network, NewOwner, successor));
         return Code.Ok;

@@ -2,9 +2,6 @@ namespace Membership.State;
 
 internal sealed partial class Draft
 {
-    // Since this state version, several entries share the work of removing the members of a deleted network.
-    private const uint DeferredRemovalSince = 3;
-
     public bool TryGetMember(NetworkId network, NodeId node, out Member member) =>
         Tables.Members.TryGetValue(network, node, out member);
 
@@ -87,13 +84,12 @@ internal sealed partial class Draft
         return true;
     }
 
-    /// <summary>
-    /// Marks the members of a deleted network. The current entry and later ones remove them in steps. Before state version 3, this method removes them all.
-    /// </summary>
+    /// <summary>Marks the members of a deleted network. The current entry and later ones remove them in steps.</summary>
     public void RemoveMembersLater(NetworkId deleted)
     {
-        TrackMembersOf(deleted);
-        if (Header.StateVersion < DeferredRemovalSince) RemoveMembersOf(deleted, int.MaxValue);
+        if (CountHeld(deleted) is not (> 0 and var members)) return;
+        Tables.DeletedWithMembers = Tables.DeletedWithMembers.Set(deleted, default, _mark);
+        Tables.MembersOfDeleted += members;
     }
 
     /// <summary>Removes members of deleted networks, up to the limit of one entry.</summary>
@@ -126,8 +122,8 @@ internal sealed partial class Draft
     /// <summary>Finds the deleted networks that still have members, after a state was loaded from its records.</summary>
     public void FindMembersOfDeleted()
     {
-        if (Header.StateVersion < DeferredRemovalSince) return;
-        foreach (var (_, freed) in Tables.FreedIds) TrackMembersOf(freed);
+        if (Header.StateVersion < StateVersions.DeferredRemoval) return;
+        foreach (var (_, freed) in Tables.FreedIds) RemoveMembersLater(freed);
     }
 
     /// <summary>Counts the members of a network, including expired ones that wait for the sweep.</summary>
@@ -135,13 +131,6 @@ internal sealed partial class Draft
     {
         var (from, to) = Ranges.ByJoin(network);
         return Tables.MembersByJoin.CountBetween(from, to);
-    }
-
-    private void TrackMembersOf(NetworkId deleted)
-    {
-        if (CountHeld(deleted) is not (> 0 and var members)) return;
-        Tables.DeletedWithMembers = Tables.DeletedWithMembers.Set(deleted, default, _mark);
-        Tables.MembersOfDeleted += members;
     }
 
     private void RemoveLeftover(NetworkId deleted, NodeId node)

@@ -43,6 +43,8 @@ internal sealed partial class Draft
     /// <summary>True for the private copy of <see cref="DryRun.Preview"/>.</summary>
     public bool IsPreview { get; init; }
 
+    public uint StateVersion => Header.StateVersion;
+
     public long Now => Header.Time;
 
     /// <summary>Session time, in Unix ms. See <see cref="ClusterClock"/>.</summary>

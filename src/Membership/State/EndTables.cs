@@ -48,14 +48,14 @@ internal struct EndTables
     /// <summary>No node or membership ends before this time. It spares most queries the search for the ends of their records.</summary>
     public long NoneBefore;
 
-    /// <summary>True since state version 9.</summary>
-    public bool AreDates;
-
-    /// <summary>True since state version 12.</summary>
-    public bool HasGuests;
+    /// <summary>A copy of the state version, for code that has only the tables.</summary>
+    public uint StateVersion;
 
     /// <summary>True when the current mutation has renewed a lease during the grace period.</summary>
     public bool IsRenewedInGrace;
+
+    /// <summary>True when expiries are stored in cluster time rather than running time.</summary>
+    public readonly bool AreDates => StateVersion >= StateVersions.Dates;
 
     /// <summary>The earliest end of a node or a membership.</summary>
     public readonly long First => Math.Min(FirstDeferred, Math.Min(FirstOf(NodesByEnd), FirstOfMembers));
@@ -84,8 +84,7 @@ internal struct EndTables
         FixedNow = ClusterClock.NowOfEnds(header);
         Now = FixedNow - LeaseLag;
         NoneBefore = First;
-        AreDates = header.StateVersion >= StateVersions.Dates;
-        HasGuests = header.StateVersion >= StateVersions.Guests;
+        StateVersion = header.StateVersion;
     }
 
     /// <summary>Builds the two indexes of memberships from the ends of nodes and members.</summary>

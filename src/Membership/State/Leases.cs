@@ -31,6 +31,13 @@ internal static class Leases
             ? state.Limits.RenewalWaitMaxMs
             : state.Header.RenewalWait;
 
+    /// <summary>Adds the rest of the grace period to a renewed lease, because <see cref="EndGraceIfRenewed"/> will subtract it from all leases.</summary>
+    public static NodeEnd RenewInGrace(Draft state, NodeEnd end)
+    {
+        state.Tables.Ends.IsRenewedInGrace = true;
+        return end with { Renewed = EndTables.Move(end.Renewed, state.Header.RenewalWait) };
+    }
+
     /// <summary>Ends the grace period after a successful renewal, which shows that the cluster accepts renewals again.</summary>
     /// <remarks>A transaction does not call this method, because a rejected one could repeat the work without end.</remarks>
     public static void EndGraceIfRenewed(Draft state)

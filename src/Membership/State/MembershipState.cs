@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using Membership.Legacy;
 
 namespace Membership.State;
 
@@ -171,7 +172,7 @@ public sealed class MembershipState
         if (!TryMarkShared()) throw new InvalidOperationException("An entry is being applied to the state.");
         if (Version >= version) return this;
         var draft = new Draft(this);
-        ClusterClock.RaiseVersion(draft, version);
+        Migrations.Upgrade(draft, version);
         return draft.Publish(AppliedIndex, AppliedTerm);
     }
 

@@ -9,6 +9,8 @@ public sealed class LayerTests
 {
     private const int ExamplesMax = 10;
 
+    private static readonly Lazy<ILookup<string, FileReference>> s_byFile = new(() => FileReferences.All.ToLookup(reference => reference.From));
+
     public static TheoryData<string> Projects() =>
         new(Directory.EnumerateDirectories(Path.Combine(SourceTree.Root, "src")).Select(folder => Path.GetFileName(folder)).Order());
 
@@ -32,6 +34,8 @@ public sealed class LayerTests
     private static string? FindCircle(string folder)
     {
         var references = FileReferences.All
+            .Where(reference => !IsLegacy(reference.From))
+            .SelectMany(reference => ThroughLegacy(reference, visited: []))
             .Select(reference => (Reference: reference, From: PartOf(folder, reference.From), To: PartOf(folder, reference.To)))
             .Where(edge => edge.From is not null && edge.To is not null && edge.From != edge.To)
             .ToLookup(edge => (From: edge.From!, To: edge.To!), edge => edge.Reference);
@@ -48,6 +52,16 @@ public sealed class LayerTests
             .Select(edge => $"  {edge.Key.From} -> {edge.Key.To}: {edge.Count()} references\n    {string.Join("\n    ", edge.Take(ExamplesMax))}");
         return $"Parts of src/{folder} depend on one another in a circle:\n{string.Join('\n', edges)}";
     }
+
+    // Legacy rules come from several layers, so whatever such a file uses counts as a dependency of its caller.
+    private static IEnumerable<FileReference> ThroughLegacy(FileReference reference, HashSet<string> visited)
+    {
+        if (!IsLegacy(reference.To)) return [reference];
+        if (!visited.Add(reference.To)) return [];
+        return s_byFile.Value[reference.To].SelectMany(next => ThroughLegacy(reference with { To = next.To, Symbol = next.Symbol }, visited));
+    }
+
+    private static bool IsLegacy(string file) => file.StartsWith("Membership/Legacy/", StringComparison.Ordinal);
 
     private static string? PartOf(string folder, string file)
     {

@@ -176,8 +176,8 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ["DateProperties"] =
         [
             new(
-                "rule: an outage moves a date", "Membership/State/Leases.cs", "end with { Renewed",
-                "end with { Fixed = EndTables.Move(end.Fixed, ON ? ms : 0), Renewed"),
+                "rule: an outage moves a date", "Membership/State/Leases.cs", "later = end with { Renewed",
+                "later = end with { Fixed = EndTables.Move(end.Fixed, ON ? ms : 0), Renewed"),
             new("rule: a held owner fails a condition", Rules + "ConditionRules.cs", "changedAt is not null) changedAt =", "!ON && ..."),
         ],
         ["ImposedExpiryProperties"] =
@@ -188,7 +188,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         ],
         ["AccessEndsProperties"] =
         [
-            new("rule: a guest saves its tokens by leaving", Rules + "MemberTokens.cs", "Guest.EndOfActor(c, network)", "!ON && ..."),
+            new("rule: a guest saves its tokens by leaving", "Membership/Legacy/Version12Tokens.cs", "Guest.EndOfActor(c, network)", "!ON && ..."),
         ],
         ["NodeExpiryProperties"] =
         [

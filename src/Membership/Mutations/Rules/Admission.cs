@@ -1,5 +1,5 @@
 using Membership.Events;
-using Membership.Former;
+using Membership.Legacy;
 using Membership.State;
 
 namespace Membership.Mutations;
@@ -32,8 +32,9 @@ internal static class Admission
         c.Results = c.Results with { Role = role };
         c.Emit(new NetworkJoined(id, network.Id, role) { KeyId = keyId });
         if (empty) c.EmitOwnerChanged(new(network.Id, NodeId.Nobody, id, OwnerChangeCause.FirstJoiner));
-        if (c.HasFormerRules) ImposedEnd.RevokeTokens(c, network.Id, id);
-        else if (Removals.NoteAdmission(c.State, network.Id, id, node.PublicKey)) Suspension.Set(c, network.Id, id, isSuspended: true);
+        if (c.StateVersion == 11) Version11Expiry.RevokeTokens(c, network.Id, id);
+        var wasSuspended = c.StateVersion >= StateVersions.Guests && Removals.NoteAdmission(c.State, network.Id, id, node.PublicKey);
+        if (wasSuspended) Suspension.Set(c, network.Id, id, isSuspended: true);
         if (keyId is null) KeptExpiries.Forget(c.State, network.Id, id);
         if (!network.JoinRule.HasInvites()) return;
         InviteRemoval.Remove(c, id, network.Id, InviteRevokeCause.Joined);
@@ -51,7 +52,7 @@ internal static class Admission
     public static void Inherit(MutationContext c, NetworkId network, NodeId id, NodeId sponsor)
     {
         var expiresAt = Limit(c, network, id, sponsor, EndTables.Never);
-        if (!c.HasFormerRules) c.Results = c.Results with { Number = expiresAt };
+        if (c.StateVersion >= StateVersions.Guests) c.Results = c.Results with { Number = expiresAt };
     }
 
     /// <summary>Gives a new member an expiry, or that of its sponsor if this is a guest that expires earlier.</summary>
@@ -68,7 +69,7 @@ internal static class Admission
         if (end == EndTables.Never) return 0;
         c.State.PutMemberEnd(network, id, new(end));
         c.Emit(new MemberExpirySet(network, id, c.State.DateOf(end)));
-        ImposedEnd.RevokeTokens(c, network, id);
+        if (c.StateVersion == 11) Version11Expiry.RevokeTokens(c, network, id);
         return c.State.DateOf(end);
     }
 }

@@ -1,5 +1,5 @@
 using Membership.Events;
-using Membership.Former;
+using Membership.Legacy;
 using Membership.State;
 
 namespace Membership.Mutations;
@@ -11,16 +11,11 @@ internal static class Departure
     /// <summary>Removes the member and the invites that it sent in this network. When an owner leaves, its successor becomes the owner.</summary>
     public static void Leave(MutationContext c, NetworkId network, NodeId node, in Member member, string inviteCause, Ending ending = Ending.Membership)
     {
-        if (c.HasFormerRules) JoinKeyMemory.NoteDeparture(c, network, node);
-        else Removals.NoteDeparture(c, network, node, member, ending);
-        if (c.State.Header.StateVersion >= StateVersions.KeptExpiries) KeptExpiries.NoteDeparture(c.State, network, node, member);
-        var revokesTokens = c.State.Header.StateVersion switch
-        {
-            >= StateVersions.KeptExpiries => MemberTokens.EndWithDeparture(c, network, node),
-            StateVersions.Guests => MemberTokens.EndWithDepartureInVersion12(c, network, node),
-            _ => false,
-        };
-        if (revokesTokens) MemberTokens.Revoke(c, network, node);
+        if (c.StateVersion == 11) Version11KeyMemory.NoteDeparture(c, network, node);
+        if (c.StateVersion >= StateVersions.Guests) Removals.NoteDeparture(c, network, node, member, ending);
+        if (c.StateVersion >= StateVersions.KeptExpiries) KeptExpiries.NoteDeparture(c.State, network, node, member);
+        if (c.StateVersion == 12 && Version12Tokens.EndWithDeparture(c, network, node)) MemberTokens.Revoke(c, network, node);
+        if (c.StateVersion >= StateVersions.KeptExpiries && MemberTokens.EndWithDeparture(c, network, node)) MemberTokens.Revoke(c, network, node);
         c.State.RemoveMember(network, node, member);
         InviteRemoval.SentBy(c, node, network, inviteCause);
         if (member.Role >= Role.Admin) JoinKeyRemoval.CreatedBy(c, node, network, JoinKeyCause.CreatorLeft);
@@ -57,16 +52,16 @@ internal static class Departure
     public static void Deregister(MutationContext c, NodeId id, string? cause, Ending ending = Ending.Node)
     {
         var networks = NetworksOf(c, id);
-        var isCounted = cause is null && c.State.Header.StateVersion >= StateVersions.NetworksOfDeregistered;
+        var isCounted = cause is null && c.StateVersion >= StateVersions.NetworksOfDeregistered;
         c.Emit(new NodeDeregistered(id) { Cause = cause, Networks = isCounted ? 1 + (uint)networks.Count(network => c.State.TryGetNetwork(network, out _)) : null });
         foreach (var network in networks) End(c, network, id, InviteRevokeCause.NodeDeregistered, cause, ending);
         InviteRemoval.SentBy(c, id, InviteRevokeCause.NodeDeregistered);
         InviteRemoval.SentTo(c, id, InviteRevokeCause.NodeDeregistered);
         JoinRequestRemoval.OfNode(c, id, JoinRequestCause.NodeDeregistered);
         c.State.TryGetNode(id, out var node);
-        if (c.HasFormerRules) JoinKeyMemory.NoteDeregistration(c, id, node);
-        else Removals.NoteDeregistration(c, id, node, ending);
-        if (c.State.Header.StateVersion >= StateVersions.KeptExpiries) KeptExpiries.NoteDeregistration(c.State, id, node.PublicKey);
+        if (c.StateVersion == 11) Version11KeyMemory.NoteDeregistration(c, id, node);
+        if (c.StateVersion >= StateVersions.Guests) Removals.NoteDeregistration(c, id, node, ending);
+        if (c.StateVersion >= StateVersions.KeptExpiries) KeptExpiries.NoteDeregistration(c.State, id, node.PublicKey);
         c.State.RemoveNode(id, node);
     }
 }

@@ -1,4 +1,4 @@
-using Membership.Former;
+using Membership.Legacy;
 using Membership.State;
 
 namespace Membership.Mutations;
@@ -8,18 +8,25 @@ namespace Membership.Mutations;
 internal static class Guest
 {
     /// <summary>Returns the expiry of a guest; <see cref="EndTables.Never"/> for any other node.</summary>
-    public static long EndOf(MutationContext c, NetworkId network, NodeId node) =>
-        c.HasFormerRules ? ImposedEnd.Of(c, network, node) : c.State.Tables.Ends.ImposedEndOf(network, node);
+    public static long EndOf(MutationContext c, NetworkId network, NodeId node)
+    {
+        if (c.StateVersion >= StateVersions.Guests) return c.State.Tables.Ends.ImposedEndOf(network, node);
+        if (c.StateVersion == 11) return Version11Expiry.Of(c, network, node);
+        return EndTables.Never;
+    }
 
     /// <summary>Returns the member for which the actor acts; node 0 for none.</summary>
     public static NodeId SponsorOfActor(MutationContext c) =>
-        c.Actor.Kind == ActorKind.NetworkAdmin && !c.HasFormerRules && c.State.TryGetNetwork(c.Actor.Network, out var network)
+        c.Actor.Kind == ActorKind.NetworkAdmin && c.StateVersion >= StateVersions.Guests && c.State.TryGetNetwork(c.Actor.Network, out var network)
             ? network.AdminToken?.Setter ?? default
             : c.Actor.Node;
 
     /// <summary>Returns the expiry of the guest for which the actor acts; <see cref="EndTables.Never"/> when it acts for no guest.</summary>
-    public static long EndOfActor(MutationContext c, NetworkId network) =>
-        c.HasFormerRules ? ImposedEnd.OfActor(c, network) : EndOf(c, network, SponsorOfActor(c));
+    public static long EndOfActor(MutationContext c, NetworkId network)
+    {
+        if (c.StateVersion is 9 or 10) return Version10Expiry.OfActor(c, network);
+        return EndOf(c, network, SponsorOfActor(c));
+    }
 
     /// <summary>Returns true when the actor is a guest, and a member could keep a role for longer than that guest.</summary>
     public static bool IsOutlastedBy(MutationContext c, NetworkId network, NodeId member) =>
@@ -28,7 +35,7 @@ internal static class Guest
     /// <summary>Returns the code that refuses a guest. The outcome has the guest's expiry, so that the answer can state the reason.</summary>
     public static Code Refuse(MutationContext c, NetworkId network)
     {
-        if (!c.HasFormerRules) c.Refusal = new(Number: c.State.DateOf(EndOfActor(c, network)));
+        if (c.StateVersion >= StateVersions.Guests) c.Refusal = new(Number: c.State.DateOf(EndOfActor(c, network)));
         return Code.RoleRequired;
     }
 }

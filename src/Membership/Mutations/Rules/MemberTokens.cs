@@ -1,5 +1,4 @@
 using Membership.Events;
-using Membership.Former;
 using Membership.State;
 
 namespace Membership.Mutations;
@@ -9,23 +8,17 @@ namespace Membership.Mutations;
 internal static class MemberTokens
 {
     /// <summary>Returns a token that the actor sets now. A network's admin token acts for the node that has set it.</summary>
-    public static VersionedVerifier New(MutationContext c, Network network, TokenVerifier token) => new(c.Revision, token)
+    public static VersionedVerifier New(MutationContext c, Network network, TokenVerifier token)
     {
-        Setter = !ImposedEnd.RecordsSetters(c) ? default : c.Actor.Kind == ActorKind.NetworkAdmin ? network.AdminToken!.Value.Setter : c.Actor.Node,
-    };
+        if (c.StateVersion < StateVersions.ImposedEnds) return new(c.Revision, token);
+        var setter = c.Actor.Kind == ActorKind.NetworkAdmin ? network.AdminToken!.Value.Setter : c.Actor.Node;
+        return new(c.Revision, token) { Setter = setter };
+    }
 
     /// <summary>Returns true when the tokens of a member end with its present departure.</summary>
     /// <remarks>After a guest has gone, nothing would revoke its tokens at its expiry. Paused tokens must not resume, either.</remarks>
     public static bool EndWithDeparture(MutationContext c, NetworkId network, NodeId node) =>
         Guest.EndOf(c, network, node) != EndTables.Never || c.State.Tables.HaveTokensExpired(network, node) || c.State.Tables.IsSuspended(network, node);
-
-    /// <summary>The rule of state version 12, in which a guest's tokens survive if a caller that is not a guest removes it.</summary>
-    public static bool EndWithDepartureInVersion12(MutationContext c, NetworkId network, NodeId node)
-    {
-        if (c.State.Tables.HaveTokensExpired(network, node) || c.State.Tables.IsSuspended(network, node)) return true;
-        if (Guest.EndOf(c, network, node) == EndTables.Never) return false;
-        return Guest.EndOfActor(c, network) != EndTables.Never;
-    }
 
     /// <summary>Revokes the tokens that a member has set, and the join keys that they have created.</summary>
     public static void Revoke(MutationContext c, NetworkId id, NodeId node)

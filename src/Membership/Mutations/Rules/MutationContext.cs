@@ -16,6 +16,8 @@ internal sealed class MutationContext(Draft state)
 
     public Limits Limits => State.Limits;
 
+    public uint StateVersion => State.StateVersion;
+
     /// <summary>Cluster time, in Unix ms.</summary>
     public long Now => State.Now;
 
@@ -35,9 +37,6 @@ internal sealed class MutationContext(Draft state)
     /// <summary>The last changes of the objects in a transaction's conditions, before the held records that it names were removed; otherwise null.</summary>
     public ulong?[]? ChangesBeforeRemoval { get; set; }
 
-    /// <summary>True while the state version has the rules of the namespace <c>Former</c> for join keys and imposed expiries.</summary>
-    public bool HasFormerRules => State.Header.StateVersion < StateVersions.Guests;
-
     /// <summary>The actor as the setter of tags, an expiry or a lifetime.</summary>
     public Setter ActorAsSetter => Recorded(Actor.Kind switch
     {
@@ -56,7 +55,7 @@ internal sealed class MutationContext(Draft state)
     public bool HasEvents => _own.Count + _removedInvites.Count + _ownerChanges.Count + _ordered.Count > 0;
 
     /// <summary>Returns a setter as the state version records it.</summary>
-    public Setter Recorded(Setter setter) => HasFormerRules ? default : setter;
+    public Setter Recorded(Setter setter) => StateVersion >= StateVersions.Guests ? setter : default;
 
     public void Begin(Actor actor)
     {

@@ -27,7 +27,7 @@ internal static class JoinRules
     {
         JoinRule.Open => Code.Ok,
         JoinRule.Token => hasToken ? Code.Ok : Code.TokenRequired,
-        JoinRule.Approval when c.State.Header.StateVersion < StateVersions.Lifetimes => Code.JoinRuleInvalid,
+        JoinRule.Approval when c.StateVersion < StateVersions.Lifetimes => Code.JoinRuleInvalid,
         JoinRule.Invite or JoinRule.Approval => enterprise ? Code.Ok : Code.EnterpriseRequired,
         _ => Code.JoinRuleInvalid,
     };

@@ -6,8 +6,6 @@ namespace Membership.Mutations;
 /// <remarks>Source: reference/data.md.</remarks>
 internal static class NetworkIds
 {
-    private const uint SkippedSinceVersion = 4;
-
     /// <summary>Assigns an id. Returns false and changes nothing when all ids are in use.</summary>
     public static bool TryTake(MutationContext c, out NetworkId id)
     {
@@ -28,7 +26,7 @@ internal static class NetworkIds
     // Finds an id that a restore has skipped. Such an id belongs neither to a network nor to the freed ids.
     private static bool TryFindSkipped(MutationContext c, out NetworkId id)
     {
-        var hasSkipped = c.State.Header.StateVersion >= SkippedSinceVersion && c.State.Tables.Networks.Count < c.Limits.MaxNetworkId;
+        var hasSkipped = c.StateVersion >= StateVersions.SkippedIds && c.State.Tables.Networks.Count < c.Limits.MaxNetworkId;
         for (var number = 1; hasSkipped && number <= c.Limits.MaxNetworkId; number++)
         {
             if (!c.State.Tables.Networks.ContainsKey(id = new((ushort)number))) return true;

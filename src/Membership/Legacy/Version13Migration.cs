@@ -1,4 +1,6 @@
-namespace Membership.State;
+using Membership.State;
+
+namespace Membership.Legacy;
 
 /// <summary>Copies the expiries in removals at the upgrade to state version 13, so that machines that are away at that moment keep them.</summary>
 internal static class Version13Migration

@@ -1,26 +1,26 @@
 using Membership.Mutations;
 using Membership.State;
 
-namespace Membership.Former;
+namespace Membership.Legacy;
 
 /// <summary>In state version 11, gives the lifetimes and tags of a join key to a registered node that enrols with it.</summary>
 /// <remarks>
 /// The node gets what a new machine would get. But a key is only about plain members of one network. So it changes no end of an owner or an admin, and not the
 /// lifetime of a node that has other networks.
 /// </remarks>
-internal static class FormerKeyTerms
+internal static class Version11KeyTerms
 {
     /// <summary>Lets a key take effect for a member, and spends a use. Returns false, and changes nothing, if a part of it must not take effect.</summary>
     public static bool TryReplace(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id, Node node)
     {
         var network = name.Network;
         c.State.TryGetMember(network, id, out var member);
-        var end = Math.Min(FormerJoinKeys.EndOfMember(c, name, key, node), ImposedEnd.Of(c, network, key.Creator));
+        var end = Math.Min(Version11JoinKeys.EndOfMember(c, name, key, node), Version11Expiry.Of(c, network, key.Creator));
         if ((member.Role != Role.Member && end != c.State.Tables.Ends.OwnEndOf(network, id)) || !TrySetLifetime(c, network, key, id)) return false;
 
         TagChange.Set(c, network, id, member, key.Tags, setter: default);
         SetMemberExpiry.Set(c, network, id, new(end), setter: default);
-        FormerJoinKeys.Spend(c, name, key, id);
+        Version11JoinKeys.Spend(c, name, key, id);
         return true;
     }
 

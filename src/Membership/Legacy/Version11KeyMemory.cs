@@ -1,11 +1,11 @@
 using Membership.Mutations;
 using Membership.State;
 
-namespace Membership.Former;
+namespace Membership.Legacy;
 
 /// <summary>Before state version 12, remembers until when a join key may admit a machine again.</summary>
 /// <remarks>The record of a node holds this memory. When the node is removed, the memory passes to its key pairs.</remarks>
-internal static class JoinKeyMemory
+internal static class Version11KeyMemory
 {
     private const long Removed = RemovedPair.AtOnce;
 
@@ -14,7 +14,10 @@ internal static class JoinKeyMemory
     {
         foreach (var used in node?.UsedJoinKeys ?? [])
         {
-            if (used.Name == name) return !ImposedEnd.Binds(c) ? Removed : key.HasAdmittedNobody ? EndTables.Never : key.Enrols ? Removed : used.End;
+            if (used.Name != name) continue;
+            if (c.StateVersion <= 10) return Removed;
+            if (key.HasAdmittedNobody) return EndTables.Never;
+            return key.Enrols ? Removed : used.End;
         }
 
         return PairsOf(c, pair).Min(held => c.State.Tables.Joins.RemovedPairs.TryGetValue(new(name, held), out var removed) ? removed.End : EndTables.Never);
@@ -23,14 +26,14 @@ internal static class JoinKeyMemory
     /// <summary>Records that a member has joined or enrolled with a key.</summary>
     public static void NoteUse(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
-        if (key.Enrols || ImposedEnd.Binds(c)) UsedKeys.Note(c.State, id, name, key.Enrols);
+        if (key.Enrols || c.StateVersion == 11) UsedKeys.Note(c.State, id, name, key.Enrols);
     }
 
     /// <summary>Records the end of a member that is about to be removed from its network.</summary>
     public static void NoteDeparture(MutationContext c, NetworkId network, NodeId id)
     {
-        if (!ImposedEnd.Binds(c) || !c.State.TryGetNode(id, out var node) || !node.UsedJoinKeys.Any(used => used.Name.Network == network)) return;
-        var date = ImposedEnd.DateOf(c, network, id);
+        if (!c.State.TryGetNode(id, out var node) || !node.UsedJoinKeys.Any(used => used.Name.Network == network)) return;
+        var date = Version11Expiry.DateOf(c, network, id);
         c.State.PutNode(id, node with
         {
             UsedJoinKeys = [.. node.UsedJoinKeys.Select(used => used.Name.Network == network ? used with { End = EndAfter(c, used.Name, id, date) } : used)],
@@ -40,7 +43,6 @@ internal static class JoinKeyMemory
     /// <summary>Passes the memory of a node that is about to be removed to its current and former key pairs.</summary>
     public static void NoteDeregistration(MutationContext c, NodeId id, Node node)
     {
-        if (!ImposedEnd.Binds(c)) return;
         foreach (var (name, _, left) in node.UsedJoinKeys)
         {
             if (!c.State.TryGetJoinKey(name, out var key) || key.HasAdmittedNobody) continue;

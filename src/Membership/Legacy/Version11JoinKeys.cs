@@ -2,16 +2,16 @@ using Membership.Events;
 using Membership.Mutations;
 using Membership.State;
 
-namespace Membership.Former;
+namespace Membership.Legacy;
 
 /// <summary><c>join_with_key</c> and <c>enrol_node</c> before state version 12.</summary>
-internal static class FormerJoinKeys
+internal static class Version11JoinKeys
 {
     /// <summary>Continues <c>join_with_key</c> after the checks of the actor and the node.</summary>
     public static Code Join(MutationContext c, JoinWithKey request, Node node)
     {
         var isMember = c.State.TryGetNetwork(request.Network, out var network) && c.State.IsMember(request.Network, request.Node);
-        if (isMember && c.State.Header.StateVersion >= StateVersions.MemberBeforeKey) return Code.AlreadyMember;
+        if (isMember && c.StateVersion >= StateVersions.MemberBeforeKey) return Code.AlreadyMember;
         var name = new JoinKeyName(request.Network, request.KeyId);
         if (Find(c, name, request.Proof, node.PublicKey, node) is not { } key) return Code.JoinTokenInvalid;
         if (isMember) return Code.AlreadyMember;
@@ -26,7 +26,7 @@ internal static class FormerJoinKeys
     {
         var name = new JoinKeyName(request.Network, request.KeyId);
         var isMember = c.State.TryGetNetwork(name.Network, out var network) && c.State.IsMember(name.Network, id);
-        var hasTerms = c.State.Header.StateVersion >= StateVersions.EnrollingAgain;
+        var hasTerms = c.StateVersion == 11;
         var isApplied = true;
         if (Find(c, name, request.Proof, request.PublicKey, known) is not { Enrols: true } key)
         {
@@ -35,15 +35,15 @@ internal static class FormerJoinKeys
         }
         else if (isMember)
         {
-            if (hasTerms) isApplied = FormerKeyTerms.TryReplace(c, name, key, id, known!);
-            else JoinKeyMemory.NoteUse(c, name, key, id);
+            if (hasTerms) isApplied = Version11KeyTerms.TryReplace(c, name, key, id, known!);
+            else Version11KeyMemory.NoteUse(c, name, key, id);
         }
         else
         {
             if (Admission.CheckRoom(c, network, id) is var room and not Code.Ok) return room;
             if (known is null && request.Register(c, key.NodeLifetimeS, out id) is var code and not Code.Ok) return code;
             Admit(c, name, key, id);
-            if (hasTerms) isApplied = FormerKeyTerms.TrySetLifetime(c, name.Network, key, id);
+            if (hasTerms) isApplied = Version11KeyTerms.TrySetLifetime(c, name.Network, key, id);
         }
 
         return request.RenewAndAnswer(c, id, isMember, isApplied || !hasTerms);
@@ -51,17 +51,17 @@ internal static class FormerJoinKeys
 
     /// <summary>Returns the expiry that a key gives a node now, apart from the imposed end of its creator.</summary>
     public static long EndOfMember(MutationContext c, JoinKeyName name, JoinKeyRow key, Node node) =>
-        Math.Min(c.State.EndIn(key.MemberLifetimeS * 1000L), JoinKeyMemory.EndOf(c, name, key, node.PublicKey, node));
+        Math.Min(c.State.EndIn(key.MemberLifetimeS * 1000L), Version11KeyMemory.EndOf(c, name, key, node.PublicKey, node));
 
     /// <summary>Counts a use of a key by a member.</summary>
     public static void Spend(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
         JoinKeyUse.Spend(c, name, key);
-        JoinKeyMemory.NoteUse(c, name, key, id);
+        Version11KeyMemory.NoteUse(c, name, key, id);
     }
 
     private static JoinKeyRow? Find(MutationContext c, JoinKeyName name, TokenMac proof, PublicKey pair, Node? node) =>
-        JoinKeyUse.FindValid(c, name, proof) is { } key && JoinKeyMemory.EndOf(c, name, key, pair, node) > c.Now ? key : null;
+        JoinKeyUse.FindValid(c, name, proof) is { } key && Version11KeyMemory.EndOf(c, name, key, pair, node) > c.Now ? key : null;
 
     private static void Admit(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {

@@ -1,9 +1,9 @@
 using Membership.State;
 
-namespace Membership.Former;
+namespace Membership.Legacy;
 
 /// <summary>Turns the memory of join keys into removals, when the state rises to version 12.</summary>
-internal static class RemovalMigration
+internal static class Version12Migration
 {
     public static void Run(Draft state)
     {

@@ -1,14 +1,14 @@
 using Membership.Collections;
 using Membership.State;
 
-namespace Membership.Former;
+namespace Membership.Legacy;
 
-/// <summary>Finds the successor of an owner before state version 12. Since version 9, members that never expire come before all others.</summary>
-internal static class FormerSuccession
+/// <summary>In state versions 9 to 11, members that never expire succeed an owner before all others, even before admins.</summary>
+internal static class Version11Succession
 {
-    public static NodeId Find(in Tables t, NetworkId network) => t.Ends.AreDates && Succession.HasLasting(t, network)
+    public static NodeId Find(in Tables t, NetworkId network) => Succession.HasLasting(t, network)
         ? FindLasting(t, network, t.AdminsByJoin) ?? FindLasting(t, network, t.MembersByJoin) ?? default
-        : Succession.FindLive(t, network, t.AdminsByJoin) ?? Succession.FindLive(t, network, t.MembersByJoin) ?? default;
+        : Version8Succession.Find(t, network);
 
     private static NodeId? FindLasting(in Tables t, NetworkId network, in OrderedMap<JoinKey, NodeId> candidates)
     {
