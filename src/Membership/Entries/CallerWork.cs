@@ -19,9 +19,6 @@ public readonly record struct CallerWork(Actor Actor, int Units, long Time)
     // A large mutation delays all later ones, so its further units count twice.
     private const int SmallUnitsMax = 200;
 
-    // The replica that accepts the request checks each new public key.
-    private const int UnitsOfNewKey = 20;
-
     /// <summary>The records that the mutation has added to the two trails. A large audit record counts for more than one.</summary>
     internal double TrailRecords { get; init; }
 
@@ -31,14 +28,7 @@ public readonly record struct CallerWork(Actor Actor, int Units, long Time)
     /// <param name="edits">The edits of the mutation.</param>
     internal static int UnitsOf(Mutation? mutation, int bytes, in EditCount edits)
     {
-        var units = Math.Max(UnitsOf(mutation), Math.Max(edits.Added, edits.Removed)) + (int)((bytes + edits.Bytes) / BytesOfUnit);
+        var units = Math.Max(mutation?.WorkUnits ?? 1, Math.Max(edits.Added, edits.Removed)) + (int)((bytes + edits.Bytes) / BytesOfUnit);
         return units + Math.Max(0, units - SmallUnitsMax);
     }
-
-    private static int UnitsOf(Mutation? mutation) => mutation switch
-    {
-        RegisterNode or EnrolNode or RotateNodeKey => UnitsOfNewKey,
-        RunTransaction transaction => Math.Max(1, transaction.Conditions.Length + transaction.Steps.Sum(static step => UnitsOf(step.Mutation))),
-        _ => 1,
-    };
 }

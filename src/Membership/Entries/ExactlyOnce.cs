@@ -99,12 +99,8 @@ internal static class ExactlyOnce
     public static bool IsFreshAndCurrent(MutationContext c, in ProposalHeader header) => CheckFreshness(c, header) == Code.Ok && ActorGate.IsCurrent(c);
 
     /// <summary>Returns the request id that the events of a mutation show.</summary>
-    /// <remarks>A repetition gets the text of a join key, so the id of such a request must stay as secret as the key.</remarks>
     public static RequestId ShownId(MutationContext c, RequestId id, Mutation mutation) =>
-        CreatesJoinKey(mutation) && c.StateVersion >= StateVersions.Repetitions ? new(Client: 0, c.Revision) : id;
-
-    private static bool CreatesJoinKey(Mutation mutation) =>
-        mutation is CreateJoinKey || (mutation is RunTransaction { Steps: var steps } && steps.Any(static step => step.Mutation is CreateJoinKey));
+        mutation.ReturnsSecret && c.StateVersion >= StateVersions.Repetitions ? new(Client: 0, c.Revision) : id;
 
     private static void StoreInSession(MutationContext c, in SessionKey key, in ProposalHeader header, Session? admitted, StoredOutcome stored)
     {

@@ -150,7 +150,7 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
                 ? HolderOf(earlier)
                 : named;
             RemoveNode(node);
-            foreach (var network in AffectsAllNetworks(mutation) ? Departure.NetworksOf(c, node) : _networks)
+            foreach (var network in mutation.AffectsAllNetworks(c.State) ? Departure.NetworksOf(c, node) : _networks)
                 RemoveScope(new(network, node), actor);
         }
 
@@ -161,10 +161,6 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
         var content = UniqueKey.Of(new(value.Scope, value.Name), value.Content.Bytes.ToArray());
         if (c.State.Tables.Values.Unique.TryGetValue(content, out var place)) RemoveScope(new ValueKey(place, value.Name).Scope, actor);
     }
-
-    // The expiry and the suspension of a node decide whether it succeeds an owner. A successor that queries have already shown must keep its role.
-    private bool AffectsAllNetworks(Mutation mutation) =>
-        mutation is DeregisterNode or SetExternalId or SetNodeSuspended || (mutation is SetNodeExpiry or SetNodeEphemeral && Ends.AreDates);
 
     // Finds the ids in the fields by encoding and decoding them, so that no mutation needs code for this.
     private void CollectIds(Mutation mutation)

@@ -45,6 +45,8 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
         return new(FieldFormats.ReadScope(ref r), r.ReadText(), r.ReadUInt32(), r.ReadUInt32());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => state.Tables.Values.Rows.ContainsKey(new(Scope, Name)) ? CapacityNeed.Outcome : CapacityNeed.Growth;
+
     internal override Code Apply(MutationContext c)
     {
         if (ValueGate.Check(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;

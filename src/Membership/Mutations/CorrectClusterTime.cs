@@ -31,6 +31,8 @@ public sealed record CorrectClusterTime : Mutation
 
     internal static CorrectClusterTime Read(ref FieldReader r) => new() { Confirms = r.ReadArrayHeaderOfOneMore(0, since: StateVersions.Dates) && r.ReadBoolean() };
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Outcome;
+
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.Admin(c) is var code and not Code.Ok) return code;

@@ -46,6 +46,8 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
 
     internal override uint FieldsSinceVersion => Enrols ? StateVersions.Enrolment : 0;
 
+    internal override bool ReturnsSecret => true;
+
     internal override ShapeFault? CheckShape()
     {
         if (KeyId is 0 or uint.MaxValue || Verifier.Mac.Bytes.IsEmpty) return new(Code.InvalidArgument, "key_id");
@@ -88,6 +90,8 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
 
     // The replica then proposes the mutation again, with another random id.
     internal override bool HasStaleProof(MutationContext c) => c.State.TryGetJoinKey(new(Network, KeyId), out _);
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Growth;
 
     internal override Code Apply(MutationContext c)
     {

@@ -81,6 +81,8 @@ public sealed record CreateNetwork : Mutation
         };
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Growth;
+
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.Admin(c) is var actor and not Code.Ok) return actor;

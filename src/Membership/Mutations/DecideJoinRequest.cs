@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -34,6 +35,8 @@ public sealed record DecideJoinRequest(NetworkId Network, NodeId Target, bool Ap
         r.ReadArrayHeaderOf(4);
         return new(r.ReadNetworkId(), r.ReadNodeId(), r.ReadBoolean(), r.ReadOptionalNodeId());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => Approve ? CapacityNeed.Growth : CapacityNeed.Removal;
 
     internal override Code Apply(MutationContext c)
     {

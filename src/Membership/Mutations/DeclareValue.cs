@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -30,6 +31,13 @@ public sealed record DeclareValue(ValueDeclaration Declaration) : Mutation
     internal override void WriteFields(ref FieldWriter w) => FieldFormats.Write(ref w, Declaration);
 
     internal static DeclareValue Read(ref FieldReader r) => new(FieldFormats.ReadDeclaration(ref r));
+
+    internal override CapacityNeed NeedIn(Draft state)
+    {
+        if (Declaration.IsDefault) return CapacityNeed.Removal;
+        if (state.Tables.Values.DeclarationOf(Declaration.Name) is not null) return CapacityNeed.Outcome;
+        return CursorValue.IsName(Declaration.Name) ? CapacityNeed.Reserve : CapacityNeed.Growth;
+    }
 
     internal override Code Apply(MutationContext c)
     {

@@ -3,6 +3,7 @@ using Membership.Events;
 using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -31,6 +32,8 @@ public sealed record DeleteNetwork(NetworkId Network, NodeId? Node = null) : Mut
         r.ReadArrayHeaderOf(2);
         return new(r.ReadNetworkId(), r.ReadOptionalNodeId());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Removal;
 
     internal override Code Apply(MutationContext c)
     {

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -35,6 +36,10 @@ public sealed record DeregisterNode(NodeId Node) : Mutation
         var hasFlag = r.ReadArrayHeaderOfOneMore(1, since: StateVersions.Guests);
         return new(r.ReadNodeId()) { AllowReturn = hasFlag && r.ReadBoolean() };
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Removal;
+
+    internal override bool AffectsAllNetworks(Draft state) => true;
 
     internal override Code Apply(MutationContext c)
     {

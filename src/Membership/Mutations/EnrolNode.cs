@@ -29,6 +29,8 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
 
     private JoinKeyName KeyName => new(Network, KeyId);
 
+    internal override int WorkUnits => WorkUnitsOfNewKey;
+
     internal override ShapeFault? CheckShape() => Proof.Bytes.IsEmpty ? new(Code.InvalidArgument, "key") : ShapeFault.Network(Network);
 
     internal override void WriteFields(ref FieldWriter w)
@@ -46,6 +48,9 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         r.ReadArrayHeaderOf(5);
         return new(r.ReadPublicKey(), r.ReadNetworkId(), r.ReadUInt32(), r.ReadTokenMac(), FieldFormats.ReadVerdict(ref r, Code.KeyInvalid, Code.SignatureInvalid));
     }
+
+    internal override CapacityNeed NeedIn(Draft state) =>
+        state.TryGetKeyHolder(PublicKey, out var holder) && state.IsMember(Network, holder.Node) ? CapacityNeed.Outcome : CapacityNeed.Growth;
 
     internal override Code Apply(MutationContext c)
     {

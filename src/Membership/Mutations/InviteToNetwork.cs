@@ -36,6 +36,8 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
         return new(r.ReadNetworkId(), r.ReadNodeId(), r.ReadNodeId());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Growth;
+
     internal override Code Apply(MutationContext c)
     {
         if (Inviter == Target) return Code.SelfInvite;

@@ -50,6 +50,8 @@ public sealed record JoinNetwork(NodeId Node, NetworkId Network, TokenProof? Pro
         && network.JoinToken is { } token
         && token.Version != proof.Version;
 
+    internal override CapacityNeed NeedIn(Draft state) => state.IsMember(Network, Node) ? CapacityNeed.Outcome : CapacityNeed.Growth;
+
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;

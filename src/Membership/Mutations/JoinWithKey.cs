@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -35,6 +36,8 @@ public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, Tok
         r.ReadArrayHeaderOf(4);
         return new(r.ReadNodeId(), r.ReadNetworkId(), r.ReadUInt32(), r.ReadTokenMac());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => state.IsMember(Network, Node) ? CapacityNeed.Outcome : CapacityNeed.Growth;
 
     internal override Code Apply(MutationContext c)
     {

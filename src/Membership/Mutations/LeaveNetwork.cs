@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -33,6 +34,8 @@ public sealed record LeaveNetwork(NodeId Node, NetworkId Network) : Mutation
         r.ReadArrayHeaderOf(2);
         return new(r.ReadNodeId(), r.ReadNetworkId());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Removal;
 
     internal override Code Apply(MutationContext c)
     {

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -30,6 +31,8 @@ public sealed record LiftRemoval(NetworkId Network, PublicKey PublicKey) : Mutat
         r.ReadArrayHeaderOf(2);
         return new(r.ReadNetworkId(), r.ReadPublicKey());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Removal;
 
     internal override Code Apply(MutationContext c)
     {

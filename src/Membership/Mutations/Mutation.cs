@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -12,6 +13,9 @@ namespace Membership;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Mutation
 {
+    /// <summary>The work of validating a new public key, which falls to the replica that accepts the request.</summary>
+    private protected const int WorkUnitsOfNewKey = 20;
+
     /// <summary>The kind of this mutation.</summary>
     public abstract MutationKind Kind { get; }
 
@@ -43,6 +47,12 @@ public abstract record Mutation
     /// <summary>The key to which the mutation gives a node; null for none. This key may sign the request, and later steps may name its node.</summary>
     internal virtual PublicKey? RegisteredKey => null;
 
+    /// <summary>The minimum that the mutation is charged against its caller's work budget.</summary>
+    internal virtual int WorkUnits => 1;
+
+    /// <summary>True when the response contains a secret. A retry returns it again, so events must not reveal the request id.</summary>
+    internal virtual bool ReturnsSecret => false;
+
     /// <summary>Returns the first fault that does not depend on the state, such as node 0 or the backbone; null when there is none.</summary>
     internal virtual ShapeFault? CheckShape() => null;
 
@@ -51,6 +61,13 @@ public abstract record Mutation
 
     /// <summary>Writes the fields as one array.</summary>
     internal abstract void WriteFields(ref FieldWriter w);
+
+    /// <summary>Returns what the mutation would add to this state, which decides whether it still runs when the state is full.</summary>
+    internal abstract CapacityNeed NeedIn(Draft state);
+
+    /// <summary>Returns true when the mutation can change roles or succession in all networks of its node, so that these must be swept first.</summary>
+    /// <remarks>Otherwise, a successor that queries have already shown could lose its role.</remarks>
+    internal virtual bool AffectsAllNetworks(Draft state) => false;
 
     /// <summary>
     /// Checks everything in the order of the command's page, then changes the state and emits the events. When a check fails, returns its code

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -25,6 +26,8 @@ public sealed record PromoteMember(NetworkId Network, NodeId Target, NodeId? Nod
         var (network, target, node) = TargetFields.Read(ref r);
         return new(network, target, node);
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
 
     internal override Code Apply(MutationContext c)
     {

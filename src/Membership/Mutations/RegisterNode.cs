@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -24,6 +25,8 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
 
     internal override PublicKey? RegisteredKey => PublicKey;
 
+    internal override int WorkUnits => WorkUnitsOfNewKey;
+
     internal override ShapeFault? CheckShape() => ShapeFault.Text(ExternalId ?? "", "external_id");
 
     internal override void WriteFields(ref FieldWriter w)
@@ -41,6 +44,8 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
         if (hasFlag && r.StateVersion < StateVersions.NewKeys) throw new FormatViolationException("wrong number of fields");
         return new(r.ReadPublicKey(), r.ReadOptionalText(), FieldFormats.ReadVerdict(ref r, Code.KeyInvalid)) { RequireNew = hasFlag && r.ReadBoolean() };
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => state.TryGetKeyHolder(PublicKey, out _) ? CapacityNeed.Outcome : CapacityNeed.Growth;
 
     internal override Code Apply(MutationContext c)
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -29,6 +30,8 @@ public sealed record RemoveMemberTags(NetworkId Network, NodeId Target, Immutabl
         var (network, target, tags, node) = TagChange.Read(ref r);
         return new(network, target, tags, node);
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Removal;
 
     internal override Code Apply(MutationContext c) => Change.Apply(c, static (held, given) => held.RemoveRange(given, StringComparer.Ordinal));
 }

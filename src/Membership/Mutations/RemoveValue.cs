@@ -32,6 +32,8 @@ public sealed record RemoveValue(Scope Scope, string Name) : Mutation
         return new(FieldFormats.ReadScope(ref r), r.ReadText());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Removal;
+
     internal override Code Apply(MutationContext c)
     {
         if (ValueGate.Check(c, Scope, Name, out var declaration) is var gate and not Code.Ok) return gate;

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -32,6 +33,8 @@ public sealed record RenameNetwork(NetworkId Network, string Name, NodeId? Node 
         r.ReadArrayHeaderOf(3);
         return new(r.ReadNetworkId(), r.ReadText(), r.ReadOptionalNodeId());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Growth;
 
     internal override Code Apply(MutationContext c)
     {

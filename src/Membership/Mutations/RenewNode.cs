@@ -30,6 +30,8 @@ public sealed record RenewNode(NodeId Node) : Mutation
         return new(r.ReadNodeId());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Outcome;
+
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;

@@ -32,6 +32,8 @@ public sealed record RequestJoin(NodeId Node, NetworkId Network) : Mutation
         return new(r.ReadNodeId(), r.ReadNetworkId());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Growth;
+
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var actor and not Code.Ok) return actor;

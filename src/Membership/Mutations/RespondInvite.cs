@@ -34,6 +34,8 @@ public sealed record RespondInvite(NodeId Node, NetworkId Network, bool Accept) 
         return new(r.ReadNodeId(), r.ReadNetworkId(), r.ReadBoolean());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => Accept ? CapacityNeed.Growth : CapacityNeed.Removal;
+
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.NodeItself(c, Node) is var actor and not Code.Ok) return actor;

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -26,6 +27,8 @@ public sealed record RevokeInvite(NetworkId Network, NodeId Target, NodeId? Node
         var (network, target, node) = TargetFields.Read(ref r);
         return new(network, target, node);
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Removal;
 
     internal override Code Apply(MutationContext c)
     {

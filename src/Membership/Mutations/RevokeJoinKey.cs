@@ -34,6 +34,8 @@ public sealed record RevokeJoinKey(NetworkId Network, uint KeyId, NodeId? Node =
         return new(r.ReadNetworkId(), r.ReadUInt32(), r.ReadOptionalNodeId());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Removal;
+
     internal override Code Apply(MutationContext c)
     {
         if (RoleGate.OwnerOrAdmin(c, Network, Node, out _) is var gate and not Code.Ok) return gate;

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -23,6 +24,8 @@ public sealed record RotateNodeKey(NodeId Node, PublicKey PublicKey, Code Verdic
 
     internal override MutationSubject Subject => default;
 
+    internal override int WorkUnits => WorkUnitsOfNewKey;
+
     internal override ShapeFault? CheckShape() => ShapeFault.Node(Node, "node_id");
 
     internal override void WriteFields(ref FieldWriter w)
@@ -41,6 +44,8 @@ public sealed record RotateNodeKey(NodeId Node, PublicKey PublicKey, Code Verdic
             r.ReadPublicKey(),
             FieldFormats.ReadVerdict(ref r, Code.KeyInvalid, Code.SignatureInvalid));
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
 
     internal override Code Apply(MutationContext c)
     {

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -29,6 +30,8 @@ public sealed record RotateSigningKey(bool Revoke) : Mutation
         r.ReadArrayHeaderOf(1);
         return new(r.ReadBoolean());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Outcome;
 
     internal override Code Apply(MutationContext c)
     {

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -22,6 +23,10 @@ public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mut
         Steps.Select(static step => step.Network).Concat(Conditions.Select(static condition => condition.Scope.Network)).FirstOrDefault(static id => id is not null));
 
     internal override uint FieldsSinceVersion => Steps.IsDefaultOrEmpty ? 0 : Steps.Max(static step => step?.Mutation?.SinceVersion() ?? 0);
+
+    internal override int WorkUnits => Math.Max(1, Conditions.Length + Steps.Sum(static step => step.Mutation.WorkUnits));
+
+    internal override bool ReturnsSecret => Steps.Any(static step => step.Mutation.ReturnsSecret);
 
     internal override ShapeFault? CheckShape()
     {
@@ -68,6 +73,8 @@ public sealed record RunTransaction(ImmutableArray<TransactionStep> Steps) : Mut
 
     internal override bool HasStaleProof(MutationContext c) =>
         Steps.Any(step => step is { NetworkFrom: null, Mutation: JoinNetwork { Proof.Version: not TokenProof.OfEarlierStep } join } && join.HasStaleProof(c));
+
+    internal override CapacityNeed NeedIn(Draft state) => Steps.IsEmpty ? CapacityNeed.Outcome : Steps.Max(step => step.Mutation.NeedIn(state));
 
     internal override Code Apply(MutationContext c)
     {

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -39,6 +40,8 @@ public sealed record SetExprPolicy(
             FieldFormats.ReadVerdict(ref r, Code.ExprPolicyInvalid),
             r.ReadOptionalNodeId());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => Document.IsEmpty ? CapacityNeed.Removal : CapacityNeed.Growth;
 
     internal override Code Apply(MutationContext c)
     {

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -30,6 +31,10 @@ public sealed record SetExternalId(NodeId Node, string ExternalId) : Mutation
         r.ReadArrayHeaderOf(2);
         return new(r.ReadNodeId(), r.ReadText());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Growth;
+
+    internal override bool AffectsAllNetworks(Draft state) => true;
 
     internal override Code Apply(MutationContext c)
     {

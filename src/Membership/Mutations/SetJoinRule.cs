@@ -44,6 +44,8 @@ public sealed record SetJoinRule(NetworkId Network, JoinRule JoinRule, TokenVeri
         return new(r.ReadNetworkId(), (JoinRule)r.ReadByte(), FieldFormats.ReadOptionalVerifier(ref r), r.ReadOptionalNodeId());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
+
     internal override Code Apply(MutationContext c)
     {
         if (RoleGate.Owner(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;

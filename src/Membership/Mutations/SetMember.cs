@@ -33,6 +33,8 @@ public sealed record SetMember(NetworkId Network, NodeId Target, Role Role) : Mu
         return new(r.ReadNetworkId(), r.ReadNodeId(), (Role)r.ReadByte());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => state.IsMember(Network, Target) ? CapacityNeed.Reserve : CapacityNeed.Growth;
+
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.Admin(c) is var actor and not Code.Ok) return actor;

@@ -38,6 +38,8 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
         return new(r.ReadNetworkId(), r.ReadNodeId(), FieldFormats.ReadExpiry(ref r), r.ReadOptionalNodeId());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
+
     internal override Code Apply(MutationContext c)
     {
         if (RoleGate.OwnerOrAdmin(c, Network, Node, out _) is var gate and not Code.Ok) return gate;

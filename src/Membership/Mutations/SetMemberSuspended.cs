@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -35,6 +36,8 @@ public sealed record SetMemberSuspended(NetworkId Network, NodeId Target, bool S
         r.ReadArrayHeaderOf(4);
         return new(r.ReadNetworkId(), r.ReadNodeId(), r.ReadBoolean(), r.ReadOptionalNodeId());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
 
     // The checks are those of a kick. But a member can be resumed after its network has lost the enterprise flag, and after it has become the owner.
     internal override Code Apply(MutationContext c)

@@ -37,6 +37,8 @@ public sealed record SetNetworkAdminToken(NetworkId Network, TokenVerifier? Toke
         return new(r.ReadNetworkId(), FieldFormats.ReadOptionalVerifier(ref r), r.ReadOptionalNodeId());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => Token is null ? CapacityNeed.Removal : CapacityNeed.Reserve;
+
     internal override Code Apply(MutationContext c)
     {
         if (RoleGate.Owner(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;

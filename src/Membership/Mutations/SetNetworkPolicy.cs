@@ -3,6 +3,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -63,6 +64,8 @@ public sealed record SetNetworkPolicy : Mutation
             Node = r.ReadOptionalNodeId(),
         };
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Growth;
 
     internal override Code Apply(MutationContext c)
     {

@@ -3,6 +3,7 @@ using Membership.Events;
 using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -34,6 +35,10 @@ public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
     }
 
     internal static bool IsLifetime(uint seconds, Limits limits) => seconds == 0 || (seconds >= limits.EphemeralLifetimeMinS && seconds <= limits.LifetimeMaxS);
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
+
+    internal override bool AffectsAllNetworks(Draft state) => state.StateVersion >= StateVersions.Dates;
 
     internal override Code Apply(MutationContext c)
     {

@@ -3,6 +3,7 @@ using Membership.Events;
 using Membership.Legacy;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -31,6 +32,10 @@ public sealed record SetNodeExpiry(NodeId Node, Expiry Expiry) : Mutation
         r.ReadArrayHeaderOf(3);
         return new(r.ReadNodeId(), FieldFormats.ReadExpiry(ref r));
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
+
+    internal override bool AffectsAllNetworks(Draft state) => state.StateVersion >= StateVersions.Dates;
 
     internal override Code Apply(MutationContext c)
     {

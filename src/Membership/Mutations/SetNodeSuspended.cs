@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -32,6 +33,10 @@ public sealed record SetNodeSuspended(NodeId Node, bool Suspended) : Mutation
         r.ReadArrayHeaderOf(2);
         return new(r.ReadNodeId(), r.ReadBoolean());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
+
+    internal override bool AffectsAllNetworks(Draft state) => true;
 
     internal override Code Apply(MutationContext c)
     {

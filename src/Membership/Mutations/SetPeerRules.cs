@@ -34,6 +34,8 @@ public sealed record SetPeerRules(NetworkId Network, PeerRules Rules, NodeId? No
         return new(r.ReadNetworkId(), PeerRecordFormat.ReadRules(ref r), r.ReadOptionalNodeId());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
+
     internal override Code Apply(MutationContext c)
     {
         if (RoleGate.OwnerOrAdmin(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;

@@ -50,6 +50,8 @@ public sealed record SetRbacPreassignments(NetworkId Network, ImmutableArray<Pre
         return new(network, roles.DrainToImmutable());
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => Roles.IsEmpty ? CapacityNeed.Removal : CapacityNeed.Growth;
+
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.Admin(c) is var actor and not Code.Ok) return actor;

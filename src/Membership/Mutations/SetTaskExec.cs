@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership;
 
@@ -30,6 +31,8 @@ public sealed record SetTaskExec(NodeId Node, bool Enabled) : Mutation
         r.ReadArrayHeaderOf(2);
         return new(r.ReadNodeId(), r.ReadBoolean());
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Outcome;
 
     internal override Code Apply(MutationContext c)
     {

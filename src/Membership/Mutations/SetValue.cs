@@ -43,6 +43,14 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
         };
     }
 
+    internal override CapacityNeed NeedIn(Draft state)
+    {
+        var size = Content.Bytes.Length;
+        if (state.Tables.Values.Rows.TryGetValue(new(Scope, Name), out var old) && size <= old.Bytes.Length) return CapacityNeed.Outcome;
+        var isCursor = Scope.IsCluster && size <= CursorValue.BytesMax && CursorValue.IsName(Name);
+        return isCursor ? CapacityNeed.Reserve : CapacityNeed.Growth;
+    }
+
     internal override Code Apply(MutationContext c) => ApplyFor(c, Kind);
 
     /// <summary>Stores the value for a command. The audit record of a quiet value names that command.</summary>

@@ -28,6 +28,8 @@ public sealed record TransferOwnership(NetworkId Network, NodeId NewOwner, NodeI
         return new(network, target, node);
     }
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Reserve;
+
     internal override Code Apply(MutationContext c)
     {
         if (RoleGate.Owner(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;

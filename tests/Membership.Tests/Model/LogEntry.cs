@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using Membership.Mutations;
 using Membership.Serialization;
+using Membership.State;
 
 namespace Membership.Tests.Model;
 
@@ -45,6 +46,8 @@ internal sealed record UnknownMutation : Mutation
 
     internal override void WriteFields(ref FieldWriter w) => w.WriteArrayHeader(0);
 
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Growth;
+
     internal override Code Apply(MutationContext c) => throw new InvalidOperationException("Only its encoded form is ever applied.");
 }
 
@@ -60,6 +63,8 @@ internal sealed record MalformedMutation : Mutation
         w.WriteArrayHeader(1);
         w.Write("no node");
     }
+
+    internal override CapacityNeed NeedIn(Draft state) => CapacityNeed.Growth;
 
     internal override Code Apply(MutationContext c) => throw new InvalidOperationException("Only its encoded form is ever applied.");
 }

@@ -243,7 +243,7 @@ internal sealed record PlantedFault(string Name, string File, string Original, s
         [
             new(
                 "rule: a full state refuses a kick", "Membership/Entries/StateRoom.cs", "NeedOf(c.State, mutation)",
-                "ON && mutation is KickMember ? Need.Growth : ..."),
+                "ON && mutation is KickMember ? CapacityNeed.Growth : ..."),
         ],
     };
 

@@ -66,7 +66,7 @@ internal static class CommonChecks
 /// <summary>Codes that any command of a kind can get, with their condition.</summary>
 internal sealed record CommonCheck(Code[] Codes, string When);
 
-/// <summary>The conditions for <c>state_full</c>. <c>StateRoom</c> decides which one a mutation has.</summary>
+/// <summary>The conditions for <c>state_full</c>. <c>Mutation.NeedIn</c> decides which one a mutation has.</summary>
 internal static class FullState
 {
     public const string Growth =
