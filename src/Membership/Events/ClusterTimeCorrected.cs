@@ -10,6 +10,12 @@ public sealed record ClusterTimeCorrected(long OldTime, long NewTime) : Event
 
     internal override EventSubjects Subjects => default;
 
+    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+
+    internal override PeerEffect PeerEffect => PeerEffect.Reset;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [Scope.Cluster];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(2);

@@ -15,6 +15,15 @@ public abstract record Event
     /// <summary>The network and the nodes that the event names.</summary>
     internal abstract EventSubjects Subjects { get; }
 
+    /// <summary>Who can watch the event. It must reveal no more than a query would.</summary>
+    internal abstract VisibleTo VisibleTo { get; }
+
+    /// <summary>What the event can change in a peer list.</summary>
+    internal abstract PeerEffect PeerEffect { get; }
+
+    /// <summary>The result of <see cref="MemberChanges.ChangedMembers"/>.</summary>
+    internal abstract IReadOnlyList<Scope> AffectedMembers { get; }
+
     /// <summary>
     /// Returns the attributes by name, as the audit trail stores them. A value is a <see cref="ulong"/>, <see cref="bool"/>, <see cref="string"/> or
     /// a list of these.

@@ -19,6 +19,14 @@ public readonly record struct EventSubjects(NetworkId? Network, NodeId Node, Nod
 
     /// <summary>Returns true when the event names this node.</summary>
     public bool Names(NodeId node) => !node.IsNobody && (Node == node || Named == node || AlsoNamed == node);
+
+    /// <summary>Returns each named node as a member of the network.</summary>
+    internal Scope[] ToMembers()
+    {
+        var network = Network;
+        NodeId[] nodes = [Node, Named, AlsoNamed];
+        return [.. nodes.Where(node => !node.IsNobody).Select(node => new Scope(network, node))];
+    }
 }
 
 /// <summary>

@@ -11,6 +11,12 @@ public sealed record MemberExpirySet(NetworkId Network, NodeId Target, uint Expi
 
     internal override EventSubjects Subjects => new(Network, Target);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(3);
@@ -30,6 +36,12 @@ public sealed record NodeExpirySet(NodeId Node, uint ExpiresAt) : Event
 
     internal override EventSubjects Subjects => new(null, Node);
 
+    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(2);
@@ -47,6 +59,12 @@ public sealed record NodeEphemeralSet(NodeId Node, uint LifetimeS) : Event
     public override string Action => "node.ephemeral_set";
 
     internal override EventSubjects Subjects => new(null, Node);
+
+    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {

@@ -11,6 +11,12 @@ public sealed record InviteCreated(NetworkId Network, NodeId Inviter, NodeId Tar
 
     internal override EventSubjects Subjects => new(Network, Target, Inviter);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkManagers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(3);
@@ -30,6 +36,12 @@ public sealed record InviteResponded(NodeId Node, NetworkId Network, bool Accept
     public override string Action => "invite.responded";
 
     internal override EventSubjects Subjects => new(Network, Node);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkManagers;
+
+    internal override PeerEffect PeerEffect => Accepted ? PeerEffect.AnyPeer : PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {
@@ -51,6 +63,12 @@ public sealed record InviteRevoked(NetworkId Network, NodeId Target, string Caus
 
     internal override EventSubjects Subjects => new(Network, Target);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkManagers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(3);
@@ -69,6 +87,12 @@ public sealed record InviteExpired(NetworkId Network, NodeId Target) : Event
     public override string Action => "invite.expired";
 
     internal override EventSubjects Subjects => new(Network, Target);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkManagers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {

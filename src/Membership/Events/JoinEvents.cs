@@ -33,6 +33,12 @@ public sealed record JoinKeyCreated(
 
     internal override EventSubjects Subjects => new(Network, default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkManagers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(Enrols ? 9 : 7);
@@ -60,6 +66,12 @@ public sealed record JoinKeyRemoved(NetworkId Network, uint KeyId, string Cause)
 
     internal override EventSubjects Subjects => new(Network, default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkManagers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(3);
@@ -79,6 +91,12 @@ public sealed record RemovalLifted(NetworkId Network, PublicKey PublicKey) : Eve
 
     internal override EventSubjects Subjects => new(Network, default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkManagers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(2);
@@ -96,6 +114,12 @@ public sealed record JoinRequestCreated(NetworkId Network, NodeId Node) : Event
     public override string Action => "join_request.created";
 
     internal override EventSubjects Subjects => new(Network, Node);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkManagers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {
@@ -115,6 +139,12 @@ public sealed record JoinRequestRemoved(NetworkId Network, NodeId Node, string C
     public override string Action => "join_request.removed";
 
     internal override EventSubjects Subjects => new(Network, Node);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkManagers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {

@@ -16,22 +16,6 @@ public static class MemberChanges
     public static IReadOnlyList<Scope> ChangedMembers(this Event happened)
     {
         ArgumentNullException.ThrowIfNull(happened);
-        return happened switch
-        {
-            NetworkJoined or NetworkLeft or MemberKicked => MembersIn(happened.Subjects),
-            MemberPromoted or MemberDemoted or MemberTagsChanged or MemberExpirySet => MembersIn(happened.Subjects),
-            NetworkCreated or OwnerChanged or OwnershipTransferred => MembersIn(happened.Subjects),
-            MemberSuspensionSet => MembersIn(happened.Subjects),
-            NodeSuspensionSet set => [Scope.Of(set.Node)],
-            NetworkDeleted deleted => [Scope.Of(deleted.Network)],
-            ClusterTimeCorrected => [Scope.Cluster],
-            _ => [],
-        };
-    }
-
-    private static Scope[] MembersIn(EventSubjects subjects)
-    {
-        NodeId[] nodes = [subjects.Node, subjects.Named, subjects.AlsoNamed];
-        return [.. nodes.Where(node => !node.IsNobody).Select(node => new Scope(subjects.Network, node))];
+        return happened.AffectedMembers;
     }
 }

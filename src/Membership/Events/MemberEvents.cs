@@ -16,6 +16,12 @@ public sealed record NetworkJoined(NodeId Node, NetworkId Network, Role Role) : 
 
     internal override EventSubjects Subjects => new(Network, Node);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(KeyId is null ? 3 : 4);
@@ -51,6 +57,12 @@ public sealed record NetworkLeft(NodeId Node, NetworkId Network) : Event
 
     internal override EventSubjects Subjects => new(Network, Node);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.ListedPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(2 + (Cause is null ? 0 : 1) + (OldTags is null ? 0 : 1));
@@ -83,6 +95,12 @@ public sealed record MemberKicked(NodeId Target, NetworkId Network, Role Role) :
     public override string ToString() => RecordContent<MemberKicked>.Print(this);
 
     internal override EventSubjects Subjects => new(Network, Target);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.ListedPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
 
     internal override void Describe(ref AttributeWriter attributes)
     {
@@ -117,6 +135,12 @@ public sealed record MemberTagsChanged(NetworkId Network, NodeId Target, Immutab
 
     internal override EventSubjects Subjects => new(Network, Target);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(OldTags is null ? 3 : 4);
@@ -139,6 +163,12 @@ public sealed record MemberPromoted(NetworkId Network, NodeId Target, Role OldRo
 
     internal override EventSubjects Subjects => new(Network, Target);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
+
     internal override void Describe(ref AttributeWriter attributes) =>
         RoleChangeCause.Describe(ref attributes, Network, Target, OldRole, Role.Admin, Cause);
 }
@@ -154,6 +184,12 @@ public sealed record MemberDemoted(NetworkId Network, NodeId Target, Role OldRol
     public override string Action => "member.demoted";
 
     internal override EventSubjects Subjects => new(Network, Target);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
 
     internal override void Describe(ref AttributeWriter attributes) =>
         RoleChangeCause.Describe(ref attributes, Network, Target, OldRole, Role.Member, Cause);

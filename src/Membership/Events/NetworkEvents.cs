@@ -15,6 +15,12 @@ public sealed record NetworkCreated(
 
     internal override EventSubjects Subjects => new(Network, default, Creator);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(6);
@@ -38,6 +44,12 @@ public sealed record NetworkDeleted(NetworkId Network, string Name, int Members,
     public override string Action => "network.deleted";
 
     internal override EventSubjects Subjects => new(Network, default);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.Reset;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [Scope.Of(Network)];
 
     /// <summary>The requesters that could see the network; null when unknown. Not an attribute of the event.</summary>
     public Audience? Audience { get; init; }
@@ -63,6 +75,12 @@ public sealed record NetworkRenamed(NetworkId Network, string OldName, string Ne
 
     internal override EventSubjects Subjects => new(Network, default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(3);
@@ -82,6 +100,12 @@ public sealed record NetworkEnterpriseChanged(NetworkId Network, bool Enterprise
     public override string Action => "network.enterprise_changed";
 
     internal override EventSubjects Subjects => new(Network, default);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {
@@ -104,6 +128,12 @@ public sealed record NetworkJoinRuleChanged(NetworkId Network, JoinRule OldRule,
 
     internal override EventSubjects Subjects => new(Network, default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(4);
@@ -123,6 +153,12 @@ public sealed record NetworkAdminTokenChanged(NetworkId Network) : Event
 
     internal override EventSubjects Subjects => new(Network, default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.Admins;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(1);
@@ -139,6 +175,12 @@ public sealed record ExprPolicySet(NetworkId Network, int Size) : Event
     public override string Action => "network.expr_policy_set";
 
     internal override EventSubjects Subjects => new(Network, default);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {
@@ -157,6 +199,12 @@ public sealed record ExprPolicyCleared(NetworkId Network) : Event
 
     internal override EventSubjects Subjects => new(Network, default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(1);
@@ -173,6 +221,12 @@ public sealed record PreAssignmentsSet(NetworkId Network, int Count) : Event
     public override string Action => "rbac.preassignments_set";
 
     internal override EventSubjects Subjects => new(Network, default);
+
+    internal override VisibleTo VisibleTo => VisibleTo.Admins;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {
@@ -193,6 +247,12 @@ public sealed record OwnerChanged(NetworkId Network, NodeId OldOwner, NodeId New
     public override string Action => "network.owner_changed";
 
     internal override EventSubjects Subjects => new(Network, default, OldOwner, NewOwner);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
 
     internal override void Describe(ref AttributeWriter attributes)
     {
@@ -215,6 +275,12 @@ public sealed record OwnershipTransferred(NetworkId Network, NodeId OldOwner, No
     public override string Action => "network.ownership_transferred";
 
     internal override EventSubjects Subjects => new(Network, default, OldOwner, NewOwner);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
 
     internal override void Describe(ref AttributeWriter attributes)
     {
@@ -246,6 +312,12 @@ public sealed record NetworkPolicyChanged(NetworkId Network, NetworkPolicy Old, 
     public override string Action => "network.policy_changed";
 
     internal override EventSubjects Subjects => new(Network, default);
+
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {

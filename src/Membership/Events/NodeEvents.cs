@@ -9,6 +9,12 @@ public sealed record NodeRegistered(NodeId Node) : Event
 
     internal override EventSubjects Subjects => new(null, Node);
 
+    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(1);
@@ -31,6 +37,12 @@ public sealed record NodeDeregistered(NodeId Node) : Event
 
     internal override EventSubjects Subjects => new(null, Node);
 
+    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+
+    internal override PeerEffect PeerEffect => PeerEffect.ListedPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(1 + (Networks is null ? 0 : 1) + (Cause is null ? 0 : 1));
@@ -50,6 +62,12 @@ public sealed record NodeKeyRotated(NodeId Node, uint KeyVersion) : Event
 
     internal override EventSubjects Subjects => new(null, Node);
 
+    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+
+    internal override PeerEffect PeerEffect => PeerEffect.ListedPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(2);
@@ -67,6 +85,12 @@ public sealed record ExternalIdSet(NodeId Node, string ExternalId) : Event
     public override string Action => "identity.external_id_set";
 
     internal override EventSubjects Subjects => new(null, Node);
+
+    internal override VisibleTo VisibleTo => VisibleTo.Node;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {
@@ -86,6 +110,12 @@ public sealed record TaskExecChanged(NodeId Node, bool OldEnabled, bool NewEnabl
     public override string Action => "task_exec.changed";
 
     internal override EventSubjects Subjects => new(null, Node);
+
+    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {

@@ -12,6 +12,12 @@ public sealed record PeerRulesChanged(NetworkId Network, PeerRules Rules) : Even
 
     internal override EventSubjects Subjects => new(Network, default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     /// <summary>Reads the attribute <c>pairs</c>; null when a text is not a pair.</summary>
     internal static PeerRules? ReadRules(ImmutableArray<string> texts)
     {
@@ -43,6 +49,12 @@ public sealed record MemberSuspensionSet(NetworkId Network, NodeId Target, bool 
 
     internal override EventSubjects Subjects => new(Network, Target);
 
+    internal override VisibleTo VisibleTo => VisibleTo.NetworkViewers;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => Subjects.ToMembers();
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(3);
@@ -61,6 +73,12 @@ public sealed record NodeSuspensionSet(NodeId Node, bool Suspended) : Event
     public override string Action => "node.suspension_set";
 
     internal override EventSubjects Subjects => new(null, Node);
+
+    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [Scope.Of(Node)];
 
     internal override void Describe(ref AttributeWriter attributes)
     {

@@ -17,6 +17,12 @@ public sealed record RequestRecorded(string Command, Scope Scope) : Event
 
     internal override EventSubjects Subjects => new(Scope.Network, Scope.Node ?? default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.Admins;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(1 + (Scope.Network is null ? 0 : 1) + (Scope.Node is null ? 0 : 1) + (Name is null ? 0 : 1));

@@ -10,6 +10,12 @@ public sealed record SigningKeyRotated(uint KeyId, bool Revoked) : Event
 
     internal override EventSubjects Subjects => default;
 
+    internal override VisibleTo VisibleTo => VisibleTo.Everyone;
+
+    internal override PeerEffect PeerEffect => PeerEffect.None;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(2);

@@ -7,6 +7,12 @@ public abstract record ValueEvent(Scope Scope, string Name) : Event
 {
     internal override EventSubjects Subjects => new(Scope.Network, Scope.Node ?? default);
 
+    internal override VisibleTo VisibleTo => VisibleTo.ValueReaders;
+
+    internal override PeerEffect PeerEffect => Scope.Node is null ? PeerEffect.None : PeerEffect.ListedPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
+
     internal override void Describe(ref AttributeWriter attributes)
     {
         attributes.Begin(1 + (Scope.Network is null ? 0 : 1) + (Scope.Node is null ? 0 : 1));
@@ -42,6 +48,12 @@ public sealed record ValueDeclared(ValueDeclaration Declaration) : Event
     public override string Action => "value.declared";
 
     internal override EventSubjects Subjects => default;
+
+    internal override VisibleTo VisibleTo => VisibleTo.Admins;
+
+    internal override PeerEffect PeerEffect => PeerEffect.AnyPeer;
+
+    internal override IReadOnlyList<Scope> AffectedMembers => [];
 
     internal override void Describe(ref AttributeWriter attributes)
     {

@@ -15,10 +15,7 @@ namespace Membership.Queries;
 internal static class PeerStream
 {
     /// <summary>Returns true for the kinds of events that can change a list of peers.</summary>
-    public static bool Follows(Event e) => e is NetworkJoined or NetworkLeft or MemberKicked or MemberTagsChanged or MemberPromoted or MemberDemoted
-        or OwnerChanged or OwnershipTransferred or MemberExpirySet or NetworkCreated or NetworkDeleted or InviteResponded { Accepted: true }
-        or NodeKeyRotated or NodeDeregistered or NodeExpirySet or NodeEphemeralSet or ValueEvent { Scope.Node: not null } or ValueDeclared
-        or ClusterTimeCorrected or PeerRulesChanged or MemberSuspensionSet or NodeSuspensionSet;
+    public static bool Follows(Event e) => e.PeerEffect != PeerEffect.None;
 
     /// <summary>Returns true for an event that changes or removes a node that a stream does not show. Such an event need not wake the stream.</summary>
     /// <param name="e">The event.</param>
@@ -26,7 +23,7 @@ internal static class PeerStream
     /// <param name="seen">The <see cref="PeerPage.Seen"/> of the stream's list.</param>
     public static bool IsOutOfSight(Event e, NodeId self, NodeId[]? seen)
     {
-        if (seen is null || e is not (ValueEvent or NodeKeyRotated or NetworkLeft or MemberKicked or NodeDeregistered)) return false;
+        if (seen is null || e.PeerEffect != PeerEffect.ListedPeer) return false;
         var node = e.Subjects.Node;
         return node != self && Array.BinarySearch(seen, node) < 0;
     }

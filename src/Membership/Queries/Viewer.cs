@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using Membership.Events;
 using Membership.State;
 
@@ -56,19 +57,15 @@ public sealed partial class Viewer
     {
         ArgumentNullException.ThrowIfNull(applied);
         if (IsAdmin) return true;
-        return applied.Event switch
+        return applied.Event.VisibleTo switch
         {
-            // Apart from admins, only the node itself can query its external id. The other properties of a node are public, and so is cluster time.
-            ExternalIdSet set => Is(set.Node),
-            NodeRegistered or NodeDeregistered or NodeKeyRotated or TaskExecChanged or ClusterTimeCorrected => true,
-            NodeExpirySet or NodeEphemeralSet or NodeSuspensionSet or SigningKeyRotated => true,
-
-            // Only admins can query the admin tokens and the pre-assigned roles of networks, and the declarations of values.
-            NetworkAdminTokenChanged or PreAssignmentsSet or ValueDeclared or RequestRecorded => false,
-            ValueEvent value => MayRead(value.Scope, value.Name) && (value.Scope.Network is null || MaySeeOfNetwork(applied, onlyIfManaged: false)),
-            InviteCreated or InviteResponded or InviteRevoked or InviteExpired => MaySeeOfNetwork(applied, onlyIfManaged: true),
-            JoinKeyCreated or JoinKeyRemoved or JoinRequestCreated or JoinRequestRemoved or RemovalLifted => MaySeeOfNetwork(applied, onlyIfManaged: true),
-            _ => MaySeeOfNetwork(applied, onlyIfManaged: false),
+            VisibleTo.Admins => false,
+            VisibleTo.Node => Is(applied.Event.Subjects.Node),
+            VisibleTo.NetworkManagers => MaySeeOfNetwork(applied, onlyIfManaged: true),
+            VisibleTo.NetworkViewers => MaySeeOfNetwork(applied, onlyIfManaged: false),
+            VisibleTo.ValueReaders => MaySeeValue(applied, (ValueEvent)applied.Event),
+            VisibleTo.Everyone => true,
+            _ => throw new UnreachableException(),
         };
     }
 
@@ -141,6 +138,9 @@ public sealed partial class Viewer
         if (_state.Tables.IsSuspended(network, actor.Node)) return Code.Suspended;
         return member.Role >= Role.Admin ? Code.Ok : Code.RoleRequired;
     }
+
+    private bool MaySeeValue(AppliedEvent applied, ValueEvent value) =>
+        MayRead(value.Scope, value.Name) && (value.Scope.Network is null || MaySeeOfNetwork(applied, onlyIfManaged: false));
 
     private bool MaySeeOfNetwork(AppliedEvent applied, bool onlyIfManaged)
     {
