@@ -36,6 +36,17 @@ internal sealed class AuditChain
         return _bytes.WrittenSpan;
     }
 
+    /// <summary>Writes the attributes of a record, and returns the writer for the next field.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static FieldWriter WriteAttributes(FieldWriter writer, Event happened, string? reason, string? person)
+    {
+        var attributes = new AttributeWriter(writer) { Further = (reason is null ? 0 : 1) + (person is null ? 0 : 1) };
+        happened.Describe(ref attributes);
+        if (reason is not null) attributes.Add("audit_reason"u8, reason);
+        if (person is not null) attributes.Add("on_behalf_of"u8, person);
+        return attributes.End();
+    }
+
     // Writes all fields except the last one.
     private FieldWriter Begin(ulong number, AppliedEvent applied, string? reason)
     {
@@ -50,11 +61,7 @@ internal sealed class AuditChain
         if (applied.RequestId is { } id) writer.Write(id);
         else writer.WriteNil();
         writer.Write(applied.Event.Action);
-        var attributes = new AttributeWriter(writer) { Further = (reason is null ? 0 : 1) + (applied.OnBehalfOf is null ? 0 : 1) };
-        applied.Event.Describe(ref attributes);
-        if (reason is not null) attributes.Add("audit_reason"u8, reason);
-        if (applied.OnBehalfOf is { } person) attributes.Add("on_behalf_of"u8, person);
-        return attributes.End();
+        return WriteAttributes(writer, applied.Event, reason, applied.OnBehalfOf);
     }
 }
 

@@ -26,6 +26,9 @@ internal ref struct FieldReader(ReadOnlyMemory<byte> input)
 
     public bool End => _reader.End;
 
+    /// <summary>The bytes after the current position.</summary>
+    public ReadOnlySpan<byte> Unread => _bytes[(int)_reader.Consumed..];
+
     private long Remaining => _bytes.Length - _reader.Consumed;
 
     /// <summary>

@@ -1,4 +1,7 @@
+using System.Buffers;
+using Membership.Audit;
 using Membership.Events;
+using Membership.Serialization;
 using Xunit;
 
 namespace Membership.Tests.Golden;
@@ -22,5 +25,33 @@ public sealed class EventReaderTests
         Assert.Null(new EventReader(attributes).Read("network.joined"));
         attributes["role"] = "guest";
         Assert.Null(new EventReader(attributes).Read("network.joined"));
+    }
+
+    [Theory]
+    [InlineData("event.network.joined", "unknown", true)]
+    [InlineData("event.network.joined", "role", null)]
+    [InlineData("event.network.joined", "role", "guest")]
+    [InlineData("event.network.joined", "network_id", 70_000UL)]
+    [InlineData("event.network.joined", "audit_reason", 1UL)]
+    [InlineData("event.network.joined", "on_behalf_of", true)]
+    [InlineData("event.network.left", "cause", 1UL)]
+    [InlineData("event.member_tags.changed", "tags", new object[] { 1UL })]
+    [InlineData("event.network.policy_changed", "new_max_members", null)]
+    public void A_stored_record_with_a_wrong_attribute_is_rejected(string file, string name, object? value)
+    {
+        var entry = AuditRecordFormat.Decode(GoldenFile.Read(file));
+        var attributes = new OrderedDictionary<string, object>(entry.Attributes);
+        Assert.Equal(entry.Action, Read().Event.Action);
+
+        if (value is null) attributes.Remove(name);
+        else attributes[name] = value;
+        Assert.Throws<FormatViolationException>(Read);
+
+        AppliedEvent Read()
+        {
+            var bytes = new ArrayBufferWriter<byte>();
+            AuditRecordFormat.Encode(bytes, entry with { Attributes = attributes });
+            return new RecordedEvent(bytes.WrittenMemory).Read();
+        }
     }
 }
