@@ -68,8 +68,8 @@ public sealed record ErrorAnswer(Code Code)
 
         // Only a caller at its own share must wait. The room that others hold can become free at any time, and clients retry for it.
         if (outcome.Code == Code.TooManySessions) return error with { RetryAfter = RoomWait };
-        if (outcome is not { Code: Code.RoleRequired, Results.Number: > 0 }) return error;
-        var expiry = DateTimeOffset.FromUnixTimeSeconds(outcome.Results.Number);
+        if (outcome is not { Code: Code.RoleRequired, Results.ExpiresAt: > 0 }) return error;
+        var expiry = DateTimeOffset.FromUnixTimeSeconds(outcome.Results.ExpiresAt);
         return error with { ExpiresAt = expiry, Detail = $"the caller acts as a guest that expires at {expiry:u}, and cannot give access beyond that time" };
     }
 }

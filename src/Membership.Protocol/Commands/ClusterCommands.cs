@@ -45,7 +45,7 @@ internal static class ClusterCommands
     public static readonly Change<bool, CorrectClusterTime, TimeSpan> CorrectClusterTime = new(
         "correct_cluster_time", "Sets cluster time back to the clocks of the replicas.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new CorrectClusterTime { Confirms = f.IfTrue(Field.Confirm, confirms => confirms) },
-        answer: a => TimeSpan.FromSeconds(a.Take(Field.SetBackS, x => x.Results.Number)))
+        answer: a => TimeSpan.FromSeconds(a.Take(Field.SetBackS, x => x.Results.SetBackS)))
     {
         IsStep = false,
     };

@@ -31,7 +31,7 @@ internal static class InviteCommands
         request: f => new InviteToNetwork(f.MutatedNetwork(i => i.Network), f.Take(Inviter, i => i.Inviter), f.Target(i => i.Target)),
         answer: a => new(
             a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target),
-            a.Maybe(Field.Status, x => x.Results.Flag ? AlreadyInvited : null) == AlreadyInvited))
+            a.Maybe(Field.Status, x => x.Results.Existed ? AlreadyInvited : null) == AlreadyInvited))
     {
         Challenge = m => LegacyChallenge.ForRole(m.Inviter, inviter => SignedText.Invite(inviter, m.Network, m.Target)),
     };

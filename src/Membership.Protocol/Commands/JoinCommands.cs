@@ -108,10 +108,10 @@ internal static class JoinCommands
         },
         answer: a => new(
             a.Take(Field.NodeId, x => x.Results.Node), a.Network(x => x.Mutation.Network), a.Take(Field.Address, x => new(x.Mutation.Network, x.Results.Node)),
-            a.Take(Field.Role, x => x.Results.Role), a.Flag(Field.Existing, x => x.Results.Flag))
+            a.Take(Field.Role, x => x.Results.Role), a.Flag(Field.Existing, x => x.Results.Existed))
         {
             ExpiresAt = a.NewExpiry(),
-            KeyNotApplied = a.IfTrue(Field.KeyNotApplied, x => !x.Results.Network.IsBackbone),
+            KeyNotApplied = a.IfTrue(Field.KeyNotApplied, x => x.Results.KeyNotApplied),
             IsSuspended = a.IfTrue(Field.Suspended, x => x.Effects.IsSuspended(new(x.Mutation.Network, x.Results.Node))),
         });
 
@@ -119,12 +119,12 @@ internal static class JoinCommands
         "lift_removal", "Lets the join keys that have admitted a key pair admit it again.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new LiftRemoval(f.MutatedNetwork(i => i.Network), f.Take(Field.PublicKey, i => i.PublicKey)),
         answer: a => new(
-            a.Network(x => x.Mutation.Network), a.Take(Field.PublicKey, x => x.Mutation.PublicKey), a.Flag(Field.Existing, x => x.Results.Flag)));
+            a.Network(x => x.Mutation.Network), a.Take(Field.PublicKey, x => x.Mutation.PublicKey), a.Flag(Field.Existing, x => x.Results.Existed)));
 
     public static readonly Change<(NodeId Node, NetworkRef Network), RequestJoin, SentJoinRequest> RequestJoin = new(
         "request_join", "Asks to join a network with the join rule approval.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RequestJoin(f.Node(i => i.Node), f.MutatedNetwork(i => i.Network)),
-        answer: a => new(a.Network(x => x.Mutation.Network), a.Flag(Field.Existing, x => x.Results.Flag)));
+        answer: a => new(a.Network(x => x.Mutation.Network), a.Flag(Field.Existing, x => x.Results.Existed)));
 
     public static readonly Change<(NetworkRef Network, NodeId Target, bool Approve), DecideJoinRequest, MemberRole> DecideJoinRequest = new(
         "decide_join_request", "Approves or declines a join request.", Credential.Any, CommandOrder.Pipelined,
@@ -189,8 +189,8 @@ internal static class JoinCommands
     // The limits come from the request. Only the state knows the date of an expiry that was given in seconds.
     private static CreatedJoinKey CreatedKey(Fields<Applied<CreateJoinKey>> a)
     {
-        var (network, id) = (a.Network(x => x.Mutation.Network), a.Take(Field.KeyId, x => x.Results.Number));
-        var key = a.Maybe(Field.Key, x => x.Effects.JoinKeys?.Reveal(x.Mutation.Network, x.Results.Number)) ?? "";
+        var (network, id) = (a.Network(x => x.Mutation.Network), a.Take(Field.KeyId, x => x.Results.KeyId));
+        var key = a.Maybe(Field.Key, x => x.Effects.JoinKeys?.Reveal(x.Mutation.Network, x.Results.KeyId)) ?? "";
         a.Maybe(Field.ExpiresInS, x => x.Mutation.Expiry is { Seconds: > 0, IsDate: false } span ? span.Seconds : null);
         var created = new CreatedJoinKey(network, id, key)
         {
@@ -198,7 +198,7 @@ internal static class JoinCommands
             {
                 { Seconds: 0 } => null,
                 { IsDate: true } date => date.Seconds * 1000,
-                _ => x.Effects.JoinKeys?.FindExpiry(x.Mutation.Network, x.Results.Number),
+                _ => x.Effects.JoinKeys?.FindExpiry(x.Mutation.Network, x.Results.KeyId),
             }),
             Uses = a.Take(Field.Uses, x => x.Mutation.Uses, ifMissing: 0u),
             MemberLifetime = Lifetime(a.Take(Field.MemberLifetimeS, x => x.Mutation.MemberLifetimeS, ifMissing: 0)),

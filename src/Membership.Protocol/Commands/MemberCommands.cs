@@ -103,7 +103,7 @@ internal static class MemberCommands
         answer: a =>
         {
             var member = new MemberRole(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Take(Field.Role, x => x.Results.Role));
-            a.Give(Field.Existing, x => x.Results.Flag);
+            a.Give(Field.Existing, x => x.Results.Existed);
             return member with { IsSuspended = a.IfTrue(Field.Suspended, x => x.Effects.IsSuspended(new(x.Mutation.Network, x.Mutation.Target))) };
         });
 

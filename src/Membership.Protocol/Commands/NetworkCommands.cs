@@ -156,7 +156,7 @@ internal static class NetworkCommands
     public static readonly Change<(NetworkRef Network, ImmutableArray<PreAssignment> Roles), SetRbacPreassignments, PreAssignmentCount> SetRbacPreassignments = new(
         "set_rbac_preassignments", "Replaces the pre-assigned roles of a network.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new SetRbacPreassignments(f.MutatedNetwork(i => i.Network), f.List(Field.Roles, NewPreAssignment, i => i.Roles)),
-        answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Count, x => x.Results.Number)));
+        answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Count, x => x.Results.RoleCount)));
 
     public static readonly Question<string?, ListNetworks, Page<NetworkAnswer, NetworkId>, ListPage<NetworkInfo>> ListNetworks = new(
         "list_networks", "Lists the networks that the caller may see.",

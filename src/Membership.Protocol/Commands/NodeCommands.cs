@@ -39,7 +39,7 @@ internal static class NodeCommands
                     : mutation with { Verdict = Code.SignatureInvalid },
             };
         },
-        answer: a => new(a.Take(Field.NodeId, x => x.Results.Node), a.Take(Field.KeyVersion, x => x.Results.Number)));
+        answer: a => new(a.Take(Field.NodeId, x => x.Results.Node), a.Take(Field.KeyVersion, x => x.Results.KeyVersion)));
 
     public static readonly Change<(NodeId Node, string ExternalId), SetExternalId, NodeExternalId> SetExternalId = new(
         "set_external_id", "Sets the external id of a node.", Credential.Admin, CommandOrder.Pipelined,
@@ -96,7 +96,8 @@ internal static class NodeCommands
         Challenge = m => new(m.Node, SignedText.Deregister(m.Node)),
     };
 
-    private static NodeRegistration Registration<T>(Fields<Applied<T>> a) => new(a.Take(Field.NodeId, x => x.Results.Node), a.Flag(Field.Existing, x => x.Results.Flag));
+    private static NodeRegistration Registration<T>(Fields<Applied<T>> a) =>
+        new(a.Take(Field.NodeId, x => x.Results.Node), a.Flag(Field.Existing, x => x.Results.Existed));
 
     private static NodeInfo Node(Fields<NodeAnswer> a)
     {

@@ -55,7 +55,7 @@ internal static class ValueCommands
     public static readonly Change<(ScopeRef Scope, string Name, ValueContent Content), SetValue, ValueChange> SetValue = new(
         "set_value", "Stores a value of the application.", Credential.Any, CommandOrder.Pipelined,
         request: f => new SetValue(f.Scope(i => i.Scope), f.Take(Field.Name, i => i.Name), Content(f.Of(i => Valid(i.Content)), takesJson: true, isRequest: true)),
-        answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Flag(Field.Existing, x => x.Results.Flag)))
+        answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Flag(Field.Existing, x => x.Results.Existed)))
     {
         Example = Field.Text,
     };
@@ -63,13 +63,13 @@ internal static class ValueCommands
     public static readonly Change<(ScopeRef Scope, string Name), RemoveValue, ValueChange> RemoveValue = new(
         "remove_value", "Removes a value of the application.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RemoveValue(f.Scope(i => i.Scope), f.Take(Field.Name, i => i.Name)),
-        answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Flag(Field.Existing, x => x.Results.Flag)));
+        answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Flag(Field.Existing, x => x.Results.Existed)));
 
     public static readonly Change<(ScopeRef Scope, string Name, uint First, uint Last), AllocateValue, AllocatedValue> AllocateValue = new(
         "allocate_value", "Gives a node or a member a free number as a unique value.", Credential.Any, CommandOrder.Pipelined,
         request: f => new AllocateValue(
             f.Holder(i => i.Scope), f.Take(Field.Name, i => i.Name), f.Take(Field.First, i => i.First), f.Take(Field.Last, i => i.Last)),
-        answer: a => new(a.Take(Allocated, x => x.Results.Number), a.Flag(Field.Existing, x => x.Results.Flag)));
+        answer: a => new(a.Take(Allocated, x => x.Results.Allocated), a.Flag(Field.Existing, x => x.Results.Existed)));
 
     public static readonly Question<(ScopeRef Scope, string Name), GetValue, StoredValue, StoredValue> GetValue = new(
         "get_value", "Returns a value of the application.",

@@ -48,6 +48,6 @@ internal sealed class StockRegistrationHandler(MembershipReplica replica, Authen
     private Outcome? FindRegistration(MutationCommand command) => replica.Read(
         ((RegisterNode)command.Mutation).PublicKey,
         static (state, key) => new CredentialRecords(state).FindNode(key) is { } node
-            ? new Outcome(Code.Ok, state.Revision, new(node, Flag: true))
+            ? new Outcome(Code.Ok, state.Revision, new(node) { Existed = true })
             : (Outcome?)null);
 }

@@ -26,7 +26,7 @@ internal sealed class RefusedKeyLog(MembershipReplica replica, ClusterSecret sec
         if (!outcome.IsOk) return;
         foreach (var (step, results) in outcome.Transaction is { } all ? command.Steps.Zip(all.Steps) : [(command, outcome.Results)])
         {
-            if (step.Mutation is EnrolNode && results is { Flag: true, Network.IsBackbone: false }) Note(step, isMember: true);
+            if (step.Mutation is EnrolNode && results is { Existed: true, KeyNotApplied: true }) Note(step, isMember: true);
         }
     }
 

@@ -183,7 +183,7 @@ internal sealed class EntryRun(Draft state)
 
         Leases.EndGraceIfRenewed(state);
         if (room == Code.Ok || (outcome.IsOk && exemption == Exemption.Removal)) ExactlyOnce.Store(_context, header, place, session, outcome);
-        else if (outcome.IsOk) outcome = outcome with { Results = outcome.Results with { Flag = true } };
+        else if (outcome.IsOk) outcome = outcome with { Results = outcome.Results with { OutcomeNotStored = true } };
         if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, header.RequestId, mutation!), mutation);
         if (header.Actor.Kind is ActorKind.Node or ActorKind.NetworkAdmin)
             ReportWork(mutation, bytes, edits, _events.Count - events, state.AuditBytes - auditBytes);

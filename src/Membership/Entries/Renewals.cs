@@ -50,7 +50,7 @@ internal static class Renewals
     public static void Store(MutationContext c, in ProposalHeader header, in Outcome outcome, long expiresAfter)
     {
         var earlier = Of(c, header) ?? default;
-        c.State.PutRenewal(header.Actor.Node, new(header.RequestId, header.Fingerprint, outcome.Revision, outcome.Results.Number)
+        c.State.PutRenewal(header.Actor.Node, new(header.RequestId, header.Fingerprint, outcome.Revision, outcome.Results.ExpiresAt)
         {
             MinSequence = Math.Max(earlier.MinSequence, header.Settled + 1 ?? 0),
             GreatestIssuedAt = Math.Max(earlier.GreatestIssuedAt, header.IssuedAt!.Value),

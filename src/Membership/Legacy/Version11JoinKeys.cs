@@ -71,7 +71,7 @@ internal static class Version11JoinKeys
         Admission.Admit(c, network, id, node, keyId: name.Id);
         Tag(c, name.Network, id, key);
 
-        c.Results = c.Results with { Number = Admission.Limit(c, name.Network, id, key.Creator, EndOfMember(c, name, key, node)) };
+        c.Results = c.Results with { ExpiresAt = Admission.Limit(c, name.Network, id, key.Creator, EndOfMember(c, name, key, node)) };
 
         // The admission revokes the key if the new member has an imposed end, and its own token has created the key.
         if (c.State.TryGetJoinKey(name, out _)) Spend(c, name, key, id);

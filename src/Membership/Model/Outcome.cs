@@ -37,8 +37,44 @@ public readonly record struct Outcome(Code Code, ulong Revision, Results Results
 /// The key version (<c>key_version</c>), the number of pre-assigned roles (<c>count</c>), the seconds by which time was set back (<c>set_back_s</c>),
 /// an expiry in Unix seconds (<c>expires_at</c>), the id of a join key or a signing key (<c>key_id</c>), or an allocated number (<c>number</c>).
 /// </param>
-/// <param name="Flag">True when the object existed before (<c>existing</c>, <c>already_invited</c>).</param>
+/// <param name="Flag">
+/// True when the object existed before (<c>existing</c>, <c>already_invited</c>). For <c>renew_node</c>, true when the outcome was not stored because the
+/// caller's deduplication memory is full.
+/// </param>
 /// <remarks>Source: reference/retries.md.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Results(
-    NodeId Node = default, NetworkId Network = default, Role Role = default, uint Number = 0, bool Flag = false);
+    NodeId Node = default, NetworkId Network = default, Role Role = default, uint Number = 0, bool Flag = false)
+{
+    // All commands share the five stored fields. The members below name what each command keeps in them.
+
+    /// <summary>True when the object existed before the mutation.</summary>
+    internal bool Existed { get => Flag; init => Flag = value; }
+
+    /// <summary>True for a renewal that ran without deduplication, so that a retry would renew the lease again.</summary>
+    internal bool OutcomeNotStored { get => Flag; init => Flag = value; }
+
+    /// <summary>An expiry in Unix seconds; 0 for none. In a rejection, the expiry of the guest that was denied.</summary>
+    internal uint ExpiresAt { get => Number; init => Number = value; }
+
+    /// <summary>The id of the new join key or signing key.</summary>
+    internal uint KeyId { get => Number; init => Number = value; }
+
+    /// <summary>The version of the node's new key.</summary>
+    internal uint KeyVersion { get => Number; init => Number = value; }
+
+    /// <summary>The number of pre-assigned roles.</summary>
+    internal uint RoleCount { get => Number; init => Number = value; }
+
+    /// <summary>The seconds by which cluster time was set back.</summary>
+    internal uint SetBackS { get => Number; init => Number = value; }
+
+    /// <summary>The number that <c>allocate_value</c> assigned or found.</summary>
+    internal uint Allocated { get => Number; init => Number = value; }
+
+    /// <summary>True when an enrolled member keeps tags or lifetimes that differ from those of its join key.</summary>
+    internal bool KeyNotApplied => !Network.IsBackbone;
+
+    /// <summary>Sets <see cref="KeyNotApplied"/>, which is stored as the id of the key's network.</summary>
+    internal Results WithKeyNotApplied(NetworkId network) => this with { Network = network };
+}

@@ -60,14 +60,14 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
         if (new SetValue(Scope, Name, number.ToString(NumberFormatInfo.InvariantInfo)).ApplyFor(c, Kind) is var stored and not Code.Ok) return stored;
 
         c.State.PutPool(pool, history?.AfterAllocating(number) ?? new(number, []));
-        c.Results = new(Number: number);
+        c.Results = new() { Allocated = number };
         return Code.Ok;
     }
 
     private static Code AnswerHeld(MutationContext c, in ValueRow row)
     {
         if (ValueContent.ReadNumber(row.Bytes) is not { } number) return Code.ValueInvalid;
-        c.Results = new(Number: number, Flag: true);
+        c.Results = new() { Allocated = number, Existed = true };
         return Code.Ok;
     }
 

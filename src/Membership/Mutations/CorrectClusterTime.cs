@@ -50,7 +50,7 @@ public sealed record CorrectClusterTime : Mutation
             JoinRequestRemoval.Expired(c, int.MaxValue);
         }
 
-        c.Results = new(Number: (uint)Math.Min((c.Now - c.State.LeaderTime) / 1000, uint.MaxValue));
+        c.Results = new() { SetBackS = (uint)Math.Min((c.Now - c.State.LeaderTime) / 1000, uint.MaxValue) };
         TimeCorrection.SetBack(c);
         return Code.Ok;
     }

@@ -110,7 +110,7 @@ public sealed record CreateJoinKey(NetworkId Network, uint KeyId, TokenVerifier 
         var key = new JoinKeyRow(Verifier, Label, c.Actor.Node, c.Now, c.Revision, end, Uses, Used: 0, tags, MemberLifetimeS);
         var setter = c.Actor.Kind == ActorKind.NetworkAdmin ? network.AdminToken!.Value.Setter : default;
         c.State.PutJoinKey(new(Network, KeyId), key with { Enrols = Enrols, NodeLifetimeS = NodeLifetimeS, TokenSetter = setter });
-        c.Results = new(Number: KeyId);
+        c.Results = new() { KeyId = KeyId };
         c.Emit(new JoinKeyCreated(Network, KeyId, Label, left == 0 ? 0 : (uint)Math.Min(end / 1000, uint.MaxValue), Uses, tags, MemberLifetimeS)
         {
             Enrols = Enrols,

@@ -44,8 +44,8 @@ public sealed record DeregisterNode(NodeId Node) : Mutation
     internal override Code Apply(MutationContext c)
     {
         if (ActorGate.NodeOrAdmin(c, Node) is var code and not Code.Ok) return code;
-        c.Results = new(Node: Node, Flag: c.State.IsRegistered(Node));
-        if (c.Results.Flag) Departure.Deregister(c, Node, cause: null, AllowReturn ? Ending.Cleanup : Ending.Node);
+        c.Results = new() { Node = Node, Existed = c.State.IsRegistered(Node) };
+        if (c.Results.Existed) Departure.Deregister(c, Node, cause: null, AllowReturn ? Ending.Cleanup : Ending.Node);
         return Code.Ok;
     }
 }

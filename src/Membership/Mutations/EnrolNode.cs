@@ -99,14 +99,15 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         return Code.Ok;
     }
 
-    /// <summary>Renews the node, and sets the results. They name the network if the key has not taken effect wholly.</summary>
+    /// <summary>Renews the node, and sets the results.</summary>
     internal Code RenewAndAnswer(MutationContext c, NodeId id, bool wasMember, bool isApplied)
     {
         RenewNode.Renew(c, id, c.State.EndOfNode(id));
-        var ofNode = c.Results.Number;
+        var ofNode = c.Results.ExpiresAt;
         var ofMembership = c.State.DateOf(c.State.Tables.Ends.OwnEndOf(Network, id));
         c.State.TryGetMember(Network, id, out var member);
-        c.Results = new(id, isApplied ? default : Network, member.Role, EarlierOf(ofNode, ofMembership), wasMember);
+        c.Results = new() { Node = id, Role = member.Role, ExpiresAt = EarlierOf(ofNode, ofMembership), Existed = wasMember };
+        if (!isApplied) c.Results = c.Results.WithKeyNotApplied(Network);
         return Code.Ok;
     }
 

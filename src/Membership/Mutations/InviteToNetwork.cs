@@ -61,7 +61,7 @@ public sealed record InviteToNetwork(NetworkId Network, NodeId Inviter, NodeId T
         // The invite of a suspended inviter pauses, so the new one replaces it.
         if (isLive && !c.State.Tables.IsSuspended(Network, held.Inviter))
         {
-            c.Results = new(Flag: true);
+            c.Results = new() { Existed = true };
             return Code.Ok;
         }
 

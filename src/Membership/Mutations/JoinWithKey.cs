@@ -54,7 +54,7 @@ public sealed record JoinWithKey(NodeId Node, NetworkId Network, uint KeyId, Tok
         if (Admission.CheckRoom(c, network, Node) is var room and not Code.Ok) return room;
 
         var (expiresAt, _) = JoinKeyUse.Admit(c, name, key, Node);
-        c.Results = c.Results with { Number = expiresAt };
+        c.Results = c.Results with { ExpiresAt = expiresAt };
         return Code.Ok;
     }
 }

@@ -41,7 +41,7 @@ public sealed record LiftRemoval(NetworkId Network, PublicKey PublicKey) : Mutat
 
         var existed = Removals.TryLift(c.State, new(Network, PublicKey));
         if (existed) c.Emit(new RemovalLifted(Network, PublicKey));
-        c.Results = new(Flag: existed);
+        c.Results = new() { Existed = existed };
         return Code.Ok;
     }
 }

@@ -69,7 +69,7 @@ public sealed record RegisterNode(PublicKey PublicKey, string? ExternalId = null
     private static Code AnswerForHolder(MutationContext c, State.KeyHolder holder)
     {
         if (!c.State.TryGetNode(holder.Node, out var node) || node.KeyVersion != holder.Version) return Code.KeyInUse;
-        c.Results = new(Node: holder.Node, Flag: true);
+        c.Results = new() { Node = holder.Node, Existed = true };
         return Code.Ok;
     }
 }

@@ -41,7 +41,7 @@ public sealed record RemoveValue(Scope Scope, string Name) : Mutation
         var key = new ValueKey(Scope, Name);
         if (!c.State.Tables.Values.Rows.TryGetValue(key, out var row)) return Code.Ok;
 
-        c.Results = new(Flag: true);
+        c.Results = new() { Existed = true };
         c.State.RemoveValue(key, row);
         if (declaration is not { Quiet: true }) c.Emit(new ValueRemoved(Scope, Name));
         else if (c.IsAudited) c.Emit(new RequestRecorded(Kind.ToText(), Scope) { Name = Name });

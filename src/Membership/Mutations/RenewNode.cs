@@ -45,7 +45,7 @@ public sealed record RenewNode(NodeId Node) : Mutation
     internal static void Renew(MutationContext c, NodeId node, NodeEnd end)
     {
         end = end with { Renewed = c.State.EndIn(end.LifetimeS * 1000L) };
-        c.Results = new(Node: node, Number: c.State.DateOf(end.Earlier));
+        c.Results = new() { Node = node, ExpiresAt = c.State.DateOf(end.Earlier) };
         if (end.LifetimeS > 0 && c.State.Header.RenewalWait > 0)
         {
             if (c.StateVersion <= 8) Version8Clock.EndGrace(c.State);

@@ -41,8 +41,8 @@ public sealed record RequestJoin(NodeId Node, NetworkId Network) : Mutation
         if (!c.State.TryGetNetwork(Network, out var network)) return Code.NetworkNotFound;
         if (network.JoinRule != JoinRule.Approval) return Code.NotApprovalNetwork;
         if (c.State.IsMember(Network, Node)) return Code.AlreadyMember;
-        c.Results = new(Flag: c.State.HasLiveJoinRequest(Network, Node));
-        if (c.Results.Flag) return Code.Ok;
+        c.Results = new() { Existed = c.State.HasLiveJoinRequest(Network, Node) };
+        if (c.Results.Existed) return Code.Ok;
         if (IsNodeAtLimit(c) || IsNetworkAtLimit(c)) return Code.TooManyJoinRequests;
 
         JoinRequestRemoval.Remove(c, Network, Node, JoinRequestCause.Expired);

@@ -61,7 +61,7 @@ public sealed record RotateNodeKey(NodeId Node, PublicKey PublicKey, Code Verdic
         KeptExpiries.NoteRotation(c.State, node.PublicKey, PublicKey);
         var rotated = node with { PublicKey = PublicKey, KeyVersion = node.KeyVersion + 1 };
         c.State.ChangeNode(Node, rotated);
-        c.Results = new(Node: Node, Number: rotated.KeyVersion);
+        c.Results = new() { Node = Node, KeyVersion = rotated.KeyVersion };
         c.Emit(new NodeKeyRotated(Node, rotated.KeyVersion));
         return Code.Ok;
     }

@@ -43,7 +43,7 @@ public sealed record RotateSigningKey(bool Revoke) : Mutation
 
         header.SigningKey++;
         header.FormerSigningKeyUntil = Revoke ? 0 : Math.Min(c.Now + (c.Limits.CertificateLifetimeMaxS * 1000L), FieldReader.TimeMax);
-        c.Results = new(Number: header.SigningKey);
+        c.Results = new() { KeyId = header.SigningKey };
         c.Emit(new SigningKeyRotated(header.SigningKey, Revoke));
         return Code.Ok;
     }

@@ -53,7 +53,7 @@ public sealed record SetMember(NetworkId Network, NodeId Target, Role Role) : Mu
             c.State.TryGetMember(Network, Target, out member);
         }
 
-        c.Results = new(Role: member.Role == Role.Owner ? Role.Owner : Role, Flag: isMember);
+        c.Results = new() { Role = member.Role == Role.Owner ? Role.Owner : Role, Existed = isMember };
         if (member.Role == c.Results.Role) return Code.Ok;
         if (Role == Role.Owner) RoleChange.Transfer(c, Network, Target, member);
         else if (Role == Role.Admin) RoleChange.Promote(c, Network, Target, member);

@@ -51,7 +51,7 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
         var old = ends.OwnEndOf(Network, Target);
         if (end > old && end > Guest.EndOfActor(c, Network)) return Guest.Refuse(c, Network);
 
-        c.Results = new(Number: c.State.DateOf(end));
+        c.Results = new() { ExpiresAt = c.State.DateOf(end) };
         var isByMember = ends.AreDates && c.Actor.Is(Target) && ends.ImposedEndOf(Network, Target) == EndTables.Never;
         Set(c, Network, Target, new(end, isByMember), c.ActorAsSetter);
         KeptExpiries.Forget(c.State, Network, Target);

@@ -45,7 +45,7 @@ public sealed record SetNodeExpiry(NodeId Node, Expiry Expiry) : Mutation
 
         var end = c.State.EndIn(left);
         Set(c, Node, end);
-        c.Results = new(Node: Node, Number: c.State.DateOf(end));
+        c.Results = new() { Node = Node, ExpiresAt = c.State.DateOf(end) };
         return Code.Ok;
     }
 

@@ -60,7 +60,7 @@ public sealed record SetRbacPreassignments(NetworkId Network, ImmutableArray<Pre
         if (CheckEach(c) is var each and not Code.Ok) return each;
         if (Roles.Length > c.Limits.PreAssignmentsMax) return Code.TooManyPreassignments;
 
-        c.Results = new(Number: (uint)Roles.Length);
+        c.Results = new() { RoleCount = (uint)Roles.Length };
         if (IsSame(c)) return Code.Ok;
         c.State.ChangeNetwork(network);
         c.State.RemovePreAssignments(Network);

@@ -62,7 +62,7 @@ public sealed record SetValue(Scope Scope, string Name, ValueContent Content) : 
 
         var (values, key) = (c.State.Tables.Values, new ValueKey(Scope, Name));
         var exists = values.Rows.TryGetValue(key, out var old);
-        c.Results = new(Flag: exists);
+        c.Results = new() { Existed = exists };
         if (exists && old.Content == Content) return Code.Ok;
 
         var bytes = Content.Bytes.ToArray();

@@ -52,7 +52,7 @@ internal static class Admission
     public static void Inherit(MutationContext c, NetworkId network, NodeId id, NodeId sponsor)
     {
         var expiresAt = Limit(c, network, id, sponsor, EndTables.Never);
-        if (c.StateVersion >= StateVersions.Guests) c.Results = c.Results with { Number = expiresAt };
+        if (c.StateVersion >= StateVersions.Guests) c.Results = c.Results with { ExpiresAt = expiresAt };
     }
 
     /// <summary>Gives a new member an expiry, or that of its sponsor if this is a guest that expires earlier.</summary>

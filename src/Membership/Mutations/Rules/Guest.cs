@@ -35,7 +35,7 @@ internal static class Guest
     /// <summary>Returns the code that refuses a guest. The outcome has the guest's expiry, so that the answer can state the reason.</summary>
     public static Code Refuse(MutationContext c, NetworkId network)
     {
-        if (c.StateVersion >= StateVersions.Guests) c.Refusal = new(Number: c.State.DateOf(EndOfActor(c, network)));
+        if (c.StateVersion >= StateVersions.Guests) c.Refusal = new() { ExpiresAt = c.State.DateOf(EndOfActor(c, network)) };
         return Code.RoleRequired;
     }
 }
