@@ -50,7 +50,7 @@ internal sealed class EntryRun(Draft state)
         if (Sweep.RemoveOldest(SweepLimit(state.Limits.ExpiredMax))) PublishEvents();
         var isBehind = Sweep.IsBehind;
         ReadOnlySpan<ReadOnlyMemory<byte>> mutations = batch.Mutations;
-        ExactlyOnce.RemoveExpired(state, SweepLimit(ExpiredSessionsBase) + 2 * mutations.Length);
+        SessionLimits.RemoveExpired(state, SweepLimit(ExpiredSessionsBase) + 2 * mutations.Length);
         IdempotencyKeys.RemoveOld(state, SweepLimit(ExpiredSessionsBase));
         var outcomes = new Outcome[mutations.Length];
         _events.Capacity = Math.Max(_events.Count, outcomes.Length);
@@ -146,48 +146,81 @@ internal sealed class EntryRun(Draft state)
         _context.Begin(Actor.System);
     }
 
-    // Applies one mutation: assigns its revision, performs the session checks of reference/retries.md, and then calls the mutation.
-    private Outcome Run(in DecodedProposal proposal, int bytes, Outcome? rejection)
+    // Every proposal takes a revision, even a duplicate or a malformed one.
+    private Outcome Run(in DecodedProposal proposal, int bytes, in Outcome? knownRejection)
     {
         state.Header.Revision++;
-        var header = proposal.Header;
-        if (!proposal.HasHeader || header.Settled >= header.RequestId.Sequence) return new(Code.InvalidArgument, _context.Revision);
-
+        var (header, mutation) = (proposal.Header, proposal.Mutation);
+        if (!proposal.HasHeader || header.Settled >= header.RequestId.Sequence) return Rejected(Code.InvalidArgument);
         _context.Begin(WithKeyVersion(header.Actor));
-        var mutation = proposal.Mutation;
-        var place = ExactlyOnce.PlaceOf(state, header, mutation);
-        var refusal = ExactlyOnce.Admit(_context, header, mutation, place, out var session);
-        var needsRoom = refusal is null && place is OutcomePlace.Session or OutcomePlace.Key;
-        var (room, exemption) = needsRoom ? StateRoom.Check(_context, header, mutation, session) : default;
-        if (refusal is not null || (room != Code.Ok && exemption == Exemption.None))
-        {
-            // Anyone who has recorded a node's request can repeat it, but only the holder of a token can send the token.
-            if (header.Actor.Kind == ActorKind.NetworkAdmin) ReportWork(mutation, bytes, edits: default);
-            return refusal ?? new(room, _context.Revision);
-        }
 
-        var saved = exemption == Exemption.Removal ? state.Save() : null;
-        var outcome = rejection is { } known ? known with { Revision = _context.Revision } : Decide(proposal);
-        var (edits, events, auditBytes) = (state.Edits, _events.Count, state.AuditBytes);
-        var steps = mutation is RunTransaction all ? all.Steps.Length + all.Conditions.Length : 1;
-        _effort += Math.Max(steps, Math.Max(edits.Added, edits.Removed));
-        if (room != Code.Ok && (!outcome.IsOk || state.Tables.Bytes == saved?.Tables.Bytes))
-        {
-            if (saved is not null) state.RollBack(saved);
-            outcome = new(room, _context.Revision);
-        }
-        else if (saved is not null)
-        {
-            state.Release(saved);
-        }
+        // 1. Deduplicate.
+        if (ExactlyOnce.Deduplicate(_context, header, mutation, out var slot) is { } decided) return Skip(mutation, bytes, decided);
 
+        // 2. Check capacity.
+        var capacity = Capacity.Check(_context, header, mutation, slot);
+        if (capacity.IsDenied) return Skip(mutation, bytes, Rejected(capacity.Code));
+
+        // 3. Apply. The caller pays for the mutation's own edits, but not for the bookkeeping that follows.
+        var outcome = capacity.Exemption switch
+        {
+            Exemption.Renewal => ApplyExemptRenewal(proposal, knownRejection, capacity.Code),
+            Exemption.Removal => ApplyExemptRemoval(proposal, knownRejection, capacity.Code),
+            _ => Apply(proposal, knownRejection),
+        };
+        var edits = state.Edits;
         Leases.EndGraceIfRenewed(state);
-        if (room == Code.Ok || (outcome.IsOk && exemption == Exemption.Removal)) ExactlyOnce.Store(_context, header, place, session, outcome);
-        else if (outcome.IsOk) outcome = outcome with { Results = outcome.Results with { OutcomeNotStored = true } };
-        if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, header.RequestId, mutation!), mutation);
-        if (header.Actor.Kind is ActorKind.Node or ActorKind.NetworkAdmin)
-            ReportWork(mutation, bytes, edits, _events.Count - events, state.AuditBytes - auditBytes);
+
+        // 4. Record.
+        if (capacity.CanStore(outcome)) ExactlyOnce.Store(_context, header, slot, outcome);
+        RecordEventsAndWork(proposal, outcome, bytes, edits);
         return outcome;
+    }
+
+    private Outcome Rejected(Code code) => new(code, _context.Revision);
+
+    // A node does not pay for a request that never runs, because anyone could have replayed it. A token can only be sent by its holder.
+    private Outcome Skip(Mutation? mutation, int bytes, in Outcome outcome)
+    {
+        if (_context.Actor.Kind == ActorKind.NetworkAdmin) ReportWork(mutation, bytes, edits: default);
+        return outcome;
+    }
+
+    private Outcome Apply(in DecodedProposal proposal, in Outcome? knownRejection) =>
+        knownRejection is { } known ? known with { Revision = _context.Revision } : Decide(proposal);
+
+    private Outcome ApplyExemptRenewal(in DecodedProposal proposal, in Outcome? knownRejection, Code otherwise)
+    {
+        var outcome = Apply(proposal, knownRejection);
+        if (!outcome.IsOk) return Rejected(otherwise);
+        return outcome with { Results = outcome.Results with { OutcomeNotStored = true } };
+    }
+
+    private Outcome ApplyExemptRemoval(in DecodedProposal proposal, in Outcome? knownRejection, Code otherwise)
+    {
+        var saved = state.Save();
+        var outcome = Apply(proposal, knownRejection);
+        var hasRemoved = outcome.IsOk && state.Tables.Bytes != saved.Tables.Bytes;
+        if (!hasRemoved)
+        {
+            state.RollBack(saved);
+            return Rejected(otherwise);
+        }
+
+        state.Release(saved);
+        return outcome;
+    }
+
+    private void RecordEventsAndWork(in DecodedProposal proposal, in Outcome outcome, int bytes, in EditCount edits)
+    {
+        var mutation = proposal.Mutation;
+        var (eventsBefore, auditBytesBefore) = (_events.Count, state.AuditBytes);
+        if (outcome.IsOk) PublishEvents(ExactlyOnce.ShownId(_context, proposal.Header.RequestId, mutation!), mutation);
+
+        var steps = mutation is RunTransaction transaction ? transaction.Steps.Length + transaction.Conditions.Length : 1;
+        _effort += Math.Max(steps, Math.Max(edits.Added, edits.Removed));
+        if (_context.Actor.Kind is ActorKind.Node or ActorKind.NetworkAdmin)
+            ReportWork(mutation, bytes, edits, _events.Count - eventsBefore, state.AuditBytes - auditBytesBefore);
     }
 
     // Most mutations of nodes are small. Their number has a limit of its own.

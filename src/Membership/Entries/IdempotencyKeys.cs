@@ -62,9 +62,9 @@ internal static class IdempotencyKeys
     // A caller at its limit gives up its own oldest keys. No caller needs the room of admins, and admins do not need the room of others.
     private static Code MakeRoomInShare(Draft state, in SessionKey key)
     {
-        var (limits, ofAdmins) = (state.Limits, ExactlyOnce.CountOfActor(state.Tables.KeyedOutcomes, Admins));
+        var (limits, ofAdmins) = (state.Limits, SessionLimits.CountOfActor(state.Tables.KeyedOutcomes, Admins));
         if (key.Kind == ActorKind.Admin) return ofAdmins < limits.SessionsMax ? Code.Ok : Code.Overloaded;
-        for (var removed = 0; AmountOf(state, key) >= ExactlyOnce.LimitOf(limits, key.Kind); removed++)
+        for (var removed = 0; AmountOf(state, key) >= SessionLimits.LimitOf(limits, key.Kind); removed++)
         {
             if (removed == RemovedForOneMax || !TryRemoveSpare(state, key)) return Code.TooManySessions;
         }

@@ -8,16 +8,15 @@ namespace Membership.Entries;
 /// <remarks>Source: reference/limits.md. A refusal is not stored, because its outcome would need room, too.</remarks>
 internal static class StateRoom
 {
-    /// <summary>Checks a request that has passed <see cref="ExactlyOnce.Admit"/>. One request can exceed the limit by its own size.</summary>
-    public static (Code Code, Exemption Exemption) Check(MutationContext c, in ProposalHeader header, Mutation? mutation, Session? session)
+    /// <summary>Checks the state size limit, and then the caller's deduplication memory. One request can exceed a limit by its own size.</summary>
+    public static Capacity Check(MutationContext c, in ProposalHeader header, Mutation? mutation, in OutcomeSlot slot)
     {
-        if (c.State.Header.Limit.BytesMax == 0) return default;
-        var (code, key) = (CheckSize(c, header, mutation, session), SessionKey.Of(header.Actor, header.RequestId.Client));
-        if (code != Code.Ok || c.StateVersion < StateVersions.Shares) return (code, Exemption.None);
-        if (ReplacesOutcome(header, mutation, session) || OutcomeRoom.TryMake(c, key)) return default;
-        var mayRemove = IsRemoval(c.State, mutation) && OutcomeRoom.HasReserve(c.State, key);
-        var exemption = mutation is RenewNode { IsAnnotated: false } ? Exemption.Renewal : mayRemove ? Exemption.Removal : Exemption.None;
-        return (OutcomeRoom.RefusalOf(c.State, key), exemption);
+        if (c.State.Header.Limit.BytesMax == 0) return Capacity.Available;
+        if (CheckSize(c, header, mutation, slot.Session) is var size and not Code.Ok) return new(size);
+        if (c.StateVersion < StateVersions.Shares) return Capacity.Available;
+        if (ReplacesOutcome(header, mutation, slot.Session)) return Capacity.Available;
+        if (OutcomeRoom.TryMake(c, slot.Key)) return Capacity.Available;
+        return new(OutcomeRoom.RefusalOf(c.State, slot.Key), ExemptionOf(c.State, mutation, slot.Key));
     }
 
     /// <summary>Returns the number of idempotency keys of admins, and of all other callers, above which the oldest ones end early.</summary>
@@ -50,20 +49,13 @@ internal static class StateRoom
         return Code.Ok;
     }
 
-    private static bool IsRemoval(Draft state, Mutation? mutation) => NeedOf(state, mutation) == CapacityNeed.Removal;
+    private static Exemption ExemptionOf(Draft state, Mutation? mutation, in SessionKey key)
+    {
+        if (mutation is RenewNode { IsAnnotated: false }) return Exemption.Renewal;
+        if (NeedOf(state, mutation) != CapacityNeed.Removal) return Exemption.None;
+        return OutcomeRoom.HasReserve(state, key) ? Exemption.Removal : Exemption.None;
+    }
 
     // An unreadable mutation only stores its rejection.
     private static CapacityNeed NeedOf(Draft state, Mutation? mutation) => mutation?.NeedIn(state) ?? CapacityNeed.Outcome;
-}
-
-/// <summary>The reason why a request runs although its caller has no room for another outcome.</summary>
-internal enum Exemption
-{
-    None,
-
-    /// <summary>A renewal without an audit record is harmless to repeat, so its outcome is not stored. Its result has <see cref="Results.Flag"/>.</summary>
-    Renewal,
-
-    /// <summary>A removal may use the reserve, but only if it finds something to remove.</summary>
-    Removal,
 }

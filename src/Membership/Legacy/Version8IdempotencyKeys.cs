@@ -9,7 +9,7 @@ internal static class Version8IdempotencyKeys
     public static Code CheckCapacity(Draft state, in SessionKey key)
     {
         var keys = state.Tables.KeyedOutcomes;
-        if (key.Kind != ActorKind.Admin && ExactlyOnce.CountOfActor(keys, key) >= ExactlyOnce.LimitOf(state.Limits, key.Kind)) return Code.TooManySessions;
+        if (key.Kind != ActorKind.Admin && SessionLimits.CountOfActor(keys, key) >= SessionLimits.LimitOf(state.Limits, key.Kind)) return Code.TooManySessions;
         return keys.Count < state.Limits.SessionsMax ? Code.Ok : Code.Overloaded;
     }
 
