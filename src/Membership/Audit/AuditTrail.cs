@@ -44,6 +44,9 @@ internal readonly struct AuditTrail
     /// <summary>The pages that contain records of this trail, in order.</summary>
     public ReadOnlySpan<AuditPage> Pages => _pages.AsSpan(_start, _end - _start);
 
+    /// <summary>Returns a record that the trail must contain.</summary>
+    public AuditRecord Get(ulong number) => TryGet(number, out var record) ? record : throw new UnreachableException($"The trail has no record {number}.");
+
     /// <summary>Finds a record by its number.</summary>
     public bool TryGet(ulong number, out AuditRecord record)
     {

@@ -68,6 +68,12 @@ internal readonly partial struct OrderedMap<TKey, TValue>
         return false;
     }
 
+    /// <summary>Returns the value of a key that must exist.</summary>
+    public TValue Get(TKey key) => TryGetValue(key, out var value) ? value : throw Missing(key);
+
+    /// <summary>Returns the value of a key, or the default value when the map does not contain it.</summary>
+    public TValue? GetValueOrDefault(TKey key) => TryGetValue(key, out var value) ? value : default;
+
     /// <summary>Returns true when the map contains <paramref name="key"/>.</summary>
     public bool ContainsKey(TKey key)
     {
@@ -100,6 +106,9 @@ internal readonly partial struct OrderedMap<TKey, TValue>
         while (node is InnerNode<TKey, TValue> inner) node = inner.ChildAt(0);
         return TryGetEntry(node, 0, out first);
     }
+
+    /// <summary>Returns the entry with the lowest key. The map must not be empty.</summary>
+    public KeyValuePair<TKey, TValue> GetFirst() => TryGetFirst(out var first) ? first : throw new UnreachableException("The map is empty.");
 
     /// <summary>Returns the number of keys less than <paramref name="key"/>. Takes logarithmic time.</summary>
     public int CountLess(TKey key)
@@ -145,6 +154,8 @@ internal readonly partial struct OrderedMap<TKey, TValue>
             return count;
         }
     }
+
+    private static UnreachableException Missing(TKey key) => new($"The state has no {typeof(TValue).Name} for {key}.");
 
     // An inner root with a single child is replaced by that child.
     private static Node<TKey, TValue>? RootOf(Node<TKey, TValue>? edited) =>

@@ -133,7 +133,7 @@ internal sealed class EntryRun(Draft state)
         {
             if (removed++ == 0) BeginSystemMutation();
             var (_, network, target) = oldest;
-            state.TryGetHeldInvite(target, network, out var invite);
+            var invite = state.GetHeldInvite(target, network);
             state.RemoveInvite(target, network, invite);
             Publish(new InviteExpired(network, target), _context.ActorRole, requestId: null);
         }

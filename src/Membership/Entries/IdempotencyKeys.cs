@@ -112,7 +112,7 @@ internal static class IdempotencyKeys
 
     private static void Remove(Draft state, in SessionKey key)
     {
-        state.Tables.KeyedOutcomes.TryGetValue(key, out var keyed);
+        var keyed = state.Tables.KeyedOutcomes.Get(key);
         state.RemoveKeyedOutcome(key, keyed);
     }
 }

@@ -25,8 +25,8 @@ internal static class SessionLimits
             && state.Tables.SessionsByExpiry.TryGetFirst(out var first)
             && first.Key.ExpiresAfter < state.SessionNow)
         {
-            state.Tables.SessionsByUse.TryGetValue(first.Key.LastUseRevision, out var key);
-            state.TryGetSession(key, out var session);
+            var key = state.Tables.SessionsByUse.Get(first.Key.LastUseRevision);
+            var session = state.GetSession(key);
             state.RemoveSession(key, session);
         }
     }
@@ -90,8 +90,8 @@ internal static class SessionLimits
     private static bool TryEvict(MutationContext c)
     {
         c.State.IndexUsedSessions();
-        c.State.Tables.SessionsByUse.TryGetFirst(out var longestUnused);
-        c.State.TryGetSession(longestUnused.Value, out var session);
+        var longestUnused = c.State.Tables.SessionsByUse.GetFirst();
+        var session = c.State.GetSession(longestUnused.Value);
         if (session.GreatestIssuedAt > c.State.SessionNow - c.Limits.SessionFloorLagMs) return false;
         c.State.RemoveSession(longestUnused.Value, session);
         c.State.Header.SessionFloorTime = Math.Max(c.State.Header.SessionFloorTime, session.GreatestIssuedAt);

@@ -66,8 +66,8 @@ internal static class Version11JoinKeys
     private static void Admit(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
         // The network of a key exists (I15).
-        c.State.TryGetNetwork(name.Network, out var network);
-        c.State.TryGetNode(id, out var node);
+        var network = c.State.GetNetwork(name.Network);
+        var node = c.State.GetNode(id);
         Admission.Admit(c, network, id, node, keyId: name.Id);
         Tag(c, name.Network, id, key);
 
@@ -80,7 +80,7 @@ internal static class Version11JoinKeys
     private static void Tag(MutationContext c, NetworkId network, NodeId node, JoinKeyRow key)
     {
         if (key.Tags.IsEmpty) return;
-        c.State.TryGetMember(network, node, out var member);
+        var member = c.State.GetMember(network, node);
         c.State.PutMember(network, node, member with { Tags = key.Tags });
         c.Emit(new MemberTagsChanged(network, node, key.Tags));
     }

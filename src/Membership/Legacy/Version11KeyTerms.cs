@@ -14,7 +14,7 @@ internal static class Version11KeyTerms
     public static bool TryReplace(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id, Node node)
     {
         var network = name.Network;
-        c.State.TryGetMember(network, id, out var member);
+        var member = c.State.GetMember(network, id);
         var end = Math.Min(Version11JoinKeys.EndOfMember(c, name, key, node), Version11Expiry.Of(c, network, key.Creator));
         if ((member.Role != Role.Member && end != c.State.Tables.Ends.OwnEndOf(network, id)) || !TrySetLifetime(c, network, key, id)) return false;
 
@@ -29,7 +29,7 @@ internal static class Version11KeyTerms
     {
         var old = c.State.EndOfNode(id);
         if (old.LifetimeS == key.NodeLifetimeS && old.LifetimeMaxS == key.NodeLifetimeS) return true;
-        c.State.TryGetMember(network, id, out var member);
+        var member = c.State.GetMember(network, id);
         if (member.Role != Role.Member || Admission.HasMemberships(c, id, 2)) return false;
         SetNodeEphemeral.Set(c, id, key.NodeLifetimeS, maxS: key.NodeLifetimeS, setter: default);
         return true;

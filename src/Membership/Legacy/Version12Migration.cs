@@ -49,10 +49,9 @@ internal static class Version12Migration
     // The pair of a removed node can belong to a new node, which may have replaced it since.
     private static void MigratePair(Draft state, KeyAndPair old, RemovedPair removed)
     {
-        state.TryGetJoinKey(old.Key, out var key);
+        var key = state.GetJoinKey(old.Key);
         var used = new UsedJoinKey(old.Key, key.Enrols, EndTables.Never);
-        Node? node = null;
-        if (state.TryGetKeyHolder(old.Pair, out var holder)) state.TryGetNode(holder.Node, out node);
+        var node = state.TryGetKeyHolder(old.Pair, out var holder) ? state.GetNode(holder.Node) : null;
         if (node is not null && state.IsMember(old.Key.Network, holder.Node))
         {
             if (!node.UsedJoinKeys.Any(held => held.Name == old.Key)) state.PutNode(holder.Node, WithEarlierKey(node, used));

@@ -54,7 +54,7 @@ public sealed record AllocateValue(Scope Scope, string Name, uint First, uint La
         if (c.State.Tables.Values.Rows.TryGetValue(new(Scope, Name), out var row)) return AnswerHeld(c, row);
 
         var pool = new PoolKey(Scope.Network ?? NetworkId.Backbone, Name);
-        c.State.Tables.Values.Pools.TryGetValue(pool, out var history);
+        var history = c.State.Tables.Values.Pools.GetValueOrDefault(pool);
         var free = Numbers.FindFree(Numbers.CounterOf(c.State.Tables.Values, pool), First, Last, StartAfter(history), history?.Released ?? []);
         if (free is not { } number) return Code.RangeFull;
         if (new SetValue(Scope, Name, number.ToString(NumberFormatInfo.InvariantInfo)).ApplyFor(c, Kind) is var stored and not Code.Ok) return stored;

@@ -45,7 +45,7 @@ public sealed record DecideJoinRequest(NetworkId Network, NodeId Target, bool Ap
         if (Approve && Admission.CheckRoom(c, network, Target) is var room and not Code.Ok) return room;
 
         // The node is registered, and is not a member yet (I16).
-        c.State.TryGetNode(Target, out var node);
+        var node = c.State.GetNode(Target);
         JoinRequestRemoval.Remove(c, Network, Target, Approve ? JoinRequestCause.Approved : JoinRequestCause.Declined);
         if (!Approve) return Code.Ok;
         Admission.Admit(c, network, Target, node);

@@ -59,8 +59,7 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         if (Verdict == Code.KeyInvalid || (Verdict != Code.Ok && c.Actor.IsAdmin)) return Verdict;
 
         // 2. The pair is not a former one of a node.
-        Node? node = null;
-        if (c.State.TryGetKeyHolder(PublicKey, out var holder)) c.State.TryGetNode(holder.Node, out node);
+        var node = c.State.TryGetKeyHolder(PublicKey, out var holder) ? c.State.GetNode(holder.Node) : null;
         if (node is not null && node.KeyVersion != holder.Version) return Code.KeyInUse;
         var id = holder.Node;
         if (c.StateVersion <= 11) return Version11JoinKeys.Enrol(c, this, id, node);
@@ -105,7 +104,7 @@ public sealed record EnrolNode(PublicKey PublicKey, NetworkId Network, uint KeyI
         RenewNode.Renew(c, id, c.State.EndOfNode(id));
         var ofNode = c.Results.ExpiresAt;
         var ofMembership = c.State.DateOf(c.State.Tables.Ends.OwnEndOf(Network, id));
-        c.State.TryGetMember(Network, id, out var member);
+        var member = c.State.GetMember(Network, id);
         c.Results = new() { Node = id, Role = member.Role, ExpiresAt = EarlierOf(ofNode, ofMembership), Existed = wasMember };
         if (!isApplied) c.Results = c.Results.WithKeyNotApplied(Network);
         return Code.Ok;

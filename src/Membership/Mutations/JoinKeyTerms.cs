@@ -40,8 +40,8 @@ internal static class JoinKeyTerms
     private static Term SetLifetime(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
     {
         if (c.State.EndOfNode(id).LifetimeMaxS == key.NodeLifetimeS && (key.NodeLifetimeS > 0 || c.State.EndOfNode(id).LifetimeS == 0)) return Term.Equal;
-        c.State.TryGetNode(id, out var node);
-        c.State.TryGetMember(network, id, out var member);
+        var node = c.State.GetNode(id);
+        var member = c.State.GetMember(network, id);
         if (!node.LifetimeSetter.YieldsToKey || member.Role != Role.Member || HasOtherNetworks(c, network, id)) return Term.Kept;
         SetNodeEphemeral.Set(c, id, key.NodeLifetimeS, maxS: key.NodeLifetimeS, new(SetterKind.JoinKey));
         return Term.Replaced;
@@ -49,7 +49,7 @@ internal static class JoinKeyTerms
 
     private static Term SetTags(MutationContext c, NetworkId network, JoinKeyRow key, NodeId id)
     {
-        c.State.TryGetMember(network, id, out var member);
+        var member = c.State.GetMember(network, id);
         if (member.Tags.AsSpan().SequenceEqual(key.Tags.AsSpan())) return Term.Equal;
         if (!member.TagsSetter.YieldsToKey) return Term.Kept;
 

@@ -44,7 +44,7 @@ public sealed record RespondInvite(NodeId Node, NetworkId Network, bool Accept) 
         if (c.State.Tables.IsSuspended(Network, invite.Inviter)) return Code.InviteNotFound;
 
         // Because of the invariants, the network exists (I2) and the node is not a member yet (I4).
-        c.State.TryGetNetwork(Network, out var network);
+        var network = c.State.GetNetwork(Network);
         if (Accept && Admission.CheckRoom(c, network, Node) is var room and not Code.Ok) return room;
 
         c.State.RemoveInvite(Node, Network, invite);

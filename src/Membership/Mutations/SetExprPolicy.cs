@@ -48,7 +48,7 @@ public sealed record SetExprPolicy(
         if (RoleGate.OwnerOrAdmin(c, Network, Node, out var network) is var gate and not Code.Ok) return gate;
         if (Verdict != Code.Ok || Document.Length > c.Limits.ExprPolicyBytesMax) return Code.ExprPolicyInvalid;
 
-        c.State.Tables.ExprPolicies.TryGetValue(Network, out var old);
+        var old = c.State.Tables.ExprPolicies.GetValueOrDefault(Network);
         if (old.Span.SequenceEqual(Document.Span)) return Code.Ok;
         c.State.ChangeNetwork(network);
         c.State.PutExprPolicy(Network, Document);

@@ -50,7 +50,7 @@ public sealed record SetMember(NetworkId Network, NodeId Target, Role Role) : Mu
         {
             Admission.Admit(c, network, Target, node, Role.Member);
             KeptExpiries.Forget(c.State, NetworkId.Backbone, Target);
-            c.State.TryGetMember(Network, Target, out member);
+            member = c.State.GetMember(Network, Target);
         }
 
         c.Results = new() { Role = member.Role == Role.Owner ? Role.Owner : Role, Existed = isMember };

@@ -63,7 +63,7 @@ public sealed record SetMemberExpiry(NetworkId Network, NodeId Target, Expiry Ex
     {
         var old = c.State.Tables.Ends.OwnEndOf(network, id);
         c.State.PutMemberEnd(network, id, end);
-        c.State.TryGetMember(network, id, out var member);
+        var member = c.State.GetMember(network, id);
         if (end.Time != old)
         {
             c.State.ChangeMember(network, id, member with { ExpirySetter = setter });

@@ -62,7 +62,7 @@ public sealed record SetNodeEphemeral(NodeId Node, uint LifetimeS) : Mutation
     {
         var old = c.State.EndOfNode(id);
         RenewNode.Renew(c, id, old with { LifetimeS = lifetimeS, LifetimeMaxS = maxS });
-        c.State.TryGetNode(id, out var node);
+        var node = c.State.GetNode(id);
         if (lifetimeS != old.LifetimeS)
         {
             c.State.ChangeNode(id, node with { LifetimeSetter = setter });

@@ -55,7 +55,7 @@ public sealed record SetNodeExpiry(NodeId Node, Expiry Expiry) : Mutation
         KeptExpiries.Forget(c.State, NetworkId.Backbone, id);
         var old = c.State.EndOfNode(id);
         if (end == old.Fixed) return;
-        c.State.TryGetNode(id, out var node);
+        var node = c.State.GetNode(id);
         c.State.ChangeNode(id, node);
         c.State.PutNodeEnd(id, old with { Fixed = end });
         c.Emit(new NodeExpirySet(id, c.State.DateOf(end)));

@@ -41,7 +41,7 @@ public sealed record EventHistory(ulong FromRevision, ImmutableArray<AppliedEven
     /// <summary>Returns the oldest revision whose records are all kept. A trail that was trimmed may have lost a part of its oldest revision.</summary>
     internal static ulong CompleteFrom(in AuditTrail trail)
     {
-        trail.TryGet(trail.First, out var oldest);
+        var oldest = trail.TryGet(trail.First, out var first) ? first : default;
         return oldest.Revision + (trail.First > 1 ? 1UL : 0);
     }
 

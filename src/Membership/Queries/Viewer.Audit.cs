@@ -83,7 +83,7 @@ public sealed partial class Viewer
         while (low < high)
         {
             var middle = low + (high - low) / 2;
-            audit.TryGet(middle, out var record);
+            var record = audit.Get(middle);
             if (record.Revision < wanted) low = middle + 1;
             else high = middle;
         }

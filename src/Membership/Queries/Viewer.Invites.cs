@@ -41,7 +41,7 @@ public sealed partial class Viewer
         rest.Sort(static (a, b) => a.Arrival.CompareTo(b.Arrival));
         foreach (var (arrival, network) in rest)
         {
-            _state.Tables.Invites.TryGetValue(new(node, network), out var invite);
+            var invite = _state.Tables.Invites.Get(new(node, network));
             if (_state.Tables.Ends.IsExpired(network, invite.Inviter) || _state.Tables.IsSuspended(network, invite.Inviter)) continue;
             if (!page.TryAdd(new(network, invite.Inviter, invite.CreatedAt), new(NetworkId.Backbone, arrival))) break;
         }
@@ -52,7 +52,7 @@ public sealed partial class Viewer
     private ulong ArrivalOf(NodeId node, InboxCursor? after)
     {
         if (after is not { Network.IsBackbone: false } cursor) return after?.Arrival ?? 0;
-        _state.Tables.Invites.TryGetValue(new(node, cursor.Network), out var last);
+        var last = _state.Tables.Invites.GetValueOrDefault(new(node, cursor.Network));
         return last.Arrival;
     }
 
@@ -69,7 +69,7 @@ public sealed partial class Viewer
         var (_, to) = Ranges.Members(network);
         foreach (var (key, _) in _state.Tables.InvitesByNetwork.Between(new(network, FirstAfter(after)), to))
         {
-            _state.Tables.Invites.TryGetValue(new(key.Node, network), out var invite);
+            var invite = _state.Tables.Invites.Get(new(key.Node, network));
             if (invite.CreatedAt < LiveSince || _state.Tables.Ends.IsExpired(key.Node) || _state.Tables.Ends.IsExpired(network, invite.Inviter)) continue;
             if (!page.TryAdd(new(key.Node, invite.Inviter, invite.CreatedAt), key.Node)) break;
         }

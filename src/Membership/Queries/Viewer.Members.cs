@@ -99,10 +99,10 @@ public sealed partial class Viewer
 
     private MemberAnswer Describe(NodeAddress address, in Member member, bool manages)
     {
-        _state.Tables.Nodes.TryGetValue(address.Node, out var node);
+        var node = _state.Tables.Nodes.Get(address.Node);
         var end = DateOf(_state.Tables.Ends.EndOf(address.Network, address.Node));
         var isTemporary = _state.Tables.Ends.OwnEndOf(address.Network, address.Node) != EndTables.Never;
-        return new(address, member.Role, member.Tags, node!.TaskExec, member.JoinedAt)
+        return new(address, member.Role, member.Tags, node.TaskExec, member.JoinedAt)
         {
             ExpiresAt = end,
             IsTemporary = isTemporary,

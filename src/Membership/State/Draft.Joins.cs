@@ -5,6 +5,8 @@ internal sealed partial class Draft
     /// <summary>Finds a join key that was not removed yet, live or expired.</summary>
     public bool TryGetJoinKey(JoinKeyName name, out JoinKeyRow key) => Tables.Joins.Keys.TryGetValue(name, out key!);
 
+    public JoinKeyRow GetJoinKey(JoinKeyName name) => Tables.Joins.Keys.Get(name);
+
     /// <summary>Adds a join key, or replaces one with the same end.</summary>
     public void PutJoinKey(JoinKeyName name, JoinKeyRow key)
     {

@@ -1,9 +1,14 @@
+using System.Diagnostics;
+
 namespace Membership.State;
 
 internal sealed partial class Draft
 {
     public bool TryGetMember(NetworkId network, NodeId node, out Member member) =>
         Tables.Members.TryGetValue(network, node, out member);
+
+    public Member GetMember(NetworkId network, NodeId node) =>
+        TryGetMember(network, node, out var member) ? member : throw NotAMember(network, node);
 
     public bool IsMember(NetworkId network, NodeId node) => Tables.Members.Contains(network, node);
 
@@ -133,9 +138,11 @@ internal sealed partial class Draft
         return Tables.MembersByJoin.CountBetween(from, to);
     }
 
+    private static UnreachableException NotAMember(NetworkId network, NodeId node) => new($"Node {node} is not a member of network {network}.");
+
     private void RemoveLeftover(NetworkId deleted, NodeId node)
     {
-        TryGetMember(deleted, node, out var member);
+        var member = GetMember(deleted, node);
         RemoveMember(deleted, node, member);
         Tables.MembersOfDeleted--;
     }
@@ -179,6 +186,8 @@ internal sealed partial class Draft
     /// <summary>Finds an invite that was not removed yet, live or expired.</summary>
     public bool TryGetHeldInvite(NodeId target, NetworkId network, out Invite invite) =>
         Tables.Invites.TryGetValue(new(target, network), out invite);
+
+    public Invite GetHeldInvite(NodeId target, NetworkId network) => Tables.Invites.Get(new(target, network));
 
     public bool TryGetLiveInvite(NodeId target, NetworkId network, out Invite invite) =>
         TryGetHeldInvite(target, network, out invite) && IsLive(invite);

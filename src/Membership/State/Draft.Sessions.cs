@@ -12,6 +12,8 @@ internal sealed partial class Draft
 
     public bool TryGetSession(in SessionKey key, out Session session) => Tables.Sessions.TryGetValue(key, out session!);
 
+    public Session GetSession(in SessionKey key) => Tables.Sessions.Get(key);
+
     /// <summary>Marks a session as used. The caller can change the returned session until the entry is complete.</summary>
     /// <param name="key">The key of the session.</param>
     /// <param name="session">The existing session; null to create one.</param>

@@ -45,7 +45,7 @@ internal sealed partial class Draft
         ref var values = ref Tables.Values;
         Unindex(key, row);
         values.Rows = values.Rows.Remove(key, _mark);
-        values.Names.TryGetValue(new(key.Name), out var use);
+        var use = values.Names.Get(new(key.Name));
         if (use.Count == 1) Tables.RecordBytes -= RecordBytes.ValueName + RecordBytes.Of(use.Name);
         values.Names = use.Count == 1 ? values.Names.Remove(new(key.Name), _mark) : values.Names.Set(new(key.Name), use with { Count = use.Count - 1 }, _mark);
     }

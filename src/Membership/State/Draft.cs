@@ -154,6 +154,8 @@ internal sealed partial class Draft
 
     public bool TryGetNetwork(NetworkId id, out Network network) => Tables.Networks.TryGetValue(id, out network!);
 
+    public Network GetNetwork(NetworkId id) => Tables.Networks.Get(id);
+
     /// <summary>Stores a network that the current mutation has created or changed.</summary>
     public void ChangeNetwork(Network network) => PutNetwork(network with { ChangedAt = ChangedAt });
 
@@ -238,6 +240,8 @@ internal sealed partial class Draft
     }
 
     public bool TryGetNode(NodeId id, out Node node) => Tables.Nodes.TryGetValue(id, out node!);
+
+    public Node GetNode(NodeId id) => Tables.Nodes.Get(id);
 
     public bool IsRegistered(NodeId id) => Tables.Nodes.ContainsKey(id);
 

@@ -115,7 +115,7 @@ internal readonly struct MemberMap
     private Member ToMember(NodeNetworkKey key, in Row row)
     {
         var details = new Details([], 0, default, default);
-        if (row.HasDetails) _details.TryGetValue(key, out details);
+        if (row.HasDetails) details = _details.Get(key);
         return new(row.Role, row.JoinedAt, row.JoinRevision, details.Tags)
         {
             ChangedAt = details.ChangedAt,

@@ -24,7 +24,7 @@ internal static class UsedKeys
     public static void Note(Draft state, NodeId id, JoinKeyName name, bool enrols, bool isApplied = true)
     {
         if (!enrols && !state.TryGetJoinKey(name, out _)) return;
-        state.TryGetNode(id, out var node);
+        var node = state.GetNode(id);
         var kept = node.UsedJoinKeys.RemoveAll(IsReplaced).Add(new(name, enrols, EndTables.Never) { IsApplied = isApplied });
         var oldest = kept.Where(used => used.Name.Network == name.Network && !used.Enrols).SkipLast(PlainKeysMax);
         state.PutNode(id, node with { UsedJoinKeys = kept.RemoveRange(oldest) });
@@ -37,7 +37,7 @@ internal static class UsedKeys
     /// <summary>Gives a new member the keys that have admitted its key pair earlier. None of them has taken effect for this membership.</summary>
     public static void TakeOver(Draft state, NodeId id, ImmutableArray<UsedJoinKey> keys)
     {
-        state.TryGetNode(id, out var node);
+        var node = state.GetNode(id);
         var others = node.UsedJoinKeys.RemoveAll(used => keys.Any(taken => taken.Name == used.Name));
         state.PutNode(id, node with { UsedJoinKeys = others.AddRange(keys.Select(static taken => taken with { IsApplied = false })) });
     }

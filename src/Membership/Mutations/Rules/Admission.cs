@@ -62,7 +62,7 @@ internal static class Admission
         if (Guest.EndOf(c, network, sponsor) is var inherited && inherited < end)
         {
             end = inherited;
-            c.State.TryGetMember(network, id, out var member);
+            var member = c.State.GetMember(network, id);
             c.State.PutMember(network, id, member with { ExpirySetter = c.Recorded(new(SetterKind.Node, sponsor)) });
         }
 

@@ -26,7 +26,7 @@ internal static class Departure
     public static void Succeed(MutationContext c, NetworkId network, NodeId former)
     {
         if (Succession.Find(c.State.Tables, network) is not { IsNobody: false } successorId) return;
-        c.State.TryGetMember(network, successorId, out var successor);
+        var successor = c.State.GetMember(network, successorId);
         c.State.ChangeMember(network, successorId, successor with { Role = Role.Owner });
         c.EmitOwnerChanged(new(network, former, successorId, OwnerChangeCause.Succession));
     }
@@ -43,7 +43,7 @@ internal static class Departure
             return;
         }
 
-        c.State.TryGetMember(network, node, out var member);
+        var member = c.State.GetMember(network, node);
         c.Emit(new NetworkLeft(node, network) { Cause = cause, OldTags = TagChange.OldTagsOf(c, network, member) });
         Leave(c, network, node, member, inviteCause, ending);
     }
@@ -58,7 +58,7 @@ internal static class Departure
         InviteRemoval.SentBy(c, id, InviteRevokeCause.NodeDeregistered);
         InviteRemoval.SentTo(c, id, InviteRevokeCause.NodeDeregistered);
         JoinRequestRemoval.OfNode(c, id, JoinRequestCause.NodeDeregistered);
-        c.State.TryGetNode(id, out var node);
+        var node = c.State.GetNode(id);
         if (c.StateVersion == 11) Version11KeyMemory.NoteDeregistration(c, id, node);
         if (c.StateVersion >= StateVersions.Guests) Removals.NoteDeregistration(c, id, node, ending);
         if (c.StateVersion >= StateVersions.KeptExpiries) KeptExpiries.NoteDeregistration(c.State, id, node.PublicKey);

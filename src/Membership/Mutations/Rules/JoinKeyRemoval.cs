@@ -34,9 +34,9 @@ internal static class JoinKeyRemoval
     {
         while (max-- > 0 && HasExpired(c.State))
         {
-            c.State.Tables.Joins.KeysByEnd.TryGetFirst(out var first);
+            var first = c.State.Tables.Joins.KeysByEnd.GetFirst();
             var name = new JoinKeyName(first.Key.Network, first.Key.Id);
-            c.State.TryGetJoinKey(name, out var key);
+            var key = c.State.GetJoinKey(name);
             Remove(c, name, key, JoinKeyCause.Expired);
         }
     }

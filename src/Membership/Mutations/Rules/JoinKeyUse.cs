@@ -23,15 +23,15 @@ internal static class JoinKeyUse
     public static (uint ExpiresAt, bool KeepsExpiry) Admit(MutationContext c, JoinKeyName name, JoinKeyRow key, NodeId id)
     {
         // The network of a key exists (I15).
-        c.State.TryGetNetwork(name.Network, out var network);
-        c.State.TryGetNode(id, out var node);
+        var network = c.State.GetNetwork(name.Network);
+        var node = c.State.GetNode(id);
         var (end, setter) = EndOfMember(c, key, id, Removals.Find(c.State, name, node.PublicKey));
         var kept = KeptExpiries.LimitOf(c.State, name.Network, id);
         var keepsExpiry = kept.End < end;
         if (keepsExpiry) (end, setter) = kept;
         Admission.Admit(c, network, id, node, keyId: name.Id);
 
-        c.State.TryGetMember(name.Network, id, out var member);
+        var member = c.State.GetMember(name.Network, id);
         c.State.PutMember(name.Network, id, member with { Tags = key.Tags, TagsSetter = new(SetterKind.JoinKey), ExpirySetter = setter });
         if (!key.Tags.IsEmpty) c.Emit(new MemberTagsChanged(name.Network, id, key.Tags) { OldTags = TagChange.OldTagsOf(c, name.Network, member) });
         var expiresAt = Admission.Limit(c, name.Network, id, key.Sponsor, end);

@@ -31,7 +31,7 @@ internal static class JoinRequestRemoval
     {
         while (max-- > 0 && HasExpired(c.State))
         {
-            c.State.Tables.Joins.RequestsByAge.TryGetFirst(out var first);
+            var first = c.State.Tables.Joins.RequestsByAge.GetFirst();
             Remove(c, first.Key.Network, new(first.Key.Id), JoinRequestCause.Expired);
         }
     }

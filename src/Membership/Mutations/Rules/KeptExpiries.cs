@@ -14,7 +14,7 @@ internal static class KeptExpiries
     public static KeptExpiry LimitOf(Draft state, NetworkId network, NodeId id)
     {
         if (state.Tables.Joins.KeptExpiries.IsEmpty) return KeptExpiry.None;
-        state.TryGetNode(id, out var node);
+        var node = state.GetNode(id);
         var ofMember = Find(state, network, node.PublicKey);
         if (state.EndOfNode(id).Fixed != EndTables.Never) return ofMember;
         var ofNode = Find(state, NetworkId.Backbone, node.PublicKey);
@@ -26,7 +26,7 @@ internal static class KeptExpiries
     {
         var end = state.Tables.Ends.ImposedEndOf(network, id);
         if (end == EndTables.Never) return;
-        state.TryGetNode(id, out var node);
+        var node = state.GetNode(id);
 
         // A new decision would have dropped the record. If it is still there, the member's date only derives from it, its former node or a guest's key.
         if (Find(state, network, node.PublicKey) != KeptExpiry.None) return;
@@ -57,7 +57,7 @@ internal static class KeptExpiries
     public static void Forget(Draft state, NetworkId network, NodeId id)
     {
         if (state.Tables.Joins.KeptExpiries.IsEmpty) return;
-        state.TryGetNode(id, out var node);
+        var node = state.GetNode(id);
         state.RemoveKeptExpiry(new(node.PublicKey, network));
     }
 

@@ -18,7 +18,7 @@ internal static class Removals
     /// <summary>Records the departure of a member that is suspended, or has used a join key. The member must still be in the state.</summary>
     public static void NoteDeparture(MutationContext c, NetworkId network, NodeId id, in Member member, Ending ending)
     {
-        c.State.TryGetNode(id, out var node);
+        var node = c.State.GetNode(id);
         var keys = UsedKeys.In(node, network);
         if (c.State.Tables.IsSuspended(network, id))
         {

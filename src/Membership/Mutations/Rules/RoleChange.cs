@@ -26,8 +26,8 @@ internal static class RoleChange
     public static NodeId Transfer(MutationContext c, NetworkId network, NodeId node, in Member member)
     {
         // A network with members has an owner (I1).
-        c.State.Tables.Owners.TryGetValue(network, out var oldOwner);
-        c.State.TryGetMember(network, oldOwner, out var old);
+        var oldOwner = c.State.Tables.Owners.Get(network);
+        var old = c.State.GetMember(network, oldOwner);
         c.State.ChangeMember(network, oldOwner, old with { Role = Role.Admin });
         c.State.ChangeMember(network, node, member with { Role = Role.Owner });
         c.Emit(new OwnershipTransferred(network, oldOwner, node, member.Role));

@@ -9,7 +9,7 @@ internal static class Suspension
     public static void Set(MutationContext c, NetworkId network, NodeId node, bool isSuspended)
     {
         if (!c.State.TrySetSuspension(new(node, network), isSuspended)) return;
-        c.State.TryGetMember(network, node, out var member);
+        var member = c.State.GetMember(network, node);
         c.State.ChangeMember(network, node, member);
         c.Emit(new MemberSuspensionSet(network, node, isSuspended));
     }
