@@ -1,11 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
 using Membership.Protocol.Tokens;
 
 namespace Membership.Registry.Authentication;
 
-/// <summary>A token with its length, padded to the largest size. A comparison takes the same time for all tokens, so it reveals neither bytes nor lengths.</summary>
+/// <summary>A token with its length, padded to the largest size so that a comparison reveals neither its bytes nor its length.</summary>
 [InlineArray(Words)]
 internal struct PaddedToken
 {
@@ -21,12 +22,10 @@ internal struct PaddedToken
         return padded[0] != 0;
     }
 
-    // The loop has no branch that depends on the tokens. CryptographicOperations.FixedTimeEquals would take a microsecond for this size.
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    public readonly bool Matches(in PaddedToken other)
+    /// <summary>Compares the lengths and as many bytes as the caller sent, so the time depends only on what the caller already knows.</summary>
+    public readonly bool Matches(in PaddedToken given)
     {
-        var differences = 0UL;
-        for (var i = 0; i < Words; i++) differences |= this[i] ^ other[i];
-        return differences == 0;
+        var length = sizeof(ulong) + (int)given[0];
+        return CryptographicOperations.FixedTimeEquals(MemoryMarshal.AsBytes(this[..])[..length], MemoryMarshal.AsBytes(given[..])[..length]);
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using Membership.Replication.Peers;
 using Membership.Replication.Storage;
 using Membership.Replication.Transport;
@@ -280,7 +281,7 @@ public sealed class MembershipReplicaOptions
     {
         if (secret.Other is not { } other) return;
         if (SecretId == secret.Id) OtherSecretId = other.Id;
-        if (PeerKey.Span.SequenceEqual(secret.MakePeerKey())) OtherPeerKey = other.MakePeerKey();
+        if (CryptographicOperations.FixedTimeEquals(PeerKey.Span, secret.MakePeerKey())) OtherPeerKey = other.MakePeerKey();
     }
 
     /// <summary>Returns the address to listen at for one of this replica's own addresses; null for a name other than <c>localhost</c>.</summary>
