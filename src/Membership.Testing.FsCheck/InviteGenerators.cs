@@ -28,11 +28,15 @@ internal static class InviteGenerators
     /// <summary>Keeps the inbox of <c>n2</c> near its limit. After the clock has moved, usually uses the inbox before a sweep can empty it.</summary>
     public static Gen<Command> FillInbox(Picker pick)
     {
+        var inviter = IsSuspended(pick, "n1") ? "n3" : "n1";
         var inviteToClub =
             from club in Gen.Frequency((2, Gen.Choose(1, Clubs)), (3, Gen.Choose(StateRules.InboxMax, Clubs)))
             from node in Gen.Elements("n2", "n2", "n2", "n2", "n3")
-            from sent in pick.Send(Request.Invite($"club{club}", "n1", node))
+            from sent in pick.Send(Request.Invite($"club{club}", inviter, node) with { Sender = inviter == "n1" ? inviter : Request.Admin })
             select sent;
+
+        // The invites of n1 are paused, but still fill the inbox.
+        if (inviter != "n1") return Gen.OneOf(inviteToClub, PauseOrResume(pick));
         var inbox = pick.State.Inbox(pick.Names.Nodes["n2"]);
         if (pick.History.Clock > pick.State.ClusterTime)
         {
@@ -51,10 +55,15 @@ internal static class InviteGenerators
         return Gen.Frequency((12, inviteToClub), (1, ClockGenerators.Wait(pick)), (7, ClockGenerators.ToEndOf(pick, [inbox[0], inbox[^1]])));
     }
 
+    /// <summary>Suspends or resumes <c>n1</c>, which has sent most invites.</summary>
+    public static Gen<Command> PauseOrResume(Picker pick) => Gen.Constant<Command>(Request.SuspendNode("n1", !IsSuspended(pick, "n1")));
+
     public static IEnumerable<(NetworkId Network, NodeId Node)> Invited(Picker pick)
     {
         foreach (var (node, invite) in pick.Invites()) yield return (invite.Network, node);
     }
+
+    private static bool IsSuspended(Picker pick, string node) => pick.State.AsAdmin().GetNode(pick.Names.Nodes[node]).Answer is { IsSuspended: true };
 
     private static Gen<Command> AboutInvite(Picker pick, Func<string, string, Gen<Command>> command) => Usually([false], () => Gen.Constant(true))
         .SelectMany(isBlind => isBlind || Invited(pick).Any() ? pick.Pair(Invited(pick)).SelectMany(invite => command(invite.Network, invite.Node)) : Invite(pick));
