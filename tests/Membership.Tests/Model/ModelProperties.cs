@@ -43,6 +43,15 @@ public sealed class ModelProperties(ITestOutputHelper output) : SeededProperties
     public Property The_state_machine_matches_the_model_for_returning_machines() =>
         Prop.ForAll(Fleet.Histories, history => EquivalenceRun.Compare(new(History.Of(history.Commands)), new()));
 
+    [SeededProperty(100)]
+    public Property The_state_machine_matches_the_model_for_owners_and_invites() => Prop.ForAll(
+        Arb.From(Gen.OneOf(TurbulentHistories.Owners.OnNewestVersion.Generator, TurbulentHistories.Inboxes.OnNewestVersion.Generator), Shrink.Smaller),
+        history =>
+        {
+            var limits = history.State.Limits with { ExpiredMax = Limits.Production.ExpiredMax, HoldGapMinMs = long.MaxValue };
+            EquivalenceRun.Compare(new(History.Of(limits, history.Commands)), new());
+        });
+
     // The shrinker creates logs that the generators rarely do. If the model differed on such a log, a real fault would shrink to this unrelated difference.
     [SeededProperty(10)]
     public Property The_model_also_matches_the_logs_that_the_shrinker_tries() => Prop.ForAll(Logs.Of(60), log =>

@@ -13,13 +13,13 @@ public sealed class ClusterProperties(ITestOutputHelper output) : SeededProperti
 {
     [SeededProperty(3, cost: 40)]
     public Property Every_replica_has_one_owner_for_each_network_through_kills_cuts_and_snapshots() => ThroughFaults(
-        Histories.OfRoles,
+        Themes.Roles.OnAnyVersion,
         StateRules.NetworksWithMembersHaveOneOwner,
         ("a network gets another owner", step => step.Emitted<Events.OwnerChanged>().Any() || step.Had<TransferOwnership>(Code.Ok)));
 
     [SeededProperty(3, cost: 40)]
     public Property Every_replica_keeps_the_limits_of_inboxes_through_kills_cuts_and_snapshots() => ThroughFaults(
-        Histories.OfInboxes,
+        Themes.Inboxes.OnAnyVersion,
         StateRules.InboxesAreWithinTheirLimits,
         ("the 101st invite is refused", step => step.Had<InviteToNetwork>(Code.InboxFull)));
 

@@ -18,7 +18,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
 
     [SeededProperty(50)]
     public Property The_same_entries_give_the_same_digest() => ForEvery(
-        Histories.OfEverything,
+        Themes.Everything.OnAnyVersion,
         history =>
         {
             var store = new MembershipStore(History.Empty.State);
@@ -36,7 +36,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
     // Each entry sweeps up to 64 expired invites, so the rule needs histories with fewer invites.
     [SeededProperty(50)]
     public Property The_digest_does_not_depend_on_how_mutations_of_one_time_are_grouped() => Prop.ForAll(
-        Histories.OfEverything,
+        Themes.Everything.OnAnyVersion,
         Groupings,
         (history, sizes) => Verify(
             history,
@@ -53,7 +53,7 @@ public sealed class DeterminismProperties(ITestOutputHelper output) : HistoryPro
 
     [SeededProperty(60)]
     public Property Decoding_an_entry_gives_its_time_and_its_requests() => AfterEveryStep(
-        Histories.OfEverything,
+        Themes.Everything.OnAnyVersion,
         step =>
         {
             if (step.Command is not (Request or Tick)) return;

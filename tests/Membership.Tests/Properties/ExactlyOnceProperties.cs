@@ -19,7 +19,7 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
     // The clock stands still, because a request without a signature is protected only as long as its session lives.
     [SeededProperty(25)]
     public Property Copies_of_requests_get_the_first_outcome_and_change_no_record() => ForEvery(
-        WithCopies(Histories.OfRequests, isSigned: false),
+        WithCopies(Themes.Requests.OnAnyVersion, isSigned: false),
         EqualsHistoryWithoutCopies,
         ("a copy of a success", step => step.Outcomes is [{ Repeated: true, IsOk: true }]),
         ("a copy of a transaction", step => step.Outcomes is [{ Repeated: true, Transaction: not null }]),
@@ -28,7 +28,7 @@ public sealed class ExactlyOnceProperties(ITestOutputHelper output) : HistoryPro
 
     [SeededProperty(150)]
     public Property Copies_of_signed_requests_change_no_record_after_any_delay() => ForEvery(
-        WithCopies(Histories.OfEverything, isSigned: true),
+        WithCopies(Themes.Everything.OnAnyVersion, isSigned: true),
         EqualsHistoryWithoutCopies,
         ("a copy gets the stored outcome", step => step.Outcomes is [{ Repeated: true }]),
         ("a copy arrives after its session has ended", step => step.Had<Mutation>(Code.RequestExpired)));

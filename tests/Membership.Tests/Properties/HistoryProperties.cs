@@ -9,6 +9,10 @@ namespace Membership.Tests.Properties;
 /// <summary>Properties of generated histories. A hard case has a name, and a condition that finds its steps.</summary>
 public abstract class HistoryProperties(ITestOutputHelper output) : SeededProperties(output)
 {
+    /// <summary>One hard case for each mutation, which has to succeed alone or in a transaction.</summary>
+    private protected static (string Name, Func<Step, bool> IsAt)[] EveryCommand { get; } =
+        [.. Enum.GetValues<MutationKind>().Select(kind => (kind.ToText(), (Func<Step, bool>)(step => Succeeds(step, kind))))];
+
     private protected Property AfterEveryStep(Arbitrary<History> histories, Action<Step> rule, params (string Name, Func<Step, bool> IsAt)[] hardCases) =>
         ForEvery(histories, history => history.Steps.ForEach(rule), hardCases);
 
@@ -26,4 +30,10 @@ public abstract class HistoryProperties(ITestOutputHelper output) : SeededProper
             rule();
         },
         () => hardCases.Select(hard => (hard.Name, history.Steps.Count(hard.IsAt))));
+
+    private static bool Succeeds(Step step, MutationKind kind)
+    {
+        if (step is not { Proposals: [{ Mutation: var mutation }], Outcomes: [{ IsOk: true }] }) return false;
+        return mutation.Kind == kind || (mutation is RunTransaction transaction && transaction.Steps.Any(part => part.Mutation.Kind == kind));
+    }
 }

@@ -1,6 +1,7 @@
 using FsCheck;
 using Membership.Events;
 using Membership.Queries;
+using Membership.State;
 using Membership.Testing;
 using Membership.Testing.FsCheck;
 using Membership.Testing.Rules;
@@ -15,87 +16,152 @@ namespace Membership.Tests.Properties;
 /// </summary>
 public sealed class InboxProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
-    [SeededProperty(60)]
-    public Property A_node_has_at_most_100_live_invites_and_one_for_each_network() => AfterEveryStep(
-        Histories.OfInboxes,
-        step => StateRules.InboxesAreWithinTheirLimits(step.After),
-        ("an inbox is full", step => step.After.Nodes().Any(node => step.After.Inbox(node).Length == StateRules.InboxMax)),
+    [SeededProperty(120)]
+    public Property An_inbox_holds_at_most_100_invites_for_exactly_30_days() => AfterEveryStep(
+        Themes.Inboxes.OnAnyVersion,
+        step => Check(step, limit: 100),
+        ("the 100th invite is stored", step => step.Emitted<InviteCreated>().Take(1).Any(invite => Unexpired(step.After, invite.Target).Count == 100)),
+        ("the 101st invite is rejected", step => step.Had<InviteToNetwork>(Code.InboxFull)),
+        ("the 101st invite is rejected while others are paused", IsRejectedBesidePausedInvites),
+        ("the 101st invite is to an approval network", step =>
+            step.Had<InviteToNetwork>(Code.InboxFull, invite => StoredRecords.Of(step.After).Networks[invite.Network].JoinRule == JoinRule.Approval)),
+        ("an invite is repeated to a full inbox", step => step is { Proposals: [{ Mutation: InviteToNetwork invite }], Outcomes: [{ Results.Flag: true }] }
+            && Unexpired(step.After, invite.Target).Count == 100),
+        ("an invite reaches an inbox full of expired invites", step => StoredRecords.Of(step.After).Invites.CountBy(one => one.Target).Any(n => n.Value > 100)),
         ("a transaction invites a node", step => step.Had<RunTransaction>(Code.Ok) && step.Emitted<InviteCreated>().Any()),
-        ("a node is invited to the same network again", step => step.Sent<InviteToNetwork>().Any(sent => sent.Outcome is { IsOk: true, Results.Flag: true })));
+        ("an invite is accepted after exactly 30 days", step => step.Had<RespondInvite>(Code.Ok, response => AgeOf(step, response) == StateRules.InviteLifeMs)),
+        ("an invite is accepted 1 ms too late, before the sweep", step => step.Had<RespondInvite>(
+            Code.InviteNotFound, response => AgeOf(step, response) == StateRules.InviteLifeMs + 1 && Find(step.After, response) is not null)));
+
+    [SeededProperty(300)]
+    public Property The_limit_holds_through_suspension_expiry_and_clock_jumps() => AfterEveryStep(
+        TurbulentHistories.Inboxes.OnAnyVersion,
+        step => Check(step, step.After.Limits.InboxMax),
+        ("an invite is rejected while others are paused", IsRejectedBesidePausedInvites),
+        ("an invite replaces a paused one", step => step.Had<InviteToNetwork>(Code.Ok) && IsRevoked(step, InviteRevokeCause.Revoked)),
+        ("a node responds to a paused invite", step =>
+            step.Had<RespondInvite>(Code.InviteNotFound, response => Find(step.After, response) is { } invite && IsPaused(step.After, invite))),
+        ("an inviter is demoted", step => IsRevoked(step, InviteRevokeCause.InviterDemoted)),
+        ("an inviter is kicked", step => IsRevoked(step, InviteRevokeCause.InviterKicked)),
+        ("an invited node joins in another way", step => IsRevoked(step, InviteRevokeCause.Joined)),
+        ("a clock correction would overfill an inbox", step =>
+            step.Before.Header.Hold.IsActive && step.Emitted<ClusterTimeCorrected>().Any() && step.Emitted<InviteExpired>().Any()));
 
     [SeededProperty(100)]
-    public Property A_new_invite_is_refused_exactly_when_it_is_the_101st() => AfterEveryPart(
-        Histories.OfInboxes,
-        step =>
+    public Property Every_command_keeps_the_inbox_rules() => AfterEveryStep(Histories.OfEverything, step => Check(step, limit: 100), EveryCommand);
+
+    private static void Check(Step step, int limit)
+    {
+        AssertWithinLimit(step.After, limit);
+        foreach (var part in step.Parts())
         {
-            if (MayHidePausedInvites(step)) return;
-            foreach (var toNode in step.Sent<InviteToNetwork>().GroupBy(sent => sent.Mutation.Target))
-            {
-                var networks = StillLive(step, toNode.Key).Select(invite => invite.Network).ToHashSet();
-                foreach (var (invite, outcome) in toNode.Where(sent => sent.Outcome.Code is Code.Ok or Code.InboxFull))
-                {
-                    var isTooMany = networks.Count >= StateRules.InboxMax && !networks.Contains(invite.Network);
-                    Assert.Equal(isTooMany ? Code.InboxFull : Code.Ok, outcome.Code);
-                    if (outcome.IsOk) networks.Add(invite.Network);
-                }
-            }
-        },
-        ("the 101st invite is refused", step => step.Had<InviteToNetwork>(Code.InboxFull)),
-        ("the 101st invite is to a network with the rule approval", step =>
-            step.Had<InviteToNetwork>(Code.InboxFull, invite => step.After.AsAdmin().GetNetwork(invite.Network).Answer!.JoinRule == JoinRule.Approval)),
-        ("an invite reaches a full inbox whose invites have expired but are not swept", step =>
-            step.Had<InviteToNetwork>(Code.Ok, invite => IsFullOfExpired(step, invite.Target))),
-        ("the 100th invite is accepted", step =>
-            step.Emitted<InviteCreated>().Take(1).Any(invite => step.After.Inbox(invite.Target).Length == StateRules.InboxMax)),
-        ("an invite is repeated to a full inbox", step =>
-            step.Had<InviteToNetwork>(Code.Ok, invite => StillLive(step, invite.Target).Count == StateRules.InboxMax)));
+            AssertRejectedOnlyWhenFull(part, limit);
+            AssertInvitesChangeOnlyForAReason(part);
+            AssertOnlyVisibleInvitesAreAnswered(part);
+        }
+    }
 
-    [SeededProperty(40)]
-    public Property An_invite_ends_after_exactly_30_days() => AfterEveryPart(
-        Histories.OfInboxes,
-        step =>
+    // An inbox hides the invites of suspended inviters. They still count, because they reappear when the inviter is resumed.
+    private static void AssertWithinLimit(MembershipState state, int limit)
+    {
+        StateRules.InboxesAreWithinTheirLimits(state);
+        foreach (var node in state.Nodes())
         {
-            if (MayHidePausedInvites(step)) return;
-            foreach (var node in step.After.Nodes())
-            {
-                var answered = step.Emitted<InviteResponded>().Where(e => e.Node == node).Select(e => e.Network);
-                var revoked = step.Emitted<InviteRevoked>().Where(e => e.Target == node).Select(e => e.Network);
-                var created = step.Emitted<InviteCreated>().Where(e => e.Target == node).Select(e => new InboxAnswer(e.Network, e.Inviter, step.Earlier.Clock));
-                var expected = StillLive(step, node).ExceptBy(answered.Concat(revoked), invite => invite.Network).Concat(created).ToList();
-                if (!expected.SequenceEqual(step.After.Inbox(node))) Assert.Equal(expected, step.After.Inbox(node));
-            }
+            var invites = Unexpired(state, node);
+            Assert.InRange(invites.Count, 0, limit);
 
-            foreach (var (answer, outcome) in step.Sent<RespondInvite>().Where(sent => sent.Outcome.Code is Code.Ok or Code.InviteNotFound))
-                Assert.Equal(IsAnswerable(step, answer) ? Code.Ok : Code.InviteNotFound, outcome.Code);
-        },
-        ("an invite is accepted after exactly 30 days", step =>
-            step.Had<RespondInvite>(Code.Ok, answer => answer.Accept && AgeOf(step, answer) == StateRules.InviteLifeMs)),
-        ("an invite is accepted 1 ms too late", step => step.Had<RespondInvite>(Code.InviteNotFound, answer => IsJustTooLate(step, answer))),
-        ("an invite is accepted 1 ms too late, before a sweep has removed it", step => step.Had<RespondInvite>(
-            Code.InviteNotFound, answer => IsJustTooLate(step, answer) && !step.Emitted<InviteExpired>().Contains(new(answer.Network, answer.Node)))));
+            var visible = invites.Where(invite => IsPending(state, invite) && !IsPaused(state, invite));
+            AssertSame([.. visible.Select(invite => new InboxAnswer(invite.Network, invite.Inviter, invite.CreatedAt))], [.. state.Inbox(node)]);
+        }
+    }
 
-    // An inbox does not show the invites of suspended inviters. The model covers them.
-    private static bool MayHidePausedInvites(Step step) => !step.Before.Tables.Suspensions.IsEmpty || !step.After.Tables.Suspensions.IsEmpty;
+    private static void AssertRejectedOnlyWhenFull(Step step, int limit)
+    {
+        foreach (var (rejected, _) in step.Sent<InviteToNetwork>().Where(sent => sent.Outcome.Code == Code.InboxFull))
+            Assert.Equal(limit, Unexpired(step.After, rejected.Target).Count(invite => invite.Network != rejected.Network));
+    }
 
-    private static bool IsFullOfExpired(Step step, NodeId node) => step.Before.Inbox(node).Length == StateRules.InboxMax && StillLive(step, node) is []
-        && !step.Events.Any(applied => applied is { Event: InviteExpired expired, Actor.Kind: ActorKind.System } && expired.Target == node);
+    private static void AssertInvitesChangeOnlyForAReason(Step step)
+    {
+        var (before, after) = (StoredRecords.Of(step.Before).Invites, StoredRecords.Of(step.After).Invites);
 
-    /// <summary>Returns the invites from before a step that are at most 30 days old at the time of the step, and that no sweep has revoked.</summary>
-    private static List<InboxAnswer> StillLive(Step step, NodeId node) =>
-    [
-        .. step.Before.Inbox(node).Where(invite => step.After.ClusterTime - invite.CreatedAt <= StateRules.InviteLifeMs)
-            .ExceptBy(RevokedBySweep(step, node), invite => invite.Network),
-    ];
+        // A clock correction revives expired invites, unless newer ones have taken their place.
+        var expected = before.Where(invite => IsPending(step.Before, invite) || after.Contains(invite)).Where(invite => Remains(step, invite)).ToList();
+        expected.RemoveAll(invite => IsAnsweredOrRevoked(step, invite));
+        foreach (var (sent, outcome) in step.Sent<InviteToNetwork>().Where(sent => sent.Outcome.IsOk))
+        {
+            var earlier = expected.Find(invite => invite.Network == sent.Network && invite.Target == sent.Target);
+            var isDuplicate = earlier is not null && !IsPaused(step.After, earlier);
+            Assert.Equal(isDuplicate, outcome.Results.Flag);
+            if (isDuplicate) continue;
 
-    /// <summary>An invite ends when its inviter or its target expires.</summary>
-    private static IEnumerable<NetworkId> RevokedBySweep(Step step, NodeId node) => step.Events.Where(applied => applied.Actor == Actor.System)
-        .Select(applied => applied.Event).OfType<InviteRevoked>().Where(revoked => revoked.Target == node).Select(revoked => revoked.Network);
+            if (earlier is not null) expected.Remove(earlier);
+            expected.Add(new(sent.Network, sent.Target, sent.Inviter, step.After.ClusterTime));
+        }
 
-    private static long? AgeOf(Step step, RespondInvite answer) =>
-        step.Earlier.Clock - step.Before.Inbox(answer.Node).FirstOrDefault(invite => invite.Network == answer.Network)?.CreatedAt;
+        AssertSame(expected, after.FindAll(invite => IsPending(step.After, invite)));
+        Assert.DoesNotContain(after, invite => !step.After.Tables.Nodes.ContainsKey(invite.Target) || !step.After.Tables.Nodes.ContainsKey(invite.Inviter));
+    }
 
-    private static bool IsAnswerable(Step step, RespondInvite answer) =>
-        AgeOf(step, answer) <= StateRules.InviteLifeMs && !RevokedBySweep(step, answer.Node).Contains(answer.Network);
+    private static void AssertOnlyVisibleInvitesAreAnswered(Step step)
+    {
+        // The entry first moves the clock, which can expire or revive the invite.
+        foreach (var (response, outcome) in step.Sent<RespondInvite>().Where(sent => sent.Outcome.Code is Code.Ok or Code.InviteNotFound))
+        {
+            var state = step.Earlier.Then(new Tick()).State;
+            Assert.Equal(Find(state, response) is { } invite && IsPending(state, invite) && !IsPaused(state, invite), outcome.IsOk);
+        }
+    }
 
-    private static bool IsJustTooLate(Step step, RespondInvite answer) => answer.Accept && AgeOf(step, answer) == StateRules.InviteLifeMs + 1;
+    private static bool Remains(Step step, StoredInvite invite)
+    {
+        var after = StoredRecords.Of(step.After);
+        if (!IsPending(step.After, invite)) return false;
+        if (after.Networks.GetValueOrDefault(invite.Network)?.JoinRule is not (JoinRule.Invite or JoinRule.Approval)) return false;
+        if (after.Member(invite.Network, invite.Target) is not null) return false;
+
+        // An admin token can name an inviter that is not a member.
+        if (StoredRecords.Of(step.Before).Member(invite.Network, invite.Inviter) is not { } inviter) return true;
+        var isDemoted = inviter.Role != Role.Member && after.Member(invite.Network, invite.Inviter)?.Role == Role.Member;
+        return inviter.Survives(step) && !isDemoted;
+    }
+
+    private static bool IsAnsweredOrRevoked(Step step, StoredInvite invite) => step switch
+    {
+        { Outcomes: not [{ IsOk: true }] } => false,
+        { Proposals: [{ Mutation: RespondInvite response }] } => response.Network == invite.Network && response.Node == invite.Target,
+        { Proposals: [{ Mutation: RevokeInvite revocation }] } => revocation.Network == invite.Network && revocation.Target == invite.Target,
+        _ => false,
+    };
+
+    /// <summary>Returns true when neither the invite, its target nor its inviter has expired.</summary>
+    private static bool IsPending(MembershipState state, StoredInvite invite)
+    {
+        var stored = StoredRecords.Of(state);
+        if (IsExpired(state, invite) || !stored.IsLive(invite.Target)) return false;
+        return stored.Member(invite.Network, invite.Inviter)?.IsLive ?? stored.IsLive(invite.Inviter);
+    }
+
+    private static bool IsExpired(MembershipState state, StoredInvite invite) => state.ClusterTime - invite.CreatedAt > StateRules.InviteLifeMs;
+
+    private static bool IsPaused(MembershipState state, StoredInvite invite) => StoredRecords.Of(state).IsSuspended(invite.Network, invite.Inviter);
+
+    private static List<StoredInvite> Unexpired(MembershipState state, NodeId node) =>
+        StoredRecords.Of(state).Invites.FindAll(invite => invite.Target == node && !IsExpired(state, invite));
+
+    private static StoredInvite? Find(MembershipState state, RespondInvite response) =>
+        StoredRecords.Of(state).Invites.Find(invite => invite.Network == response.Network && invite.Target == response.Node);
+
+    private static long? AgeOf(Step step, RespondInvite response) => step.After.ClusterTime - Find(step.Before, response)?.CreatedAt;
+
+    private static bool IsRevoked(Step step, string cause) => step.Emitted<InviteRevoked>().Any(revoked => revoked.Cause == cause);
+
+    private static bool IsRejectedBesidePausedInvites(Step step) =>
+        step.Had<InviteToNetwork>(Code.InboxFull, rejected => Unexpired(step.After, rejected.Target).Exists(invite => IsPaused(step.After, invite)));
+
+    // Assert.Equal is slow on long lists, so it only reports the difference.
+    private static void AssertSame<T>(List<T> expected, List<T> actual)
+    {
+        if (!expected.SequenceEqual(actual)) Assert.Equal(expected, actual);
+    }
 }

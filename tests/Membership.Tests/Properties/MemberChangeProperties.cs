@@ -17,7 +17,7 @@ public sealed partial class MemberChangeProperties(ITestOutputHelper output) : H
 
     [SeededProperty(100)]
     public Property Events_name_each_changed_member() => ForEvery(
-        Arb.From(Gen.OneOf(Histories.OfEverything.Generator, Histories.OfRoles.Generator), Shrink.Smaller),
+        Arb.From(Gen.OneOf(Themes.Everything.OnAnyVersion.Generator, Themes.Roles.OnAnyVersion.Generator), Shrink.Smaller),
         AssertNamed,
         [.. Listed.Except(["cluster.time_corrected"]).Select(action => (action, Emits(action)))]);
 

@@ -12,8 +12,8 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
 {
     [SeededProperty(70)]
     public Property A_network_has_no_more_members_than_its_limit() => AfterEveryStep(
-        Histories.OfMembers,
-        step => StateRules.NetworksAreWithinTheirMemberLimits(step.After),
+        Themes.Members.OnAnyVersion,
+        Check,
         ("a node tries to join a full network", step => step.Had<JoinNetwork>(Code.NetworkFull)),
         ("a node accepts an invite to a full network", step => step.Had<RespondInvite>(Code.NetworkFull)),
         ("a transaction sets a limit", step => step.Had<RunTransaction>(Code.Ok) && step.Emitted<NetworkPolicyChanged>().Any()),
@@ -21,8 +21,8 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
 
     [SeededProperty(60)]
     public Property A_name_belongs_to_one_network() => AfterEveryStep(
-        Histories.OfMembers,
-        step => StateRules.NamesBelongToOneNetwork(step.After),
+        Themes.Members.OnAnyVersion,
+        Check,
         ("a new network wants a name in use", step => step.Had<CreateNetwork>(Code.NameTaken)),
         ("a network wants to change to a name in use", step => step.Had<RenameNetwork>(Code.NameTaken)),
         ("a network gets a name that became free", step => step.Emitted<NetworkCreated>().Select(e => e.Name)
@@ -30,14 +30,14 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
 
     [SeededProperty(40)]
     public Property A_member_has_no_invite_to_its_network() => AfterEveryStep(
-        Histories.OfMembers,
-        step => StateRules.MembersHaveNoInvites(step.After),
+        Themes.Members.OnAnyVersion,
+        Check,
         ("a member is invited", step => step.Had<InviteToNetwork>(Code.AlreadyMember) || step.Had<InviteToNetwork>(Code.SelfInvite)),
         ("an invited node becomes a member", step => step.Had<RespondInvite>(Code.Ok, answer => answer.Accept)));
 
     [SeededProperty(60)]
     public Property Only_members_have_tags_and_a_new_member_has_only_those_of_its_key() => AfterEveryPart(
-        Histories.OfMembers,
+        Themes.Members.OnAnyVersion,
         step =>
         {
             foreach (var network in step.After.Networks().Select(network => network.Id))
@@ -55,6 +55,30 @@ public sealed class MemberProperties(ITestOutputHelper output) : HistoryProperti
         ("a tagged member leaves", step => step.Emitted<NetworkLeft>().Any(e => step.Before.Member(e.Network, e.Node) is { Tags.IsEmpty: false })),
         ("a node that had tags joins again", step => step.Emitted<NetworkJoined>().Any(joined => step.Earlier.Steps
             .SelectMany(earlier => earlier.Emitted<MemberTagsChanged>()).Any(e => (e.Network, e.Target) == (joined.Network, joined.Node)))));
+
+    [SeededProperty(150)]
+    public Property The_member_limit_holds_through_suspension_expiry_and_clock_jumps() => AfterEveryStep(
+        TurbulentHistories.Owners.OnNewestVersion,
+        Check,
+        ("a full network has a suspended member", step =>
+            step.Had<JoinNetwork>(Code.NetworkFull, join => StoredRecords.Of(step.After).Members[join.Network].Any(member => member.IsSuspended))),
+        ("a clock correction would overfill a network", step => step.Emitted<ClusterTimeCorrected>().Any() && step.Emitted<NetworkLeft>().Any()));
+
+    [SeededProperty(100)]
+    public Property Every_command_keeps_the_member_rules() => AfterEveryStep(Histories.OfEverything, Check, EveryCommand);
+
+    private static void Check(Step step)
+    {
+        var stored = StoredRecords.Of(step.After);
+        foreach (var network in stored.Networks.Values.Where(network => network.Policy.MaxMembers > 0))
+            Assert.InRange(stored.Members[network.Id].Count(member => member.IsLive), 0, network.Policy.MaxMembers);
+        Assert.Distinct(stored.Networks.Values.Select(network => network.Name), StringComparer.Ordinal);
+        Assert.DoesNotContain(stored.Invites, invite => stored.Member(invite.Network, invite.Target) is not null);
+
+        StateRules.NetworksAreWithinTheirMemberLimits(step.After);
+        StateRules.NamesBelongToOneNetwork(step.After);
+        StateRules.MembersHaveNoInvites(step.After);
+    }
 
     private static IEnumerable<string> TagsOfKey(Step step, NetworkId network, NodeId node) =>
         from joined in step.Emitted<NetworkJoined>()

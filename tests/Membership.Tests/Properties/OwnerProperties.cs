@@ -1,6 +1,5 @@
 using FsCheck;
 using Membership.Events;
-using Membership.Queries;
 using Membership.State;
 using Membership.Testing;
 using Membership.Testing.FsCheck;
@@ -18,8 +17,8 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
 {
     [SeededProperty(100)]
     public Property A_network_with_members_has_exactly_one_owner() => AfterEveryStep(
-        Histories.OfRoles,
-        step => StateRules.NetworksWithMembersHaveOneOwner(step.After),
+        Themes.Roles.OnAnyVersion,
+        Check,
         ("the owner leaves, and a member succeeds it", step => step.Had<LeaveNetwork>(Code.Ok) && step.Emitted<OwnerChanged>().Any()),
         ("the owner is deregistered, and a member succeeds it", step => step.Had<DeregisterNode>(Code.Ok) && step.Emitted<OwnerChanged>().Any()),
         ("the owner of an enterprise network tries to leave", step => step.Had<LeaveNetwork>(Code.CannotLeave)),
@@ -34,27 +33,78 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
             step.Had<RunTransaction>(Code.Ok) && (step.Emitted<OwnerChanged>().Any() || step.Emitted<OwnershipTransferred>().Any())),
         ("a node joins an empty network", step => step.Had<JoinNetwork>(Code.Ok, join => step.Before.Members(join.Network).IsEmpty)));
 
+    [SeededProperty(300)]
+    public Property One_owner_remains_through_suspension_expiry_and_clock_jumps() => AfterEveryStep(
+        TurbulentHistories.Owners.OnAnyVersion,
+        Check,
+        [
+            .. Enum.GetValues<Rank>().Select(rank => ($"the successor's rank is {rank}", (Func<Step, bool>)(step => RanksOfSuccessors(step).Contains(rank)))),
+            ("a request tries to make a suspended member the owner", step => step.Had<TransferOwnership>(Code.Suspended)),
+            ("an expired owner waits for the sweep", step => StoredMembers(step.After).Any(member => member is { Role: Role.Owner, IsLive: false })),
+            ("a clock correction revives members without an owner", step => step.Emitted<ClusterTimeCorrected>().Any() && step.Emitted<OwnerChanged>().Any()),
+        ]);
+
     [SeededProperty(100)]
-    public Property An_owner_stays_until_a_transfer_and_is_succeeded_in_the_order_of_its_state_version() => AfterEveryPart(
-        Histories.OfRoles,
-        step =>
+    public Property Every_command_keeps_one_owner() => AfterEveryStep(Histories.OfEverything, Check, EveryCommand);
+
+    private static void Check(Step step)
+    {
+        AssertOneOwner(step.After);
+        step.Parts().ForEach(AssertRightOwner);
+    }
+
+    private static void AssertOneOwner(MembershipState state)
+    {
+        var stored = StoredRecords.Of(state);
+        foreach (var members in stored.Networks.Keys.Select(network => stored.Members[network]))
         {
-            foreach (var network in step.Before.Networks().Select(network => network.Id))
-            {
-                if (OwnerOf(step.Before, network) is not { } owner || step.Had<DeleteNetwork>(Code.Ok, delete => delete.Network == network)) continue;
-                if (NamedOwner(step, network) is { } named && named != owner)
-                    Assert.Equal((named, Role.Admin), (OwnerOf(step.After, network), step.After.Member(network, owner)?.Role));
-                else
-                    Assert.Equal(step.After.Member(network, owner) is null ? HeirOf(step.Before, network) : owner, OwnerOf(step.After, network));
-            }
-        },
-        ("a plain member succeeds", step => Successions(step).Any(change => step.Before.Member(change.Network, change.NewOwner)?.Role == Role.Member)),
-        ("an admin succeeds", step => Successions(step).Any(change => step.Before.Member(change.Network, change.NewOwner)?.Role == Role.Admin)),
-        ("a member without an expiry is preferred", step => !step.Sent<RunTransaction>().Any()
-            && Successions(step).Any(change => change.NewOwner != Candidates(step.Before, change.Network).First().Address.Node)),
-        ("a member succeeds within a transaction", step => step.Had<RunTransaction>(Code.Ok) && Successions(step).Any()),
-        ("the successor is one of several members", step => Successions(step).Any(change => step.After.Members(change.Network).Length > 1)),
-        ("the ownership is transferred", step => step.Had<TransferOwnership>(Code.Ok)));
+            var least = members.Any(member => member.IsLive) ? 1 : 0;
+            Assert.InRange(members.Count(member => member.Role == Role.Owner), least, 1);
+        }
+
+        StateRules.NetworksWithMembersHaveOneOwner(state);
+    }
+
+    // The owner changes only by a transfer or by succession. A transfer turns the previous owner into an admin, and never goes to a suspended member.
+    private static void AssertRightOwner(Step step)
+    {
+        var after = StoredRecords.Of(step.After);
+        foreach (var network in after.Networks.Keys)
+        {
+            var incumbent = ExpectedOwnerWithoutTransfer(step, network);
+            var owner = NamedOwner(step, network) ?? incumbent;
+            Assert.Equal(owner, OwnerOf(step.After, network));
+            if (owner == incumbent) continue;
+
+            Assert.Equal(Role.Admin, after.Member(network, incumbent!.Value)!.Role);
+            Assert.False(after.IsSuspended(network, owner!.Value), "The ownership was transferred to a suspended member.");
+        }
+    }
+
+    private static NodeId? ExpectedOwnerWithoutTransfer(Step step, NetworkId network)
+    {
+        var remaining = StoredRecords.Of(step.Before).Members[network].Where(member => member.Survives(step)).ToList();
+        var owner = remaining.Find(member => member.Role == Role.Owner);
+        var firstJoiner = StoredRecords.Of(step.After).Members[network].FirstOrDefault(member => member.IsLive);
+        return (owner ?? Successor(remaining, step.After.Version) ?? firstJoiner)?.Node;
+    }
+
+    // The candidates are in join order, which breaks ties.
+    private static StoredMember? Successor(List<StoredMember> candidates, uint version) => version switch
+    {
+        >= 12 => candidates.MinBy(RankOf),
+        >= 9 => candidates.MinBy(member => (member.Expires, member.Role != Role.Admin)),
+        _ => candidates.MinBy(member => member.Role != Role.Admin),
+    };
+
+    private static Rank RankOf(StoredMember member) => member switch
+    {
+        { IsSuspended: true } => Rank.Suspended,
+        { IsGuest: true, Role: Role.Admin } => Rank.GuestAdmin,
+        { IsGuest: true } => Rank.Guest,
+        { Role: Role.Admin } => member.Expires ? Rank.ExpiringAdmin : Rank.PermanentAdmin,
+        _ => member.Expires ? Rank.ExpiringMember : Rank.PermanentMember,
+    };
 
     private static NodeId? NamedOwner(Step step, NetworkId network) => step.Sent<Mutation>().FirstOrDefault() switch
     {
@@ -70,21 +120,20 @@ public sealed class OwnerProperties(ITestOutputHelper output) : HistoryPropertie
     private static NodeId? OwnerOf(MembershipState state, NetworkId network) =>
         state.Members(network).FirstOrDefault(member => member.Role == Role.Owner)?.Address.Node;
 
-    private static NodeId? HeirOf(MembershipState state, NetworkId network)
+    private static IEnumerable<StoredMember> StoredMembers(MembershipState state) => StoredRecords.Of(state).Members.SelectMany(members => members);
+
+    private static IEnumerable<Rank> RanksOfSuccessors(Step step) => step.Emitted<OwnerChanged>()
+        .Select(change => StoredRecords.Of(step.Before).Member(change.Network, change.NewOwner)).OfType<StoredMember>().Select(RankOf);
+
+    /// <summary>The order of succession, from reference/admission.md.</summary>
+    private enum Rank
     {
-        var candidates = Candidates(state, network).Where(member => !member.IsSuspended);
-        var ordered = state.Version < StateVersions.Guests
-            ? candidates.OrderBy(member => state.Version >= StateVersions.Dates && member.ExpiresAt is not null)
-            : candidates.OrderBy(member => IsGuest(state, member)).ThenByDescending(member => member.Role)
-                .ThenBy(member => member.ExpiresAt is not null && !IsGuest(state, member));
-        return (ordered.FirstOrDefault() ?? state.Members(network).FirstOrDefault(member => member.Role != Role.Owner))?.Address.Node;
+        PermanentAdmin,
+        ExpiringAdmin,
+        PermanentMember,
+        ExpiringMember,
+        GuestAdmin,
+        Guest,
+        Suspended,
     }
-
-    private static bool IsGuest(MembershipState state, MemberAnswer member) => ImposedExpiries.Of(state, member.Address.Network, member.Address.Node).IsGuest;
-
-    /// <summary>Returns the admins and then the plain members, each in join order.</summary>
-    private static IEnumerable<MemberAnswer> Candidates(MembershipState state, NetworkId network) =>
-        state.Members(network).Where(member => member.Role != Role.Owner).OrderByDescending(member => member.Role);
-
-    private static IEnumerable<OwnerChanged> Successions(Step step) => step.Emitted<OwnerChanged>().Where(change => !change.OldOwner.IsNobody);
 }

@@ -15,7 +15,7 @@ public sealed class PeopleProperties(ITestOutputHelper output) : HistoryProperti
 
     [SeededProperty(30)]
     public Property Each_success_with_a_name_has_audit_records_and_the_name_changes_no_outcome() => AfterEveryStep(
-        Histories.OfEverything,
+        Themes.Everything.OnAnyVersion,
         step =>
         {
             if (step is not { Proposals: [var sent], Outcomes: [{ Repeated: false }], Before.Version: >= StateVersions.People }) return;
@@ -34,7 +34,7 @@ public sealed class PeopleProperties(ITestOutputHelper output) : HistoryProperti
 
     [SeededProperty(30)]
     public Property The_index_finds_the_same_nodes_as_a_scan() => AfterEveryStep(
-        Histories.OfRoles,
+        Themes.Roles.OnAnyVersion,
         step =>
         {
             var admin = step.After.AsAdmin();

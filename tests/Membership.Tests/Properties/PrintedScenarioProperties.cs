@@ -10,14 +10,14 @@ namespace Membership.Tests.Properties;
 public sealed class PrintedScenarioProperties(ITestOutputHelper output) : HistoryProperties(output)
 {
     [SeededProperty(10)]
-    public Property A_history_runs_as_a_scenario() => ForEvery(Histories.OfEverything, RunsAsScenario);
+    public Property A_history_runs_as_a_scenario() => ForEvery(Themes.Everything.OnAnyVersion, RunsAsScenario);
 
     [SeededProperty(1)]
-    public Property A_history_with_full_inboxes_runs_as_a_scenario() => ForEvery(Histories.OfInboxes, RunsAsScenario);
+    public Property A_history_with_full_inboxes_runs_as_a_scenario() => ForEvery(Themes.Inboxes.OnAnyVersion, RunsAsScenario);
 
     [SeededProperty(3)]
     public Property A_history_with_copies_runs_as_a_scenario() =>
-        ForEvery(ExactlyOnceProperties.WithCopies(Histories.OfEverything, isSigned: true), RunsAsScenario);
+        ForEvery(ExactlyOnceProperties.WithCopies(Themes.Everything.OnAnyVersion, isSigned: true), RunsAsScenario);
 
     [SeededProperty(8)]
     public Property A_history_with_transactions_and_keys_runs_as_a_scenario() =>

@@ -16,7 +16,7 @@ public sealed class RejectionProperties(ITestOutputHelper output) : HistoryPrope
 
     [SeededProperty(100)]
     public Property A_rejected_command_changes_no_record() => AfterEveryStep(
-        Histories.OfRequests,
+        Themes.Requests.OnAnyVersion,
         HasNoEffectIfRejected,
         [
             ("an invite to a full network is accepted", step => step.Had<RespondInvite>(Code.NetworkFull)),
@@ -26,7 +26,7 @@ public sealed class RejectionProperties(ITestOutputHelper output) : HistoryPrope
 
     [SeededProperty(15)]
     public Property A_rejected_command_changes_no_full_or_expiring_inbox() => AfterEveryStep(
-        Histories.OfInboxes,
+        Themes.Inboxes.OnAnyVersion,
         HasNoEffectIfRejected,
         ("inbox_full", step => step.Outcomes is [{ Code: Code.InboxFull }]),
         ("a rejection after the clock has moved", step => step.Outcomes is [{ IsOk: false }] && step.After.ClusterTime > step.Before.ClusterTime));

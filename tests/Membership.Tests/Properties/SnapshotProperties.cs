@@ -18,7 +18,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
 
     [SeededProperty(60)]
     public Property A_snapshot_and_the_rest_of_the_log_equal_the_whole_log() => ForEvery(
-        Histories.OfEverything,
+        Themes.Everything.OnAnyVersion,
         history =>
         {
             var last = Replayer.SnapshotOf(history.State);
@@ -39,7 +39,7 @@ public sealed class SnapshotProperties(ITestOutputHelper output) : HistoryProper
 
     [SeededProperty(25)]
     public Property A_failed_install_changes_nothing() => Prop.ForAll(
-        Histories.OfEverything,
+        Themes.Everything.OnAnyVersion,
         Position,
         (history, position) => Verify(
             history,
