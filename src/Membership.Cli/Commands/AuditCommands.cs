@@ -16,16 +16,16 @@ internal static class AuditCommands
 {
     private static readonly Option<string> To = new("--to")
     {
-        Description = "write the records to a file, as JSON lines; - for the standard output",
+        Description = "export the records to this file as JSON lines; - for stdout",
         HelpName = "FILE",
     };
 
-    private static readonly Argument<string> Export = new("FILE") { Description = "the whole audit trail as JSON lines; - for the standard input" };
+    private static readonly Argument<string> Export = new("FILE") { Description = "an unfiltered audit export (JSON lines); - for stdin" };
     private static readonly Option<string> BackupFile = new("--backup") { Description = "compare with the audit trail in this backup", HelpName = "FILE" };
 
     private static readonly Option<string> Head = new("--head")
     {
-        Description = "the expected hash of the last record; detects missing records at the end",
+        Description = "the expected hash of the last record, to detect a truncated export",
         HelpName = "HASH",
     };
 

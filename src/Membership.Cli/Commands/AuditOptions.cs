@@ -14,13 +14,13 @@ internal static class AuditOptions
     private static readonly Option<IdOrName<NodeId>> About = Arguments.NodeFilter();
     private static readonly Option<string> Action = Text("--action", "only records with this action, such as network.joined", "ACTION");
     private static readonly Option<string> ActorName = Text("--actor", "only changes by this actor, such as admin:0 or node:5", "ACTOR");
-    private static readonly Option<DateTimeOffset?> Since = Time("--since", "only records from this time on: a date, a time, or 2h for two hours ago");
+    private static readonly Option<DateTimeOffset?> Since = Time("--since", "only records since this date or time; 2h means two hours ago");
     private static readonly Option<DateTimeOffset?> Until = Time("--until", "only records before this time");
-    private static readonly Option<ulong?> From = Arguments.Revision("--from-revision", "only records from this revision on; default is the oldest record");
+    private static readonly Option<ulong?> From = Arguments.Revision("--from-revision", "start at this revision (default: the oldest record)");
 
     private static readonly Option<RequestId?> Request = new("--request")
     {
-        Description = "only the records of this request, to check a request whose outcome is unknown",
+        Description = "only records for this request id; use it to resolve an unknown outcome",
         HelpName = "ID",
         CustomParser = Parsing.Of<RequestId?>(word => RequestId.TryParse(word, out var id) ? id : null, "a request id (32 hex digits)"),
     };

@@ -11,22 +11,26 @@ internal static class CertificateCommands
 {
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
     private static readonly Argument<IdOrName<NodeId>> Node = Arguments.Node();
-    private static readonly Option<bool> Revoke = new("--revoke") { Description = "withdraw the former keys at once, which makes their certificates invalid" };
+    private static readonly Option<bool> Revoke = new("--revoke")
+    {
+        Description = "revoke the old keys immediately, invalidating the certificates they signed",
+    };
 
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
-            "member certificate", "Shows a signed statement (JWT) that a node is a member. For the node itself and registry admins.", [Network, Node],
+            "member certificate", "Issues a membership certificate (JWT) for a node. For the node itself and registry admins.", [Network, Node],
             (context, registry) => context.ShowAsync(
                 registry.Client.GetCertificateAsync(context.Get(Network), context.Get(Node), context.Cancel),
                 issued => new() { { "certificate", issued.Token }, { "expires_at", Timestamp.OfSeconds(issued.ExpiresAt) } })),
 
         new RegistryCommand(
-            "signing-key list", "Lists the keys that verify certificates: the current, the next and the former one. The JSON output is a JWKS.",
+            "signing-key list", "Lists the current, next and previous keys for verifying certificates. The JSON output is a JWKS.",
             [ConnectionOptions.Consistency], ListAsync),
 
         new ChangeCommand(
-            "signing-key rotate", "Lets the next key sign certificates. The former key stays valid for a day. Registry admins only.", [Revoke, CommonOptions.Yes],
+            "signing-key rotate", "Switches to the next signing key. The previous key stays valid for a day. Registry admins only.",
+            [Revoke, CommonOptions.Yes],
             (context, registry) =>
             {
                 if (context.Get(Revoke)) context.Confirm("all certificates of membership will become invalid");

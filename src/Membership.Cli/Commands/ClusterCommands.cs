@@ -18,18 +18,18 @@ internal static class ClusterCommands
     private static readonly TimeSpan LeaderPollPause = TimeSpan.FromMilliseconds(100);
 
     private static readonly Argument<string> NewReplica = new("REPLICA") { Description = "the replica's id: 1 to 64 characters of a-z 0-9 -" };
-    private static readonly Argument<string> RaftAddress = new("ADDRESS") { Description = "the replica's address for other replicas, host:port" };
+    private static readonly Argument<string> RaftAddress = new("ADDRESS") { Description = "the host:port that other replicas connect to" };
     private static readonly Argument<string> Replica = new("REPLICA") { Description = "the replica's id" };
 
     private static readonly Argument<string?> PeerAddress = new("PEER")
     {
-        Description = "the address for the peer channel, if the replica has two addresses",
+        Description = "the peer channel address, if the replica has two addresses",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Argument<string?> Successor = new("REPLICA")
     {
-        Description = "the new leader; without it, any other replica",
+        Description = "the new leader (default: any other voter)",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -39,7 +39,7 @@ internal static class ClusterCommands
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
-            "cluster add", "Makes a running, empty replica one of up to five voters. Waits until the replica has caught up, at most 150 s.",
+            "cluster add", "Adds a running, empty replica as a voter (five at most). Waits up to 150 s for it to catch up.",
             [NewReplica, RaftAddress, PeerAddress],
             (context, registry) =>
             {
@@ -49,7 +49,7 @@ internal static class ClusterCommands
             }),
 
         new RegistryCommand(
-            "cluster add-reader", "Lets a replica that runs with --reader copy the log. It has no vote, and can start before or after.", [NewReplica, RaftAddress],
+            "cluster add-reader", "Adds a non-voting read replica. Start it with --reader, before or after this command.", [NewReplica, RaftAddress],
             (context, registry) =>
             {
                 var replica = context.Get(NewReplica);
@@ -67,7 +67,7 @@ internal static class ClusterCommands
             }),
 
         new RegistryCommand(
-            "cluster replace", "Gives the vote back to a replica that has lost its folder and runs on an empty one: removes it, and adds it again.", [Replica],
+            "cluster replace", "Removes and re-adds a voter that has lost its data. Start it on an empty data folder first.", [Replica],
             (context, registry) =>
             {
                 var replica = context.Get(Replica);
@@ -83,7 +83,7 @@ internal static class ClusterCommands
             }),
 
         new RegistryCommand(
-            "cluster correct-time", "Sets cluster time back to the replicas' clocks after it ran ahead. Registry admins only.", [CommonOptions.Yes],
+            "cluster correct-time", "Resets cluster time to the replicas' clocks if it has run ahead. Registry admins only.", [CommonOptions.Yes],
             (context, registry) =>
             {
                 context.Confirm("a recorded copy of a change that was signed while cluster time was ahead can take effect a second time");
@@ -92,7 +92,7 @@ internal static class ClusterCommands
             }),
 
         new RegistryCommand(
-            "cluster confirm-time", "Confirms the replicas' clocks after a long outage, so that expired records are removed. Registry admins only.",
+            "cluster confirm-time", "Confirms that the clocks are correct after a long outage, so that expired records are deleted. Registry admins only.",
             [CommonOptions.Yes],
             (context, registry) =>
             {
@@ -102,7 +102,7 @@ internal static class ClusterCommands
             }),
 
         new OfflineCommand(
-            "cluster move", "Gives a stopped replica the new addresses of its cluster (offline). Run it for every replica with the same list.",
+            "cluster move", "Updates the cluster's addresses in a stopped replica (offline). Run it on every replica with the same list.",
             [NewClusterOptions.Data, NewAddresses],
             context =>
             {

@@ -27,18 +27,18 @@ internal static class ExpiryCommands
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
-            "member expiry", "Sets, moves or removes the expiry of a membership.", [Network, Node, End], SetMemberExpiryAsync),
+            "member expiry", "Sets or clears a membership's expiry.", [Network, Node, End], SetMemberExpiryAsync),
 
         new ChangeCommand(
-            "node expiry", "Sets, moves or removes the fixed expiry of a node. Registry admins only.", [Node, End], SetNodeExpiryAsync),
+            "node expiry", "Sets or clears a node's fixed expiry. Registry admins only.", [Node, End], SetNodeExpiryAsync),
 
         new ChangeCommand(
-            "node ephemeral", "Lets a node expire unless it renews its lease within each lifetime (TTL). For the node itself and registry admins.", [Node, Lifetime],
+            "node ephemeral", "Makes a node expire unless it renews its lease within the TTL. For the node itself and registry admins.", [Node, Lifetime],
             (context, registry) => context.ShowAsync(
                 registry.Client.SetNodeEphemeralAsync(context.Get(Node), context.Get(Lifetime) is { Ticks: > 0 } time ? time : null, context.Cancel), ToFields)),
 
         new ChangeCommand(
-            "node renew", "Keeps an ephemeral node for another lifetime. For the node itself and registry admins.", [Node],
+            "node renew", "Renews an ephemeral node's lease. For the node itself and registry admins.", [Node],
             (context, registry) => context.ShowAsync(registry.Client.RenewNodeAsync(context.Get(Node), context.Cancel), ToFields)),
     ];
 

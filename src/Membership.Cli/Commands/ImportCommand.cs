@@ -22,30 +22,30 @@ internal static class ImportCommand
 
     private static readonly Argument<string> StateFile = new("STATE")
     {
-        Description = "the file that the Pilot registry writes with -store; - for the standard input",
+        Description = "the Pilot registry's state file (its -store flag); - for stdin",
     };
 
-    private static readonly Option<string> Out = new("--out") { Description = "the new backup; - for the standard output", HelpName = "FILE" };
+    private static readonly Option<string> Out = new("--out") { Description = "the backup to write; - for stdout", HelpName = "FILE" };
 
     private static readonly Option<string> SecretFile = new("--secret-file")
     {
-        Description = "the secret of the new cluster: a file of 32 random bytes, the same for all replicas",
+        Description = "the new cluster's secret: a file of 32 random bytes, shared by all replicas",
         HelpName = "FILE",
     };
 
     private static readonly Option<bool> DryRun = new("--dry-run")
     {
-        Description = "only show what would be changed or left out; requires neither --out nor --secret-file",
+        Description = "only report what would be changed or skipped; needs neither --out nor --secret-file",
     };
 
     private static readonly Option<bool> IgnoreChecksum = new("--ignore-checksum")
     {
-        Description = "accept a file that was edited after the registry had written it",
+        Description = "accept a state file that has been edited",
     };
 
     private static readonly Option<IReadOnlyDictionary<NetworkId, NodeId>?> Owners = new("--owner")
     {
-        Description = "make a node the owner of a network without members; can be repeated",
+        Description = "assign an owner to a network that has no members; can be repeated",
         HelpName = "NETWORK=NODE",
         Arity = ArgumentArity.OneOrMore,
         CustomParser = Parsing.OfPairs<NetworkId, NodeId>(
@@ -54,7 +54,7 @@ internal static class ImportCommand
 
     private static readonly Option<IReadOnlyDictionary<NodeId, PublicKey>?> Keys = new("--key")
     {
-        Description = "the right public key of a node that has several keys in the file; can be repeated",
+        Description = "choose the public key for a node that has several in the file; can be repeated",
         HelpName = "NODE=KEY",
         Arity = ArgumentArity.OneOrMore,
         CustomParser = Parsing.OfPairs<NodeId, PublicKey>(
@@ -62,7 +62,7 @@ internal static class ImportCommand
     };
 
     public static ToolCommand Create() => new(
-        "import", "Turns the state file of a Pilot registry into a backup for 'snapshot restore' (offline). Shows what was changed or left out.",
+        "import", "Converts a Pilot registry's state file into a backup for 'snapshot restore' (offline). Reports changed and skipped records.",
         [StateFile, SecretFile, Out, Owners, Keys, IgnoreChecksum, DryRun, CommonOptions.Yes],
         context => context.Get(DryRun) ? ShowAsync(context, null) : ImportAsync(context));
 

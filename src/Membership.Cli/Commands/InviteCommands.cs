@@ -12,13 +12,13 @@ internal static class InviteCommands
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
     private static readonly Argument<IdOrName<NodeId>> Node = Arguments.Node();
     private static readonly Argument<IdOrName<NodeId>> Target = Arguments.Node("TARGET", "the invited node");
-    private static readonly Option<IdOrName<NodeId>> Inviter = Arguments.NodeOption("--inviter", "the node that sends the invite; default is --node");
+    private static readonly Option<IdOrName<NodeId>> Inviter = Arguments.NodeOption("--inviter", "the node that sends the invite (default: --node)");
     private static readonly Argument<bool> Response = Arguments.Choice("accept|decline", "the response", "accept", "decline");
 
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
-            "invite send", "Invites a node to a network with the join rule invite or approval. With a token, set --inviter.", [Network, Target, Inviter],
+            "invite send", "Invites a node to a network whose join rule is invite or approval. With a token, set --inviter.", [Network, Target, Inviter],
             (context, registry) =>
             {
                 var inviter = context.Get(Inviter) ?? registry.Node ?? throw ToolException.WrongArgument("an invite needs a sender, set --inviter");
@@ -28,7 +28,7 @@ internal static class InviteCommands
             }),
 
         new RegistryCommand(
-            "invite list", "Lists the pending invites of a network.", [Network, ConnectionOptions.Consistency],
+            "invite list", "Lists a network's pending invites.", [Network, ConnectionOptions.Consistency],
             (context, registry) =>
             {
                 var network = context.Get(Network);
@@ -41,7 +41,7 @@ internal static class InviteCommands
             }),
 
         new RegistryCommand(
-            "invite inbox", "Lists the pending invites of a node. For the node itself and registry admins.", [Node, ConnectionOptions.Consistency],
+            "invite inbox", "Lists a node's pending invites. For the node itself and registry admins.", [Node, ConnectionOptions.Consistency],
             (context, registry) =>
             {
                 var node = context.Get(Node);

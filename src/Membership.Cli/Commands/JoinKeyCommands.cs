@@ -14,41 +14,41 @@ internal static class JoinKeyCommands
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
     private static readonly Argument<IdOrName<NodeId>> Node = Arguments.Node();
     private static readonly SecretOption Key = new("--join-key", "join key");
-    private static readonly Option<string> Label = new("--label") { Description = "a text about the key, up to 256 bytes", HelpName = "TEXT" };
-    private static readonly Option<string> Tags = new("--tags") { Description = "the tags of the new members, separated by commas", HelpName = "LIST" };
+    private static readonly Option<string> Label = new("--label") { Description = "a description of the key, up to 256 bytes", HelpName = "TEXT" };
+    private static readonly Option<string> Tags = new("--tags") { Description = "comma-separated tags to give new members", HelpName = "LIST" };
 
     private static readonly Argument<uint> KeyId = new("KEY-ID")
     {
-        Description = "the id that 'join-key list' shows",
+        Description = "the key id, from 'join-key list'",
         CustomParser = Parsing.Of(Parsing.Number<uint>, "the id of a key"),
     };
 
     private static readonly Option<Expiry?> End = new("--expires")
     {
-        Description = $"the expiry of the key: {Arguments.ExpiryForms} (default)",
+        Description = $"when the key expires: {Arguments.ExpiryForms} (default)",
         HelpName = "END",
         CustomParser = Parsing.OfTime(Parsing.Expiry, Arguments.ExpiryForms),
     };
 
     private static readonly Option<uint?> Uses = new("--uses")
     {
-        Description = "the number of joins that the key allows; default is any number",
+        Description = "how many times the key can be used (default: unlimited)",
         HelpName = "N",
         CustomParser = Parsing.Of<uint?>(word => Parsing.Number<uint>(word) is > 0 and var uses ? uses : null, "a number from 1"),
     };
 
     private static readonly Option<TimeSpan?> MemberLifetime = new("--member-lifetime")
     {
-        Description = "each new membership expires after this time, such as 8h or 30d",
+        Description = "how long each new membership lasts, such as 8h or 30d",
         HelpName = "TIME",
         CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 8h or 30d"),
     };
 
-    private static readonly Option<bool> Enrols = new("--enrols") { Description = "the key also registers nodes, by 'node enrol'; registry admins only" };
+    private static readonly Option<bool> Enrols = new("--enrols") { Description = "let the key register new nodes with 'node enrol'; registry admins only" };
 
     private static readonly Option<TimeSpan?> NodeLifetime = new("--node-lifetime")
     {
-        Description = "with --enrols: each new node is ephemeral, and a renewal keeps it for this time",
+        Description = "with --enrols: make new nodes ephemeral, with this lease TTL",
         HelpName = "TIME",
         CustomParser = Parsing.OfTime(Parsing.Lifetime, "a time such as 5m"),
     };
@@ -56,24 +56,24 @@ internal static class JoinKeyCommands
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
-            "join-key create", "Generates a key that admits nodes, under any join rule. Only this command shows the key.",
+            "join-key create", "Creates a join key, which admits nodes under any join rule. No other command shows the key.",
             [Network, Label, End, Uses, Tags, MemberLifetime, Enrols, NodeLifetime], CreateAsync),
 
-        new RegistryCommand("join-key list", "Lists the join keys of a network, without their secrets.", [Network, ConnectionOptions.Consistency], ListAsync),
+        new RegistryCommand("join-key list", "Lists a network's join keys, without their secrets.", [Network, ConnectionOptions.Consistency], ListAsync),
 
         new ChangeCommand(
-            "join-key revoke", "Removes a join key. The members that it has admitted stay.", [Network, KeyId],
+            "join-key revoke", "Revokes a join key. Existing members stay in the network.", [Network, KeyId],
             (context, registry) => context.ShowAsync(
                 registry.Client.RevokeJoinKeyAsync(context.Get(Network), context.Get(KeyId), context.Cancel),
                 id => new() { { "network_id", context.Get(Network) }, { "key_id", id } })),
 
         new ChangeCommand(
-            "join-key use", "Adds a node to the network of a join key. For the node itself and registry admins.", [Node, .. Key.Options],
+            "join-key use", "Adds a node to a network using a join key. For the node itself and registry admins.", [Node, .. Key.Options],
             (context, registry) => context.ShowAsync(
                 registry.Client.JoinWithKeyAsync(context.Get(Node), ReadKey(context), context.Cancel), NetworkFields.Of)),
 
         new ChangeCommand(
-            "node enrol", "Registers the key of --key, and adds its node to the network of a join key. A member can repeat the command.", Key.Options,
+            "node enrol", "Registers a node with the key in --key and adds it to the join key's network. A member can run it again.", Key.Options,
             EnrolAsync),
     ];
 

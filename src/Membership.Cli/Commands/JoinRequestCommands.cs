@@ -14,27 +14,27 @@ internal static class JoinRequestCommands
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
-            "join-request send", "Asks to join a network with the join rule approval. For the node itself and registry admins.", [Network, Node],
+            "join-request send", "Asks to join a network that requires approval. For the node itself and registry admins.", [Network, Node],
             (context, registry) => context.ShowAsync(
                 registry.Client.RequestJoinAsync(context.Get(Node), context.Get(Network), context.Cancel),
                 sent => new() { { "network_id", sent.Network }, { "existing", sent.Existing } })),
 
         new RegistryCommand(
-            "join-request list", "Lists the requests to join a network.", [Network, ConnectionOptions.Consistency],
+            "join-request list", "Lists a network's pending join requests.", [Network, ConnectionOptions.Consistency],
             async (context, registry) => await ShowAsync(
                 context, (await registry.Client.ListJoinRequestsAsync(context.Get(Network), registry.ReadOptions, context.Cancel)).Require())),
 
         new RegistryCommand(
-            "join-request sent", "Lists the requests of a node. For the node itself and registry admins.", [Node, ConnectionOptions.Consistency],
+            "join-request sent", "Lists a node's pending join requests. For the node itself and registry admins.", [Node, ConnectionOptions.Consistency],
             async (context, registry) => await ShowAsync(
                 context, (await registry.Client.ListSentJoinRequestsAsync(context.Get(Node), registry.ReadOptions, context.Cancel)).Require())),
 
-        new ChangeCommand("join-request approve", "Approves a request, which makes its node a member.", [Network, Node], Decide(approve: true)),
+        new ChangeCommand("join-request approve", "Approves a join request, making the node a member.", [Network, Node], Decide(approve: true)),
 
-        new ChangeCommand("join-request decline", "Declines a request.", [Network, Node], Decide(approve: false)),
+        new ChangeCommand("join-request decline", "Declines a join request.", [Network, Node], Decide(approve: false)),
 
         new ChangeCommand(
-            "join-request withdraw", "Removes the request of a node. For the node itself and registry admins.", [Network, Node],
+            "join-request withdraw", "Withdraws a node's join request. For the node itself and registry admins.", [Network, Node],
             (context, registry) => context.ShowAsync(
                 registry.Client.WithdrawJoinRequestAsync(context.Get(Node), context.Get(Network), context.Cancel), network => new() { { "network_id", network } })),
     ];

@@ -14,18 +14,18 @@ namespace Membership.Cli.Commands;
 internal static class LogCommands
 {
     private static readonly Argument<string> Folder = OfflineCommand.Folder;
-    private static readonly Option<long?> FromIndex = Index("--from", "the first entry to show; default is the oldest in the log");
-    private static readonly Option<long?> ToIndex = Index("--to", "the last entry to show; default is the newest in the log");
+    private static readonly Option<long?> FromIndex = Index("--from", "the first log entry to show (default: the oldest)");
+    private static readonly Option<long?> ToIndex = Index("--to", "the last log entry to show (default: the newest)");
     private static readonly Argument<ulong> After = Revision("AFTER", "the revision before the first change");
     private static readonly Argument<ulong> UpTo = Revision("UPTO", "the revision of the last change");
-    private static readonly Option<string> Out = new("--out") { Description = "save the state as a backup; - for the standard output", HelpName = "FILE" };
+    private static readonly Option<string> Out = new("--out") { Description = "save the state as a backup; - for stdout", HelpName = "FILE" };
 
     private static readonly Option<ulong?> ToRevision = Connections.Arguments.Revision(
-        "--to", "the revision; default is the last one, including entries that are not known to be committed");
+        "--to", "the revision to stop at (default: the latest, including entries that may be uncommitted)");
 
     public static IEnumerable<ToolCommand> All =>
     [
-        new OfflineCommand("log dump", "Shows the entries of a log with their changes, one per line (offline).", [Folder, FromIndex, ToIndex], context =>
+        new OfflineCommand("log dump", "Prints log entries and their mutations, one entry per line (offline).", [Folder, FromIndex, ToIndex], context =>
         {
             using var replica = OfflineReplica.Open(context.Get(Folder));
             foreach (var entry in replica.ReadLog(context.Get(FromIndex) ?? 1, context.Get(ToIndex) ?? long.MaxValue))
@@ -37,7 +37,7 @@ internal static class LogCommands
             return Task.CompletedTask;
         }),
 
-        new OfflineCommand("log verify", "Checks the hash and the position of every entry in a log (offline).", [Folder], async context =>
+        new OfflineCommand("log verify", "Checks the hash and position of every log entry (offline).", [Folder], async context =>
         {
             using var replica = OfflineReplica.Open(context.Get(Folder));
             var log = await context.ReadAsync("verifying", progress => replica.VerifyLog(progress));
@@ -55,7 +55,7 @@ internal static class LogCommands
             });
         }),
 
-        new OfflineCommand("replay", "Rebuilds the state of a revision from the snapshot and the log (offline).", [Folder, ToRevision, Out], ReplayAsync),
+        new OfflineCommand("replay", "Rebuilds the state at a revision from the snapshot and log (offline).", [Folder, ToRevision, Out], ReplayAsync),
 
         new OfflineCommand("diff", "Shows the changes between two revisions as audit records (offline).", [Folder, After, UpTo], async context =>
         {

@@ -23,7 +23,7 @@ internal static class MemberCommands
 
     private static readonly Argument<Role> NewRole = new("ROLE")
     {
-        Description = "the role; a former owner becomes an admin",
+        Description = "the role to assign; a replaced owner becomes an admin",
         HelpName = "owner|admin|member",
         CustomParser = Parsing.Of<Role>(word => word.Length > 0 && RoleText.TryParse(word, out var role) ? role : null, "owner, admin or member"),
     };
@@ -32,24 +32,24 @@ internal static class MemberCommands
 
     private static readonly Argument<IdOrName<NodeId>> OneOrAll = new("NODE")
     {
-        Description = "a node; without it, the tags of all members are shown",
+        Description = "the member's node; omit it to show every member's tags",
         Arity = ArgumentArity.ZeroOrOne,
         CustomParser = Parsing.Of<IdOrName<NodeId>>(IdOrName.ParseNode, IdOrName.NodeForms),
     };
 
     private static readonly Option<string> NewTags = new("--set")
     {
-        Description = "the new tags, separated by commas: up to 10, each 1 to 32 characters of a-z 0-9 -; \"\" for none",
+        Description = "replace the tags with a comma-separated list of up to 10, each 1 to 32 characters of a-z 0-9 -; \"\" for none",
         HelpName = "LIST",
     };
 
-    private static readonly Option<string> AddedTags = new("--add") { Description = "tags to add, separated by commas", HelpName = "LIST" };
-    private static readonly Option<string> RemovedTags = new("--remove") { Description = "tags to remove, separated by commas", HelpName = "LIST" };
+    private static readonly Option<string> AddedTags = new("--add") { Description = "comma-separated tags to add", HelpName = "LIST" };
+    private static readonly Option<string> RemovedTags = new("--remove") { Description = "comma-separated tags to remove", HelpName = "LIST" };
 
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
-            "member list", "Lists a network's members in the order in which they joined.", [Network, Role, Tag, ConnectionOptions.Consistency], ListAsync),
+            "member list", "Lists a network's members in join order.", [Network, Role, Tag, ConnectionOptions.Consistency], ListAsync),
 
         new ChangeCommand(
             "member join", "Adds a node to a network. For the node itself and registry admins.", [Network, Node, .. JoinToken.Options],
@@ -57,12 +57,12 @@ internal static class MemberCommands
                 registry.Client.JoinNetworkAsync(context.Get(Node), context.Get(Network), JoinToken.Read(context), context.Cancel), NetworkFields.Of)),
 
         new ChangeCommand(
-            "member set", "Makes a node a member with a role, under any join rule. Registry admins only.", [Network, Node, NewRole],
+            "member set", "Adds a member or sets its role, regardless of the join rule. Registry admins only.", [Network, Node, NewRole],
             (context, registry) => context.ShowAsync(
                 registry.Client.SetMemberAsync(context.Get(Network), context.Get(Node), context.Get(NewRole), context.Cancel), WithSuspension)),
 
         new ChangeCommand(
-            "member leave", "Ends a node's membership of a network. For the node itself and registry admins.", [Network, Node, CommonOptions.Yes],
+            "member leave", "Makes a node leave a network. For the node itself and registry admins.", [Network, Node, CommonOptions.Yes],
             LeaveAsync),
 
         new ChangeCommand("member kick", "Removes a member from an enterprise network.", [Network, Node, CommonOptions.Yes], KickAsync),
@@ -74,17 +74,17 @@ internal static class MemberCommands
                 WithSuspension)),
 
         new ChangeCommand(
-            "member promote", "Makes a member of an enterprise network an admin.", [Network, Node],
+            "member promote", "Promotes a member to admin in an enterprise network.", [Network, Node],
             (context, registry) => context.ShowAsync(
                 registry.Client.PromoteMemberAsync(context.Get(Network), context.Get(Node), context.Cancel), ToFields)),
 
         new ChangeCommand(
-            "member demote", "Makes an admin of an enterprise network a plain member.", [Network, Node],
+            "member demote", "Demotes an admin to member in an enterprise network.", [Network, Node],
             (context, registry) => context.ShowAsync(
                 registry.Client.DemoteMemberAsync(context.Get(Network), context.Get(Node), context.Cancel), ToFields)),
 
         new ChangeCommand(
-            "member tags", "Shows or changes the tags of a member.", [Network, OneOrAll, NewTags, AddedTags, RemovedTags, ConnectionOptions.Consistency], TagsAsync),
+            "member tags", "Shows or changes a member's tags.", [Network, OneOrAll, NewTags, AddedTags, RemovedTags, ConnectionOptions.Consistency], TagsAsync),
 
         new ChangeCommand(
             "member transfer-ownership", "Makes another member the owner of an enterprise network.", [Network, NewOwner, CommonOptions.Yes],

@@ -16,13 +16,13 @@ internal static class NetworkCommands
     private static readonly Argument<string> Name = new("NAME") { Description = "1 to 63 characters of a-z 0-9 -, not starting or ending with -" };
 
     private static readonly Option<IdOrName<NodeId>> Owner = Arguments.NodeOption("--owner", "the node that owns the network (required)", isRequired: true);
-    private static readonly Option<bool> IsEnterprise = new("--enterprise") { Description = "with roles, kicks, invites and policies" };
+    private static readonly Option<bool> IsEnterprise = new("--enterprise") { Description = "enable roles, kicks, invites and policies" };
     private static readonly Option<string> Rules = new("--rules") { Description = "the rules of a managed network (JSON)", HelpName = "FILE" };
     private static readonly Option<string> ExprPolicy = new("--expr-policy") { Description = "the expression policy (JSON)", HelpName = "FILE" };
     private static readonly SecretOption JoinToken = new("--join-token", "join token");
     private static readonly SecretOption AdminToken = new("--admin-token", "admin token of the network");
     private static readonly SecretOption NewAdminToken = new("--new-token", "new admin token");
-    private static readonly Argument<bool> Enterprise = Arguments.OnOff("whether the network has roles, kicks, invites and policies");
+    private static readonly Argument<bool> Enterprise = Arguments.OnOff("whether to enable roles, kicks, invites and policies");
 
     private static readonly Option<JoinRule?> JoinRuleOption = new("--join-rule")
     {
@@ -47,7 +47,7 @@ internal static class NetworkCommands
 
     private static readonly Option<IReadOnlyList<uint>?> AllowedPorts = new("--allowed-ports")
     {
-        Description = "up to 100 ports from 1 to 65535, separated by commas; \"\" for none",
+        Description = "up to 100 comma-separated ports from 1 to 65535; \"\" for none",
         HelpName = "LIST",
         CustomParser = Parsing.Of<IReadOnlyList<uint>?>(ParsePorts, "a list of ports such as 80,443"),
     };
@@ -126,7 +126,7 @@ internal static class NetworkCommands
             }),
 
         new ChangeCommand(
-            "network policy", "Shows a network's policy, or changes the given parts of it. A change needs an enterprise network.",
+            "network policy", "Shows a network's policy, or updates the fields you specify. Updates require an enterprise network.",
             [Network, MaxMembers, AllowedPorts, Description, ConnectionOptions.Consistency],
             PolicyAsync),
 
@@ -136,7 +136,7 @@ internal static class NetworkCommands
             ExprPolicyAsync),
 
         new ChangeCommand(
-            "network rbac", "Shows or replaces the roles that nodes get by their external ids. Registry admins only.",
+            "network rbac", "Shows or replaces the roles preassigned to external ids. Registry admins only.",
             [Network, NewRoles, ConnectionOptions.Consistency],
             RolesAsync),
     ];

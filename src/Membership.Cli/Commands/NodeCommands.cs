@@ -13,30 +13,30 @@ namespace Membership.Cli.Commands;
 internal static class NodeCommands
 {
     private static readonly Argument<IdOrName<NodeId>> Node = Arguments.Node();
-    private static readonly Argument<string> NewKeyFile = new("FILE") { Description = "a new file for the private key; - for the standard output" };
+    private static readonly Argument<string> NewKeyFile = new("FILE") { Description = "the private key file to create; - for stdout" };
     private static readonly Argument<string> ExternalId = new("EXTERNAL-ID") { Description = "up to 256 bytes; \"\" for none" };
     private static readonly Argument<bool> TaskExec = Arguments.OnOff("whether the node executes tasks");
 
     private static readonly Option<PublicKey?> KeyFilter = Arguments.PublicKey("only the node that has or had this public key");
     private static readonly Option<string> ExternalIdFilter = new("--external-id")
     {
-        Description = "only nodes with this external id, ignoring case; slow, because the replica reads all nodes",
+        Description = "only nodes with this external id (case-insensitive); slow, because it scans all nodes",
         HelpName = "ID",
     };
 
-    private static readonly Option<PublicKey?> PublicKey = Arguments.PublicKey("the node's public key (32 bytes in base64); default is that of --key");
+    private static readonly Option<PublicKey?> PublicKey = Arguments.PublicKey("the node's public key, 32 bytes in base64 (default: derived from --key)");
     private static readonly Option<string> FirstExternalId = new("--external-id") { Description = "up to 256 bytes; registry admins only", HelpName = "ID" };
     private static readonly Option<string> NewKey = new("--new-key") { Description = "the new private key (PEM)", HelpName = "FILE", Required = true };
 
     private static readonly Option<bool> AllowReturn = new("--allow-return")
     {
-        Description = "for a cleanup: make no removal, so that the machine can enrol again with its join key",
+        Description = "for cleanup jobs: create no removal record, so the machine can re-enrol with its join key",
     };
 
     public static IEnumerable<ToolCommand> All =>
     [
         new ToolCommand(
-            "node keygen", "Creates a private key (PEM) and shows its public key. Needs no replica.", [NewKeyFile],
+            "node keygen", "Generates a private key (PEM) and prints its public key (offline).", [NewKeyFile],
             async context =>
             {
                 var file = context.Get(NewKeyFile);
@@ -47,7 +47,7 @@ internal static class NodeCommands
             }),
 
         new ChangeCommand(
-            "node register", "Registers a node by its public key. For registry admins and, if the replicas allow it, the owner of the key.",
+            "node register", "Registers a node by its public key. For registry admins and, if self-registration is enabled, the key's owner.",
             [PublicKey, FirstExternalId],
             (context, registry) =>
             {
@@ -110,7 +110,7 @@ internal static class NodeCommands
             }),
 
         new ChangeCommand(
-            "node external-id", "Sets a node's external id, and gives the node the roles of that id. Registry admins only.", [Node, ExternalId],
+            "node external-id", "Sets a node's external id and applies the roles preassigned to it. Registry admins only.", [Node, ExternalId],
             (context, registry) => context.ShowAsync(
                 registry.Client.SetExternalIdAsync(context.Get(Node), context.Get(ExternalId), context.Cancel),
                 changed => new() { { "node_id", changed.Node }, { "external_id", changed.ExternalId } })),

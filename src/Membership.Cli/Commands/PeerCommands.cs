@@ -14,21 +14,21 @@ internal static class PeerCommands
     private static readonly Argument<IdOrName<NodeId>> Other = Arguments.Node("OTHER");
     private static readonly Option<IdOrName<NetworkId>> Network = Arguments.NetworkFilter();
     private static readonly Option<string[]> Values = new("--value") { Description = "include the values with this name; can be repeated", HelpName = "NAME" };
-    private static readonly Option<string> Cursor = new("--cursor") { Description = "continue after the line with this cursor", HelpName = "CURSOR" };
+    private static readonly Option<string> Cursor = new("--cursor") { Description = "resume the stream after this cursor", HelpName = "CURSOR" };
 
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
-            "node peers", "Lists the peers of a node. For the node itself and registry admins.",
+            "node peers", "Lists a node's peers. For the node itself and registry admins.",
             [Node, Network, Values, ConnectionOptions.Consistency], ListAsync),
 
         new RegistryCommand(
-            "node are-peers", "Shows whether two nodes are peers. For both nodes and registry admins.", [Node, Other, ConnectionOptions.Consistency],
+            "node are-peers", "Checks whether two nodes are peers. For either node and registry admins.", [Node, Other, ConnectionOptions.Consistency],
             (context, registry) => context.ShowAsync(
                 registry.Client.ArePeersAsync(context.Get(Node), context.Get(Other), registry.ReadOptions, context.Cancel), are => new() { { "are_peers", are } })),
 
         new RegistryCommand(
-            "node watch-peers", "Prints the peers of a node and then their changes, one update per line, until Ctrl-C or --count.",
+            "node watch-peers", "Prints a node's peers, then streams updates, one per line, until Ctrl-C or --count.",
             [Node, Network, Values, Cursor, WatchCommand.Count],
             (context, registry) => WatchCommand.PrintAsync(
                 context, registry.Client.WatchPeersAsync(SelectionOf(context), context.Get(Cursor), context.Cancel).Select(ToFields), ToText)),

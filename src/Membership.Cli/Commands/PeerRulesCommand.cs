@@ -10,17 +10,17 @@ namespace Membership.Cli.Commands;
 internal static class PeerRulesCommand
 {
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
-    private static readonly Option<bool> Nobody = new("--nobody") { Description = "remove all pairs, so that no member has a peer" };
+    private static readonly Option<bool> Nobody = new("--nobody") { Description = "remove all rules, so that no members are peers in this network" };
 
     private static readonly Option<PeerRules> NewRules = new("--set")
     {
-        Description = "the new pairs, separated by commas; * is any member, and '*:*' restores the default",
+        Description = "the new rules as comma-separated tag pairs; * matches any member, and '*:*' restores the default",
         HelpName = "LIST",
         CustomParser = Parsing.Of<PeerRules>(ParseRules, $"a list of 1 to {PeerRules.PairsMax} pairs of tags such as laptop:server,server:server"),
     };
 
     public static ToolCommand Create() => new ChangeCommand(
-        "network peer-rules", "Shows or replaces the pairs of tags that decide which members are peers.",
+        "network peer-rules", "Shows or replaces the peer rules: the tag pairs that decide which members are peers.",
         [Network, NewRules, Nobody, CommonOptions.Yes, ConnectionOptions.Consistency], RunAsync);
 
     private static Task RunAsync(CommandContext context, RegistryConnection registry)

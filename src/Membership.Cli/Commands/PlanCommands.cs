@@ -13,29 +13,35 @@ internal static class PlanCommands
 {
     private const string Stale = "the registry or the file has changed since the plan, and nothing was applied, look at a new plan";
 
-    private static readonly Argument<string> File = new("FILE") { Description = "a file in the form that 'export' writes; - for the standard input" };
-    private static readonly Option<bool> Prune = new("--prune") { Description = "remove what the file lacks, except guests and ephemeral machines" };
+    private static readonly Argument<string> File = new("FILE") { Description = "the desired state, in the format that 'export' writes; - for stdin" };
+    private static readonly Option<bool> Prune = new("--prune")
+    {
+        Description = "remove unlisted networks and members, except guests and machines with an imposed lease",
+    };
     private static readonly Option<string> PlanId = new("--plan") { Description = "apply only if the plan still has this id", HelpName = "ID" };
-    private static readonly Option<bool> InParts = new("--in-parts") { Description = "apply a plan that is too large for one transaction network by network" };
+    private static readonly Option<bool> InParts = new("--in-parts")
+    {
+        Description = "if the plan is too large for one transaction, apply it one network at a time",
+    };
 
     private static readonly Option<bool> OtherCluster = new("--allow-other-cluster")
     {
-        Description = "accept a file that names another cluster; its node ids may mean other nodes here",
+        Description = "accept a file from another cluster, whose node ids may refer to different nodes here",
     };
 
     private static readonly Argument<string> Output = new("FILE")
     {
-        Description = "the file to write; - (default) for the standard output",
+        Description = "the file to write; - for stdout (default)",
         DefaultValueFactory = _ => OutputPath.Standard,
     };
 
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
-            "export", "Writes all networks with their members, roles, tags and policies as JSON, without secrets.", [Output, CommonOptions.Yes], ExportAsync),
+            "export", "Exports all networks with their members, roles, tags and policies as JSON, without secrets.", [Output, CommonOptions.Yes], ExportAsync),
         new RegistryCommand("plan", "Shows what 'apply' would change, and which nodes would gain or lose access.", [File, Prune, OtherCluster], WithFile(PlanAsync)),
         new RegistryCommand(
-            "apply", "Makes the registry match a file, in one transaction. Registry admins only.",
+            "apply", "Updates the registry to match a file, in one transaction. Registry admins only.",
             [File, Prune, OtherCluster, PlanId, InParts, CommonOptions.Yes, ChangeCommand.Reason], WithFile(ApplyAsync)),
     ];
 

@@ -13,14 +13,14 @@ internal static class RecoverCommand
 {
     private static readonly Option<bool> Force = new("--force-new-cluster")
     {
-        Description = "required: confirms that a majority of the data folders is lost, with everything that only they contained",
+        Description = "required: confirm that a majority of the data folders are lost, along with any writes that only they held",
     };
 
     private static readonly Option<IReadOnlyList<ReplicaAddress>?> Replicas = NewClusterOptions.Replicas(
-        "the first replicas of the new cluster: the survivor alone, or three or five with it; default is the survivor at its old address", required: false);
+        "the new cluster's initial replicas: one, three or five, including the survivor (default: only the survivor, at its old address)", required: false);
 
     public static ToolCommand Create() => new OfflineCommand(
-        "recover", "Creates a new cluster from the surviving replica after a majority was lost (offline). Keeps the old files within the folder.",
+        "recover", "Bootstraps a new cluster from a surviving replica after quorum is lost for good (offline). Keeps the old files in the data folder.",
         [Force, NewClusterOptions.Data, NewClusterOptions.ClusterId, Replicas, .. NewClusterOptions.OfRestore, CommonOptions.Yes],
         RunAsync);
 

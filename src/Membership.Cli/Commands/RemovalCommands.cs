@@ -10,22 +10,22 @@ namespace Membership.Cli.Commands;
 internal static class RemovalCommands
 {
     private static readonly Argument<IdOrName<NetworkId>> Network = Arguments.Network();
-    private static readonly Option<PublicKey?> KeyFilter = Arguments.PublicKey("only the removal of this public key");
+    private static readonly Option<PublicKey?> KeyFilter = Arguments.PublicKey("only the removal record for this public key");
 
     private static readonly Argument<PublicKey> Key = new("PUBLIC-KEY")
     {
-        Description = "the key that 'removal list' shows",
+        Description = "the machine's public key, from 'removal list'",
         CustomParser = Parsing.Of<PublicKey>(word => PublicKey.TryParse(word, out var key) ? key : null, Arguments.PublicKeyForm),
     };
 
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
-            "removal list", "Lists the machines that were removed from a network, and the join keys that refuse them.",
+            "removal list", "Lists the machines removed from a network, and the join keys they are blocked from using.",
             [Network, KeyFilter, ConnectionOptions.Consistency], ListAsync),
 
         new ChangeCommand(
-            "removal lift", "Lets a removed machine join or enrol again with its join key. Registry admins only.", [Network, Key],
+            "removal lift", "Lets a removed machine rejoin or re-enrol with its join key. Registry admins only.", [Network, Key],
             (context, registry) => context.ShowAsync(
                 registry.Client.LiftRemovalAsync(context.Get(Network), context.Get(Key), context.Cancel),
                 lifted => new() { { "network_id", lifted.Network }, { "public_key", lifted.PublicKey }, { "existing", lifted.Existing } })),

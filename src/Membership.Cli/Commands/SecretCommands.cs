@@ -20,20 +20,23 @@ internal static class SecretCommands
     // Earlier releases give the signing keys of a new secret other ids, so the cluster must have left them for good.
     private const uint SinceStateVersion = 10;
 
-    private static readonly Argument<string> SecretFile = new("FILE") { Description = "the secret file of the replicas" };
-    private static readonly Option<bool> Force = new("--force") { Description = "revoke the join keys of the former secret, and let its tokens become invalid" };
+    private static readonly Argument<string> SecretFile = new("FILE") { Description = "the cluster secret file" };
+    private static readonly Option<bool> Force = new("--force")
+    {
+        Description = "revoke the join keys and invalidate the tokens that depend on the old secret",
+    };
 
     public static IEnumerable<ToolCommand> All =>
     [
-        new OfflineCommand("secret add", "Adds a new secret to the secret file, which replicas accept but do not use yet (offline).", [SecretFile], Add),
+        new OfflineCommand("secret add", "Adds a new secret to the secret file (offline). Replicas will accept it, but not use it yet.", [SecretFile], Add),
 
-        new RegistryCommand("secret switch", "Makes the new secret the one in use, if all replicas accept it. Registry admins only.", [SecretFile], SwitchAsync),
-
-        new RegistryCommand(
-            "secret tokens", "Lists the tokens and join keys that need a former secret. Registry admins only.", [SecretFile], ListAsync),
+        new RegistryCommand("secret switch", "Switches to the new secret, provided all replicas accept it. Registry admins only.", [SecretFile], SwitchAsync),
 
         new RegistryCommand(
-            "secret retire", "Removes the former secret from the file, if no replica and no token needs it. Registry admins only.",
+            "secret tokens", "Lists the tokens and join keys that depend on an old secret. Registry admins only.", [SecretFile], ListAsync),
+
+        new RegistryCommand(
+            "secret retire", "Removes the old secret from the file, provided no replica or token depends on it. Registry admins only.",
             [SecretFile, Force, CommonOptions.Yes], RetireAsync),
     ];
 

@@ -16,26 +16,26 @@ namespace Membership.Cli.Commands;
 /// <summary><c>membership snapshot …</c></summary>
 internal static class SnapshotCommands
 {
-    private static readonly Argument<string> NewFile = new("FILE") { Description = "the file for the backup; - for the standard output" };
-    private static readonly Option<string> ReplicaId = new("--replica-id") { Description = "the id of the new replica", HelpName = "ID", Required = true };
+    private static readonly Argument<string> NewFile = new("FILE") { Description = "the backup to write; - for stdout" };
+    private static readonly Option<string> ReplicaId = new("--replica-id") { Description = "the new replica's id", HelpName = "ID", Required = true };
 
     private static readonly Option<IReadOnlyList<ReplicaAddress>?> Replicas =
-        NewClusterOptions.Replicas("the first replicas of the new cluster, one, three or five; the same list for each of them", required: true);
+        NewClusterOptions.Replicas("the new cluster's initial replicas (one, three or five); use the same list for each", required: true);
 
     private static readonly Option<string> SecretFile = new("--secret-file")
     {
-        Description = "the secret of the old cluster, which the tokens of networks need",
+        Description = "the old cluster's secret, needed to keep network tokens and join keys valid",
         HelpName = "FILE",
     };
 
     public static IEnumerable<ToolCommand> All =>
     [
         new RegistryCommand(
-            "snapshot save", "Saves a backup of the running cluster and checks it. Registry admins only.",
+            "snapshot save", "Backs up the running cluster and verifies the backup. Registry admins only.",
             [NewFile, ConnectionOptions.Consistency, CommonOptions.Yes], SaveAsync),
 
         new OfflineCommand(
-            "snapshot verify", "Checks a backup: its checksums, its digest and the invariants of its state (offline).", [OfflineCommand.Backup],
+            "snapshot verify", "Verifies a backup's checksums, digest and state invariants (offline).", [OfflineCommand.Backup],
             async context =>
             {
                 var backup = await ReadAsync(context);
@@ -43,7 +43,7 @@ internal static class SnapshotCommands
             }),
 
         new OfflineCommand(
-            "snapshot inspect", "Checks a backup and shows what it contains (offline).", [OfflineCommand.Backup],
+            "snapshot inspect", "Verifies a backup and summarizes its contents (offline).", [OfflineCommand.Backup],
             async context =>
             {
                 var backup = await ReadAsync(context);
@@ -55,7 +55,7 @@ internal static class SnapshotCommands
             }),
 
         new OfflineCommand(
-            "snapshot restore", "Creates a replica of a new cluster from a backup, in an empty folder (offline). Run it once for each replica.",
+            "snapshot restore", "Restores a backup into an empty data folder for a new cluster (offline). Run it once per replica.",
             [OfflineCommand.Backup, NewClusterOptions.Data, NewClusterOptions.ClusterId, ReplicaId, Replicas, SecretFile, .. NewClusterOptions.OfRestore,
                 CommonOptions.Yes],
             RestoreAsync),

@@ -15,9 +15,10 @@ internal static class StatusCommands
     [
         new RegistryCommand("status", "Shows the status that each replica reports.", [], StatusAsync),
         new RegistryCommand("health", "Checks the cluster for problems. Without a token, checks only the replicas in --endpoints.", [], HealthAsync),
-        new RegistryCommand("peers", "Lists all replicas of the cluster. Registry admins only.", [], PeersAsync),
+        new RegistryCommand("peers", "Lists the cluster's replicas. Registry admins only.", [], PeersAsync),
         new RegistryCommand(
-            "cluster status", "Shows the leader, the voters, the readers, and how many more failures the cluster survives. Registry admins only.", [], SumUpAsync),
+            "cluster status", "Shows the leader, voters and readers, and how many more failures the cluster can tolerate. Registry admins only.",
+            [], SumUpAsync),
     ];
 
     private static async Task StatusAsync(CommandContext context, RegistryConnection registry)

@@ -18,14 +18,14 @@ internal static class SuspensionCommands
     public static IEnumerable<ToolCommand> All =>
     [
         new ChangeCommand(
-            "member suspend", "Pauses the peers and rights of a member of an enterprise network. Its role, tags and values stay.",
+            "member suspend", "Suspends a member of an enterprise network. It loses its peers and permissions, but keeps its role, tags and values.",
             [Network, Node, CommonOptions.Yes], SuspendMemberAsync),
 
-        new ChangeCommand("member resume", "Ends the suspension of a member.", [Network, Node], ResumeMemberAsync),
+        new ChangeCommand("member resume", "Resumes a suspended member.", [Network, Node], ResumeMemberAsync),
 
         new ChangeCommand("node suspend", "Suspends a node in all its networks. Registry admins only.", [Node, CommonOptions.Yes], SuspendNodeAsync),
 
-        new ChangeCommand("node resume", "Ends the suspension of a node, but not those in single networks. Registry admins only.", [Node], ResumeNodeAsync),
+        new ChangeCommand("node resume", "Resumes a suspended node. Per-network suspensions stay in place. Registry admins only.", [Node], ResumeNodeAsync),
     ];
 
     private static Task SuspendMemberAsync(CommandContext context, RegistryConnection registry)

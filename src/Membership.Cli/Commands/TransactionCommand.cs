@@ -20,7 +20,7 @@ internal static class TransactionCommand
 
     private static readonly Argument<string> File = new("FILE") { Description = $"a JSON file with steps and optional conditions, such as {Example}; - for stdin" };
 
-    public static ToolCommand Create() => new ChangeCommand("transaction run", "Makes all changes of a file, or none of them.", [File], RunAsync);
+    public static ToolCommand Create() => new ChangeCommand("transaction run", "Applies all steps in a file atomically.", [File], RunAsync);
 
     private static async Task RunAsync(CommandContext context, RegistryConnection registry)
     {

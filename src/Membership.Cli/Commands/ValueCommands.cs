@@ -14,33 +14,35 @@ namespace Membership.Cli.Commands;
 internal static class ValueCommands
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "1 to 128 characters of a-z 0-9 . _ - / :" };
-    private static readonly Argument<string> Content = new("CONTENT") { Description = "the text, the JSON, or the bytes in base64; see --kind" };
-    private static readonly Option<IdOrName<NetworkId>> Network = Arguments.NetworkFilter("the network that has the value; with --of, its member has it");
+    private static readonly Argument<string> Content = new("CONTENT") { Description = "a string, JSON or base64 bytes, depending on --kind" };
+    private static readonly Option<IdOrName<NetworkId>> Network =
+        Arguments.NetworkFilter("the network that the value belongs to; add --of for a member's value");
     private static readonly Option<IdOrName<NetworkId>> Among = Arguments.NetworkFilter("search the values of this network's members");
-    private static readonly Option<IdOrName<NodeId>> Of = Arguments.NodeOption("--of", "the node that has the value; without it and --network, the cluster has it");
+    private static readonly Option<IdOrName<NodeId>> Of =
+        Arguments.NodeOption("--of", "the node that the value belongs to; omit both --of and --network for a cluster value");
     private static readonly Option<string> OnlyName = new("--name") { Description = "only values with this name", HelpName = "NAME" };
-    private static readonly Option<bool> Nested = new("--nested") { Description = "include the members of the network, or everything in the cluster" };
-    private static readonly Option<bool> Unique = new("--unique") { Description = "no two values with this name may be equal" };
-    private static readonly Option<bool> Quiet = new("--quiet") { Description = "changes yield no events" };
-    private static readonly Option<ValueAccess> Readers = Access("--readers", "who may read; default admins", ValueAccess.Peers);
-    private static readonly Option<ValueAccess> Writers = Access("--writers", "who may set and remove; default admins", ValueAccess.Holder);
+    private static readonly Option<bool> Nested = new("--nested") { Description = "include the network's member values, or all values in the cluster" };
+    private static readonly Option<bool> Unique = new("--unique") { Description = "require values with this name to be unique" };
+    private static readonly Option<bool> Quiet = new("--quiet") { Description = "emit no events when these values change" };
+    private static readonly Option<ValueAccess> Readers = Access("--readers", "who can read the values (default: admins)", ValueAccess.Peers);
+    private static readonly Option<ValueAccess> Writers = Access("--writers", "who can set and remove the values (default: admins)", ValueAccess.Holder);
 
-    private static readonly Argument<uint> First = Bound("FIRST", "the lowest number of the range");
-    private static readonly Argument<uint> Last = Bound("LAST", "the highest number of the range");
+    private static readonly Argument<uint> First = Bound("FIRST", "the lowest number in the range");
+    private static readonly Argument<uint> Last = Bound("LAST", "the highest number in the range");
 
     private static readonly Option<IdOrName<NodeId>> Holder =
-        Arguments.NodeOption("--of", "the node that gets the number; with --network, its member gets it (required)", isRequired: true);
+        Arguments.NodeOption("--of", "the node to allocate the number to (required); add --network for a member", isRequired: true);
 
     private static readonly Option<uint> MaxBytes = new("--max-bytes")
     {
-        Description = "the largest size of a value; default 65536",
+        Description = "the maximum value size in bytes (default: 65536)",
         HelpName = "N",
         CustomParser = Parsing.Of<uint>(word => Parsing.Number<uint>(word), "a number of bytes"),
     };
 
     private static readonly Option<ScopeKinds> Scopes = new("--scopes")
     {
-        Description = "where the value can be set, such as node,member; default anywhere",
+        Description = "the scopes in which the value can be set, such as node,member (default: all)",
         HelpName = "KINDS",
         CustomParser = Parsing.Of<ScopeKinds>(
             word => ScopeKindsText.TryParse([.. word.Split(',')], out var kinds) ? kinds : null, "a list of cluster, node, network and member"),
@@ -48,7 +50,7 @@ internal static class ValueCommands
 
     private static readonly Option<ValueKind> Kind = new("--kind")
     {
-        Description = "the kind of the content; default text",
+        Description = "the content type (default: text)",
         HelpName = "text|json|bytes",
         CustomParser = Parsing.Of<ValueKind>(
             word => word switch { "text" => ValueKind.Text, "json" => ValueKind.Json, "bytes" => ValueKind.Bytes, _ => null }, "text, json or bytes"),
@@ -61,7 +63,7 @@ internal static class ValueCommands
             SetAsync),
 
         new ChangeCommand(
-            "value allocate", "Gives a node or a member a free number of a range as a unique value, or shows the number that it has.",
+            "value allocate", "Allocates a free number from a range to a node or member as a unique value, or shows the one it already has.",
             [Name, First, Last, Network, Holder], AllocateAsync),
 
         new ChangeCommand(
@@ -78,17 +80,18 @@ internal static class ValueCommands
                 registry.Client.GetValueAsync(ScopeOf(context), context.Get(Name), registry.ReadOptions, context.Cancel), ToFields)),
 
         new RegistryCommand(
-            "value find", "Finds the value that has a unique name and this content.", [Name, Content, Kind, Among, ConnectionOptions.Consistency],
+            "value find", "Looks up a unique value by its name and content.", [Name, Content, Kind, Among, ConnectionOptions.Consistency],
             (context, registry) => context.ShowAsync(
                 registry.Client.FindValueAsync(context.Get(Name), ContentOf(context), context.Get(Among), registry.ReadOptions, context.Cancel), ToFields)),
 
-        new RegistryCommand("value list", "Lists the values that you may read.", [Network, Of, OnlyName, Nested, ConnectionOptions.Consistency], ListAsync),
+        new RegistryCommand("value list", "Lists the values that you can read.", [Network, Of, OnlyName, Nested, ConnectionOptions.Consistency], ListAsync),
 
         new ChangeCommand(
-            "value declare", "Replaces the rules for all values with one name.", [Name, Unique, Readers, Writers, MaxBytes, Quiet, Scopes],
+            "value declare", "Declares the rules for all values with a given name, replacing any previous rules.",
+            [Name, Unique, Readers, Writers, MaxBytes, Quiet, Scopes],
             (context, registry) => context.ShowAsync(registry.Client.DeclareValueAsync(DeclarationOf(context), context.Cancel), ToFields)),
 
-        new RegistryCommand("value declarations", "Lists the names that have rules.", [ConnectionOptions.Consistency], ListDeclarationsAsync),
+        new RegistryCommand("value declarations", "Lists the declared value names and their rules.", [ConnectionOptions.Consistency], ListDeclarationsAsync),
     ];
 
     private static Task SetAsync(CommandContext context, RegistryConnection registry)

@@ -11,10 +11,10 @@ internal static class WatchCommand
 {
     private const string Present = "present";
 
-    private static readonly Option<ulong?> From = Arguments.Revision("--from-revision", "start with the events of this revision; default is only new events");
+    private static readonly Option<ulong?> From = Arguments.Revision("--from-revision", "start at this revision (default: only new events)");
     private static readonly Option<string> HistoryOf = new("--history-of")
     {
-        Description = "the cluster that --from-revision comes from; after a restore, the watch then starts with the current state",
+        Description = "the cluster that --from-revision refers to, so that the watch restarts from the current state after a restore",
         HelpName = "CLUSTER",
     };
 
@@ -29,13 +29,13 @@ internal static class WatchCommand
 
     public static readonly Option<ulong?> Count = new("--count")
     {
-        Description = "stop after this number of lines",
+        Description = "exit after this many lines",
         HelpName = "N",
         CustomParser = Parsing.Of<ulong?>(word => Parsing.Number<ulong>(word) is { } count and > 0 ? count : null, "a number above 0"),
     };
 
     public static ToolCommand Create() => new RegistryCommand(
-        "watch", "Prints events as they happen, one per line, until Ctrl-C or --count.", [From, HistoryOf, Network, About, Actions, Count],
+        "watch", "Streams events, one per line, until Ctrl-C or --count.", [From, HistoryOf, Network, About, Actions, Count],
         (context, registry) => PrintAsync(context, ReadAsync(context, registry), ToText));
 
     /// <summary>Prints the items of a stream until Ctrl-C or <see cref="Count"/>.</summary>

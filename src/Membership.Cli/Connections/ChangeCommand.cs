@@ -11,11 +11,11 @@ internal sealed class ChangeCommand(string path, string description, IEnumerable
     /// <summary>Makes a change repeatable.</summary>
     public static Option<string> IdempotencyKey { get; } = new("--idempotency-key")
     {
-        Description = "for up to 24 hours, the same change with the same key is made only once, and has the same result",
+        Description = "make retries safe: for up to 24 hours, the same write with the same key is applied only once and returns the original result",
         HelpName = "TEXT",
         CustomParser = Parsing.Of<string>(word => RequestId.IsIdempotencyKey(word) ? word : null, "a text of 1 to 256 bytes"),
     };
 
     /// <summary>Explains a change in the audit trail.</summary>
-    public static Option<string> Reason { get; } = new("--reason") { Description = "a text for the audit trail, up to 256 bytes", HelpName = "TEXT" };
+    public static Option<string> Reason { get; } = new("--reason") { Description = "a reason for the audit trail, up to 256 bytes", HelpName = "TEXT" };
 }

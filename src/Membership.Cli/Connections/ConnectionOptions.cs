@@ -17,7 +17,7 @@ internal static class ConnectionOptions
 
     public static Option<string> Cluster { get; } = new("--cluster")
     {
-        Description = "the cluster's id; another cluster refuses the command. Required with --key [env MEMBERSHIP_CLUSTER]",
+        Description = "the expected cluster id; any other cluster rejects the command. Required with --key [env MEMBERSHIP_CLUSTER]",
         HelpName = "ID",
     };
 
@@ -38,7 +38,7 @@ internal static class ConnectionOptions
 
     public static Option<TimeSpan?> Timeout { get; } = new("--timeout")
     {
-        Description = "time limit for a request with all its attempts: 10s (default), 500ms, 1m",
+        Description = "the request timeout, including retries, such as 500ms or 1m (default: 10s)",
         HelpName = "TIME",
         CustomParser = Parsing.OfTime(Parsing.Duration, "a time such as 10s"),
     };
@@ -61,7 +61,7 @@ internal static class ConnectionOptions
     /// <summary>An option of every command that reads the state; see <see cref="RegistryConnection.ReadOptions"/>.</summary>
     public static Option<Consistency?> Consistency { get; } = new("--consistency")
     {
-        Description = "linearizable (default), leader, or stale: the state of any one replica, even without a leader",
+        Description = "read consistency: linearizable (default), leader, or stale, which reads from any replica and works without a leader",
         HelpName = "linearizable|leader|stale",
         CustomParser = Parsing.Of<Consistency?>(ParseConsistency, "linearizable, leader or stale"),
     };

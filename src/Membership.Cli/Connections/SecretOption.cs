@@ -16,7 +16,7 @@ internal sealed class SecretOption(string name, string description, string? vari
 {
     private readonly Option<string> _file = new($"{name}-file")
     {
-        Description = $"a file with the {description}; - for the standard input{(variable is null ? "" : $" [env {variable}_FILE]")}",
+        Description = $"a file containing the {description}; - for stdin{(variable is null ? "" : $" [env {variable}_FILE]")}",
         HelpName = "FILE",
     };
 

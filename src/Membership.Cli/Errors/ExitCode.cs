@@ -24,15 +24,15 @@ internal static class ExitCodes
     public static IReadOnlyList<(ExitCode Code, string Meaning)> All { get; } =
     [
         (ExitCode.Ok, "success"),
-        (ExitCode.Refused, "the registry refused the request and changed nothing; the error line starts with its code"),
-        (ExitCode.WrongArgument, "an argument is wrong or missing; nothing was sent"),
-        (ExitCode.Unavailable, "no replica served the request in time: all were unreachable, overloaded or without a leader; nothing changed, try again"),
+        (ExitCode.Refused, "the registry rejected the request and nothing changed; the error line starts with the error code"),
+        (ExitCode.WrongArgument, "an argument is invalid or missing; nothing was sent"),
+        (ExitCode.Unavailable, "timed out because all replicas were unreachable, overloaded or without a leader; nothing changed, so it is safe to retry"),
         (ExitCode.OutcomeUnknown, "outcome unknown: the request was sent, but no response arrived; the error line says how to check"),
-        (ExitCode.Corrupt, "a file or a response is damaged: its checksum or its format is wrong"),
+        (ExitCode.Corrupt, "a file or response is corrupt (bad checksum or format)"),
         (ExitCode.Unhealthy, "`health` found a problem"),
         (ExitCode.FileFailed, "a local file or folder cannot be read, written or used"),
-        (ExitCode.NotConfirmed, "the command needs a confirmation: answer yes, or set --yes"),
-        (ExitCode.Internal, "an internal error of this tool"),
+        (ExitCode.NotConfirmed, "confirmation required: answer yes, or pass --yes"),
+        (ExitCode.Internal, "internal error in the CLI"),
         (ExitCode.Interrupted, "interrupted by Ctrl-C; a request in progress may have taken effect"),
     ];
 }

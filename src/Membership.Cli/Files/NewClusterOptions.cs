@@ -16,25 +16,30 @@ internal static class NewClusterOptions
 
     private static readonly Option<uint?> SkippedNodeIds = new("--skip-node-ids")
     {
-        Description = $"the node ids that the lost cluster may have issued; default {RestoreOptions.UsuallySkippedNodeIds}, and 0 after an import",
+        Description =
+            $"how many node ids to skip, in case the lost cluster issued them (default: {RestoreOptions.UsuallySkippedNodeIds}, or 0 after an import)",
         HelpName = "N",
         CustomParser = Parsing.Of<uint?>(word => Parsing.Number<uint>(word), "a number of ids"),
     };
 
     private static readonly Option<ushort?> SkippedNetworkIds = new("--skip-network-ids")
     {
-        Description = $"the network ids that the lost cluster may have issued; default {RestoreOptions.UsuallySkippedNetworkIds}, and 0 after an import",
+        Description =
+            $"how many network ids to skip, in case the lost cluster issued them (default: {RestoreOptions.UsuallySkippedNetworkIds}, or 0 after an import)",
         HelpName = "N",
         CustomParser = Parsing.Of<ushort?>(word => Parsing.Number<ushort>(word), "a number from 0 to 65535"),
     };
 
-    private static readonly Option<bool> IsSecretNew = new("--new-secret") { Description = "accept another secret; all tokens of networks become invalid" };
+    private static readonly Option<bool> IsSecretNew = new("--new-secret")
+    {
+        Description = "accept a different cluster secret, invalidating all network tokens and join keys",
+    };
 
     public static Option<string> Data { get; } = new("--data") { Description = "the data folder", HelpName = "FOLDER", Required = true };
 
     public static Option<string> ClusterId { get; } = new("--cluster-id")
     {
-        Description = "the id of the new cluster: 1 to 64 characters of a-z 0-9 -, not used by any cluster before",
+        Description = "a new, never used cluster id: 1 to 64 characters of a-z 0-9 -",
         HelpName = "ID",
         Required = true,
     };

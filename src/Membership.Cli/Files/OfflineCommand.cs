@@ -14,9 +14,9 @@ namespace Membership.Cli.Files;
 internal sealed class OfflineCommand(string path, string description, IEnumerable<Symbol> symbols, Func<CommandContext, Task> runAsync)
     : ToolCommand(path, description, symbols, context => RunAsync(context, runAsync))
 {
-    public static Argument<string> Folder { get; } = new("FOLDER") { Description = "the data folder of a stopped replica, or a copy of one" };
+    public static Argument<string> Folder { get; } = new("FOLDER") { Description = "a stopped replica's data folder, or a copy of it" };
 
-    public static Argument<string> Backup { get; } = new("FILE") { Description = "the backup; - for the standard input" };
+    public static Argument<string> Backup { get; } = new("FILE") { Description = "the backup file; - for stdin" };
 
     /// <summary>Reads and checks a backup.</summary>
     /// <exception cref="OfflineException">The backup is damaged or cannot be read.</exception>

@@ -12,25 +12,25 @@ internal static class CommandTree
 {
     private static readonly Dictionary<string, string> GroupDescriptions = new(StringComparer.Ordinal)
     {
-        ["cluster"] = "Changes the replicas of the cluster.",
-        ["invite"] = "Sends, lists and answers invites to networks.",
-        ["join-key"] = "Creates, lists, revokes and uses keys that admit nodes to a network.",
-        ["join-request"] = "Sends, lists and decides requests to join a network.",
-        ["log"] = "Reads the log in a data folder (offline).",
-        ["member"] = "Lists and changes the members of a network.",
-        ["network"] = "Lists and changes networks.",
-        ["node"] = "Lists and changes nodes and their keys.",
-        ["removal"] = "Lists and lifts the records by which join keys refuse removed machines.",
-        ["secret"] = "Replaces the cluster's secret.",
-        ["signing-key"] = "Lists and replaces the keys that sign certificates of membership.",
-        ["snapshot"] = "Saves, checks and restores backups.",
-        ["transaction"] = "Makes several changes at once.",
-        ["value"] = "Reads and changes the values of the application.",
+        ["cluster"] = "Manages the cluster's replicas, leadership and time.",
+        ["invite"] = "Sends, lists and responds to network invites.",
+        ["join-key"] = "Manages join keys, which admit nodes to a network.",
+        ["join-request"] = "Sends, lists, approves and declines join requests.",
+        ["log"] = "Inspects the log in a data folder (offline).",
+        ["member"] = "Manages a network's members.",
+        ["network"] = "Manages networks.",
+        ["node"] = "Manages nodes and their keys.",
+        ["removal"] = "Lists and lifts removals, the records that block removed machines from re-enrolling.",
+        ["secret"] = "Rotates the cluster secret.",
+        ["signing-key"] = "Lists and rotates the keys that sign membership certificates.",
+        ["snapshot"] = "Saves, verifies and restores backups.",
+        ["transaction"] = "Applies several writes atomically.",
+        ["value"] = "Reads and writes values, which hold your application's data.",
     };
 
     public static RootCommand Build(IEnumerable<ToolCommand> commands)
     {
-        var root = new RootCommand("Reads and changes a running registry, and works with its files while it is stopped.");
+        var root = new RootCommand("Manages a running registry, and inspects or repairs the files of a stopped replica.");
         root.Options.Add(CommonOptions.Output);
         root.Options.Add(CommonOptions.Profile);
         CompleteChoices(CommonOptions.Output.HelpName, CommonOptions.Output.CompletionSources);
