@@ -15,13 +15,13 @@ internal static class CertificatesCommand
     private const string Usage = $"""
         usage: membership-server {Name} DIR ID[=HOST,…] … [{Forget}]
 
-        Creates an authority in DIR, and a certificate with a key for each replica. The certificate is valid for the replica's id, for this machine and for
-        each HOST. A HOST is an IP address or a name that clients use for the replica.
+        Creates a certificate authority (CA) in DIR, and issues a certificate and key for each replica. The certificate covers the replica's id, localhost and
+        each HOST, which is an IP address or name that clients connect to.
 
-        Run the command again with the same DIR to add replicas or hosts and to renew certificates, which keep their names. The authority's key remains in
+        To add replicas or hosts, or to renew certificates, rerun the command with the same DIR. Renewed certificates keep their names. The CA key stays in
         DIR as {ReplicaAuthority.KeyFile}, which only its owner can read.
 
-          {Forget}   deletes the authority's key, so DIR cannot be extended later
+          {Forget}   deletes the CA key, so you cannot issue or renew certificates from this CA later
         """;
 
     /// <summary>Runs the command and returns the exit code.</summary>

@@ -25,8 +25,8 @@ internal static class InitCommand
     private const string Usage = $"""
         usage: membership-server {Name} DIR CLUSTER ID=HOST[,HOST…] …
 
-        Writes the files of a new cluster of one, three or five replicas into DIR: the secret, an admin token, certificates, and the settings ID.json for each
-        replica. The first HOST is the IP address or name at which clients and other replicas reach the replica. Its certificate is valid for all HOSTs.
+        Generates the files for a new cluster of one, three or five replicas in DIR: the cluster secret, an admin token, TLS certificates, and one ID.json
+        settings file per replica. Clients and other replicas connect to a replica's first HOST, an IP address or name. Its certificate covers all its HOSTs.
         """;
 
     private static readonly JsonSerializerOptions Format = new() { WriteIndented = true };

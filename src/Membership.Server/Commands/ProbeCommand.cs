@@ -13,7 +13,7 @@ internal static class ProbeCommand
     private const string Usage = $"""
         usage: membership-server {Name} [settings]
 
-        Asks the replica with these settings for /health/ready, at the address of --metrics, and prints the answer. The exit code is 0 when the replica is
+        Requests /health/ready from the --metrics address in the given settings and prints the response. Exits with code 0 if the replica is
         ready, and 1 otherwise.
         """;
 

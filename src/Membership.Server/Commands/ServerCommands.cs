@@ -20,12 +20,12 @@ internal static class ServerCommands
 
         {string.Join('\n', SettingTable.All.Select(setting => $"  {setting.Usage,-UsageWidth} {setting.Meaning}"))}
 
-        Each setting can also be an environment variable, such as MEMBERSHIP_ID or MEMBERSHIP_SECRET_FILE.
+        You can also pass any setting as an environment variable, such as MEMBERSHIP_ID or MEMBERSHIP_SECRET_FILE.
 
         Commands, each with its own --help:
-          {InitCommand.Name,-UsageWidth} writes the secret, a token, certificates and settings files for a new cluster
-          {CertificatesCommand.Name,-UsageWidth} creates, extends and renews the certificates
-          {ProbeCommand.Name,-UsageWidth} asks a running replica whether it is ready
+          {InitCommand.Name,-UsageWidth} generates the secret, admin token, certificates and settings files for a new cluster
+          {CertificatesCommand.Name,-UsageWidth} issues and renews TLS certificates
+          {ProbeCommand.Name,-UsageWidth} checks whether a running replica is ready
         """;
 
     /// <summary>Runs the command line and returns the exit code.</summary>
