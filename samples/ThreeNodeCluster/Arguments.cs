@@ -10,10 +10,10 @@ internal sealed record Arguments(string? Data, bool Exit, string? Results, bool 
     public const string Usage = """
         usage: dotnet run --project samples/ThreeNodeCluster [-- [--data DIR] [--exit] [--results FILE] [--compat pilot]]
 
-          --data DIR      the folder for the replicas' data, which must be empty (default: a temporary folder)
-          --exit          stops after the last step; the exit code is 0 when all checks passed
-          --results FILE  also writes the checks to a test result file
-          --compat pilot  the replicas also accept the membership commands of Pilot Protocol clients
+          --data DIR      an empty folder for the replicas' data (default: a temporary folder)
+          --exit          exits after the last step, with code 0 if all checks passed
+          --results FILE  also writes the checks to a test result file (TRX)
+          --compat pilot  also accepts membership commands from Pilot Protocol clients
         """;
 
     /// <summary>Parses the command line. Writes an error and returns null when it is wrong.</summary>

@@ -52,7 +52,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            demo._report.Check("the demo completes", passed: false, "it was stopped by Ctrl+C or a signal");
+            demo._report.Check("the demo completes", passed: false, "interrupted by Ctrl+C or a signal");
         }
         catch (Exception e) when (e is MembershipRequestException or HttpRequestException or IOException or InvalidOperationException)
         {
@@ -77,27 +77,27 @@ internal sealed class ClusterDemo : IAsyncDisposable
         await using var admin = _clients.Make(ClientIdentity.AdminToken(token));
         await using var bulk = _clients.Make(ClientIdentity.AdminToken(token), BulkConnections);
         using var scenario = new RegistryScenario(admin, _report, _pilot);
-        _report.Section("Nodes and a network");
+        _report.Section("Registering nodes and creating a network");
         await scenario.RegisterAsync();
         await scenario.CreateOpsAsync();
         await UseHostsAsync(scenario.Id("alice"));
-        _report.Section("Invites");
+        _report.Section("Inviting members");
         await scenario.InviteAsync();
         await KillLeaderAsync(scenario);
-        _report.Section("A policy, a removed member and a new key");
+        _report.Section("Limiting members, kicking one and rotating a key");
         await scenario.PolicyAsync();
         await scenario.RotateKeyAsync();
-        _report.Section("Many nodes, and a new replica");
+        _report.Section("Adding nodes in bulk and replacing a replica");
         _report.Check($"{BulkSize} nodes join a network", await scenario.JoinManyAsync(bulk, BulkSize) == BulkSize, "all joined");
         await ReplaceAsync(admin);
-        _report.Section("All requests again, with the same request ids");
+        _report.Section("Retrying earlier requests with their original request ids");
         await scenario.RepeatAllAsync();
         await CompareAsync();
     }
 
     private async Task StartThreeAsync(string adminToken)
     {
-        _report.Section($"Three replicas with their data in {_folder}");
+        _report.Section($"Starting three replicas in {_folder}");
         Directory.CreateDirectory(_folder);
         await File.WriteAllBytesAsync(_settings.SecretFile, RandomNumberGenerator.GetBytes(32));
         await File.WriteAllTextAsync(_settings.AdminTokensFile, adminToken + "\n");
@@ -108,7 +108,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
 
     private async Task UseHostsAsync(NodeId owner)
     {
-        _report.Section("The hosts call their own IMembership");
+        _report.Section("Calling IMembership inside the hosts");
         var created = await WaitAsync("host a", () => _clients.CallHostAsync("a", HttpMethod.Post, $"/networks/lab?owner={owner}"));
         _report.Check("host a creates the network lab", created.IsOk, $"network {created.Body}");
         var found = await WaitAsync("host b", () => _clients.CallHostAsync("b", HttpMethod.Get, "/networks/lab"));
@@ -117,22 +117,22 @@ internal sealed class ClusterDemo : IAsyncDisposable
 
     private async Task KillLeaderAsync(RegistryScenario scenario)
     {
-        _report.Section("Roles, while the leader is killed");
+        _report.Section("Changing roles during a leader failover");
         var leader = await WaitAsync("a leader", FindLeaderAsync);
         var victim = _victim = _replicas[leader];
         var roles = scenario.RolesAsync();
         await victim.KillAsync();
-        _report.Print($"      the leader {leader}, process {victim.ProcessId}, is killed with SIGKILL");
+        _report.Print($"      killed leader {leader} (process {victim.ProcessId}) with SIGKILL");
         await roles;
         var successor = await WaitAsync("another leader", async () => await FindLeaderAsync() is { } id && id != leader ? id : null);
-        _report.Check("the other replicas continue", successor != leader, $"{successor} leads; {scenario.RetryCount} requests were sent again with the same id");
+        _report.Check("the cluster fails over", successor != leader, $"{successor} is the new leader; {scenario.RetryCount} retries reused their request id");
         _killed = leader;
     }
 
     private async Task ReplaceAsync(MembershipClient admin)
     {
         await ChangeAsync($"{_killed} to be removed", () => admin.RemoveReplicaAsync(_killed));
-        _report.Print($"      the killed replica {_killed} is removed from the cluster");
+        _report.Print($"      removed the dead replica {_killed} from the cluster");
         await _replicas[_killed].DisposeAsync();
         Start(_killed, Path.Combine(_folder, $"{_killed}-new"), bootstrap: false);
         await ChangeAsync($"{_killed} to be added", () => admin.AddReplicaAsync(_killed, $"{_ports[_killed].Raft}", $"{_ports[_killed].Peer}"));
@@ -143,9 +143,9 @@ internal sealed class ClusterDemo : IAsyncDisposable
             return fresh?.Revision == replicas.Max(replica => replica.Progress?.Revision) ? fresh : null;
         });
         _report.Check(
-            $"a new replica {_killed} with an empty folder is added and receives a snapshot",
+            $"a new, empty replica {_killed} joins and catches up from a snapshot",
             status.SnapshotIndex > 0,
-            $"the snapshot at index {status.SnapshotIndex}, then the log to index {status.AppliedIndex}");
+            $"snapshot at index {status.SnapshotIndex}, log applied up to index {status.AppliedIndex}");
     }
 
     // A change is refused until the previous one is applied, so this method repeats it.
@@ -154,8 +154,8 @@ internal sealed class ClusterDemo : IAsyncDisposable
 
     private async Task CompareAsync()
     {
-        _report.Section("The replicas");
-        var statuses = await WaitAsync("equal indexes", async () =>
+        _report.Section("Comparing the replicas' state");
+        var statuses = await WaitAsync("all replicas to reach the same log index", async () =>
         {
             var all = new List<StatusAnswer>();
             foreach (var replica in Running)
@@ -177,16 +177,16 @@ internal sealed class ClusterDemo : IAsyncDisposable
     private async Task KeepRunningAsync(CancellationToken stop)
     {
         Console.WriteLine();
-        Console.WriteLine("The cluster runs until Ctrl+C. Its replicas:");
+        Console.WriteLine("The cluster keeps running until you press Ctrl+C. Replicas:");
         foreach (var replica in Running)
         {
             var ports = _ports[replica.Id];
-            Console.WriteLine($"  {replica.Id}: process {replica.ProcessId}, Raft on {ports.Raft}, peers on {ports.Peer}, clients on {ports.Wire}");
+            Console.WriteLine($"  {replica.Id}: process {replica.ProcessId}, Raft on {ports.Raft}, peer channel on {ports.Peer}, clients on {ports.Wire}");
             Console.WriteLine($"     data {replica.DataFolder}, log {replica.LogFile}");
             Console.WriteLine($"     try http://{ports.Http}/networks/lab");
         }
 
-        Console.WriteLine("  Kill a process and see in the logs how the others elect a new leader.");
+        Console.WriteLine("  Kill the leader's process and watch the logs as the others elect a new one.");
         await Task.Delay(Timeout.Infinite, stop).ContinueWith(_ => { }, TaskScheduler.Default);
     }
 
@@ -204,7 +204,7 @@ internal sealed class ClusterDemo : IAsyncDisposable
     {
         var exitCode = await replica.Exit;
         if (replica == _victim) return;
-        _death.TrySetException(new IOException($"replica {replica.Id} has ended with exit code {exitCode}, see {replica.LogFile}"));
+        _death.TrySetException(new IOException($"replica {replica.Id} exited with code {exitCode}, see {replica.LogFile}"));
     }
 
     private Task<string?> FindLeaderAsync() => _clients.FindLeaderAsync(Running.Where(replica => replica != _victim).Select(replica => replica.Id));

@@ -113,8 +113,8 @@ internal sealed class RegistryScenario(MembershipClient admin, StepReport report
         }
 
         // On a busy machine, the demo can take longer than a request may be repeated.
-        var rest = expired == 0 ? "" : $"; {expired} are older than {MembershipClientOptions.RepeatLimit.TotalSeconds} s and cannot be repeated";
-        report.Check("each request has its first outcome again", same + expired == _repetitions.Count, $"{same} of {_repetitions.Count}{rest}");
+        var rest = expired == 0 ? "" : $"; {expired} are older than {MembershipClientOptions.RepeatLimit.TotalSeconds} s and can no longer be retried";
+        report.Check("each retry returns the original outcome", same + expired == _repetitions.Count, $"{same} of {_repetitions.Count}{rest}");
     }
 
     /// <summary>Lets many nodes join a new network, to fill the log until snapshots are taken.</summary>

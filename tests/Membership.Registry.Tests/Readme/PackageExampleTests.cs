@@ -70,8 +70,8 @@ public sealed class PackageExampleTests(SharedReplica shared)
         Console.WriteLine(outcome switch
         {
             Done<CreatedNetwork> done => $"network {done.Answer.Network} at revision {done.Revision}",
-            Rejected<CreatedNetwork> rejected => $"nothing happened: {rejected.CodeName}",
-            _ => $"it may have happened: repeat request {outcome.RequestId}",
+            Rejected<CreatedNetwork> rejected => $"rejected: {rejected.CodeName}",
+            _ => $"outcome unknown: retry request {outcome.RequestId}",
         });
         // </Membership.Client>
         Assert.IsType<Done<CreatedNetwork>>(outcome);
