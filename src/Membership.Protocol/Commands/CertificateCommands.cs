@@ -20,12 +20,12 @@ internal static class CertificateCommands
     });
 
     public static readonly Change<bool, RotateSigningKey, uint> RotateSigningKey = new(
-        "rotate_signing_key", "Lets the next key sign the certificates of membership.", Credential.Admin, CommandOrder.Pipelined,
+        "rotate_signing_key", "Rotates the key that signs membership certificates.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new RotateSigningKey(f.Maybe(Field.Revoke, revoke => revoke) ?? false),
         answer: a => a.Take(Field.KeyId, x => x.Results.KeyId));
 
     public static readonly Question<(NetworkId Network, NodeId Node), GetCertificate, FoundCertificate, IssuedCertificate> GetCertificate = new(
-        "get_certificate", "Returns a signed statement that a node is a member.",
+        "get_certificate", "Issues a signed certificate that proves a node's membership.",
         request: f => new(f.Take(Field.NetworkId, i => i.Network), f.Take(Field.NodeId, i => i.Node)),
         find: Issue,
         answer: a =>

@@ -43,7 +43,7 @@ internal static class ClusterCommands
     });
 
     public static readonly Change<bool, CorrectClusterTime, TimeSpan> CorrectClusterTime = new(
-        "correct_cluster_time", "Sets cluster time back to the clocks of the replicas.", Credential.Admin, CommandOrder.Pipelined,
+        "correct_cluster_time", "Sets cluster time back to match the replicas' clocks.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new CorrectClusterTime { Confirms = f.IfTrue(Field.Confirm, confirms => confirms) },
         answer: a => TimeSpan.FromSeconds(a.Take(Field.SetBackS, x => x.Results.SetBackS)))
     {
@@ -51,7 +51,7 @@ internal static class ClusterCommands
     };
 
     public static readonly Question<None, GetStatus, StatusAnswer, StatusAnswer> Status = new(
-        "status", "Returns the status of the replica that answers.",
+        "status", "Returns the status of the replica that receives the request.",
         request: _ => new(),
         find: null,
         answer: a => new()
@@ -93,21 +93,21 @@ internal static class ClusterCommands
     };
 
     public static readonly Question<ClusterAdd, ClusterAdd, object, ulong> Add = ChangeOf<ClusterAdd>(
-        "cluster_add", "Gives a running, empty replica a vote.",
+        "cluster_add", "Adds a running, empty replica as a voter.",
         f => new(f.Take(Field.Replica, c => c.Replica), f.Take(Field.RaftAddress, c => c.RaftAddress), f.Take(Field.PeerAddress, c => c.PeerAddress)));
 
     public static readonly Question<ClusterAddReader, ClusterAddReader, object, ulong> AddReader = ChangeOf<ClusterAddReader>(
-        "cluster_add_reader", "Lists a replica as a reader, which copies the log and has no vote.",
+        "cluster_add_reader", "Adds a replica as a reader, which copies the log but does not vote.",
         f => new(f.Take(Field.Replica, c => c.Replica), f.Take(Field.PeerAddress, c => c.PeerAddress)));
 
     public static readonly Question<ClusterRemove, ClusterRemove, object, ulong> Remove = ChangeOf<ClusterRemove>(
         "cluster_remove", "Removes a replica permanently.", f => new(f.Take(Field.Replica, c => c.Replica)));
 
     public static readonly Question<ClusterTransfer, ClusterTransfer, object, ulong> Transfer = ChangeOf<ClusterTransfer>(
-        "cluster_transfer", "Transfers the leadership to another replica.", f => new(f.Maybe(Field.Replica, c => c.Replica)));
+        "cluster_transfer", "Transfers leadership to another replica.", f => new(f.Maybe(Field.Replica, c => c.Replica)));
 
     public static readonly Question<SnapshotRead, SnapshotRead, SnapshotPieceAnswer, SnapshotPieceAnswer> SnapshotRead = new(
-        "snapshot_read", "Reads a piece of a snapshot, for a backup.",
+        "snapshot_read", "Reads a snapshot chunk for a backup.",
         request: f => new((ulong?)f.Maybe(Field.Index, r => (long?)r.Index), (ulong)f.Take(Field.Offset, r => (long)r.Offset), f.Take(Field.Length, r => r.Length)),
         find: null,
         answer: a => new(

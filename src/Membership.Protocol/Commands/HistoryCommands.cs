@@ -39,7 +39,7 @@ internal static class HistoryCommands
     });
 
     public static readonly Question<AuditFilter?, GetAudit, AuditAnswer, Client.AuditPage> GetAudit = new(
-        "get_audit", "Lists records of the audit trail.",
+        "get_audit", "Lists audit records.",
         request: f => new(
             new()
             {

@@ -52,18 +52,18 @@ internal static class InviteCommands
     };
 
     public static readonly Change<(NetworkRef Network, NodeId Target), RevokeInvite, TargetOfNetwork> RevokeInvite = new(
-        "revoke_invite", "Withdraws an invite.", Credential.Any, CommandOrder.Pipelined,
+        "revoke_invite", "Revokes an invite.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RevokeInvite(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.ActingNode()),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target)));
 
     public static readonly Question<NodeId, PollInvites, Page<InboxAnswer, InboxCursor>, ListPage<ReceivedInvite>> PollInvites = new(
-        "poll_invites", "Lists the invites of a node.",
+        "poll_invites", "Lists a node's pending invites.",
         request: f => new(f.Take(Field.NodeId, node => node), f.Limit(), f.After(AfterInvite)),
         find: (q, s) => s.State.PollInvites(q.Node, q.Limit, q.After),
         answer: a => new(a.List(Field.Invites, Received, x => x.Value.Items), a.Maybe(Field.Next, x => RevisionCursor(x.Value.Next?.Arrival))));
 
     public static readonly Question<NetworkId, ListInvites, Page<InviteAnswer, NodeId>, ListPage<NetworkInvite>> ListInvites = new(
-        "list_invites", "Lists the invites of a network.",
+        "list_invites", "Lists a network's pending invites.",
         request: f => new(f.Take(Field.NetworkId, network => network), f.Limit(), f.After(AfterNode)),
         find: (q, s) => Whole(s.State.ListInvites(q.Id, q.Limit ?? InvitesMax, q.After), q.Limit),
         answer: a =>

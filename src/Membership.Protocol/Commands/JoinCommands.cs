@@ -38,7 +38,7 @@ internal static class JoinCommands
         "JoinRequest", a => new(a.Network(r => r.Network), a.Take(Field.NodeId, r => r.Node), a.Time(Field.Timestamp, r => r.CreatedAt)));
 
     public static readonly Change<(NetworkRef Network, NewJoinKey Key), CreateJoinKey, CreatedJoinKey> CreateJoinKey = new(
-        "create_join_key", "Generates a join key, and shows its secret once.", Credential.Any, CommandOrder.Pipelined,
+        "create_join_key", "Creates a join key and returns its secret once.", Credential.Any, CommandOrder.Pipelined,
         request: f =>
         {
             var mutation = new CreateJoinKey(f.MutatedNetwork(i => i.Network), KeyId: 1, new(default, Blank))
@@ -64,7 +64,7 @@ internal static class JoinCommands
     };
 
     public static readonly Change<(NetworkRef Network, uint KeyId), RevokeJoinKey, uint> RevokeJoinKey = new(
-        "revoke_join_key", "Removes a join key.", Credential.Any, CommandOrder.Pipelined,
+        "revoke_join_key", "Revokes a join key.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RevokeJoinKey(f.MutatedNetwork(i => i.Network), f.Take(Field.KeyId, i => i.KeyId), f.ActingNode()),
         answer: a =>
         {
@@ -73,7 +73,7 @@ internal static class JoinCommands
         });
 
     public static readonly Change<(NodeId Node, string Key), JoinWithKey, Admission> JoinWithKey = new(
-        "join_with_key", "Adds a node to the network of a join key.", Credential.Any, CommandOrder.ChecksJoinToken,
+        "join_with_key", "Adds a node to a network using a join key.", Credential.Any, CommandOrder.ChecksJoinToken,
         request: f =>
         {
             var node = f.Node(i => i.Node);
@@ -87,7 +87,7 @@ internal static class JoinCommands
     };
 
     public static readonly Change<(PublicKey PublicKey, string Key, string? Proof), EnrolNode, EnrolledNode> EnrolNode = new(
-        "enrol_node", "Registers a node, and adds it to the network of a join key.", Credential.Any, CommandOrder.ChecksJoinToken,
+        "enrol_node", "Registers a node and adds it to a network using a join key.", Credential.Any, CommandOrder.ChecksJoinToken,
         request: f =>
         {
             var (publicKey, text) = (f.Take(NodeCommands.KeyText, i => i.PublicKey.ToString()), f.Take(Field.Key, i => i.Key));
@@ -116,13 +116,13 @@ internal static class JoinCommands
         });
 
     public static readonly Change<(NetworkRef Network, PublicKey PublicKey), LiftRemoval, LiftedRemoval> LiftRemoval = new(
-        "lift_removal", "Lets the join keys that have admitted a key pair admit it again.", Credential.Admin, CommandOrder.Pipelined,
+        "lift_removal", "Lifts a removal, so that the machine can use its join keys again.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new LiftRemoval(f.MutatedNetwork(i => i.Network), f.Take(Field.PublicKey, i => i.PublicKey)),
         answer: a => new(
             a.Network(x => x.Mutation.Network), a.Take(Field.PublicKey, x => x.Mutation.PublicKey), a.Flag(Field.Existing, x => x.Results.Existed)));
 
     public static readonly Change<(NodeId Node, NetworkRef Network), RequestJoin, SentJoinRequest> RequestJoin = new(
-        "request_join", "Asks to join a network with the join rule approval.", Credential.Any, CommandOrder.Pipelined,
+        "request_join", "Requests to join a network that requires approval.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RequestJoin(f.Node(i => i.Node), f.MutatedNetwork(i => i.Network)),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Flag(Field.Existing, x => x.Results.Existed)));
 
@@ -138,12 +138,12 @@ internal static class JoinCommands
         });
 
     public static readonly Change<(NodeId Node, NetworkRef Network), WithdrawJoinRequest, NetworkId> WithdrawJoinRequest = new(
-        "withdraw_join_request", "Removes the join request of a node.", Credential.Any, CommandOrder.Pipelined,
+        "withdraw_join_request", "Withdraws a node's join request.", Credential.Any, CommandOrder.Pipelined,
         request: f => new WithdrawJoinRequest(f.Node(i => i.Node), f.MutatedNetwork(i => i.Network)),
         answer: a => a.Network(x => x.Mutation.Network));
 
     public static readonly Question<NetworkId, ListJoinKeys, IReadOnlyList<JoinKeyAnswer>, ImmutableArray<JoinKeyInfo>> ListJoinKeys = new(
-        "list_join_keys", "Lists the join keys of a network, without their secrets.",
+        "list_join_keys", "Lists a network's join keys, without their secrets.",
         request: f => new(f.Take(Field.NetworkId, network => network)),
         find: (q, s) => s.State.ListJoinKeys(q.Id),
         answer: a =>
@@ -154,7 +154,7 @@ internal static class JoinCommands
 
     public static readonly Question<(NetworkId Network, PublicKey? PublicKey), ListRemovals, Page<RemovalAnswer, PublicKey>, ListPage<RemovalInfo>>
         ListRemovals = new(
-            "list_removals", "Lists the key pairs that were removed from a network, and the join keys that refuse them.",
+            "list_removals", "Lists a network's removals and the join keys that each one blocks.",
             request: f => new(f.Take(Field.NetworkId, i => i.Network), f.Maybe(Field.PublicKey, i => i.PublicKey), f.Limit(), f.After(AfterKey)),
             find: (q, s) => s.State.ListRemovals(q.Id, q.PublicKey, q.Limit, q.After),
             answer: a =>
@@ -164,7 +164,7 @@ internal static class JoinCommands
             });
 
     public static readonly Question<(NetworkId? Network, NodeId? Node), ListJoinRequests, IReadOnlyList<JoinRequestAnswer>, ImmutableArray<JoinRequest>> ListJoinRequests = new(
-        "list_join_requests", "Lists the join requests to a network, or those of a node.",
+        "list_join_requests", "Lists the join requests for a network or from a node.",
         request: f =>
         {
             var query = new ListJoinRequests(f.Maybe(Field.NetworkId, i => i.Network), f.Maybe(Field.NodeId, i => i.Node));

@@ -74,7 +74,7 @@ internal static class MemberCommands
     };
 
     public static readonly Change<Targeted, PromoteMember, MemberRole> PromoteMember = new(
-        "promote_member", "Makes a member an admin of its network.", Credential.Any, CommandOrder.Pipelined,
+        "promote_member", "Promotes a member to network admin.", Credential.Any, CommandOrder.Pipelined,
         request: f => new PromoteMember(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.ActingNode()),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Take(Field.Role, x => x.Results.Role)))
     {
@@ -82,7 +82,7 @@ internal static class MemberCommands
     };
 
     public static readonly Change<Targeted, DemoteMember, MemberRole> DemoteMember = new(
-        "demote_member", "Makes an admin a plain member.", Credential.Any, CommandOrder.Pipelined,
+        "demote_member", "Demotes a network admin to a regular member.", Credential.Any, CommandOrder.Pipelined,
         request: f => new DemoteMember(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.ActingNode()),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Take(Field.Role, x => x.Results.Role)))
     {
@@ -90,7 +90,7 @@ internal static class MemberCommands
     };
 
     public static readonly Change<Targeted, TransferOwnership, OwnershipTransfer> TransferOwnership = new(
-        "transfer_ownership", "Makes another member the owner.", Credential.Any, CommandOrder.Pipelined,
+        "transfer_ownership", "Transfers network ownership to another member.", Credential.Any, CommandOrder.Pipelined,
         request: f => new TransferOwnership(f.MutatedNetwork(i => i.Network), f.Take(Field.NewOwnerId, i => i.Target), f.ActingNode()),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.OldOwner, x => x.Results.Node), a.Take(Field.NewOwner, x => x.Mutation.NewOwner)))
     {
@@ -98,7 +98,7 @@ internal static class MemberCommands
     };
 
     public static readonly Change<(NetworkRef Network, NodeId Target, Role Role), SetMember, MemberRole> SetMember = new(
-        "set_member", "Makes a node a member with a role, under any join rule.", Credential.Admin, CommandOrder.Pipelined,
+        "set_member", "Adds a member or sets its role, regardless of the join rule.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new SetMember(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.Take(Field.Role, i => i.Role)),
         answer: a =>
         {
@@ -108,7 +108,7 @@ internal static class MemberCommands
         });
 
     public static readonly Change<(NetworkRef Network, NodeId Target, Expiry Expiry), SetMemberExpiry, MemberExpiry> SetMemberExpiry = new(
-        "set_member_expiry", "Sets, moves or removes the expiry of a membership.", Credential.Any, CommandOrder.Pipelined,
+        "set_member_expiry", "Sets or clears a membership's expiry.", Credential.Any, CommandOrder.Pipelined,
         request: f => new SetMemberExpiry(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.Expiry(i => i.Expiry, isRequired: true), f.ActingNode()),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.NewExpiry()))
     {
@@ -122,7 +122,7 @@ internal static class MemberCommands
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Target, x => x.Mutation.Target), a.Flag(Field.Suspended, x => x.Mutation.Suspended)));
 
     public static readonly Change<Tagged, SetMemberTags, MemberTags> SetMemberTags = new(
-        "set_member_tags", "Replaces the tags of a member.", Credential.Any, CommandOrder.Pipelined,
+        "set_member_tags", "Replaces a member's tags.", Credential.Any, CommandOrder.Pipelined,
         request: f =>
         {
             var m = new SetMemberTags(f.MutatedNetwork(i => i.Network), f.Target(i => i.Target), f.Take(Field.Tags, i => i.Tags), f.ActingNode());
@@ -155,7 +155,7 @@ internal static class MemberCommands
         });
 
     public static readonly Question<(NetworkId Network, NodeId Target), GetMemberRole, RoleAnswer, MemberRole> GetMemberRole = new(
-        "get_member_role", "Returns the role of a member.",
+        "get_member_role", "Returns a member's role.",
         request: f => new(f.Take(Field.NetworkId, i => i.Network), f.Take(Field.Target, i => i.Target)),
         find: (q, s) => s.State.GetMemberRole(q.Id, q.Target),
         answer: a => new(a.Network(x => x.Value.Network), a.Take(Field.Target, x => x.Value.Target), a.Take(Field.Role, x => x.Value.Role))

@@ -57,7 +57,7 @@ internal static class NetworkCommands
     });
 
     public static readonly Change<NewNetwork, CreateNetwork, CreatedNetwork> CreateNetwork = new(
-        "create_network", "Creates a network, which the given node owns.", Credential.Admin, CommandOrder.Pipelined,
+        "create_network", "Creates a network owned by the given node.", Credential.Admin, CommandOrder.Pipelined,
         request: Creation,
         answer: a =>
         {
@@ -86,7 +86,7 @@ internal static class NetworkCommands
     };
 
     public static readonly Change<(NetworkRef Network, bool Enterprise), SetNetworkEnterprise, NetworkEnterprise> SetNetworkEnterprise = new(
-        "set_network_enterprise", "Switches the enterprise features of a network on or off.", Credential.Admin, CommandOrder.Pipelined,
+        "set_network_enterprise", "Enables or disables a network's enterprise features.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new SetNetworkEnterprise(f.MutatedNetwork(i => i.Network), f.Take(Field.Enterprise, i => i.Enterprise)),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Flag(Field.Enterprise, x => x.Mutation.Enterprise)));
 
@@ -106,7 +106,7 @@ internal static class NetworkCommands
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.JoinRule, x => x.Mutation.JoinRule)));
 
     public static readonly Change<(NetworkRef Network, string? Token), SetNetworkAdminToken, NetworkId> SetNetworkAdminToken = new(
-        "set_network_admin_token", "Sets or removes the admin token of a network.", Credential.Any, CommandOrder.ChangesCredential,
+        "set_network_admin_token", "Sets or clears a network admin token.", Credential.Any, CommandOrder.ChangesCredential,
         request: f =>
         {
             var (network, token) = (f.MutatedNetwork(i => i.Network), f.Take(Field.NetworkAdminToken, i => i.Token ?? ""));
@@ -117,7 +117,7 @@ internal static class NetworkCommands
         answer: a => a.Network(x => x.Mutation.Network));
 
     public static readonly Change<(NetworkRef Network, PolicyChange Change), SetNetworkPolicy, PolicyOfNetwork> SetNetworkPolicy = new(
-        "set_network_policy", "Sets the member limit, the ports or the description of a network.", Credential.Any, CommandOrder.Pipelined,
+        "set_network_policy", "Sets a network's member limit, allowed ports or description.", Credential.Any, CommandOrder.Pipelined,
         request: f =>
         {
             var m = new SetNetworkPolicy
@@ -141,7 +141,7 @@ internal static class NetworkCommands
     };
 
     public static readonly Change<(NetworkRef Network, string? Document), SetExprPolicy, ExprPolicyChange> SetExprPolicy = new(
-        "set_expr_policy", "Sets or removes the expression policy of a network.", Credential.Any, CommandOrder.Pipelined,
+        "set_expr_policy", "Sets or clears a network's expression policy.", Credential.Any, CommandOrder.Pipelined,
         request: f =>
         {
             var (network, sent) = (f.MutatedNetwork(i => i.Network), f.Take(Field.ExprPolicy, i => RequestParts.ToDocument(i.Document) ?? JsonValue.Of("null")));
@@ -154,7 +154,7 @@ internal static class NetworkCommands
         answer: a => new(a.Network(x => x.Mutation.Network), a.IfTrue(Field.Cleared, x => x.Mutation.Document.IsEmpty)));
 
     public static readonly Change<(NetworkRef Network, ImmutableArray<PreAssignment> Roles), SetRbacPreassignments, PreAssignmentCount> SetRbacPreassignments = new(
-        "set_rbac_preassignments", "Replaces the pre-assigned roles of a network.", Credential.Admin, CommandOrder.Pipelined,
+        "set_rbac_preassignments", "Replaces a network's pre-assigned roles.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new SetRbacPreassignments(f.MutatedNetwork(i => i.Network), f.List(Field.Roles, NewPreAssignment, i => i.Roles)),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Count, x => x.Results.RoleCount)));
 
@@ -175,19 +175,19 @@ internal static class NetworkCommands
         });
 
     public static readonly Question<NetworkId, GetNetworkPolicy, NetworkPolicy, PolicyOfNetwork> GetNetworkPolicy = new(
-        "get_network_policy", "Returns the member limit, the ports and the description of a network.",
+        "get_network_policy", "Returns a network's member limit, allowed ports and description.",
         request: f => new(f.Take(Field.NetworkId, network => network)),
         find: (q, s) => s.State.GetNetworkPolicy(q.Id),
         answer: a => new(a.Network(x => x.Network), Policy(a.Of(x => x.Value))));
 
     public static readonly Question<NetworkId, GetExprPolicy, ExprPolicyAnswer, NetworkExprPolicy> GetExprPolicy = new(
-        "get_expr_policy", "Returns the expression policy of a network.",
+        "get_expr_policy", "Returns a network's expression policy.",
         request: f => new(f.Take(Field.NetworkId, network => network)),
         find: (q, s) => s.State.GetExprPolicy(q.Id),
         answer: a => new(a.Network(x => x.Network), a.MaybeExprPolicy(x => x.Value.Document)));
 
     public static readonly Question<NetworkId, GetRbacPreassignments, PreAssignmentsAnswer, ListPage<PreAssignment>> GetRbacPreassignments = new(
-        "get_rbac_preassignments", "Lists the pre-assigned roles of a network.",
+        "get_rbac_preassignments", "Lists a network's pre-assigned roles.",
         request: f => new(f.Take(Field.NetworkId, network => network), f.Limit(), f.AfterText()),
         find: (q, s) => s.State.GetRbacPreassignments(q.Id, q.Limit, q.After),
         answer: a =>

@@ -27,7 +27,7 @@ internal static class NodeCommands
             "deregister_node", f => new DeregisterNode(f.Node(i => i.Node)) { AllowReturn = f.IfTrue(Field.AllowReturn, i => i.AllowReturn) });
 
     public static readonly Change<(NodeId Node, string Key, string Proof), RotateNodeKey, RotatedKey> RotateNodeKey = new(
-        "rotate_node_key", "Replaces the key of a node.", Credential.Any, CommandOrder.ChangesCredential,
+        "rotate_node_key", "Rotates a node's key.", Credential.Any, CommandOrder.ChangesCredential,
         request: f =>
         {
             var (node, key, proof) = (f.Node(i => i.Node), f.Take(KeyText, i => i.Key), f.Take(Field.NewKeyProof, i => i.Proof));
@@ -42,7 +42,7 @@ internal static class NodeCommands
         answer: a => new(a.Take(Field.NodeId, x => x.Results.Node), a.Take(Field.KeyVersion, x => x.Results.KeyVersion)));
 
     public static readonly Change<(NodeId Node, string ExternalId), SetExternalId, NodeExternalId> SetExternalId = new(
-        "set_external_id", "Sets the external id of a node.", Credential.Admin, CommandOrder.Pipelined,
+        "set_external_id", "Sets a node's external id.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new SetExternalId(f.Node(i => i.Node), f.Take(Field.ExternalId, i => i.ExternalId)),
         answer: a => new(a.Take(Field.NodeId, x => x.Results.Node), a.Take(Field.ExternalId, x => x.Mutation.ExternalId)));
 
@@ -55,7 +55,7 @@ internal static class NodeCommands
     };
 
     public static readonly Change<(NodeId Node, Expiry Expiry), SetNodeExpiry, NodeExpiry> SetNodeExpiry = new(
-        "set_node_expiry", "Sets, moves or removes the fixed expiry of a node.", Credential.Admin, CommandOrder.Pipelined,
+        "set_node_expiry", "Sets or clears a node's fixed expiry.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new SetNodeExpiry(f.Node(i => i.Node), f.Expiry(i => i.Expiry, isRequired: true)),
         answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.NewExpiry()))
     {
@@ -63,12 +63,12 @@ internal static class NodeCommands
     };
 
     public static readonly Change<(NodeId Node, long LifetimeS), SetNodeEphemeral, NodeExpiry> SetNodeEphemeral = new(
-        "set_node_ephemeral", "Lets a node expire unless it renews its lease in time.", Credential.Any, CommandOrder.Pipelined,
+        "set_node_ephemeral", "Makes a node ephemeral, so that it expires unless it renews its lease.", Credential.Any, CommandOrder.Pipelined,
         request: f => new SetNodeEphemeral(f.Node(i => i.Node), (uint)f.Take(Field.LifetimeS, i => i.LifetimeS)),
         answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.NewExpiry()));
 
     public static readonly Change<NodeId, RenewNode, NodeExpiry> RenewNode = new(
-        "renew_node", "Keeps an ephemeral node for another lifetime.", Credential.Any, CommandOrder.Pipelined,
+        "renew_node", "Renews an ephemeral node's lease.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RenewNode(f.Node(node => node)),
         answer: a => new(a.Take(Field.NodeId, x => x.Mutation.Node), a.NewExpiry()));
 

@@ -26,18 +26,18 @@ internal static class PeerCommands
     });
 
     public static readonly Change<(NetworkRef Network, PeerRules Rules), SetPeerRules, NetworkPeerRules> SetPeerRules = new(
-        "set_peer_rules", "Replaces the pairs of tags that decide which members are peers.", Credential.Any, CommandOrder.Pipelined,
+        "set_peer_rules", "Replaces the tag pairs that decide which members are peers.", Credential.Any, CommandOrder.Pipelined,
         request: f => new SetPeerRules(f.MutatedNetwork(i => i.Network), Rules(f.Of(i => i.Rules)), f.ActingNode()),
         answer: a => new(a.Network(x => x.Mutation.Network), a.Take(Field.Pairs, x => x.Mutation.Rules)));
 
     public static readonly Question<PeerSelection, ListPeers, Page<Peer, NodeId>, ListPage<Peer>> ListPeers = new(
-        "list_peers", "Lists the peers of a node.",
+        "list_peers", "Lists a node's peers.",
         request: f => new(Selection(f), f.Limit(), f.After(AfterNode)),
         find: (q, s) => s.State.ListPeers(q.Selection, q.Limit, q.After),
         answer: a => new(a.List(Field.Peers, Peer, x => x.Value.Items), a.Maybe(Field.Next, x => Cursor(x.Value.Next?.Value))));
 
     public static readonly Question<(NodeId Node, NodeId Other), ArePeers, PeersAnswer, bool> ArePeers = new(
-        "are_peers", "Finds out whether two nodes are peers.",
+        "are_peers", "Checks whether two nodes are peers.",
         request: f => new(f.Take(Field.NodeId, i => i.Node), f.Take(Field.Target, i => i.Other)),
         find: (q, s) => s.State.ArePeers(q.Node, q.Other),
         answer: a =>
@@ -48,7 +48,7 @@ internal static class PeerCommands
         });
 
     public static readonly Question<WatchPeers, WatchPeers, FoundPeers, PeerUpdate> WatchPeers = new(
-        "watch_peers", "Returns the peers of a node, and then waits for their changes.",
+        "watch_peers", "Returns a node's peers, and then watches them for changes.",
         request: f => new(
             Selection(f.Of(w => w.Selection)) with { IncludeSelf = f.IfTrue(Field.IncludeSelf, w => w.Selection.IncludeSelf) },
             f.Filled(Field.Cursor, w => w.Cursor), f.Maybe(Field.WaitMs, w => w.WaitMs) ?? Requests.WatchPeers.UsualWaitMs,

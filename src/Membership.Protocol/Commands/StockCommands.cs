@@ -55,7 +55,7 @@ internal static class StockCommands
 
     // The request has no signature by the new key.
     public static readonly Change<NodeId, RotateNodeKey, None> RotateKey = new(
-        "rotate_key", "Replaces the key of a node.", Credential.Any, CommandOrder.ChangesCredential,
+        "rotate_key", "Rotates a node's key.", Credential.Any, CommandOrder.ChangesCredential,
         request: f =>
         {
             var (node, key) = (f.Node(id => id), f.Message.Receive(NewKeyText));
@@ -73,13 +73,13 @@ internal static class StockCommands
         });
 
     public static readonly Question<None, GetAudit, IReadOnlyList<AuditEntry>, int> GetAuditLog = new(
-        "get_audit_log", "Lists the newest records of the audit trail.",
+        "get_audit_log", "Lists the newest audit records.",
         request: f => new(new() { Network = f.Maybe(Field.NetworkId) is { IsBackbone: false } network ? network : null }, f.Limit() ?? AuditLogEntries, null),
         find: (q, s) => Newest(q, s.State),
         answer: a => a.List(Field.Entries, Entry, x => x.Value).Length);
 
     public static readonly Question<NodeId, GetNode, NodeAnswer, None> GetIdentity = new(
-        "get_identity", "Returns the external id of a node.",
+        "get_identity", "Returns a node's external id.",
         request: f => new(f.Take(Field.NodeId, node => node)),
         find: (q, s) => s.State.GetNode(q.Node) is var node && node is not ({ Answer.ExternalId: null } or { Code: Code.NotAuthorized })
             ? (Found<NodeAnswer>)node

@@ -20,7 +20,7 @@ internal static class TransactionCommands
     internal static readonly Shape Step = new("Step");
     internal static readonly Shape StepAnswer = new("StepAnswer");
 
-    private static readonly NamedField AnsweredSteps = new(Field.Steps.Name, "The answer of each step.");
+    private static readonly NamedField AnsweredSteps = new(Field.Steps.Name, "The result of each step.");
     private static readonly string[] Checks = ["exists", "absent", "unchanged", "leader"];
     private static readonly string[] ConditionFields = [Field.Check.Name, Field.NetworkId.Name, Field.NodeId.Name, Field.Name.Name, Field.Revision.Name, Field.Term.Name];
 
@@ -42,7 +42,7 @@ internal static class TransactionCommands
     };
 
     public static readonly Change<TransactionInput, RunTransaction, StepAnswers> RunTransaction = new(
-        "run_transaction", "Makes up to 1 000 changes as a whole, or none.", Credential.Any, CommandOrder.ChecksJoinToken,
+        "run_transaction", "Applies up to 1 000 writes atomically.", Credential.Any, CommandOrder.ChecksJoinToken,
         request: Transaction,
         answer: Answers)
     {
@@ -51,7 +51,7 @@ internal static class TransactionCommands
 
     // A dry run must see the earlier changes of its connection, so it is never pipelined.
     public static readonly Change<TransactionInput, RunTransaction, StepAnswers> DryRun = new(
-        FieldNames.DryRun, "Shows the results and the events of a transaction, and changes nothing.", Credential.Any, CommandOrder.ChangesCredential,
+        FieldNames.DryRun, "Previews a transaction's results and events without applying it.", Credential.Any, CommandOrder.ChangesCredential,
         request: Transaction,
         answer: a => Answers(a) with { Events = a.List(Field.Events, HistoryCommands.Event, x => x.Effects.Events) })
     {

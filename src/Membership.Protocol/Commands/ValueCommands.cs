@@ -19,7 +19,7 @@ internal static class ValueCommands
 
     private static readonly Field<ScopeKinds> KnownScopes = Field.Scopes.As(FieldTypes.Texts.Map<ScopeKinds>(kinds => kinds.ToTexts(), ScopeKindsText.TryParse));
     private static readonly Field<ValueCursor> AfterValue = Field.After.As(FieldTypes.Text.Map<ValueCursor>(TextOf, TryParse));
-    private static readonly Field<uint> Allocated = new(Field.Number.Name, FieldTypes.UInt, "The number that the node or the member holds.", "1");
+    private static readonly Field<uint> Allocated = new(Field.Number.Name, FieldTypes.UInt, "The number allocated to the node or member.", "1");
 
     internal static readonly Shape<StoredValue, StoredValue> Value = new("Value", a => new(
         new(a.Maybe(Field.NetworkId, v => v.Scope.Network), a.Maybe(Field.NodeId, v => v.Scope.Node)), a.Take(Field.Name, v => v.Name),
@@ -37,7 +37,7 @@ internal static class ValueCommands
     });
 
     public static readonly Change<ValueDeclaration, DeclareValue, ValueDeclaration> DeclareValue = new(
-        "declare_value", "Sets the rules for the values with a name.", Credential.Admin, CommandOrder.Pipelined,
+        "declare_value", "Declares the rules for all values with a given name.", Credential.Admin, CommandOrder.Pipelined,
         request: f => new DeclareValue(new(f.Take(Field.Name, d => d.Name))
         {
             Unique = f.Maybe(Field.Unique, d => d.Unique) ?? false,
@@ -53,7 +53,7 @@ internal static class ValueCommands
     };
 
     public static readonly Change<(ScopeRef Scope, string Name, ValueContent Content), SetValue, ValueChange> SetValue = new(
-        "set_value", "Stores a value of the application.", Credential.Any, CommandOrder.Pipelined,
+        "set_value", "Stores an application value.", Credential.Any, CommandOrder.Pipelined,
         request: f => new SetValue(f.Scope(i => i.Scope), f.Take(Field.Name, i => i.Name), Content(f.Of(i => Valid(i.Content)), takesJson: true, isRequest: true)),
         answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Flag(Field.Existing, x => x.Results.Existed)))
     {
@@ -61,18 +61,18 @@ internal static class ValueCommands
     };
 
     public static readonly Change<(ScopeRef Scope, string Name), RemoveValue, ValueChange> RemoveValue = new(
-        "remove_value", "Removes a value of the application.", Credential.Any, CommandOrder.Pipelined,
+        "remove_value", "Deletes an application value.", Credential.Any, CommandOrder.Pipelined,
         request: f => new RemoveValue(f.Scope(i => i.Scope), f.Take(Field.Name, i => i.Name)),
         answer: a => new(a.Take(Field.Name, x => x.Mutation.Name), a.Flag(Field.Existing, x => x.Results.Existed)));
 
     public static readonly Change<(ScopeRef Scope, string Name, uint First, uint Last), AllocateValue, AllocatedValue> AllocateValue = new(
-        "allocate_value", "Gives a node or a member a free number as a unique value.", Credential.Any, CommandOrder.Pipelined,
+        "allocate_value", "Allocates a free number to a node or member as a unique value.", Credential.Any, CommandOrder.Pipelined,
         request: f => new AllocateValue(
             f.Holder(i => i.Scope), f.Take(Field.Name, i => i.Name), f.Take(Field.First, i => i.First), f.Take(Field.Last, i => i.Last)),
         answer: a => new(a.Take(Allocated, x => x.Results.Allocated), a.Flag(Field.Existing, x => x.Results.Existed)));
 
     public static readonly Question<(ScopeRef Scope, string Name), GetValue, StoredValue, StoredValue> GetValue = new(
-        "get_value", "Returns a value of the application.",
+        "get_value", "Returns an application value.",
         request: f => new(f.Scope(i => i.Scope), f.Take(Field.Name, i => i.Name)),
         find: (q, s) => s.State.GetValue(q.Scope, q.Name),
         answer: a => a.Object(Field.Value, Value, x => x.Value));
@@ -89,14 +89,14 @@ internal static class ValueCommands
     };
 
     public static readonly Question<ValueSelection, ListValues, Page<StoredValue, ValueCursor>, ListPage<StoredValue>> ListValues = new(
-        "list_values", "Lists the values of a scope.",
+        "list_values", "Lists the values in a scope.",
         request: f => new(
             new(f.Scope(i => i.Scope)) { Name = f.Maybe(Field.Name, i => i.Name), Nested = f.Maybe(Field.Nested, i => i.Nested) ?? false }, f.Limit(), f.After(AfterValue)),
         find: (q, s) => s.State.ListValues(q.Selection, q.Limit ?? ValuesMax, q.After),
         answer: a => new(a.List(Field.Values, Value, x => x.Value.Items), a.Maybe(Field.Next, x => x.Value.Next is { } next ? Cursor(TextOf(next)) : null)));
 
     public static readonly Question<None, ListValueDeclarations, IReadOnlyList<ValueDeclaration>, ImmutableArray<ValueDeclaration>> ListValueDeclarations = new(
-        "list_value_declarations", "Lists the rules for values.",
+        "list_value_declarations", "Lists value declarations.",
         request: _ => new(),
         find: (_, s) => s.State.ListValueDeclarations(),
         answer: a => a.List(Field.Declarations, Declaration, x => x.Value));
