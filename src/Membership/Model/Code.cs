@@ -3,9 +3,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace Membership;
 
 /// <summary>
-/// The reason why a command was rejected, or <see cref="Ok"/>. Entries, sessions and snapshots store the numbers, so a number is never reused.
+/// The error code of a rejected command, or <see cref="Ok"/>. The numbers are stored in log entries, sessions and snapshots, and are never reused.
 /// </summary>
-/// <remarks><see cref="CodeTable"/> has the name, the text, the kind and the remedy of each code.</remarks>
+/// <remarks><see cref="CodeTable"/> has each code's name, message, kind and remedy.</remarks>
 public enum Code : ushort
 {
 #pragma warning disable CS1591 // each is explained by its row in CodeTable
@@ -45,8 +45,7 @@ public enum Code : ushort
     RoleRequired = 33,
 
     /// <summary>
-    /// The actor, or the node in whose name it invites, is not a member of the network. The name on the wire is <c>not_a_member</c>, as for
-    /// <see cref="NotAMember"/>.
+    /// The caller, or the inviter it acts for, is not a member of the network. It shares the wire name <c>not_a_member</c> with <see cref="NotAMember"/>.
     /// </summary>
     ActorNotAMember = 34,
 
@@ -137,8 +136,8 @@ public enum Code : ushort
 #pragma warning restore CS1591
 }
 
-/// <summary>The stable name and the fixed text of each <see cref="Code"/>. A text never contains input of the caller.</summary>
-/// <remarks>Existing clients search these texts for certain words.</remarks>
+/// <summary>Maps each <see cref="Code"/> to its stable wire name and fixed error message, which never includes caller input.</summary>
+/// <remarks>Existing clients match on words in these messages.</remarks>
 public static class CodeText
 {
     private static readonly Code[] Codes = Enum.GetValues<Code>();
@@ -146,12 +145,12 @@ public static class CodeText
     /// <summary>Returns the name on the wire, such as <c>name_taken</c>.</summary>
     public static string ToName(this Code code) => code.Row().Name;
 
-    /// <summary>Returns the sentence that explains the code.</summary>
+    /// <summary>Returns the code's error message.</summary>
     public static string ToText(this Code code) => code.Row().Text;
 
-    /// <summary>Parses the name of a code. Case matters.</summary>
+    /// <summary>Parses a case-sensitive wire name.</summary>
     /// <returns>
-    /// False when the name is unknown. Two codes have the name <c>not_a_member</c>. The method returns <see cref="Code.NotAMember"/> for it.
+    /// False if the name is unknown. The name <c>not_a_member</c>, which two codes share, parses as <see cref="Code.NotAMember"/>.
     /// </returns>
     public static bool TryParse([NotNullWhen(true)] string? name, out Code code)
     {
