@@ -12,7 +12,7 @@ namespace Membership.Registry.Telemetry;
 internal static partial class RegistryLog
 {
     /// <summary>A credential was refused.</summary>
-    [OperatorAction("Nothing, if the client is not configured yet. The same line is logged once a minute. `membership.credentials.refused` counts all refusals.")]
+    [OperatorAction("Nothing, if the client is not configured yet. Duplicates are logged once a minute, but `membership.credentials.refused` counts all.")]
     [LoggerMessage(300, LogLevel.Information, "Refused the credential of {Command} from {Address}: {Code}.")]
     public static partial void CredentialRefused(this ILogger logger, string command, object address, string code);
 
@@ -22,12 +22,12 @@ internal static partial class RegistryLog
     public static partial void SnapshotUnreadable(this ILogger logger, Exception problem);
 
     /// <summary>A handler threw an exception.</summary>
-    [OperatorAction("Report it with the exception, because a request must not throw. The client repeats the request.")]
+    [OperatorAction("Report this bug with the exception. The client retries the request.")]
     [LoggerMessage(302, LogLevel.Error, "A request ended without an answer; its connection is closed.")]
     public static partial void RequestUnanswered(this ILogger logger, Exception problem);
 
     /// <summary>An answer was not sent because of an unexpected exception.</summary>
-    [OperatorAction("Report it with the exception. The client repeats the request.")]
+    [OperatorAction("Report it with the exception. The client retries the request.")]
     [LoggerMessage(303, LogLevel.Error, "An answer could not be sent; its connection is closed.")]
     public static partial void AnswerUnsent(this ILogger logger, Exception problem);
 
@@ -41,32 +41,32 @@ internal static partial class RegistryLog
     public static partial void AdminTokensChanged(this ILogger logger, string file, int count);
 
     /// <summary>The file of admin tokens is unreadable.</summary>
-    [OperatorAction("Repair the file. Until then, the last tokens stay valid.")]
+    [OperatorAction("Fix the file. The previously loaded tokens stay valid in the meantime.")]
     [LoggerMessage(306, LogLevel.Error, "The file of admin tokens, {File}, cannot be read: {Problem}")]
     public static partial void AdminTokensUnreadable(this ILogger logger, string file, string problem);
 
     /// <summary>A TLS handshake failed.</summary>
-    [OperatorAction("Correct the client as the reason says, if it is yours. The same address and reason are logged once a minute.")]
+    [OperatorAction("If the client is yours, fix the problem in the message. Logged once a minute per address and reason.")]
     [LoggerMessage(307, LogLevel.Information, "No TLS with the client at {Address}: {Reason}.")]
     public static partial void TlsFailed(this ILogger logger, IPAddress? address, string reason);
 
     /// <summary>A join key was refused, or has not taken effect for a member.</summary>
-    [OperatorAction("If the machine is yours, lift its removal or give it another key. The same key and reason are logged once a minute.")]
+    [OperatorAction("If the machine is yours, lift its removal or give it another key. Logged once a minute per key and reason.")]
     [LoggerMessage(308, LogLevel.Information, "Refused the join key {KeyId} of network {Network} for {Machine}: {Reason}.")]
     public static partial void JoinKeyRefused(this ILogger logger, uint keyId, NetworkId network, string machine, string reason);
 
     /// <summary>The function of <c>MapMembershipPeers</c> has thrown an exception.</summary>
-    [OperatorAction("Repair the function of the route, or the values of the node.")]
+    [OperatorAction("Fix the route's render callback or the node's values.")]
     [LoggerMessage(309, LogLevel.Error, "The host could not render node {Node}, so its peers see it as removed.")]
     public static partial void PeerNotRendered(this ILogger logger, NodeId node, Exception exception);
 
     /// <summary>A limit has refused or slowed a client.</summary>
-    [OperatorAction("If the client is yours, raise the option. Let a proxy pass on the addresses of its clients. The same line is logged once a minute.")]
+    [OperatorAction("If the client is yours, raise the named option. Behind a proxy, forward client addresses. Duplicates are logged once a minute.")]
     [LoggerMessage(310, LogLevel.Warning, "A client at {Address} has reached the limit {Limit}.")]
     public static partial void ClientAtLimit(this ILogger logger, object address, string limit);
 
     /// <summary>An allocation was rejected with <c>range_full</c>.</summary>
-    [OperatorAction("Use a larger range, or remove unused holders. Network 0 stands for the values of nodes. Each name and network is logged once a minute.")]
+    [OperatorAction("Use a larger range, or remove unused holders. Network 0 means node-scoped values. Logged once a minute per name and network.")]
     [LoggerMessage(311, LogLevel.Warning, "Cannot allocate {Name} in network {Network}: the range from {First} to {Last} is exhausted (range_full).")]
     public static partial void RangeExhausted(this ILogger logger, string name, NetworkId network, uint first, uint last);
 

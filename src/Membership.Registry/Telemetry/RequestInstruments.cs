@@ -24,11 +24,11 @@ internal sealed class RequestInstruments
         _time = time;
         _duration = replica.Meter.Duration(
             "membership.wire.request.duration",
-            "Time to answer a request, by `membership.command` and `membership.code`. For `watch` it includes the wait for events.");
+            "Request latency, by `membership.command` and `membership.code`. For `watch`, it includes waiting for events.");
         _refused = replica.Meter.Meter.CreateCounter<long>(
-            "membership.credentials.refused", "{credential}", "Invalid signatures and tokens, by `membership.code`. Many of them are attempts to guess.");
+            "membership.credentials.refused", "{credential}", "Invalid signatures and tokens, by `membership.code`. A high rate suggests guessing.");
         replica.Meter.Meter.CreateObservableCounter(
-            "membership.network.requests", Observe, "{request}", "Answered requests that name a network, by `membership.network.id`, while it exists.");
+            "membership.network.requests", Observe, "{request}", "Completed requests per existing network, by `membership.network.id`.");
     }
 
     /// <summary>Starts the measurement of a request. Returns null when no one listens.</summary>

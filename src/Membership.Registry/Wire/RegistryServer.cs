@@ -53,8 +53,8 @@ public sealed class RegistryServer : IAsyncDisposable
         var meter = handlers.Meter.Meter;
         meter.CreateObservableGauge(
             "membership.wire.connections", () => ConnectionCount, "{connection}", "Connections over TCP and HTTP, including those in a TLS handshake.");
-        meter.CreateObservableGauge("membership.wire.held", () => BufferedBytes, "By", "Memory of unanswered requests and unsent answers.");
-        meter.CreateObservableGauge("membership.wire.usage", () => ConnectionsPercent() / 100d, "1", "The used part of the connections, or of the streams.");
+        meter.CreateObservableGauge("membership.wire.held", () => BufferedBytes, "By", "Memory used by request and response buffers.");
+        meter.CreateObservableGauge("membership.wire.usage", () => ConnectionsPercent() / 100d, "1", "Utilization of the connection or stream limit.");
         handlers.Replica.MeasureConnections = ConnectionsPercent;
         if (_certificate is { } certificate) handlers.Certificates.Add(() => certificate.StateFor(CertificateState.Clients));
     }

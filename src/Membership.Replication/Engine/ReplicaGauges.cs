@@ -14,40 +14,40 @@ internal static class ReplicaGauges
         AddTolerance(meter, engine);
         AddReaders(meter, engine);
         meter.CreateObservableGauge(
-            "membership.queue.length", () => engine.Leadership.Current?.Waiting ?? 0, "{proposal}", "Proposals that wait on the leader; 0 on others.");
+            "membership.queue.length", () => engine.Leadership.Current?.Waiting ?? 0, "{proposal}", "Proposals queued on the leader; 0 elsewhere.");
         meter.CreateObservableGauge(
-            "membership.thread_pool.delay", () => ThreadPoolWatch.Shared.Delay.TotalSeconds, "s", "The longest recent wait of work in the thread pool.");
+            "membership.thread_pool.delay", () => ThreadPoolWatch.Shared.Delay.TotalSeconds, "s", "The longest recent thread pool queueing delay.");
         meter.CreateObservableGauge(
-            "membership.thread_pool.added", () => ThreadPoolWatch.Shared.Added, "{thread}", "The threads by which the library has raised the pool's minimum.");
-        meter.CreateObservableGauge("membership.watch.held", () => engine.Events.Bytes, "By", "Events held for watchers.");
+            "membership.thread_pool.added", () => ThreadPoolWatch.Shared.Added, "{thread}", "Threads that the library has added to the thread pool's minimum.");
+        meter.CreateObservableGauge("membership.watch.held", () => engine.Events.Bytes, "By", "Size of the watch event buffer.");
         meter.CreateObservableGauge(
-            "membership.snapshot.size", () => engine.Snapshots.Latest?.Length ?? 0, "By", "The newest snapshot on the disk; 0 for none.");
+            "membership.snapshot.size", () => engine.Snapshots.Latest?.Length ?? 0, "By", "Size of the newest snapshot on disk; 0 for none.");
         meter.CreateObservableGauge(
             "membership.snapshot.index", () => engine.Snapshots.Latest?.Index ?? 0, "{entry}", "The last log index within the newest snapshot; 0 for none.");
     }
 
     private static void AddRaft(Meter meter, ReplicaEngine engine)
     {
-        meter.CreateObservableGauge("membership.raft.term", () => engine.Term, "{term}", "The current term; it rises with each election.");
+        meter.CreateObservableGauge("membership.raft.term", () => engine.Term, "{term}", "The Raft term, which increases with each election.");
         meter.CreateObservableGauge("membership.raft.leader", () => engine.Cluster.IsLeading ? 1 : 0, "1", "1 while this replica leads, else 0.");
         meter.CreateObservableGauge("membership.raft.has_leader", () => engine.HasLeader ? 1 : 0, "1", "1 while this replica knows a leader, else 0.");
         meter.CreateObservableGauge("membership.log.last_index", () => engine.Log.LastEntryIndex, "{entry}", "The last index of the log.");
         meter.CreateObservableGauge(
             "membership.log.commit_index", () => engine.Log.LastCommittedEntryIndex, "{entry}", "The last index known to be committed.");
         meter.CreateObservableGauge("membership.apply.index", () => engine.Log.LastAppliedIndex, "{entry}", "The last index applied.");
-        meter.CreateObservableGauge("membership.apply.lag", () => engine.Lag, "{entry}", "Entries known to be committed and not applied here.");
+        meter.CreateObservableGauge("membership.apply.lag", () => engine.Lag, "{entry}", "Committed entries that this replica has not applied yet.");
         meter.CreateObservableGauge(
             "membership.fenced", () => engine.Quarantine.IsActive || engine.Fault.Current is not null ? 1 : 0, "1",
-            "1 while nothing is served: the state is in doubt, or the replica has stopped for good; else 0.");
+            "1 while the replica is quarantined or has stopped permanently, else 0.");
         meter.CreateObservableGauge(
-            "membership.clock.skewed", () => engine.Clocks.HasSkew ? 1 : 0, "1", "1 while the clock is too far from a majority's to lead.");
+            "membership.clock.skewed", () => engine.Clocks.HasSkew ? 1 : 0, "1", "1 while clock skew prevents this replica from leading.");
     }
 
     private static void AddTolerance(Meter meter, ReplicaEngine engine)
     {
         meter.CreateObservableGauge("membership.raft.voters", () => engine.Cluster.Members.Count, "{voter}", "The voters that this replica knows.");
         meter.CreateObservableGauge(
-            "membership.raft.failures_tolerated", Measure, "{voter}", "Further failures of voters that the cluster survives, as of the previous collection.");
+            "membership.raft.failures_tolerated", Measure, "{voter}", "How many more voter failures the cluster can survive, as of the previous collection.");
 
         IEnumerable<Measurement<int>> Measure()
         {
@@ -58,8 +58,8 @@ internal static class ReplicaGauges
 
     private static void AddReaders(Meter meter, ReplicaEngine engine)
     {
-        meter.CreateObservableGauge("membership.readers", () => engine.Store.Readers.Length, "{reader}", "The readers that the cluster lists.");
-        meter.CreateObservableGauge("membership.reader.age", Measure, "s", "The age of a reader's state. Voters have no value.");
+        meter.CreateObservableGauge("membership.readers", () => engine.Store.Readers.Length, "{reader}", "Readers in the cluster.");
+        meter.CreateObservableGauge("membership.reader.age", Measure, "s", "How stale a reader may be. Not reported by voters.");
 
         IEnumerable<Measurement<double>> Measure() => engine.StateAge is { } age ? [new(age.TotalSeconds)] : [];
     }
@@ -67,28 +67,28 @@ internal static class ReplicaGauges
     private static void AddState(Meter meter, ReplicaEngine engine)
     {
         meter.CreateObservableGauge("membership.revision", () => (long)engine.Store.Revision, "{revision}", "The last applied revision.");
-        meter.CreateObservableGauge("membership.networks", () => engine.Store.CheapCounts.Networks, "{network}", "Networks, without the backbone.");
+        meter.CreateObservableGauge("membership.networks", () => engine.Store.CheapCounts.Networks, "{network}", "Networks, excluding the backbone.");
         meter.CreateObservableGauge("membership.nodes", () => engine.Store.CheapCounts.Nodes, "{node}", "Registered nodes.");
         meter.CreateObservableGauge(
-            "membership.members", () => engine.Store.Counts.Members, "{member}", "Memberships of all networks, without those of the backbone.");
-        meter.CreateObservableGauge("membership.invites", () => engine.Store.CheapCounts.Invites, "{invite}", "Open invites.");
-        meter.CreateObservableGauge("membership.state.size", () => engine.Store.Summary.Bytes, "By", "The size of the state that counts towards its limit.");
+            "membership.members", () => engine.Store.Counts.Members, "{member}", "Memberships in all networks except the backbone.");
+        meter.CreateObservableGauge("membership.invites", () => engine.Store.CheapCounts.Invites, "{invite}", "Pending invites.");
+        meter.CreateObservableGauge("membership.state.size", () => engine.Store.Summary.Bytes, "By", "The state size, as counted towards its limit.");
         meter.CreateObservableGauge(
-            "membership.outcomes.size", () => engine.Store.Summary.OutcomeBytes, "By", "The size of all sessions, outcomes and idempotency keys.");
+            "membership.outcomes.size", () => engine.Store.Summary.OutcomeBytes, "By", "Deduplication memory used by sessions, outcomes and idempotency keys.");
         meter.CreateObservableGauge(
-            "membership.rooms.usage", () => engine.Store.Summary.FullestRoom.Percent / 100d, "1", "The used part of the state's fullest shared room.");
+            "membership.rooms.usage", () => engine.Store.Summary.FullestRoom.Percent / 100d, "1", "Utilization of the fullest shared quota.");
         meter.CreateObservableGauge("membership.audit.window", MeasureWindow, "s", "The age of the oldest audit record, once the trail has dropped records.");
         meter.CreateObservableGauge(
-            "membership.state.limit", () => engine.Store.Summary.Limit.BytesMax, "By", "The size at which the state refuses to grow; 0 before state version 9.");
+            "membership.state.limit", () => engine.Store.Summary.Limit.BytesMax, "By", "The state size limit; 0 before state version 9.");
         meter.CreateObservableGauge(
             "membership.lease.grace", () => engine.Store.Summary.LeaseGraceMs / 1000d, "s", "The remaining grace period of ephemeral nodes after an outage.");
         meter.CreateObservableGauge(
-            "membership.expiry.hold", () => engine.Store.Summary.ExpiryHoldMs / 1000d, "s", "The remaining time for which expired records are held.");
-        meter.CreateObservableGauge("membership.values", () => engine.Store.CheapCounts.Values, "{value}", "Values of the application.");
+            "membership.expiry.hold", () => engine.Store.Summary.ExpiryHoldMs / 1000d, "s", "Time left in the hold on deleting expired records.");
+        meter.CreateObservableGauge("membership.values", () => engine.Store.CheapCounts.Values, "{value}", "Stored application values.");
         meter.CreateObservableGauge(
             "membership.values.size", () => engine.Store.CheapCounts.ValueBytes, "By", "The size of all values. Its limit is 256 MiB.");
         meter.CreateObservableGauge(
-            "membership.sessions", () => engine.Store.CheapCounts.Sessions, "{session}", "Sessions of clients, which detect repeated requests.");
+            "membership.sessions", () => engine.Store.CheapCounts.Sessions, "{session}", "Client sessions kept for request deduplication.");
 
         IEnumerable<Measurement<double>> MeasureWindow() =>
             engine.Store.Read(0, static (state, _) => state.AuditWindow) is { } window ? [new(window.TotalSeconds)] : [];

@@ -29,12 +29,12 @@ internal sealed class AppliedInstruments
     public AppliedInstruments(Meter meter)
     {
         _duration = meter.CreateHistogram(
-            "membership.apply.duration", "s", "Time to apply one entry, publish its state and answer its proposals.", null,
+            "membership.apply.duration", "s", "Time to apply one entry, publish its state and complete its proposals.", null,
             ReplicaMeter.Seconds);
         _mutations = meter.CreateCounter<long>("membership.apply.mutations", "{mutation}", "Applied mutations, including rejected ones.");
         _rejections = meter.CreateCounter<long>("membership.apply.rejections", "{mutation}", "Rejected mutations, by `membership.code`.");
         _repetitions = meter.CreateCounter<long>(
-            "membership.apply.repetitions", "{mutation}", "Repeated requests, answered from their session.");
+            "membership.apply.repetitions", "{mutation}", "Duplicate requests that got their stored outcome.");
         _events = meter.CreateCounter<long>("membership.events", "{event}", "Events, by `membership.event.action`.");
         _pilot = new(meter);
     }
@@ -84,14 +84,14 @@ internal sealed class PilotCounters(Meter meter)
 {
     private readonly GuardedCounter<long> _sent = meter.CreateCounter<long>("pilot.invites.sent", "{invite}", "Invites sent.");
     private readonly GuardedCounter<long> _accepted = meter.CreateCounter<long>("pilot.invites.accepted", "{invite}", "Invites accepted.");
-    private readonly GuardedCounter<long> _rejected = meter.CreateCounter<long>("pilot.invites.rejected", "{invite}", "Invites refused by the invited node.");
+    private readonly GuardedCounter<long> _rejected = meter.CreateCounter<long>("pilot.invites.rejected", "{invite}", "Invites declined by the invited node.");
     private readonly GuardedCounter<long> _roles = meter.CreateCounter<long>(
         "pilot.rbac.operations", "{operation}", "Commands that changed a role, by `op`: `kick`, `promote`, `demote`, `transfer_ownership`.");
 
     private readonly GuardedCounter<long> _preAssigned = meter.CreateCounter<long>(
-        "pilot.rbac.pre_assignments", "{operation}", "Roles that members got because they were pre-assigned.");
+        "pilot.rbac.pre_assignments", "{operation}", "Roles granted through pre-assignment.");
 
-    private readonly GuardedCounter<long> _policies = meter.CreateCounter<long>("pilot.policy.changes", "{change}", "Changes of a network's policy.");
+    private readonly GuardedCounter<long> _policies = meter.CreateCounter<long>("pilot.policy.changes", "{change}", "Network policy changes.");
 
     /// <summary>True while a listener collects at least one of the counters.</summary>
     public bool Enabled => _sent.Enabled || _accepted.Enabled || _rejected.Enabled || _roles.Enabled || _preAssigned.Enabled || _policies.Enabled;

@@ -6,7 +6,7 @@ namespace Membership.Replication.Telemetry;
 internal static partial class ReplicaLog
 {
     /// <summary>Later events of the subscription wait until the call ends.</summary>
-    [OperatorAction("Give the calls in the subscriber a time limit. A leadership transfer cancels the call.")]
+    [OperatorAction("Add timeouts to the subscriber's calls. Transferring leadership cancels the stuck call.")]
     [LoggerMessage(212, LogLevel.Warning, "The subscription {Name} has handled revision {Revision} for more than {Seconds} s.")]
     public static partial void SubscriberIsStuck(this ILogger logger, string name, ulong revision, double seconds);
 
@@ -16,7 +16,7 @@ internal static partial class ReplicaLog
     public static partial void JobOutlivesLeadership(this ILogger logger, string name, double seconds);
 
     /// <summary><see cref="MembershipReplicaOptions.StopHostOnFault"/> is false.</summary>
-    [OperatorAction("Remove the cause that the message names, and restart the host.")]
+    [OperatorAction("Fix the problem in the message, and restart the host.")]
     [LoggerMessage(214, LogLevel.Critical, "The replica cannot start, and the host continues without it. {Reason}")]
     public static partial void HostRunsWithoutReplica(this ILogger logger, string reason, Exception exception);
 
@@ -29,7 +29,7 @@ internal static partial class ReplicaLog
     public static partial void LoweredThreadPoolMinimum(this ILogger logger, int before, int after);
 
     /// <summary>Heartbeats and votes are late, so the cluster may lose its leader.</summary>
-    [OperatorAction("Find the code of the host that blocks threads, or raise `ExtraThreadsMax`. If the host sets `ThreadPoolMinThreads`, raise or remove it.")]
+    [OperatorAction("Find the host code that blocks threads, or raise `ExtraThreadsMax`. If the host sets `ThreadPoolMinThreads`, raise or remove it.")]
     [LoggerMessage(217, LogLevel.Warning, "The thread pool is starved: work has waited {Milliseconds} ms, and all {Threads} threads are busy.")]
     public static partial void ThreadPoolIsStarved(this ILogger logger, long milliseconds, int threads);
 

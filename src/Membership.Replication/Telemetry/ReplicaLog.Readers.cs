@@ -18,7 +18,7 @@ internal static partial class ReplicaLog
     public static partial void CopiesFrom(this ILogger logger, string source);
 
     /// <summary>This reader tries its next source. Its state ages meanwhile.</summary>
-    [OperatorAction("If the message repeats, follow it, and check the links to the voters.")]
+    [OperatorAction("If it recurs, fix the problem in the message and check connectivity to the voters.")]
     [LoggerMessage(223, LogLevel.Warning, "This reader cannot copy the log from {Source}: {Problem}.")]
     public static partial void SourceFails(this ILogger logger, string source, string problem);
 }

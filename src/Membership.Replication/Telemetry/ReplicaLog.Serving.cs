@@ -6,7 +6,7 @@ namespace Membership.Replication.Telemetry;
 internal static partial class ReplicaLog
 {
     /// <summary>Each change needs a write on a majority of the voters, so changes are slow, and so is the next election.</summary>
-    [OperatorAction("Check the disks of the voters. The timeouts shrink again when the writes are faster.")]
+    [OperatorAction("Check the voters' disks. The timeouts return to normal when write latency drops.")]
     [LoggerMessage(202, LogLevel.Warning, "A majority of the voters needs {Milliseconds} ms for a write. Raised the timeouts to {Times} times their configured values.")]
     public static partial void TimeoutsFollowDisks(this ILogger logger, long milliseconds, int times);
 
@@ -15,7 +15,7 @@ internal static partial class ReplicaLog
     public static partial void AsksForPreVotes(this ILogger logger, long term);
 
     /// <summary>Changes make no progress through this leader. It lets the others stand for election first.</summary>
-    [OperatorAction("Check the link or the disk that the message names. A healthy, connected majority serves meanwhile.")]
+    [OperatorAction("Check the link or disk named in the message. A healthy, connected majority keeps serving clients.")]
     [LoggerMessage(204, LogLevel.Warning, "This replica gives up leadership, because {Cause}.")]
     public static partial void GivesWay(this ILogger logger, string cause);
 
@@ -25,12 +25,12 @@ internal static partial class ReplicaLog
     public static partial void CannotCallLeader(this ILogger logger, string leader);
 
     /// <summary>This replica answers no linearizable reads, and is not ready.</summary>
-    [OperatorAction("If it lasts, check the disk and the links from the leader. A replica that fetches a large snapshot continues by itself.")]
+    [OperatorAction("If it persists, check the disk and connectivity from the leader. A replica that is fetching a large snapshot recovers on its own.")]
     [LoggerMessage(206, LogLevel.Warning, "Entries wait, but this replica has stopped applying at index {Index}.")]
     public static partial void ApplyingStandsStill(this ILogger logger, long index);
 
     /// <summary>This voter answers late, and gives way as the leader.</summary>
-    [OperatorAction("Check the disk of this replica.")]
+    [OperatorAction("Check this replica's disk.")]
     [LoggerMessage(207, LogLevel.Warning, "This voter needs {Milliseconds} ms for a write, and a majority has much faster disks.")]
     public static partial void WritesSlowly(this ILogger logger, long milliseconds);
 }

@@ -24,12 +24,12 @@ internal static partial class ReplicaLog
     public static partial void Leads(this ILogger logger, long term);
 
     /// <summary>This replica lost or gave up leadership.</summary>
-    [OperatorAction("Nothing, if this event is rare. If it is frequent, check that replicas reach one another in less than an election timeout.")]
+    [OperatorAction("If it happens often, check that the latency between replicas is below the election timeout.")]
     [LoggerMessage(101, LogLevel.Information, "This replica is no longer the leader of term {Term}.")]
     public static partial void LeadsNoMore(this ILogger logger, long term);
 
     /// <summary>This failure ends the leadership. The next leadership starts anew.</summary>
-    [OperatorAction("If this event is repeated, examine the exception.")]
+    [OperatorAction("If it recurs, investigate the exception.")]
     [LoggerMessage(102, LogLevel.Warning, "An entry could not be replicated.")]
     public static partial void EntryFailed(this ILogger logger, Exception problem);
 
@@ -47,7 +47,7 @@ internal static partial class ReplicaLog
     public static partial void StandsForElection(this ILogger logger, long term);
 
     /// <summary>The other replicas may have elected a leader already.</summary>
-    [OperatorAction("Check that the other replicas run and can be reached. If they are a majority, they elect a leader, and clients use it.")]
+    [OperatorAction("Check that the other replicas are running and reachable. If they form a majority, they elect a leader and clients fail over.")]
     [LoggerMessage(106, LogLevel.Warning, "The leader steps down: no majority has responded within {Limit} ms. The requests to {Addresses} have failed.")]
     public static partial void LostMajority(this ILogger logger, int limit, string addresses);
 
@@ -89,7 +89,7 @@ internal static partial class ReplicaLog
     public static partial void VersionKnown(this ILogger logger, uint version);
 
     /// <summary>The new replica votes as soon as the leader reaches it.</summary>
-    [OperatorAction("Check that it runs and can be reached.")]
+    [OperatorAction("Check that it is running and reachable.")]
     [LoggerMessage(125, LogLevel.Warning, "{Replica} was added as a voter, but does not respond.")]
     public static partial void AddedIsSilent(this ILogger logger, string replica);
 
@@ -108,7 +108,7 @@ internal static partial class ReplicaLog
     public static partial void SnapshotBrokeOff(this ILogger logger, string hash, string source, string problem);
 
     /// <summary>The snapshot is fetched again.</summary>
-    [OperatorAction("If this event is repeated, check the disks of the other replicas.")]
+    [OperatorAction("If it recurs, check the other replicas' disks.")]
     [LoggerMessage(132, LogLevel.Warning, "Discarded the received snapshot {Hash}, which is invalid: {Problem}")]
     public static partial void SnapshotReceivedBad(this ILogger logger, string hash, string problem);
 
@@ -135,7 +135,7 @@ internal static partial class ReplicaLog
     [LoggerMessage(137, LogLevel.Error, "{Problem} The files were moved to {Aside}. This replica has no vote until it is added again.")]
     public static partial void SetAside(this ILogger logger, string problem, string aside);
 
-    [OperatorAction("Check the disk. The replica replaces the file by itself.")]
+    [OperatorAction("Check the disk. The replica replaces the file automatically.")]
     [LoggerMessage(138, LogLevel.Error, "A file of the data folder is damaged: {Problem}")]
     public static partial void FileDamaged(this ILogger logger, string problem);
 
@@ -150,7 +150,7 @@ internal static partial class ReplicaLog
     public static partial void StateInDoubt(this ILogger logger, string problem);
 
     /// <summary>A majority has another state. This replica repairs itself from a peer, unless there is no majority.</summary>
-    [OperatorAction("Keep the folder `evidence`, and report the fault.")]
+    [OperatorAction("Keep the `evidence` folder, and report the bug.")]
     [LoggerMessage(141, LogLevel.Critical, "{Problem}")]
     public static partial void StateDiverged(this ILogger logger, string problem);
 
@@ -163,24 +163,24 @@ internal static partial class ReplicaLog
     public static partial void ServesAgain(this ILogger logger);
 
     /// <summary>The replica tries again.</summary>
-    [OperatorAction("Remove the obstacle. Most often, another replica is down.")]
+    [OperatorAction("Fix the problem in the message. Usually another replica is down.")]
     [LoggerMessage(144, LogLevel.Warning, "The diverged state cannot be replaced yet: {Obstacle}.")]
     public static partial void CannotRebuild(this ILogger logger, string obstacle);
 
     /// <summary>The states were not compared at this checkpoint.</summary>
-    [OperatorAction("Nothing. If this event is repeated, report it.")]
+    [OperatorAction("Report it if it recurs.")]
     [LoggerMessage(145, LogLevel.Warning, "Ignored a checkpoint for index {Index}, because the entry before it has index {Applied}.")]
     public static partial void CheckpointOutOfPlace(this ILogger logger, long index, long applied);
 
     // Faults and the disk.
 
     /// <summary>The replica serves nothing until the process starts again.</summary>
-    [OperatorAction("Follow the advice of the health check `not_stopped` for that code.")]
+    [OperatorAction("Follow the advice for that code in the `not_stopped` health check.")]
     [LoggerMessage(150, LogLevel.Critical, "The replica stops ({Code}): {Message}")]
     public static partial void Stops(this ILogger logger, Exception? problem, string code, string message);
 
     /// <summary>The replica still closes its other parts.</summary>
-    [OperatorAction("Nothing. If this event is repeated, report it.")]
+    [OperatorAction("Report it if it recurs.")]
     [LoggerMessage(151, LogLevel.Error, "A part of the replica could not be closed.")]
     public static partial void CannotClose(this ILogger logger, Exception problem);
 
@@ -194,7 +194,7 @@ internal static partial class ReplicaLog
     public static partial void DiskAnswers(this ILogger logger, double seconds);
 
     /// <summary>The replica tries again. It stops when there is no room for the log either.</summary>
-    [OperatorAction("Free space on the disk.")]
+    [OperatorAction("Free up disk space.")]
     [LoggerMessage(154, LogLevel.Warning, "There is no room for a snapshot, so the log keeps growing: {Problem}")]
     public static partial void SnapshotLacksRoom(this ILogger logger, string problem);
 
@@ -208,7 +208,7 @@ internal static partial class ReplicaLog
     public static partial void FileNotReplaced(this ILogger logger, string problem);
 
     /// <summary>A replica that can continue repeats the write from its source.</summary>
-    [OperatorAction("Free space on the disk, or repair the disk.")]
+    [OperatorAction("Free up disk space, or repair the disk.")]
     [LoggerMessage(173, LogLevel.Warning, "A write to the disk has failed: {Problem}")]
     public static partial void WriteFailed(this ILogger logger, string problem);
 
@@ -217,14 +217,14 @@ internal static partial class ReplicaLog
     public static partial void CannotRun(this ILogger logger, int code, string message);
 
     /// <summary>Other changed settings take effect only when the program starts again.</summary>
-    [OperatorAction("Nothing. To use other new settings, restart the program.")]
+    [OperatorAction("Nothing. To apply other settings, restart the process.")]
     [LoggerMessage(159, LogLevel.Information, "SIGHUP is ignored: changed certificates and tokens are loaded without it.")]
     public static partial void IgnoresHangUp(this ILogger logger);
 
     // Connections between replicas.
 
     /// <summary>Another program or replica listens at the address of a peer.</summary>
-    [OperatorAction("Correct the address, or stop what listens there.")]
+    [OperatorAction("Correct the address, or stop the process that is listening on it.")]
     [LoggerMessage(160, LogLevel.Warning, "{EndPoint} is not the expected replica: {Reason}")]
     public static partial void NotTheReplica(this ILogger logger, EndPoint endPoint, string reason);
 
@@ -234,17 +234,17 @@ internal static partial class ReplicaLog
     public static partial void RaftConnectionRefused(this ILogger logger, EndPoint? remoteEndPoint, string reason);
 
     /// <summary>The peer sends the proposals again under the same request ids.</summary>
-    [OperatorAction("Nothing. If this event is repeated, report it.")]
+    [OperatorAction("Report it if it recurs.")]
     [LoggerMessage(162, LogLevel.Warning, "A batch that {Peer} forwarded ended without an outcome.")]
     public static partial void ForwardedBatchFailed(this ILogger logger, Exception problem, string peer);
 
     /// <summary>The peer receives an error.</summary>
-    [OperatorAction("If this event is repeated, examine the exception.")]
+    [OperatorAction("If it recurs, investigate the exception.")]
     [LoggerMessage(163, LogLevel.Warning, "A request of {Peer} failed.")]
     public static partial void PeerRequestFailed(this ILogger logger, Exception problem, string peer);
 
     /// <summary>The operating system refused to accept a connection.</summary>
-    [OperatorAction("Check the limit of open files.")]
+    [OperatorAction("Check the open file limit.")]
     [LoggerMessage(164, LogLevel.Warning, "Cannot accept connections from other replicas at {EndPoint}.")]
     public static partial void CannotAcceptPeers(this ILogger logger, Exception problem, EndPoint endPoint);
 
@@ -264,12 +264,12 @@ internal static partial class ReplicaLog
     public static partial void PeerUnreachable(this ILogger logger, string peer, string problem);
 
     /// <summary>The caller did not identify itself in time.</summary>
-    [OperatorAction("If this event is repeated, check the load of both machines and their network. Also look for other programs that connect from there.")]
+    [OperatorAction("If it recurs, check the load on both machines and the network, and look for other processes connecting from that address.")]
     [LoggerMessage(168, LogLevel.Warning, "The connection from {Remote} was closed during its handshake: {Reason}.")]
     public static partial void HandshakeSlow(this ILogger logger, EndPoint? remote, string reason);
 
     /// <summary>The caller proved its id, and the configuration does not contain it.</summary>
-    [OperatorAction("If this replica was removed from the cluster, stop it. If you do not know it, the key of a replica or of the authority was stolen.")]
+    [OperatorAction("If that replica was removed from the cluster, stop it. If you do not recognize it, a replica's key or the CA key was stolen.")]
     [LoggerMessage(169, LogLevel.Warning, "{Peer} is not a member of the cluster, so it may only read this replica's status.")]
     public static partial void PeerIsNoMember(this ILogger logger, string peer);
 
@@ -282,7 +282,7 @@ internal static partial class ReplicaLog
     [LoggerMessage(171, LogLevel.Debug, "A connection from {RemoteEndPoint} ended before the caller identified itself.")]
     public static partial void RaftConnectionGone(this ILogger logger, EndPoint? remoteEndPoint);
 
-    [OperatorAction("Repair the name server. Until then, a replica that moves to another address is found late or not at all.")]
+    [OperatorAction("Fix the DNS server. Until then, a replica that changes its address is discovered late or not at all.")]
     [LoggerMessage(172, LogLevel.Warning, "The look-up of {Host} is slow or fails, so its last known addresses are used: {Problem}.")]
     public static partial void NameServerFails(this ILogger logger, string host, string problem);
 
@@ -330,19 +330,19 @@ internal static partial class ReplicaLog
     public static partial void HasMoved(this ILogger logger, string problem);
 
     /// <summary>No cluster is founded until all replicas have the same secret.</summary>
-    [OperatorAction("Give all replicas the same secret file, and start them again.")]
+    [OperatorAction("Give all replicas the same secret file, and restart them.")]
     [LoggerMessage(193, LogLevel.Error, "{Replica} has a different cluster secret.")]
     public static partial void HasOtherSecret(this ILogger logger, string replica);
 
     /// <summary>The cluster cannot use new features until that replica is corrected.</summary>
-    [OperatorAction("Remove that replica, and add it again on an empty folder with the secret file of the others.")]
+    [OperatorAction("Remove that replica, then add it back with an empty data folder and the same secret file as the others.")]
     [LoggerMessage(194, LogLevel.Warning, "The state version cannot rise: {Replica} and this replica do not have the same cluster secret.")]
     public static partial void HoldsVersion(this ILogger logger, string replica);
 
     // The application's work.
 
     /// <summary>Later events of a subscription wait until the call succeeds.</summary>
-    [OperatorAction("See the exception. Repair the application, or the system that it calls.")]
+    [OperatorAction("Check the exception, and fix the application or the system it calls.")]
     [LoggerMessage(210, LogLevel.Warning, "The job or subscription {Name} failed. It is tried again in {Seconds} s.")]
     public static partial void JobFails(this ILogger logger, string name, double seconds, Exception exception);
 
@@ -354,7 +354,7 @@ internal static partial class ReplicaLog
     // Load.
 
     /// <summary>Until the load falls, a lost leader is replaced more slowly.</summary>
-    [OperatorAction("Find out what keeps the thread pools, the processors, the disks or the links busy.")]
+    [OperatorAction("Look for saturated thread pools, CPUs, disks or network links.")]
     [LoggerMessage(
         200, LogLevel.Warning,
         "Elections fail although the replicas respond. Raised the timeouts to {Times} times their configured values. The thread pool's delay is {PoolDelayMs} ms.")]

@@ -30,24 +30,24 @@ internal sealed class ReplicaMeter : IDisposable
             [new(MembershipTelemetry.ClusterTag, clusterId), new(MembershipTelemetry.ReplicaTag, replicaId)]);
         Applied = new(_meter);
         CommitDuration = Duration("membership.commit.duration", "Time from appending an entry on the leader until it is committed and applied here.");
-        CommitBatch = _meter.CreateHistogram("membership.commit.batch", "{mutation}", "The number of mutations in one entry of the leader.", null, Mutations);
-        FsyncDuration = Duration("membership.log.fsync.duration", "Time for which a flush or commit of the log waited for the disk.");
+        CommitBatch = _meter.CreateHistogram("membership.commit.batch", "{mutation}", "Mutations per log entry, measured on the leader.", null, Mutations);
+        FsyncDuration = Duration("membership.log.fsync.duration", "Time that a log flush or commit waited for the disk.");
         SnapshotDuration = Duration("membership.snapshot.write.duration", "Time to write one snapshot, including its fsync.");
-        SnapshotFetchDuration = Duration("membership.snapshot.fetch.duration", "Time to fetch and verify one snapshot from a peer.");
-        SnapshotBytes = _meter.CreateCounter<long>("membership.snapshot.written", "By", "Bytes of the snapshots written here.");
+        SnapshotFetchDuration = Duration("membership.snapshot.fetch.duration", "Time to fetch and verify a snapshot from another replica.");
+        SnapshotBytes = _meter.CreateCounter<long>("membership.snapshot.written", "By", "Snapshot bytes written by this replica.");
         WatchConsumers = _meter.CreateUpDownCounter<int>("membership.watch.consumers", "{consumer}", "Consumers that read events or wait for them.");
         WatchCutOffs = _meter.CreateCounter<long>(
-            "membership.watch.cut_offs", "{consumer}", "The number of times that a consumer was told that the requested events are gone.");
-        JobFailures = _meter.CreateCounter<long>("membership.job.failures", "{failure}", "Exceptions of jobs and subscribers, by `membership.job.name`.");
+            "membership.watch.cut_offs", "{consumer}", "Times that a consumer requested events that were no longer available.");
+        JobFailures = _meter.CreateCounter<long>("membership.job.failures", "{failure}", "Exceptions from jobs and subscribers, by `membership.job.name`.");
         SubscriptionEvents = _meter.CreateCounter<long>("membership.subscription.events", "{event}", "Events that subscribers handled, by `membership.job.name`.");
         SubscriptionGaps = _meter.CreateCounter<long>(
             "membership.subscription.gaps", "{gap}", "The number of times that a subscriber missed events, by `membership.job.name`.");
         _meter.CreateObservableGauge(
             "membership.subscription.backlog", () => OfSubscriptions(job => job.Backlog), "{revision}",
-            "Revisions that a subscription has not handled, by `membership.job.name`. Only the leader has a value.");
+            "Revisions that a subscription has yet to handle, by `membership.job.name`. Reported only by the leader.");
         _meter.CreateObservableGauge(
             "membership.subscription.call.age", () => OfSubscriptions(job => job.Backlog is null ? null : job.CallAge.TotalSeconds), "s",
-            "The time for which the current call of a subscriber has run, by `membership.job.name`.");
+            "How long a subscriber's current call has been running, by `membership.job.name`.");
     }
 
     /// <summary>The meter, for further instruments of servers that are built on a replica.</summary>
