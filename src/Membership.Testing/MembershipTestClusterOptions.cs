@@ -4,15 +4,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Membership.Testing;
 
-/// <summary>The options of a <see cref="MembershipTestCluster"/>.</summary>
+/// <summary>Configures a <see cref="MembershipTestCluster"/>.</summary>
 public sealed class MembershipTestClusterOptions
 {
-    /// <summary>Receives the log of all replicas; null for no log.</summary>
+    /// <summary>The logger factory for all replicas, or null to disable logging.</summary>
     public ILoggerFactory? Loggers { get; init; }
 
-    /// <summary>Changes the options of a replica before each of its starts. Keep its id, its addresses, its folder and its election timeouts.</summary>
+    /// <summary>Configures a replica each time it starts. Do not change its id, addresses, data folder or election timeouts.</summary>
     public Action<MembershipReplicaOptions>? ConfigureReplica { get; init; }
 
-    /// <summary>Changes the options of the registry behind the cluster's clients. A host keeps its own options.</summary>
+    /// <summary>Configures the registry that serves the test cluster's clients. It does not affect a host's own options.</summary>
     public Action<RegistryOptions>? ConfigureRegistry { get; init; }
 }

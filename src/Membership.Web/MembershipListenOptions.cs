@@ -6,15 +6,15 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Microsoft.AspNetCore.Hosting;
 
-/// <summary>Applies the registry's limits for connections to a port of the web server.</summary>
+/// <summary>Applies the registry's connection limits to a Kestrel endpoint.</summary>
 public static class MembershipListenOptions
 {
     /// <summary>
-    /// Counts every connection to this port towards the registry's limits, even while it has no request. Without this call, only running requests count, and
-    /// idle connections are limited by the web server alone. A connection above the limits is closed, except a few that are kept for health checks.
-    /// New connections begin one at a time, so that a crowd of them does not delay the replica's heartbeats.
+    /// Counts all of this endpoint's connections towards the registry's limits, and paces new ones so that a reconnect storm cannot delay Raft heartbeats.
+    /// Excess connections are closed, apart from a few reserved for health checks. Without this call, only in-flight requests count, and idle connections are
+    /// left to Kestrel's limits.
     /// </summary>
-    /// <param name="listen">A port that serves the commands or the page. Call this method before <c>UseHttps</c>.</param>
+    /// <param name="listen">An endpoint that serves the HTTP API or the dashboard. Call this method before <c>UseHttps</c>.</param>
     /// <returns>The same options.</returns>
     public static ListenOptions UseMembershipLimits(this ListenOptions listen)
     {

@@ -1,75 +1,74 @@
 namespace Membership.Client;
 
-/// <summary>The replicas of a cluster, and the time limits for requests.</summary>
+/// <summary>Configures a client's connections, timeouts and retries.</summary>
 public sealed record MembershipClientOptions
 {
     /// <summary>
-    /// The cluster's id. Another cluster rejects the requests with <c>wrong_cluster</c>, for every credential. So the id is configured and never requested from
-    /// a server.
+    /// The id of the cluster to call. Any other cluster rejects the requests with <c>wrong_cluster</c>, whatever the credential. To keep that check meaningful,
+    /// the client never asks a server for the id.
     /// </summary>
     public required string Cluster { get; init; }
 
-    /// <summary>The replicas, at least one. The client starts with a random one, and uses the same replica as long as that replica serves requests.</summary>
+    /// <summary>The replicas to connect to, at least one. The client picks one at random and stays with it for as long as it serves requests.</summary>
     public required IReadOnlyList<ReplicaEndPoint> Replicas { get; init; }
 
     /// <summary>
-    /// Whether the client may use further replicas when none of <see cref="Replicas"/> serves requests. Default true. The client receives their addresses
-    /// from the replicas that it uses. <see cref="Tls"/> applies to the further replicas, too. If the client sends tokens to <see cref="Replicas"/> only over
-    /// TLS or within this machine, it never sends them to further replicas in plain text.
+    /// Whether the client discovers other replicas from those it connects to, and fails over to them when none of <see cref="Replicas"/> is available. Defaults
+    /// to true. <see cref="Tls"/> also applies to discovered replicas. If tokens reach the configured replicas only over TLS or loopback, they are never sent
+    /// to discovered ones in plaintext.
     /// </summary>
     public bool LearnsReplicas { get; init; } = true;
 
-    /// <summary>TLS options; null (default) for plain text.</summary>
+    /// <summary>The TLS settings. Defaults to null, which means plaintext.</summary>
     public ClientTls? Tls { get; init; }
 
-    /// <summary>Whether tokens and join keys may be sent to another machine in plain text. Default false.</summary>
+    /// <summary>Whether tokens and join keys may be sent to another machine without TLS. Defaults to false.</summary>
     public bool AllowPlaintextTokens { get; init; }
 
     /// <summary>
-    /// The number of connections to each replica, 1 to 64, default 1. With more than one, mutations take effect in any order, as with
-    /// <see cref="AnyOrder"/>.
+    /// The number of connections per replica, from 1 (the default) to 64. With more than one, writes may be reordered, as with <see cref="AnyOrder"/>.
     /// </summary>
     public int ConnectionsPerReplica { get; init; } = 1;
 
     /// <summary>
-    /// Whether mutations that run at the same time may take effect in any order. Default false: they take effect in the order of their calls. Set it when
-    /// many independent callers share the client, because their mutations then do not wait for one another.
+    /// Whether concurrent writes may be applied in any order. Defaults to false, which preserves call order. Enable it when independent callers share the
+    /// client, so that their writes do not wait for each other.
     /// </summary>
     public bool AnyOrder { get; init; }
 
     /// <summary>
-    /// The time limit for a request with all its attempts, default 30 s. A mutation of more than 64 KiB gets 4 s more for each MB. The maximum for a mutation
-    /// is <see cref="RepeatLimit"/>.
+    /// The overall request timeout, including retries. Defaults to 30 s. Writes over 64 KiB get an extra 4 s per MB, but no write gets more than
+    /// <see cref="RepeatLimit"/>.
     /// </summary>
     public TimeSpan RequestLimit { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The time limit for the answer to the oldest request on a connection, default 5 s. When the limit has passed, the client closes the connection. A
-    /// request of more than 64 KiB gets 4 s more for each MB.
+    /// How long the oldest request on a connection may wait for a response before the client closes that connection. Defaults to 5 s. Requests over 64 KiB get
+    /// an extra 4 s per MB.
     /// </summary>
     public TimeSpan AnswerLimit { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time limit for opening a connection, including TLS, default 2 s.</summary>
+    /// <summary>The connect timeout, including the TLS handshake. Defaults to 2 s.</summary>
     public TimeSpan ConnectLimit { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The first pause between attempts, after every replica was tried once, default 50 ms. Each pause is twice as long as the previous one.</summary>
+    /// <summary>The initial retry delay, used once every replica has been tried. Defaults to 50 ms, and doubles with each further delay.</summary>
     public TimeSpan BackOffMin { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The longest pause between attempts, default 1 s.</summary>
+    /// <summary>The maximum retry delay. Defaults to 1 s.</summary>
     public TimeSpan BackOffMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The number of recent mutations whose outcomes the replicas keep for <see cref="MembershipClient.RepeatAsync"/>: 0 to 1000, default 64.
-    /// When the replicas are short of deduplication memory, the client releases the outcomes that it has already received.
+    /// How many of this client's recent outcomes the cluster retains for <see cref="MembershipClient.RepeatAsync"/>, from 0 to 1000. Defaults to 64. If
+    /// deduplication memory runs low, the client releases the outcomes it has already received.
     /// </summary>
     public int OutcomesKept { get; init; } = 64;
 
-    /// <summary>The clock for times of issue, limits and pauses. Default is the system's clock.</summary>
+    /// <summary>The clock for request timestamps, timeouts and retry delays. Defaults to the system clock.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// The maximum time during which the client sends a mutation again: 120 s after the first attempt. The replicas reject older mutations, and keep
-    /// all outcomes for 180 s. So no mutation can take effect twice.
+    /// The retry window for a write: 120 s from the first attempt. Replicas reject older writes and retain outcomes for 180 s, so a retry is never applied
+    /// twice.
     /// </summary>
     public static TimeSpan RepeatLimit => TimeSpan.FromSeconds(120);
 

@@ -3,21 +3,21 @@ using Membership.Protocol.Tokens;
 
 namespace Membership.Pilot;
 
-/// <summary>The secret of the new cluster, and the decisions that only the operator can make.</summary>
+/// <summary>Configures an import from a Pilot registry: the new cluster secret, and how to resolve problems in the file.</summary>
 public sealed class PilotImportOptions
 {
-    /// <summary>The secret of the new cluster. The verifiers of all tokens are derived from it.</summary>
+    /// <summary>The new cluster's secret, used to derive the verifiers that are stored in place of tokens.</summary>
     public required ClusterSecret Secret { get; init; }
 
-    /// <summary>True to read a file whose checksum is wrong, such as an edited file.</summary>
+    /// <summary>Imports the file even if its checksum does not match, for example after you have edited it.</summary>
     public bool IgnoreChecksum { get; init; }
 
-    /// <summary>The owners of networks without members. Each node joins its network as the owner.</summary>
+    /// <summary>Assigns owners to networks that have no members. Each node is added to its network as the owner.</summary>
     public IReadOnlyDictionary<NetworkId, NodeId> Owners { get; init; } = ImmutableDictionary<NetworkId, NodeId>.Empty;
 
-    /// <summary>The right keys of nodes that have several keys in the file.</summary>
+    /// <summary>Selects the key to keep for each node that has more than one in the file.</summary>
     public IReadOnlyDictionary<NodeId, PublicKey> Keys { get; init; } = ImmutableDictionary<NodeId, PublicKey>.Empty;
 
-    /// <summary>The clock. Dates after its present time are invalid.</summary>
+    /// <summary>The clock used to validate dates. Dates in the future are invalid.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 }

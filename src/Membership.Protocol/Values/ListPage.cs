@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Membership.Client;
 
-/// <summary>The part of a list that a query requests, and the required consistency.</summary>
+/// <summary>Pagination and consistency options for a list query.</summary>
 public sealed record ListOptions : QueryOptions
 {
     /// <inheritdoc cref="QueryOptions.Stale"/>
@@ -14,7 +14,7 @@ public sealed record ListOptions : QueryOptions
     /// <summary>The maximum number of items on a page.</summary>
     public const int LimitMax = 1000;
 
-    /// <summary>The number of items on the page, 1 to <see cref="LimitMax"/>; null for the whole list, if it fits into one answer.</summary>
+    /// <summary>The page size, from 1 to <see cref="LimitMax"/>. If null, the whole list is returned, provided that it fits in one response.</summary>
     public int? Limit { get; init; }
 
     /// <summary>The <see cref="ListPage{T}.Next"/> of the previous page; null for the first page.</summary>

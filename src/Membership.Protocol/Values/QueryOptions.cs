@@ -5,10 +5,10 @@ namespace Membership.Client;
 /// <summary>The consistency that a query requires. The default is linearizable.</summary>
 public record QueryOptions
 {
-    /// <summary>A stale read: it uses the replica's state as it is, which may lack recent changes. Such a read needs no leader.</summary>
+    /// <summary>Reads the replica's local state. This works without a leader, but may miss recent writes.</summary>
     public static QueryOptions Stale { get; } = new() { Consistency = Consistency.Stale };
 
-    /// <summary>A stale read with a limit: it is rejected with <c>unavailable</c> if the state is older than this age.</summary>
+    /// <summary>Reads the replica's local state, but fails with <c>unavailable</c> if that state is older than the given age.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The age is negative, or above 49 days.</exception>
     public static QueryOptions NotOlderThan(TimeSpan age)
     {
@@ -17,7 +17,9 @@ public record QueryOptions
         return new() { Consistency = Consistency.Stale, MaxLagMs = (uint)age.TotalMilliseconds };
     }
 
-    /// <summary>Default <see cref="Consistency.Linearizable"/>: the answer includes every change that was acknowledged before the query.</summary>
+    /// <summary>
+    /// The consistency level. With the default, <see cref="Consistency.Linearizable"/>, the result reflects every write acknowledged before the query.
+    /// </summary>
     public Consistency Consistency { get; init; }
 
     /// <summary>With <see cref="Consistency.Stale"/>: the maximum age of the state in milliseconds; null for any age.</summary>

@@ -3,8 +3,8 @@ using Membership.Queries;
 namespace Membership.Registry;
 
 /// <summary>
-/// Options that determine what a replica answers, and to which clients. They are read once, when <see cref="RegistryHandlers"/> is created, and must be the
-/// same on every replica.
+/// Configures which requests a replica accepts, and from whom. Use the same values on every replica. They are read once, when <see cref="RegistryHandlers"/> is
+/// created.
 /// </summary>
 /// <remarks>Source: reference/options.md.</remarks>
 public sealed class RegistryOptions
@@ -13,72 +13,63 @@ public sealed class RegistryOptions
     public const int RegistrationsPerMinuteMax = 10;
 
     /// <summary>
-    /// Determines who may see a network that is not open. With <c>Members</c>, these are its members, its admin token and registry admins. With <c>Open</c>,
-    /// every caller sees it.
+    /// Who can see a network whose join rule is not open. <c>Members</c> restricts it to its members, its admin token and registry admins. <c>Open</c> shows it
+    /// to everyone.
     /// </summary>
     public DirectoryAccess DirectoryAccess { get; set; } = DirectoryAccess.Members;
 
-    /// <summary>True to accept the signatures of stock clients. These signatures contain no time, so an attacker can repeat them.</summary>
+    /// <summary>Accepts signatures from stock Pilot clients. They have no timestamp, so an attacker can replay them.</summary>
     public bool LegacySignatures { get; set; }
 
-    /// <summary>True to accept the proofs of enrolment of version 0.6. These proofs contain no time, so an attacker can repeat them.</summary>
+    /// <summary>Accepts enrolment proofs in the format of release 0.6. They have no timestamp, so an attacker can replay them.</summary>
     public bool LegacyEnrolments { get; set; } = true;
 
     /// <summary>
-    /// Determines who may register a node. With <c>Admin</c>, only registry admins may. With <c>Proof</c>, every client may register a key that it signs with.
-    /// A join key that enrols works in both modes.
+    /// Who can register nodes. <c>Admin</c> allows only registry admins, while <c>Proof</c> lets any client register a key by signing with it. Enrolment with a
+    /// join key works in both modes.
     /// </summary>
     public RegistrationMode Registration { get; set; } = RegistrationMode.Admin;
 
     /// <summary>
-    /// The number of registrations that one source may send to this replica with <see cref="RegistrationMode.Proof"/>, at once and then in each minute, 1 or
-    /// more. Each replica counts separately. Clients behind the same proxy or address translation share this number. Enrolments do not count, nor do requests
-    /// of admins.
+    /// The per-minute rate and burst size for self-registrations from one source address under <see cref="RegistrationMode.Proof"/>, at least 1. Each replica
+    /// counts separately, and clients behind one proxy or NAT share the limit. Enrolments and admin requests are exempt.
     /// </summary>
     public int RegistrationsPerMinute { get; set; } = RegistrationsPerMinuteMax;
 
     /// <summary>
-    /// True to apply the rate limits of the registry's port to each request that the host passes to <see cref="RegistryHandlers"/> with an address. Set it to
-    /// false if your endpoint has its own limiter. Only the budgets of registrations and guesses then remain there. The library's port and routes keep all
-    /// limits.
+    /// Applies the registry's rate limits to requests that your own endpoint passes to <see cref="RegistryHandlers"/> with a client address. If that endpoint
+    /// has its own rate limiter, set this to false to keep only the registrations and guesses budgets. The built-in port and routes always enforce every limit.
     /// </summary>
     public bool LimitOwnEndpoint { get; set; } = true;
 
-    /// <summary>
-    /// True to give a network's admin token the rights of the network's owner. Otherwise the token has the rights of an admin of the network.
-    /// </summary>
+    /// <summary>Gives a network admin token the owner's permissions instead of a network admin's.</summary>
     public bool NetworkAdminCountsAsOwner { get; set; }
 
-    /// <summary>
-    /// True to accept the commands that only clients of the Pilot registry (stock clients) send, such as <c>register</c>.
-    /// </summary>
+    /// <summary>Accepts the commands that only stock Pilot clients send, such as <c>register</c>.</summary>
     public bool StockWords { get; set; }
 
-    /// <summary>True to accept credentials from other machines without TLS.</summary>
+    /// <summary>Accepts credentials from other machines without TLS.</summary>
     public bool InsecurePlaintext { get; set; }
 
     /// <summary>
-    /// The admin tokens, 1 to 256 UTF-8 bytes each. Use several tokens to replace one of them without an interruption. The audit trail identifies each token
-    /// by a number, see <see cref="Protocol.Tokens.ClusterSecret.AdminTokenId"/>. Without any token, requests of admins fail with
-    /// <see cref="Code.AdminDisabled"/>.
+    /// The registry admin tokens, each 1 to 256 bytes of UTF-8. Configure more than one to rotate them without downtime. The audit trail records which was used
+    /// by its <see cref="Protocol.Tokens.ClusterSecret.AdminTokenId"/>. If there are none, admin requests fail with <see cref="Code.AdminDisabled"/>.
     /// </summary>
     public IList<string> AdminTokens { get; } = [];
 
-    /// <summary>A file of further admin tokens, which is read again after each change. Null for none.</summary>
+    /// <summary>An optional file with additional admin tokens. It is reloaded when it changes.</summary>
     public AdminTokensFile? AdminTokensFile { get; set; }
 
     /// <summary>
-    /// Tokens that may read all that an admin may read, and take backups. Their changes fail with <see cref="Code.ReadOnly"/>. A token in both lists may only
-    /// read.
+    /// Tokens with a registry admin's read access, including backups. Writes fail with <see cref="Code.ReadOnly"/>, even if the token is also listed as an
+    /// admin token.
     /// </summary>
     public IList<string> ReadOnlyTokens { get; } = [];
 
-    /// <summary>A file of further tokens that may only read, which is read again after each change. Null for none.</summary>
+    /// <summary>An optional file with additional read-only tokens. It is reloaded when it changes.</summary>
     public AdminTokensFile? ReadOnlyTokensFile { get; set; }
 
-    /// <summary>
-    /// The time for which a certificate of membership is valid, 10 seconds to a day. The certificate of a kicked node stays valid for this time.
-    /// </summary>
+    /// <summary>How long a membership certificate is valid, from 10 seconds to one day. A kicked node can use its certificate until it expires.</summary>
     public TimeSpan MemberCertificateLifetime { get; set; } = TimeSpan.FromHours(1);
 
     /// <summary>The configured tokens of both kinds.</summary>
@@ -87,7 +78,7 @@ public sealed class RegistryOptions
     /// <summary>Returns the time that counts for a proof of enrolment in place of its own, or null. Only a test cluster sets it.</summary>
     internal Func<string, long?>? FindTimeOfProof { get; set; }
 
-    /// <summary>Returns the options for the membership commands of stock clients. The command specification calls them <c>--compat pilot</c>.</summary>
+    /// <summary>Creates options that accept the membership commands of stock Pilot clients, like <c>--compat pilot</c>.</summary>
     public static RegistryOptions PilotCompatible()
     {
         var options = new RegistryOptions();
@@ -95,7 +86,7 @@ public sealed class RegistryOptions
         return options;
     }
 
-    /// <summary>Sets the options for the membership commands of stock clients. The other options do not change.</summary>
+    /// <summary>Enables what stock Pilot clients need for their membership commands, and leaves the other options unchanged.</summary>
     public void BePilotCompatible()
     {
         DirectoryAccess = DirectoryAccess.Open;
@@ -109,11 +100,9 @@ public sealed class RegistryOptions
 /// <summary>Determines who may register a node.</summary>
 public enum RegistrationMode
 {
-    /// <summary>Only admins.</summary>
+    /// <summary>Only registry admins.</summary>
     Admin = 0,
 
-    /// <summary>
-    /// Every client that proves its key, up to <see cref="RegistryOptions.RegistrationsPerMinute"/> times a minute from one source.
-    /// </summary>
+    /// <summary>Any client that proves possession of its key, subject to <see cref="RegistryOptions.RegistrationsPerMinute"/> per source address.</summary>
     Proof = 1,
 }

@@ -6,7 +6,7 @@ using Membership.Replication.Certificates;
 
 namespace Membership.Registry.Wire;
 
-/// <summary>The address and the limits of the endpoint for clients.</summary>
+/// <summary>Configures the client endpoint's address, TLS and limits.</summary>
 /// <remarks>Source of the defaults: reference/limits.md. Immutable.</remarks>
 public sealed record WireOptions
 {
@@ -15,7 +15,7 @@ public sealed record WireOptions
     private const int UsualMutationsPerSecond = 60;
     private const int UsualMutationsBurst = 600;
 
-    /// <summary>Creates options whose default limits follow the memory and the open files that this process may use.</summary>
+    /// <summary>Creates options with default limits scaled to this process's memory and open file limits.</summary>
     public WireOptions()
         : this(ProcessResources.Own)
     {
@@ -31,100 +31,96 @@ public sealed record WireOptions
         UnansweredBytesMax = Math.Min(process.BufferBytes, 256L << 20);
     }
 
-    /// <summary>The address to listen on. Port 0 chooses a free port, which <c>RegistryServer.EndPoint</c> returns.</summary>
+    /// <summary>The listen address. Use port 0 to pick a free port, and read it from <c>RegistryServer.EndPoint</c>.</summary>
     public required IPEndPoint EndPoint { get; init; }
 
     /// <summary>
-    /// The address for clients as <c>host:port</c>, when it differs from <see cref="EndPoint"/>: for example behind address translation, or to match the name
-    /// in the certificate. Other replicas send this address to their clients, which connect to it when their own replica fails. Null to use
-    /// <see cref="EndPoint"/>. When the endpoint listens on all addresses of the machine, clients receive the address at which the other replicas reach this
-    /// replica.
+    /// The <c>host:port</c> that other replicas advertise to their clients for failover to this one. Set it behind NAT, or to match the name in the
+    /// certificate. If null, <see cref="EndPoint"/> is advertised, with a wildcard address replaced by the address that other replicas use for this one.
     /// </summary>
     public string? ClientAddress { get; init; }
 
     /// <summary>
-    /// The certificate with its private key. The endpoint then accepts only TLS 1.2 and 1.3. Null for no TLS, unless <see cref="CertificateFiles"/> is set.
+    /// The server certificate, including its private key. With a certificate, the endpoint accepts only TLS 1.2 and 1.3. TLS is off if both this and
+    /// <see cref="CertificateFiles"/> are null.
     /// </summary>
     public X509Certificate2? Certificate { get; init; }
 
-    /// <summary>The certificate in files, with the intermediate certificates. The files are read again after each change.</summary>
+    /// <summary>Loads the server certificate and its intermediates from files, and reloads them when they change.</summary>
     public CertificateFiles? CertificateFiles { get; init; }
 
     /// <summary>True when the endpoint uses TLS.</summary>
     internal bool HasTls => Certificate is not null || CertificateFiles is not null;
 
     /// <summary>
-    /// The largest number of connections, 1 or more. At this number, the replica makes room for a new client: it closes the oldest connection that has shown no
-    /// credential, or that exceeds its caller's share. It does so only if that connection is older than <see cref="StallTimeout"/>, or if its source has more
-    /// connections than the source of the new client. Otherwise the new client receives <see cref="Code.Overloaded"/> and is disconnected.
+    /// The maximum number of connections, at least 1. At the limit, a new client evicts the oldest connection that is unauthenticated or exceeds its caller's
+    /// share. That connection must be older than <see cref="StallTimeout"/>, or come from a source with more connections than the new client's. Otherwise, the
+    /// new client gets <see cref="Code.Overloaded"/> and is disconnected.
     /// </summary>
     public int ConnectionsMax { get; init; }
 
     /// <summary>
-    /// The largest number of connections from one source, 1 or more. A source is an IPv4 address or an IPv6 network of 64 bits. A further client
-    /// is treated as at <see cref="ConnectionsMax"/>.
+    /// The maximum number of connections per source (an IPv4 address or IPv6 /64 network), at least 1. It is enforced in the same way as
+    /// <see cref="ConnectionsMax"/>.
     /// </summary>
     public int ConnectionsPerSourceMax { get; init; }
 
     /// <summary>
-    /// The largest number of unanswered requests from one source, 1 or more. A request counts until its answer is sent. The answer to a further request is
-    /// <see cref="Code.Overloaded"/>. A stream over HTTP does not count.
+    /// The maximum number of in-flight requests per source, at least 1. Additional requests get <see cref="Code.Overloaded"/>. A request is in flight until its
+    /// response is sent, and HTTP streams do not count.
     /// </summary>
     public int InFlightPerSourceMax { get; init; }
 
     /// <summary>
-    /// The number of signatures and tokens of one source that may fail at this replica, at once and then in each minute, 1 to 60 million. Beyond this rate, the
-    /// replica checks only 100 tokens a second from this source for ten minutes. An admin token is not delayed if it was the last valid token on the same
-    /// connection. A join token or a join key always waits for its check.
+    /// The per-minute rate and burst size for invalid signatures and tokens from one source at this replica, from 1 to 60 million. A source that exceeds it is
+    /// throttled to 100 token checks per second for ten minutes. An admin token skips the wait if it was the last valid token on its connection, but join
+    /// tokens and join keys never do.
     /// </summary>
     public int FailedCredentialsPerMinute { get; init; } = 1_000;
 
     /// <summary>
-    /// The largest number of unanswered requests of one TCP connection, 1 or more. At this number, the endpoint reads no further request until an answer is
-    /// sent. Over HTTP, the web server limits the requests of a connection.
+    /// The maximum number of in-flight requests per TCP connection, at least 1. At the limit, the endpoint stops reading from the connection until it has sent
+    /// a response. For HTTP, the web server's limits apply instead.
     /// </summary>
     public int InFlightMax { get; init; } = 64;
 
     /// <summary>
-    /// The largest memory in bytes for requests and answers of all clients, 1 or more. A frame counts from its first byte until its answer is sent.
-    /// Connections without a valid credential may use half of it, and an eighth is left to admins.
-    /// Even when this memory is used up, a connection without other unanswered requests may send a request of up to 4 KiB. An answer of up to 4 KiB is always
-    /// sent.
+    /// The memory budget in bytes for all request and response buffers, at least 1. A frame counts from its first byte until its response is sent.
+    /// Unauthenticated connections may use half of the budget, and an eighth is reserved for admins. When it is exhausted, responses up to 4 KiB still pass, as
+    /// does a request of that size on a connection with nothing else in flight.
     /// </summary>
     public long UnansweredBytesMax { get; init; }
 
-    /// <summary>The largest frame in bytes on a connection that has shown a valid credential, 1 to <c>Frame.BytesMax</c> (4 MiB).</summary>
+    /// <summary>The maximum frame size in bytes once a connection has presented a valid credential, from 1 to <c>Frame.BytesMax</c> (4 MiB).</summary>
     public int FrameBytesMax { get; init; } = Frame.BytesMax;
 
-    /// <summary>The largest frame in bytes on a connection that has not shown a valid credential yet, 1 to <see cref="FrameBytesMax"/>.</summary>
+    /// <summary>The maximum frame size in bytes until a connection presents a valid credential, from 1 to <see cref="FrameBytesMax"/>.</summary>
     public int AnonymousFrameBytesMax { get; init; } = Frame.AnonymousBytesMax;
 
-    /// <summary>The average number of mutations that a node may send in a second, over all its connections to this replica. 1 to 10 million.</summary>
+    /// <summary>The sustained writes per second allowed for a node, across all its connections to this replica, from 1 to 10 million.</summary>
     public int NodeMutationsPerSecond { get; init; } = UsualMutationsPerSecond;
 
-    /// <summary>The number of mutations that a node may send at once after a pause, 1 or more.</summary>
+    /// <summary>The number of writes that a node may send in a burst, at least 1.</summary>
     public int NodeMutationsBurst { get; init; } = UsualMutationsBurst;
 
     /// <summary>
-    /// The average units of work that a node or a network's admin token may cause in a second, over all replicas, 1 or more. A unit is one step, one changed
-    /// record or 1 KiB. Rejected transactions and dry runs count, too. If you raise <see cref="NodeMutationsPerSecond"/> above its default, this limit rises by
-    /// four times the difference.
+    /// The sustained work units per second allowed for a node or network admin token across the cluster, at least 1. A unit is one step, one changed record or
+    /// 1 KiB, and rejected transactions and dry runs are charged too. Raising <see cref="NodeMutationsPerSecond"/> above its default adds four units per extra
+    /// write.
     /// </summary>
     public int CallerWorkPerSecond { get; init; } = 125;
 
     /// <summary>
-    /// The units of work that a node or a network's admin token may cause at once after a pause, 1 or more. If you raise <see cref="NodeMutationsBurst"/> above
-    /// its default, this limit rises by four times the difference. A caller may also add only 4 096 audit records at once. If the limit of work is above
-    /// 40 000, this number rises in proportion: 80 000 allows 8 192 records.
+    /// The work units that a node or network admin token may use in a burst, at least 1. Raising <see cref="NodeMutationsBurst"/> above its default adds four
+    /// units per extra write. A burst is also limited to 4 096 audit records, which scales up once the work limit exceeds 40 000. For example, 80 000 allows
+    /// 8 192 records.
     /// </summary>
     public int CallerWorkBurst { get; init; } = UsualWorkBurst;
 
-    /// <summary>
-    /// The time after which an idle connection is closed. A connection is idle while it receives no complete frame and has no pending answer.
-    /// </summary>
+    /// <summary>How long a connection stays open with no complete frame received and no response pending.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The time after which a connection is aborted because its client does not read an answer.</summary>
+    /// <summary>How long a client may leave a response unread before its connection is aborted.</summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Validates the options.</summary>

@@ -2,7 +2,7 @@ using Membership.State;
 
 namespace Membership.Replication.Offline;
 
-/// <summary>Decides how a restore or a recovery changes the state. All first replicas of the new cluster need the same options.</summary>
+/// <summary>Configures how a restore or recovery adjusts the state. Use the same options on every initial replica of the new cluster.</summary>
 public sealed record RestoreOptions
 {
     /// <summary>The default of <see cref="SkippedNodeIds"/>.</summary>
@@ -20,7 +20,7 @@ public sealed record RestoreOptions
     /// <summary>The number of network ids to skip. Null skips <see cref="UsuallySkippedNetworkIds"/>, or none for an imported registry.</summary>
     public ushort? SkippedNetworkIds { get; init; }
 
-    /// <summary>True to accept a secret other than that of the state. All join tokens and admin tokens of networks then become invalid.</summary>
+    /// <summary>Allows restoring with a different cluster secret, which invalidates all join tokens and network admin tokens.</summary>
     public bool IsSecretNew { get; init; }
 
     /// <summary>

@@ -6,180 +6,173 @@ using Membership.Replication.Transport;
 
 namespace Membership.Replication;
 
-/// <summary>The options of one replica. They are read once, when the replica starts.</summary>
+/// <summary>Configures a replica. The options are read once, at startup.</summary>
 public sealed class MembershipReplicaOptions
 {
-    /// <summary>The id of the cluster: 1 to 64 of <c>a-z 0-9 -</c>. It cannot change during the life of the data folder.</summary>
+    /// <summary>The cluster id: 1 to 64 characters from <c>a-z 0-9 -</c>. It is fixed once the data folder has been created.</summary>
     public string ClusterId { get; set; } = "";
 
     /// <summary>
-    /// The id of this replica: 1 to 64 of <c>a-z 0-9 -</c>, and one of <see cref="Replicas"/>. It cannot change during the life of the data folder.
+    /// This replica's id: 1 to 64 characters from <c>a-z 0-9 -</c>. It must appear in <see cref="Replicas"/>, and is fixed once the data folder has been
+    /// created.
     /// </summary>
     public string ReplicaId { get; set; } = "";
 
     /// <summary>
-    /// The folder for the log, the snapshots and the vote. Each replica needs its own. A relative path starts at the content root that the host has
-    /// configured, unless it exists in the working folder.
+    /// Where the replica stores its log, snapshots and vote. Replicas cannot share a folder. A relative path is resolved against the host's configured content
+    /// root, unless it already exists in the working directory.
     /// </summary>
     public string DataFolder { get; set; } = "";
 
     /// <summary>
-    /// The replicas at the first start, including this one: one to seven. With <see cref="Bootstrap"/>, the list must have one, three or five replicas,
-    /// which found the cluster. At later starts, the voters and their addresses are read from the data folder. A replica that is to be added needs at least
-    /// one other replica of the cluster in its list.
+    /// The initial list of one to seven replicas, including this one. <see cref="Bootstrap"/> requires one, three or five. To join an existing cluster, list at
+    /// least one of its replicas. After the first start, the voters and their addresses come from the data folder.
     /// </summary>
     public IList<ReplicaAddress> Replicas { get; } = [];
 
-    /// <summary>The address to listen at for other replicas; null for this replica's own address in <see cref="Replicas"/>.</summary>
+    /// <summary>The listen address for other replicas. If null, this replica's address in <see cref="Replicas"/> is used.</summary>
     public IPEndPoint? RaftListenEndPoint { get; set; }
 
-    /// <summary>The address to listen at for the peer channel, if the replica has two addresses; null for the one in <see cref="Replicas"/>.</summary>
+    /// <summary>The listen address for the peer channel, on a replica with two addresses. If null, it is taken from <see cref="Replicas"/>.</summary>
     public IPEndPoint? PeerListenEndPoint { get; set; }
 
     /// <summary>
-    /// Founds a new cluster of <see cref="Replicas"/> when this data folder is empty and all other replicas of the list answer that theirs are empty,
-    /// too. Set it on all first replicas, and remove it after the first start. If it stays set, a replica that founded its cluster alone can found a second
-    /// cluster. This happens when it has lost its disk and cannot reach the replicas that were added later. Without this option, a replica with an empty
-    /// folder waits to be added.
+    /// Bootstraps a new cluster from <see cref="Replicas"/> once all of them report an empty data folder. Without it, an empty replica waits to be added. Set
+    /// it on every initial replica, and remove it after the first start. Otherwise, a replica that bootstrapped alone can create a second cluster if it loses
+    /// its disk and cannot reach the replicas added since.
     /// </summary>
     public bool Bootstrap { get; set; }
 
     /// <summary>
-    /// Makes this replica a reader: it has no vote, and copies the log from other replicas after the cluster has added it. <see cref="Replicas"/> needs at
-    /// least one voter. It cannot change during the life of the data folder.
+    /// Runs this replica as a reader, a non-voting replica that copies the log once it has been added to the cluster. <see cref="Replicas"/> must include a
+    /// voter. The choice is fixed once the data folder has been created.
     /// </summary>
     public bool Reader { get; set; }
 
-    /// <summary>The ids of the voters or readers from which a reader prefers to copy the log, the best first. The reader falls back to any voter.</summary>
+    /// <summary>The ids of the voters or readers that a reader copies the log from, in order of preference. It falls back to any voter.</summary>
     public IList<string> ReaderSources { get; } = [];
 
     /// <summary>
-    /// An identifier of the cluster's secret, which reveals nothing about the secret; null for none. A host with a registry sets it by default. The data folder
-    /// stores the identifier. From then on, the replica never starts with null (<c>folder_other_secret</c>). It refuses another identifier with the same error,
-    /// except in two cases. Either the replica has not founded or joined a cluster yet, as a voter or as a reader. Or you are replacing the secret with
-    /// <c>membership secret</c> and the secret file still has the former one.
+    /// Identifies the cluster secret without revealing it, or null for none. A host with a registry sets it by default. Once the data folder has stored an id,
+    /// starting with null or a different id fails with <c>folder_other_secret</c>. A different id is accepted only before the replica has bootstrapped or
+    /// joined a cluster (as a voter or reader), or during a rotation with <c>membership secret</c> while the secret file still holds the old secret.
     /// </summary>
     public string? SecretId { get; set; }
 
     /// <summary>
-    /// A secret key of at least 32 bytes that all replicas share; empty for none. <c>UseSecret</c> derives it from the cluster's secret, and so does
-    /// <c>membership-server</c>. A host has no key unless it sets this option or calls <c>UseSecret</c>, even if it has a registry. Each replica proves that it
-    /// knows the key, so no other program can pose as a replica. From state version 3 on, a replica with a key refuses every replica that does not prove it. To
-    /// set the key in a cluster that has run without it, stop all replicas first.
+    /// A shared key of at least 32 bytes that replicas use to authenticate each other, or empty for none. <c>UseSecret</c> and <c>membership-server</c> derive
+    /// it from the cluster secret. A host must set it or call <c>UseSecret</c>, because adding a registry does not set it. From state version 3, a replica with
+    /// a key rejects replicas that cannot prove they have it, so stop all replicas before adding a key to an existing cluster.
     /// </summary>
     public ReadOnlyMemory<byte> PeerKey { get; set; }
 
-    /// <summary>Mutual TLS between replicas; null for none.</summary>
+    /// <summary>Enables mutual TLS between replicas. If null, they use plaintext.</summary>
     public ReplicaTls? Tls { get; set; }
 
-    /// <summary>Allows a replica without TLS to listen beyond this machine. Use it only in networks that are private by other means.</summary>
+    /// <summary>Allows listening on a non-loopback address without TLS. Use it only on a network that is secured by other means.</summary>
     public bool AllowPlaintextBeyondLoopback { get; set; }
 
-    /// <summary>The shortest time without a message from the leader after which a follower stands for election, in ms: 50 or more.</summary>
+    /// <summary>
+    /// The minimum election timeout in ms, at least 50. A follower starts an election if it does not hear from the leader within its election timeout.
+    /// </summary>
     public int ElectionTimeoutMinMs { get; set; } = 300;
 
-    /// <summary>
-    /// The longest time without a message from the leader after which a follower stands for election, in ms: more than <see cref="ElectionTimeoutMinMs"/>.
-    /// </summary>
+    /// <summary>The maximum election timeout in ms. It must be greater than <see cref="ElectionTimeoutMinMs"/>.</summary>
     public int ElectionTimeoutMaxMs { get; set; } = 600;
 
     /// <summary>The heartbeat interval as a fraction of <see cref="ElectionTimeoutMinMs"/>: above 0 and below 1.</summary>
     public double HeartbeatThreshold { get; set; } = 0.3;
 
     /// <summary>
-    /// The longest time for one Raft request, including a follower's write to its disk, in ms: 1 to <see cref="ElectionTimeoutMinMs"/>; null for
-    /// <see cref="ElectionTimeoutMinMs"/>. A longer timeout would delay elections while a peer is silent.
+    /// The timeout in ms for one Raft request, including the follower's disk write. It ranges from 1 to <see cref="ElectionTimeoutMinMs"/>, which is also used
+    /// if null. A longer timeout would let an unreachable replica delay elections.
     /// </summary>
     public int? RequestTimeoutMs { get; set; }
 
     /// <summary>
-    /// The longest time for <see cref="MembershipReplica.ProposeAsync(Proposal, CancellationToken)"/> and for a confirmed read, in ms: 100 to 60 000.
-    /// A change of more than 64 KiB has 4 s more for each MB.
+    /// The timeout in ms for <see cref="MembershipReplica.ProposeAsync(Proposal, CancellationToken)"/> and for reads that the leader confirms, from 100 to
+    /// 60 000. Writes over 64 KiB get an extra 4 s per MB.
     /// </summary>
     public int RequestLimitMs { get; set; } = 10_000;
 
     /// <summary>
-    /// The greatest number of proposals that wait on the leader. Further proposals are answered with <see cref="Code.Overloaded"/> at once. While the queue is
-    /// more than half full, each network can add only a quarter of this number: 16 384 proposals by default. Proposals that were added below the half-full mark
-    /// do not count towards this quarter.
+    /// The maximum number of proposals queued on the leader. Beyond it, proposals fail immediately with <see cref="Code.Overloaded"/>. While the queue is more
+    /// than half full, each network may add at most a quarter of the maximum (16 384 by default), on top of what it queued below the halfway mark.
     /// </summary>
     public int QueueLengthMax { get; set; } = 65_536;
 
     /// <summary>
-    /// The growth of the log after which a replica writes a snapshot, in bytes: 64 KiB or more. If the last snapshot is larger than this option, the replica
-    /// uses the size of that snapshot instead. It multiplies the result by a new random factor between 0.5 and 1 for each snapshot, so that the replicas do not
-    /// all write at the same time. Each change, and each step of a transaction, counts as at least 128 bytes. This limits the work of a restart.
+    /// How many bytes of log growth trigger a snapshot, at least 64 KiB. The actual threshold is the larger of this value and the last snapshot's size,
+    /// multiplied each time by a random factor from 0.5 to 1 so that replicas do not all snapshot at once. To bound replay time after a restart, each write or
+    /// transaction step counts as at least 128 bytes.
     /// </summary>
     public long SnapshotBytes { get; set; } = 64L << 20;
 
     /// <summary>
-    /// The number of log entries after which all replicas compare their states: 1 or more. While there are changes, they also compare their states once a
-    /// minute. A wrong state may remain undetected until the next comparison.
+    /// The number of log entries between checkpoints, at least 1. Replicas compare their states at each checkpoint, so divergence can go undetected until the
+    /// next one. A cluster that receives writes also has a checkpoint every minute.
     /// </summary>
     public int CheckpointEntries { get; set; } = 1_024;
 
     /// <summary>
-    /// The greatest number of recent events that are held for watchers: 1 or more. A watcher that needs an older event is told that the event is gone.
+    /// The maximum number of recent events buffered for watchers, at least 1. A watcher that falls further behind is told that its events are gone.
     /// </summary>
     public int WatchEventsMax { get; set; } = 65_536;
 
     /// <summary>
-    /// The approximate memory for the events that are held for watchers, in bytes: 64 KiB or more. If the heap limit is below 384 MiB, the default is a twelfth
-    /// of the heap limit, but at least 12 MiB.
+    /// The approximate memory budget in bytes for buffered watch events, at least 64 KiB. With a heap limit below 384 MiB, the default drops to 1/12 of that
+    /// limit, but not below 12 MiB.
     /// </summary>
     public long WatchBytesMax { get; set; } = long.Min(32L << 20, ProcessResources.Own.BufferBytes);
 
     /// <summary>
-    /// The greatest allowed difference between the clocks of two voters, in ms. A replica begins to lead only if a majority of the voters, itself included, is
-    /// within this difference of its own clock. If it finds a larger difference and no such majority, it gives up leadership and does not stand for election.
-    /// Its health then reports <c>clock_skew</c>.
+    /// The maximum clock skew between voters, in ms. To start leading, a replica needs a majority of voters, counting itself, whose clocks are this close to
+    /// its own. If it detects more skew and has no such majority, it steps down, stops running for election and reports <c>clock_skew</c> in its health.
     /// </summary>
     /// <remarks>Source: reference/time.md. Only tests have a reason to change it.</remarks>
     public int ClockSkewMaxMs { get; set; } = 5_000;
 
     /// <summary>
-    /// The longest time for which a stopping leader tries to transfer leadership, in ms: 0 (not at all) to 60 000; null for
-    /// <see cref="ElectionTimeoutMaxMs"/>. A longer attempt would take more time than an election.
+    /// How long a leader tries to transfer leadership at shutdown, in ms, from 0 (disabled) to 60 000. If null, <see cref="ElectionTimeoutMaxMs"/> is used,
+    /// because waiting longer would be slower than an election.
     /// </summary>
     public int? HandOverLimitMs { get; set; }
 
     /// <summary>
-    /// The longest time for one write to the disk before the replica stops for good, in ms: 1 000 to 86 400 000. The replica does not lead while it
-    /// waits, and continues when the write ends. Pauses of the process or the machine do not count.
+    /// How long a disk write may stall before the replica stops permanently, in ms, from 1 000 to 86 400 000. The replica cannot lead during a stall, but
+    /// recovers if the write completes in time. Process and machine pauses do not count.
     /// </summary>
     public int DiskWaitLimitMs { get; set; } = 120_000;
 
-    /// <summary>The number of committed but unapplied entries above which the replica reports that it is not ready: 1 or more.</summary>
+    /// <summary>How many committed entries may be waiting to be applied before the readiness check fails, at least 1.</summary>
     public int ReadyLagMax { get; set; } = 1_024;
 
     /// <summary>
-    /// The highest state version that this voter allows the cluster to reach: 8 to the newest version; null for no limit. Use it to keep a way back during an
-    /// upgrade. For example, release 0.4.0 has state version 8. While the cluster stays at 8, you can restart each replica with 0.4.0 on its existing data
-    /// folder. The option does not lower a version that has already risen. It has no effect on a reader.
+    /// Holds the cluster at this state version or below, so that you can roll back an upgrade. For example, while the cluster stays at 8, every replica can
+    /// restart with release 0.4.0 on its existing data folder. Use 8 up to the newest version, or null for no hold. It never downgrades the state version, and
+    /// readers ignore it.
     /// </summary>
     public uint? HoldStateVersion { get; set; }
 
     /// <summary>
-    /// The size at which the state refuses to grow, in bytes: 1 MiB or more; null for a fifth of the largest heap. The cluster uses the lowest limit of its
-    /// voters.
+    /// The state size limit in bytes, at least 1 MiB. If null, it is a fifth of the heap limit. The cluster uses the lowest limit among its voters.
     /// </summary>
     public long? StateBytesMax { get; set; }
 
     /// <summary>
-    /// The greatest size of the values that one node or one network's admin token has set, in bytes: 1 or more; null for a sixteenth of the state's limit, but
-    /// at most 16 MiB. The cluster uses the lowest limit of its voters.
+    /// The total size in bytes of the values that one node or network admin token may store, at least 1. If null, it is 1/16 of the state size limit, up to
+    /// 16 MiB. The cluster uses the lowest limit among its voters.
     /// </summary>
     public long? CallerBytesMax { get; set; }
 
     /// <summary>
-    /// Ends the host with an exit code when the replica cannot start, fails for good or is removed. With false, the host continues without its replica, and
-    /// calls fail at once with the reason.
+    /// Stops the host with an exit code if the replica cannot start, fails permanently or is removed. If false, the host keeps running without the replica, and
+    /// calls fail immediately with the reason.
     /// </summary>
     public bool StopHostOnFault { get; set; } = true;
 
     /// <summary>
-    /// The greatest number of threads by which the replica raises the minimum of the process's thread pool while work waits behind blocked threads: 0 (not at
-    /// all) to 10 000.
+    /// How far the replica may raise the thread pool's minimum thread count when blocked threads delay queued work, from 0 (disabled) to 10 000.
     /// </summary>
     public int ExtraThreadsMax { get; set; } = 256;
 
@@ -267,8 +260,10 @@ public sealed class MembershipReplicaOptions
     /// <summary>The longest time for which a stopping leader tries to hand leadership over.</summary>
     internal TimeSpan HandOverLimit => TimeSpan.FromMilliseconds(HandOverLimitMs ?? ElectionTimeoutMaxMs);
 
-    /// <summary>Sets <see cref="SecretId"/> and <see cref="PeerKey"/>. While the secret is replaced, the replica also accepts the second secret.</summary>
-    /// <param name="secret">The cluster's secret, which the caller disposes.</param>
+    /// <summary>
+    /// Derives <see cref="SecretId"/> and <see cref="PeerKey"/> from the cluster secret. During a rotation, the replica accepts both secrets.
+    /// </summary>
+    /// <param name="secret">The cluster secret. The caller remains responsible for disposing it.</param>
     public void UseSecret(Protocol.Tokens.ClusterSecret secret)
     {
         ArgumentNullException.ThrowIfNull(secret);

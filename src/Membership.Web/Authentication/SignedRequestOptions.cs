@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Authentication;
 
 namespace Membership.Web;
 
-/// <summary>The options of both schemes for signed requests.</summary>
+/// <summary>Options shared by the node signature and member certificate authentication schemes.</summary>
 public abstract class SignedRequestOptions : AuthenticationSchemeOptions
 {
     private protected SignedRequestOptions()
@@ -11,17 +11,17 @@ public abstract class SignedRequestOptions : AuthenticationSchemeOptions
     }
 
     /// <summary>
-    /// The names under which nodes reach this service, such as <c>vpn.example.com</c>, each with or without a port. A request for another host is refused,
-    /// so that another service cannot pass on the requests that it receives. While the list is empty, only the names of loopback are accepted.
+    /// The host names that nodes use for this service, such as <c>vpn.example.com</c>, optionally with a port. Requests signed for any other host are rejected,
+    /// so another service cannot replay its requests here. An empty list accepts only loopback names.
     /// </summary>
     public IList<string> Hosts { get; } = [];
 
-    /// <summary>The size of the largest body, by default 1 MiB. The whole body is read before the route runs.</summary>
+    /// <summary>The maximum request body size in bytes. Defaults to 1 MiB. The whole body is read before the route handler runs.</summary>
     public int BodyBytesMax { get; set; } = 1 << 20;
 
     /// <summary>
-    /// True accepts the signature of a GET or HEAD request again, until it is two minutes old. Such requests are then cheaper, but a party that has recorded
-    /// one can read its answer, too. Default false.
+    /// Turns off replay protection for GET and HEAD requests. This makes them cheaper, but anyone who captures one can replay it and read the response until
+    /// the signature is two minutes old. Defaults to false.
     /// </summary>
     public bool AllowReplayedReads { get; set; }
 
@@ -34,37 +34,41 @@ public abstract class SignedRequestOptions : AuthenticationSchemeOptions
     }
 }
 
-/// <summary>The options of the scheme that checks the current key of a node at a replica.</summary>
+/// <summary>Configures the authentication scheme that verifies requests on a replica, against the node's current key.</summary>
 public sealed class NodeSignatureOptions : SignedRequestOptions
 {
     /// <summary>The name of the scheme.</summary>
     public const string Scheme = "NodeSignature";
 }
 
-/// <summary>The options of the scheme that checks certificates of membership at a gateway.</summary>
+/// <summary>Configures the authentication scheme that verifies membership certificates at a gateway.</summary>
 public sealed class MemberCertificateOptions : SignedRequestOptions
 {
     /// <summary>The name of the scheme.</summary>
     public const string Scheme = "MemberCertificate";
 
-    /// <summary>The registry that publishes the keys; null for the host's <see cref="IMembership"/>. An anonymous client is enough, but it needs TLS.</summary>
+    /// <summary>
+    /// The registry to fetch verification keys from, or null for the host's <see cref="IMembership"/>. The client may be anonymous, but must use TLS.
+    /// </summary>
     public IMembership? Registry { get; set; }
 
-    /// <summary>The age at which the keys are fetched again, from 10 s to an hour; default 5 minutes. A revoked key works for this long.</summary>
+    /// <summary>
+    /// How long verification keys are cached, and therefore how long a revoked key may still work. It ranges from 10 s to one hour, and defaults to 5 minutes.
+    /// </summary>
     public TimeSpan KeysRefreshInterval { get; set; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The time for which a certificate is accepted after its expiry, because clocks differ. It is at most 5 minutes; default 30 s.</summary>
+    /// <summary>How long an expired certificate is still accepted, to allow for clock skew. Defaults to 30 s, with a maximum of 5 minutes.</summary>
     public TimeSpan ClockSkew { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The number of signatures that this process remembers, at least 16; default 1 048 576. One node can have a sixteenth of them, and one network
-    /// four fifths. Further requests are refused.
+    /// How many signatures this process keeps for replay protection, at least 16. Defaults to 1 048 576. One node may use up to 1/16 of them and one network
+    /// 4/5, after which their requests are rejected.
     /// </summary>
     public int SignaturesMax { get; set; } = 1 << 20;
 
     /// <summary>
-    /// Records a signature in a store that all instances of the gateway share. It gets an id and the time until which to keep it, and atomically returns
-    /// false if the id is there already. With null, each instance accepts a signature once.
+    /// Records a signature in a store shared by all gateway instances. The callback receives an id and its expiry time, and must atomically add the id or
+    /// return false if it already exists. If null, a signature can be used once on each instance.
     /// </summary>
     public Func<string, DateTimeOffset, CancellationToken, ValueTask<bool>>? TryRecordSignature { get; set; }
 

@@ -1,8 +1,8 @@
 namespace Membership;
 
 /// <summary>
-/// The limits of the state machine. They belong to the state version and cannot be configured. Every replica uses <see cref="Production"/>, because replicas
-/// with different limits would decide the same entry differently. Tests use smaller limits.
+/// The state machine's limits, which are fixed by the state version. They are not configurable, because replicas with different limits would diverge. Every
+/// replica uses <see cref="Production"/>, and only tests use other values.
 /// </summary>
 /// <remarks>Source: reference/data.md, reference/limits.md and Entries/DESIGN.md.</remarks>
 public sealed record Limits
@@ -31,13 +31,13 @@ public sealed record Limits
     /// <summary>The maximum length of a tag, in bytes.</summary>
     public int TagBytesMax { get; init; } = 32;
 
-    /// <summary>The maximum number of tags of a member. Duplicates in the request are included.</summary>
+    /// <summary>The maximum number of tags per member, counting duplicates in the request.</summary>
     public int TagsMax { get; init; } = 10;
 
     /// <summary>The highest <c>max_members</c> that a policy can set.</summary>
     public int PolicyMembersMax { get; init; } = 10_000;
 
-    /// <summary>The maximum number of ports of a policy. Duplicates in the request are included.</summary>
+    /// <summary>The maximum number of ports per policy, counting duplicates in the request.</summary>
     public int PolicyPortsMax { get; init; } = 100;
 
     /// <summary>The maximum length of a policy's description, in UTF-8 bytes.</summary>
@@ -46,13 +46,13 @@ public sealed record Limits
     /// <summary>The maximum length of an external id, in UTF-8 bytes.</summary>
     public int ExternalIdBytesMax { get; init; } = 256;
 
-    /// <summary>The maximum number of pre-assigned roles of a network.</summary>
+    /// <summary>The maximum number of pre-assigned roles per network.</summary>
     public int PreAssignmentsMax { get; init; } = 10_000;
 
-    /// <summary>The maximum length of the texts of <c>cycle</c> and <c>grace</c> together, in bytes.</summary>
+    /// <summary>The maximum combined length of the <c>cycle</c> and <c>grace</c> strings, in bytes.</summary>
     public int RulesBytesMax { get; init; } = 16 * 1024;
 
-    /// <summary>The shortest cycle of the rules, in nanoseconds: one minute.</summary>
+    /// <summary>The minimum <c>cycle</c> in a network's rules, in nanoseconds: one minute.</summary>
     public long RulesCycleNsMin { get; init; } = 60L * 1_000_000_000;
 
     /// <summary>The maximum length of an expression policy, in bytes.</summary>
@@ -61,7 +61,7 @@ public sealed record Limits
     /// <summary>The lifetime of an invite and of a join request, in ms: 30 days. Each expires when its age exceeds this value.</summary>
     public long InviteTtlMs { get; init; } = 30L * 24 * 3600 * 1000;
 
-    /// <summary>The maximum number of former keys of one node, since state version 4. A further rotation releases the oldest key.</summary>
+    /// <summary>The maximum number of former keys per node. The next rotation releases the oldest. Applies since state version 4.</summary>
     public int FormerKeysMax { get; init; } = 32;
 
     /// <summary>The maximum number of live invites for one target.</summary>
@@ -85,10 +85,10 @@ public sealed record Limits
     /// <summary>The shortest lifetime of an ephemeral node, in seconds. An outage uses up at most a third of it.</summary>
     public uint EphemeralLifetimeMinS { get; init; } = 30;
 
-    /// <summary>The maximum time by which one entry shortens the leases of ephemeral nodes, in ms. A longer gap postpones them.</summary>
+    /// <summary>The most that one log entry can deduct from ephemeral nodes' leases, in ms. The rest of a longer gap does not count.</summary>
     public long RunningStepMaxMs { get; init; } = 10_000;
 
-    /// <summary>The longest grace period of leases after an outage or a leap of the clock, and the longest hold of expired records, in ms: one day.</summary>
+    /// <summary>The maximum lease grace period and expiry hold after an outage or clock jump, in ms: one day.</summary>
     public long RenewalWaitMaxMs { get; init; } = 24 * 3600 * 1000;
 
     /// <summary>The gap between two entries above which expired records are held, in ms: 15 minutes. Applies since state version 9.</summary>
@@ -97,10 +97,12 @@ public sealed record Limits
     /// <summary>The maximum number of memberships of an ephemeral node. It bounds the work when the lease expires.</summary>
     public int EphemeralMembershipsMax { get; init; } = 100;
 
-    /// <summary>The maximum number of join keys of a network.</summary>
+    /// <summary>The maximum number of join keys per network.</summary>
     public int JoinKeysMax { get; init; } = 1_000;
 
-    /// <summary>The maximum number of removals that other callers have made in a network, and of its other removals. Applies since state version 11.</summary>
+    /// <summary>
+    /// The maximum number of removals per network. Those imposed by other callers are counted separately from the rest. Applies since state version 11.
+    /// </summary>
     /// <remarks>It also limits the expiries that are kept for the departed members of each network, and those kept for deregistered nodes.</remarks>
     public int RemovedKeyPairsMax { get; init; } = 10_000;
 
@@ -110,30 +112,30 @@ public sealed record Limits
     /// <summary>The maximum number of live join requests to one network.</summary>
     public int NetworkJoinRequestsMax { get; init; } = 1_000;
 
-    /// <summary>The maximum length of the reason of a change and of the label of a join key, in UTF-8 bytes. It belongs to the format.</summary>
+    /// <summary>The maximum length of an audit reason or join key label, in UTF-8 bytes. It is fixed by the format.</summary>
     public int NoteBytesMax { get; } = 256;
 
-    /// <summary>The longest lifetime of a certificate of membership, in seconds: one day. A replaced signing key stays published for this time.</summary>
+    /// <summary>The maximum membership certificate lifetime, in seconds: one day. A rotated signing key stays published this long.</summary>
     public uint CertificateLifetimeMaxS { get; init; } = 24 * 3600;
 
-    /// <summary>The maximum number of sessions. At this limit, a new session replaces the least recently used one.</summary>
+    /// <summary>The maximum number of sessions. At the limit, a new session evicts the least recently used one.</summary>
     public int SessionsMax { get; init; } = 1_048_576;
 
-    /// <summary>The maximum number of sessions of all admin tokens together.</summary>
+    /// <summary>The maximum number of sessions across all registry admin tokens.</summary>
     public int AdminSessionsMax { get; init; } = 262_144;
 
-    /// <summary>The maximum number of sessions of one node, and of one network's admin token.</summary>
+    /// <summary>The maximum number of sessions per node or network admin token.</summary>
     public int ActorSessionsMax { get; init; } = 16_384;
 
-    /// <summary>The maximum number of sessions of all registering keys together.</summary>
+    /// <summary>The maximum number of sessions across all self-registering nodes.</summary>
     public int KeySessionsMax { get; init; } = 65_536;
 
     /// <summary>The maximum number of unsettled outcomes in one session.</summary>
     public int OutcomesMax { get; init; } = 1_024;
 
     /// <summary>
-    /// The maximum number of unsettled outcomes in all sessions of one node, and of one network's admin token. Each ten steps of a transaction count as a further
-    /// outcome. Applies since state version 9.
+    /// The maximum number of unsettled outcomes per node or network admin token, across its sessions. Every ten transaction steps count as one more outcome.
+    /// Applies since state version 9.
     /// </summary>
     public int ActorOutcomesMax { get; init; } = 65_536;
 
@@ -141,58 +143,55 @@ public sealed record Limits
     public long SessionTtlMs { get; init; } = 180_000;
 
     /// <summary>
-    /// The maximum time by which one entry advances session time, in ms. Sessions therefore do not expire when a clock leaps. Applies since state version 2.
+    /// The most that one log entry can advance session time, in ms, so that a clock jump does not expire sessions. Applies since state version 2.
     /// </summary>
     public long SessionStepMaxMs { get; init; } = 10_000;
 
-    /// <summary>
-    /// The maximum time by which cluster time can be ahead of the leader's clock, in ms. Above this limit, cluster time can be set back. Applies since state
-    /// version 2.
-    /// </summary>
+    /// <summary>How far cluster time may be ahead of the leader's clock before it can be set back, in ms. Applies since state version 2.</summary>
     public long TimeAheadMaxMs { get; init; } = 60_000;
 
-    /// <summary>The maximum time by which a signature can be older than cluster time, in ms.</summary>
+    /// <summary>How far a signature's timestamp may be behind cluster time, in ms.</summary>
     public long FreshnessBehindMs { get; init; } = 120_000;
 
-    /// <summary>The maximum time by which a signature can be ahead of cluster time, in ms.</summary>
+    /// <summary>How far a signature's timestamp may be ahead of cluster time, in ms.</summary>
     public long FreshnessAheadMs { get; init; } = 60_000;
 
-    /// <summary>A new session can replace an old one only if the newest signature of the old session has at least this age, in ms.</summary>
+    /// <summary>How old a session's newest signature must be before the session can be evicted, in ms.</summary>
     public long SessionFloorLagMs { get; init; } = 10_000;
 
     /// <summary>The maximum number of audit records in the state.</summary>
     public int AuditRecordsMax { get; init; } = 65_536;
 
-    /// <summary>The size that the audit trail may always have, in bytes. It may also have a quarter of the state's limit. Applies since state version 9.</summary>
+    /// <summary>The audit trail's memory budget in bytes, unless a quarter of the state size limit is larger. Applies since state version 9.</summary>
     public long AuditBytesKept { get; init; } = 12 * 1024 * 1024;
 
-    /// <summary>The maximum number of events of values in the state.</summary>
+    /// <summary>The maximum number of value events retained in the state.</summary>
     public int ValueEventsMax { get; init; } = 65_536;
 
-    /// <summary>The maximum size of the content of a value, in bytes.</summary>
+    /// <summary>The maximum size of a value's content, in bytes.</summary>
     public int ValueBytesMax { get; init; } = 64 * 1024;
 
-    /// <summary>The maximum size of the content of a value with a unique name, in bytes.</summary>
+    /// <summary>The maximum size of a unique value's content, in bytes.</summary>
     public int UniqueValueBytesMax { get; init; } = 256;
 
-    /// <summary>The maximum size of all values, in bytes. A value counts with its name, its content and 128 further bytes.</summary>
+    /// <summary>The maximum total size of values in bytes, counting each value's name and content plus 128 bytes.</summary>
     public long ValuesBytesMax { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>The maximum number of values of one node, network or member.</summary>
+    /// <summary>The maximum number of values per node, network or member.</summary>
     public int ScopeValuesMax { get; init; } = 64;
 
-    /// <summary>The maximum number of declared names of values.</summary>
+    /// <summary>The maximum number of value declarations.</summary>
     public int DeclarationsMax { get; init; } = 10_000;
 
-    /// <summary>The maximum number of steps of a transaction, and of its conditions. It belongs to the format, so tests cannot lower it.</summary>
+    /// <summary>The maximum number of steps, and of conditions, per transaction. It is fixed by the format, so tests cannot lower it.</summary>
     public int TransactionStepsMax { get; } = 1_000;
 
-    /// <summary>The time for which the outcome of a request with an idempotency key is kept after its last use, in ms of session time: 24 hours.</summary>
+    /// <summary>How long an idempotency key's outcome is retained after its last use, in ms of session time: 24 hours.</summary>
     public long IdempotencyKeyTtlMs { get; init; } = 24L * 3600 * 1000;
 
     /// <summary>
-    /// The number of idempotency keys above which old ones end early, but not before the age of four minutes. Since state version 9, the keys of admins and those
-    /// of all other callers are counted separately.
+    /// How many idempotency keys are retained before old ones are evicted early. Keys less than four minutes old are not evicted. Since state version 9,
+    /// admins' keys are counted separately from all others.
     /// </summary>
     public int IdempotencyKeysKept { get; init; } = 262_144;
 
