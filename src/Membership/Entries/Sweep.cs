@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using Membership.Events;
 using Membership.Mutations;
 using Membership.Serialization;
@@ -72,11 +73,11 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
         if (mutation is RunTransaction transaction)
         {
             foreach (var condition in transaction.Conditions) RemoveScope(condition.Scope, actor.Node);
-            foreach (var step in transaction.Steps) RemoveNamed(step.Mutation, actor.Node, transaction);
+            for (var step = 0; step < transaction.Steps.Length; step++) RemoveNamed(transaction.Steps[step].Mutation, actor.Node, transaction.Steps, step);
         }
         else if (mutation is not null)
         {
-            RemoveNamed(mutation, actor.Node, transaction: null);
+            RemoveNamed(mutation, actor.Node, steps: [], step: 0);
         }
 
         return End();
@@ -138,17 +139,14 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
         for (long size = batch; hasMore; size *= 2) hasMore = c.State.IndexLeases(after, until(), size);
     }
 
-    private void RemoveNamed(Mutation mutation, NodeId actor, RunTransaction? transaction)
+    private void RemoveNamed(Mutation mutation, NodeId actor, ImmutableArray<TransactionStep> steps, int step)
     {
         CollectIds(mutation);
-        if (mutation.RegisteredKey is { } key) _nodes.Add(HolderOf(key));
-        if (mutation is LiftRemoval lift) _nodes.Add(HolderOf(lift.PublicKey));
+        if (mutation.RegisteredKey is { } key) _nodes.Add(HolderAt(key, steps, step));
+        if (mutation is LiftRemoval lift) _nodes.Add(HolderAt(lift.PublicKey, steps, step));
         foreach (var named in _nodes)
         {
-            // A step that registers a known key stands for the node with that key.
-            var node = TransactionStep.StepOf(named) is { } step && transaction?.Steps.ElementAtOrDefault(step)?.Mutation.RegisteredKey is { } earlier
-                ? HolderOf(earlier)
-                : named;
+            var node = NodeAt(named, steps, step);
             RemoveNode(node);
             foreach (var network in mutation.AffectsAllNetworks(c.State) ? Departure.NetworksOf(c, node) : _networks)
                 RemoveScope(new(network, node), actor);
@@ -178,6 +176,25 @@ internal sealed class Sweep(MutationContext c) : IIdSubstitution
     // An expired owner goes first, because queries must search for its successor while it waits.
     private NodeId OwnerOr(TimeKey member) =>
         c.State.Tables.Owners.TryGetValue(member.Network, out var owner) && Ends.IsExpired(member.Network, owner) ? owner : new(member.Id);
+
+    // A step that registers a known key stands for the node with that key.
+    private NodeId NodeAt(NodeId named, ImmutableArray<TransactionStep> steps, int step)
+    {
+        if (TransactionStep.StepOf(named) is not { } source || source >= steps.Length) return named;
+        return steps[source].Mutation.RegisteredKey is { } key ? HolderAt(key, steps, Math.Min(source, step)) : named;
+    }
+
+    // The sweep runs before the first step, so the state does not yet show the keys that earlier steps rotate to.
+    private NodeId HolderAt(PublicKey key, ImmutableArray<TransactionStep> steps, int step)
+    {
+        if (c.StateVersion < StateVersions.RotatedKeysInTransactions) return HolderOf(key);
+        for (var earlier = step - 1; earlier >= 0; earlier--)
+        {
+            if (steps[earlier].Mutation is RotateNodeKey rotation && rotation.PublicKey == key) return NodeAt(rotation.Node, steps, earlier);
+        }
+
+        return HolderOf(key);
+    }
 
     private NodeId HolderOf(PublicKey key) => c.State.TryGetKeyHolder(key, out var holder) ? holder.Node : default;
 

@@ -80,4 +80,7 @@ internal static class StateVersions
 
     /// <summary>Keeps the expiries that callers have set while a machine is away, and revokes a guest's tokens at every departure.</summary>
     public const uint KeptExpiries = 13;
+
+    /// <summary>A transaction no longer sees the expired memberships of a node that it names by a key from one of its own steps.</summary>
+    public const uint RotatedKeysInTransactions = 13;
 }

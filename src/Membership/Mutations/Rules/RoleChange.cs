@@ -1,4 +1,5 @@
 using Membership.Events;
+using Membership.Legacy;
 
 namespace Membership.Mutations;
 
@@ -25,6 +26,8 @@ internal static class RoleChange
     /// <returns>The former owner.</returns>
     public static NodeId Transfer(MutationContext c, NetworkId network, NodeId node, in Member member)
     {
+        if (c.StateVersion <= 12 && Version12Ownership.TryClaim(c, network, node, member)) return NodeId.Nobody;
+
         // A network with members has an owner (I1).
         var oldOwner = c.State.Tables.Owners.Get(network);
         var old = c.State.GetMember(network, oldOwner);
