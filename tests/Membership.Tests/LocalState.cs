@@ -40,12 +40,12 @@ internal sealed class LocalState
         _store.Apply(_store.AppliedIndex + 1, term: 1, new(entry.WrittenMemory));
     }
 
-    /// <summary>Checks the invariants, and continues with the state of a snapshot.</summary>
-    public void Restart()
+    /// <summary>Checks the invariants, and continues from a snapshot of this state or a restored one.</summary>
+    public void Restart(MembershipState? restored = null)
     {
         Assert.Empty(Invariants.Check(State));
         using var snapshot = new MemoryStream();
-        SnapshotWriter.Write(State, snapshot);
+        SnapshotWriter.Write(restored ?? State, snapshot);
         snapshot.Position = 0;
         _store.ReplaceState(snapshot);
     }

@@ -123,6 +123,42 @@ public sealed class SignatureProperties
         Assert.True(local.Send(Sign(local, node: 1)).IsOk);
     }
 
+    [Fact]
+    public void Signatures_can_arrive_out_of_order_and_the_oldest_second_is_forgotten_first()
+    {
+        var local = new LocalState(new() { OutcomesMax = 3 }, StateVersions.Signatures);
+        local.Register(1);
+        Proposal[] sent = [Sign(local, 1, offsetS: -2), Sign(local, 1, offsetS: -3), Sign(local, 1, offsetS: -2), Sign(local, 1, offsetS: -2)];
+        foreach (var proposal in sent)
+        {
+            Assert.False(new SessionRecords(local.State).IsDecided(proposal.Actor, proposal.RequestId));
+            Assert.True(local.Send(proposal) is { IsOk: true, Repeated: false });
+        }
+
+        Assert.All(sent, proposal => Assert.True(new SessionRecords(local.State).IsDecided(proposal.Actor, proposal.RequestId)));
+        Assert.True(local.Send(sent[0]).Repeated);
+        Assert.Equal(Code.RequestSettled, local.Send(sent[1]).Code);
+
+        var fourthOfItsSecond = Sign(local, 1, offsetS: -2);
+        Assert.Equal(Code.TooManySessions, local.Send(fourthOfItsSecond).Code);
+        Assert.False(new SessionRecords(local.State).IsDecided(fourthOfItsSecond.Actor, fourthOfItsSecond.RequestId));
+    }
+
+    [Theory]
+    [InlineData(120, Code.Ok)]
+    [InlineData(121, Code.RequestSettled)]
+    public void A_signature_is_remembered_while_it_is_fresh(int ageS, Code retry)
+    {
+        var local = new LocalState();
+        local.Register(1);
+        var first = Sign(local, node: 1);
+        local.Send(first);
+        local.Pass(ageS * 1_000);
+        local.Send(Sign(local, node: 1));
+
+        Assert.Equal(retry, local.Send(first).Code);
+    }
+
     private Proposal Sign(LocalState local, int node, int offsetS = 0)
     {
         var (created, id) = ((local.Clock / 1000) + offsetS, new NodeId((uint)node));

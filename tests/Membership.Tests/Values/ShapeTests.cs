@@ -11,6 +11,7 @@ public sealed class ShapeTests
     private static readonly NodeId Alice = new(1);
     private static readonly NetworkId Ops = new(1);
     private static readonly CreateNetwork Create = new() { Creator = Alice, Name = "ops" };
+    private static readonly CreateJoinKey Key = new(Ops, 1, GoldenValues.Verifier(1));
 
     // The key begins with the field that the fault names.
     private static readonly Dictionary<string, Mutation> Invalid = new()
@@ -34,6 +35,25 @@ public sealed class ShapeTests
         ["readers"] = new DeclareValue(new("a") { Readers = (ValueAccess)4 }),
         ["writers"] = new DeclareValue(new("a") { Writers = ValueAccess.Viewers }),
         ["token beside the rule open"] = Create with { JoinToken = GoldenValues.Verifier(1) },
+        ["node_id of a number"] = new AllocateValue(Ops, "a", 1, 2),
+        ["last below first"] = new AllocateValue(Alice, "a", 2, 1),
+        ["name of a number"] = new AllocateValue(Alice, null!, 1, 2),
+        ["scopes"] = new DeclareValue(new("a") { Scopes = ScopeKinds.All + 1 }),
+        ["key_id 0"] = Key with { KeyId = 0 },
+        ["tags of a key"] = Key with { Tags = [null!] },
+        ["label that is missing"] = Key with { Label = null! },
+        ["label with a line break"] = Key with { Label = "a\nb" },
+        ["node_lifetime_s of a key that does not enrol"] = Key with { NodeLifetimeS = 60 },
+        ["key to enrol"] = new EnrolNode(GoldenValues.Key(1), Ops, 1, default),
+        ["key to join"] = new JoinWithKey(Alice, Ops, 1, default),
+        ["max_members of an empty policy"] = new SetNetworkPolicy { Network = Ops },
+        ["description"] = new SetNetworkPolicy { Network = Ops, Description = LoneSurrogate },
+        ["pairs that are no text"] = new SetPeerRules(Ops, new(new TagPair("a", LoneSurrogate))),
+        ["pairs beyond the limit"] = RulesWith(PeerRules.PairsMax + 1),
+        ["audit_reason"] = Create with { AuditReason = "a\nb" },
+        ["on_behalf_of"] = Create with { OnBehalfOf = "a\nb" },
+        ["node_id of a step that registers nothing"] = new DeregisterNode(TransactionStep.NodeOf(0)),
+        ["node_id of the same step"] = new DeregisterNode(TransactionStep.NodeOf(1)),
         ["type of no mutation"] = null!,
     };
 
@@ -46,6 +66,48 @@ public sealed class ShapeTests
         var fault = new ShapeFault(Code.InvalidArgument, name.Split(' ')[0]);
         Assert.Equal(fault, FaultOf(Invalid[name]));
         Assert.Equal(fault with { Step = 1 }, FaultOf(new RunTransaction([Create, Invalid[name]])));
+    }
+
+    [Fact]
+    public void Every_mutation_names_a_field_with_node_0_before_it_checks_the_network()
+    {
+        foreach (var valid in GoldenProposals.All.Values.Select(proposal => proposal.Mutation).Where(mutation => FaultOf(mutation) is null))
+        {
+            foreach (var node in valid.GetType().GetProperties().Where(property => property.PropertyType.IsAssignableFrom(typeof(NodeId))))
+            {
+                var invalid = valid with { };
+                node.SetValue(invalid, NodeId.Nobody);
+                valid.GetType().GetProperty("Network")?.SetValue(invalid, NetworkId.Backbone);
+
+                var field = node.Name switch { "Target" => "target_node_id", "Inviter" => "inviter_id", "NewOwner" => "new_owner_id", _ => "node_id" };
+                Assert.Equal((valid.Kind, new ShapeFault(Code.InvalidArgument, field)), (valid.Kind, FaultOf(invalid)));
+            }
+        }
+    }
+
+    [Fact]
+    public void Invalid_text_is_reported_before_the_backbone() => Assert.All<Mutation>(
+        [
+            new SetValue(NetworkId.Backbone, null!, "a"), new RemoveValue(NetworkId.Backbone, null!), new RenameNetwork(NetworkId.Backbone, null!),
+            new AllocateValue(Scope.Of(NetworkId.Backbone, Alice), null!, 1, 2), Key with { Network = NetworkId.Backbone, Label = null! },
+            new SetNetworkPolicy { Network = NetworkId.Backbone, Description = LoneSurrogate },
+        ],
+        mutation => Assert.Equal(new Outcome(Code.InvalidArgument, 0), FaultOf(mutation)?.ToOutcome()));
+
+    [Fact]
+    public void Arguments_at_their_limits_are_valid() => Assert.All<Mutation>(
+        [RulesWith(PeerRules.PairsMax), new DeclareValue(new("a") { Scopes = ScopeKinds.All }), new DeregisterNode(StandIns.Of(step: 1_000, tag: 0))],
+        mutation => Assert.Null(FaultOf(mutation)));
+
+    [Fact]
+    public void Only_the_stand_in_of_an_earlier_registration_in_the_same_transaction_can_be_deregistered()
+    {
+        var fault = new ShapeFault(Code.InvalidArgument, "node_id");
+        Assert.Null(FaultOf(Deregistering(tag: 0)));
+        Assert.All([1, StandIns.TagMax], tag => Assert.Equal(fault with { Step = 1 }, FaultOf(Deregistering(tag))));
+        Assert.Equal(fault with { Condition = 0 }, FaultOf(Deregistering(tag: 0) with { Conditions = [Condition.Exists(TransactionStep.NodeOf(0))] }));
+
+        static RunTransaction Deregistering(int tag) => new([new RegisterNode(GoldenValues.Key(1)), new DeregisterNode(StandIns.Of(step: 0, tag))]);
     }
 
     [Fact]
@@ -87,6 +149,7 @@ public sealed class ShapeTests
             (null!, Code.InvalidArgument, "check"), (Condition.Exists(default), Code.InvalidArgument, "name"),
             (Condition.Absent(Alice, "Color"), Code.InvalidArgument, "name"), (Condition.Absent(default(NodeId)), Code.InvalidArgument, "node_id"),
             (Condition.UnchangedSince(1, NetworkId.Backbone), Code.Backbone, "network_id"),
+            (new((ConditionKind)99, Alice, null, 0), Code.InvalidArgument, "check"), (new(ConditionKind.Leader, Alice, null, 1), Code.InvalidArgument, "check"),
         ];
         foreach (var (condition, code, field) in faults)
         {
@@ -106,6 +169,8 @@ public sealed class ShapeTests
         Assert.Equal(Code.TagInvalid, local.Send(new AddMemberTags(Ops, Alice, [LoneSurrogate])).Code);
         Assert.Equal(Code.ValueNameInvalid, local.Send(new DeclareValue(new(LoneSurrogate))).Code);
     }
+
+    private static SetPeerRules RulesWith(int pairs) => new(Ops, new(Enumerable.Range(0, pairs).Select(i => new TagPair("a", $"t{i}"))));
 
     private static ShapeFault? FaultOf(Mutation mutation) => new Proposal(new(1, 1), default, Actor.Admin(), mutation).CheckShape();
 }
